@@ -2,7 +2,7 @@
 //! queue built on it, the samplers and the digest. Results are in README.md.
 
 mod cpu_time;
-mod station;
+mod mm10;
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -12,7 +12,7 @@ use cpu_time::CpuTime;
 use criterion::{Criterion, Throughput};
 use faxsim::engine::{Digest, DigestLevel, Distribution, EventKey, EventQueue, RandomStreams};
 use faxsim::units::{Span, Time};
-use station::{CallEvent, FutureEventList, HeapQueue, Mm10Model};
+use mm10::{CallEvent, FutureEventList, HeapQueue, Mm10Model};
 
 /// A 16-byte event, the same size as a simulation's events.
 type Event = [u32; 4];

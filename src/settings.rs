@@ -39,29 +39,29 @@ pub(crate) enum SettingKind {
 /// `field: Type = default, kind;`. Each row's doc comment is also shown to scenario authors. Fields
 /// in the `with` block cannot be set from a file.
 macro_rules! settings {
-    ($(#[doc = $about:literal])* $vis:vis struct $name:ident {
+    ($(#[doc = $struct_doc:literal])* $vis:vis struct $name:ident {
         $($(#[doc = $doc:literal])* $field:ident: $type:ty = $default:expr, $kind:expr;)*
     } $(with {
-        $($(#[doc = $more_doc:literal])* $more:ident: $more_type:ty = $more_default:expr;)*
+        $($(#[doc = $extra_doc:literal])* $extra:ident: $extra_type:ty = $extra_default:expr;)*
     })?) => {
-        $(#[doc = $about])*
+        $(#[doc = $struct_doc])*
         #[derive(
             Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize,
         )]
         #[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
         $vis struct $name {
             $($(#[doc = $doc])* $vis $field: $type,)*
-            $($($(#[doc = $more_doc])* #[serde(skip)] $vis $more: $more_type,)*)?
+            $($($(#[doc = $extra_doc])* #[serde(skip)] $vis $extra: $extra_type,)*)?
         }
 
         impl Default for $name {
             fn default() -> Self {
-                Self { $($field: $default,)* $($($more: $more_default,)*)? }
+                Self { $($field: $default,)* $($($extra: $extra_default,)*)? }
             }
         }
 
         impl $crate::settings::DescribedSettings for $name {
-            const DESCRIPTION: &'static str = concat!($($about),*).trim_ascii();
+            const DESCRIPTION: &'static str = concat!($($struct_doc),*).trim_ascii();
 
             fn settings() -> Vec<$crate::settings::SettingInfo> {
                 use $crate::settings::{SettingKind::*, SettingInfo};

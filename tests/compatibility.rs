@@ -54,8 +54,14 @@ impl ReleaseFiles {
         command.args(command_line.split(' ')).current_dir(self.folder.path());
         command.env_remove("GITHUB_ACTIONS").env_remove("GITHUB_STEP_SUMMARY");
         let output = command.output().expect("the program starts");
-        let printed = String::from_utf8([output.stdout, output.stderr].concat()).expect("the output is UTF-8");
-        assert_eq!(output.status.code(), Some(exit_code), "{}: {command_line}\n{printed}", self.release);
+        let printed = String::from_utf8([output.stdout, output.stderr].concat())
+            .expect("the output is UTF-8");
+        assert_eq!(
+            output.status.code(),
+            Some(exit_code),
+            "{}: {command_line}\n{printed}",
+            self.release
+        );
         printed
     }
 
@@ -106,8 +112,8 @@ fn result_tables_keep_their_columns_and_metrics() {
         files.faxsim("run site.toml --out now", 0);
         for table in ["jobs.csv", "metrics.csv", "servers.csv", "takeovers.csv"] {
             let [old, new] = ["run", "now"].map(|it| files.read(&format!("{it}/{table}")));
-            let [old, new] =
-                [&old, &new].map(|it| it.lines().next().expect("the table has a header").split(','));
+            let [old, new] = [&old, &new]
+                .map(|it| it.lines().next().expect("the table has a header").split(','));
             // The old columns keep their order, though new ones may appear between them.
             let mut new = new;
             for column in old {
@@ -184,21 +190,27 @@ fn live_journals_are_replayed() {
 
 #[test]
 fn program_written_for_bd33768_prints_the_same_output() {
-    let printed = ReleaseFiles::new("bd33768").run(&examples::path("compat-bd33768"), "site.toml", 0);
+    let printed =
+        ReleaseFiles::new("bd33768").run(&examples::path("compat-bd33768"), "site.toml", 0);
     // The expected output comes from the same program built against that commit's library.
-    assert_eq!(printed, fs::read_to_string("tests/compat/bd33768.txt").expect("the expected output is readable"));
+    assert_eq!(
+        printed,
+        fs::read_to_string("tests/compat/bd33768.txt").expect("the expected output is readable")
+    );
 }
 
 #[test]
 fn wrapper_written_for_ce3e518_matches_the_wrapped_protocol() {
     let files = ReleaseFiles::new("ce3e518");
-    fs::copy("scenarios/office-1993.toml", files.path("office.toml")).expect("the file can be copied");
+    fs::copy("scenarios/office-1993.toml", files.path("office.toml"))
+        .expect("the file can be copied");
     for policy in ["mine", "hardened"] {
         let command_line = format!("run office.toml --set rules={policy} --out {policy}");
         files.run(&examples::path("compat-ce3e518"), &command_line, 0);
     }
     for table in ["jobs.csv", "metrics.csv"] {
-        let [wrapper, built_in] = ["mine", "hardened"].map(|it| files.read(&format!("{it}/{table}")));
+        let [wrapper, built_in] =
+            ["mine", "hardened"].map(|it| files.read(&format!("{it}/{table}")));
         assert!(wrapper == built_in, "{table} differs");
     }
     files.run(&examples::path("compat-ce3e518"), "check --rules mine --losses 0", 0);
@@ -208,10 +220,7 @@ fn wrapper_written_for_ce3e518_matches_the_wrapped_protocol() {
 fn protocol_written_for_46c1795_can_be_run_and_checked() {
     let (files, program) = (ReleaseFiles::new("46c1795"), examples::path("compat-46c1795"));
     files.run(&program, "run site.toml --set rules=ring --out ring", 0);
-    assert_eq!(
-        [files.metric("ring", "delivered"), files.metric("ring", "takeovers")],
-        ["3", "1"]
-    );
+    assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
     // The example has a deliberate bug, which the search must find.
     files.run(&program, "check --rules ring", 1);
 }

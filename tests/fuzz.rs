@@ -9,7 +9,7 @@ use std::process::Command;
 
 use super::doc_figures;
 use faxsim::scenario::{self, FaultSchedule, Overrides};
-use faxsim::simulation::{self, Outcome as End};
+use faxsim::simulation::{self, Outcome};
 use faxsim::units::{Span, Time};
 use faxsim::verify::fuzz::campaign::{self, CampaignConfig, CampaignResult, DETERMINISM};
 use faxsim::verify::fuzz::generator;
@@ -254,7 +254,7 @@ fn job_lost_by_patent_protocol_is_found_shrunk_and_reproduced() {
     let loaded = scenario::parse("found.toml", &text, &Overrides::default()).expect(&text);
     let finished = simulation::run(&loaded.scenario, &mut (), &mut |_| true)
         .expect("the run is not cancelled");
-    assert_eq!(finished.ledger.settled[End::Lost as usize], 1);
+    assert_eq!(finished.ledger.settled[Outcome::Lost as usize], 1);
 }
 
 #[test]

@@ -109,7 +109,8 @@ fn published_mutants_detected_by_golden_records() {
             let copy = folder.path().join(path.file_name().expect("the path has a file name"));
             match path.extension().and_then(|extension| extension.to_str()) {
                 Some("toml") => {
-                    scenarios.push((copy, fs::read_to_string(&path).expect("the file is readable")));
+                    scenarios
+                        .push((copy, fs::read_to_string(&path).expect("the file is readable")));
                 }
                 Some("golden") => drop(fs::copy(&path, copy).expect("the file can be copied")),
                 _ => {}

@@ -51,7 +51,7 @@ pub(crate) use text::{LogText, decode_utf16};
 pub(crate) use values::{is_phone_number, parse_duration};
 
 use columns::CallField;
-use hylafax::Row as Line;
+use hylafax::Row as HylafaxRow;
 use interner::StringInterner;
 use row::CdrRow;
 use table::CdrTable;
@@ -215,18 +215,18 @@ impl CallLog {
         let file = self.files.len() as u32 - 1;
         let mut lines = text.lines().peekable();
         while let Some((line, content)) = lines.next() {
-            let skip_reason = match Line::parse(&content) {
+            let skip_reason = match HylafaxRow::parse(&content) {
                 _ if !is_new(&content) => DUPLICATE_ROWS,
-                Ok(Line::Submitted(job, date)) => {
+                Ok(HylafaxRow::Submitted(job, date)) => {
                     state.submitted.entry(self.interner.intern(job)).or_default().extend(date);
                     self.other_row_dates.extend(date);
                     continue;
                 }
-                Ok(Line::Other(kind, date)) => {
+                Ok(HylafaxRow::Other(kind, date)) => {
                     self.other_row_dates.extend(date);
                     kind
                 }
-                Ok(Line::Attempt(row)) => {
+                Ok(HylafaxRow::Attempt(row)) => {
                     state.has_date.push(row.start.is_some());
                     self.add_attempt(&row, file, line as u32);
                     continue;

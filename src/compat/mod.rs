@@ -68,6 +68,7 @@ pub(crate) mod network_storage {
 pub(crate) mod protocol {
     pub use crate::protocol::ClusterLayout as Layout;
     pub use crate::protocol::CustomPolicy as Policy;
+    pub use crate::protocol::DiagnosisReason as Subject;
     pub use crate::protocol::DiagnosisResult as Findings;
     pub use crate::protocol::DispatcherAction as Act;
     pub use crate::protocol::FaxSpooler as Faxes;
@@ -263,6 +264,8 @@ pub(crate) mod report_sequence_svg {
 }
 
 pub(crate) mod report_story {
+    pub use crate::protocol::CallResult as Outcome;
+    pub use crate::record::events::MessageFault as Mishap;
     pub use crate::report::story::BlockedCallOutcome as Turned;
     pub use crate::report::story::CallFailure as CallTrouble;
     pub use crate::report::story::CancelReason as Void;
@@ -316,6 +319,7 @@ pub(crate) mod simulation {
     pub use crate::simulation::FinishedRun as Finished;
     pub use crate::simulation::MetricsCollector as Measures;
     pub use crate::simulation::ServerLoad as Levels;
+    pub use crate::simulation::TraceEvent as Happening;
     pub use crate::simulation::run_with_time_series as run_with_course;
 }
 

@@ -163,14 +163,14 @@ pub(crate) struct PolicyVariable {
     value: fn(&Candidate, CustomPolicy) -> i64,
 }
 
-macro_rules! facts {
-    ($($name:ident, $unit:literal, $meaning:literal, $value:expr;)*) => {
-        [$(PolicyVariable { name: stringify!($name), unit: $unit, description: $meaning, value: $value }),*]
+macro_rules! variables {
+    ($($name:ident, $unit:literal, $description:literal, $value:expr;)*) => {
+        [$(PolicyVariable { name: stringify!($name), unit: $unit, description: $description, value: $value }),*]
     };
 }
 
 /// All variables that expressions can use.
-pub(crate) const POLICY_VARIABLES: [PolicyVariable; 16] = facts![
+pub(crate) const POLICY_VARIABLES: [PolicyVariable; 16] = variables![
     lines, "1", "number of working lines on the peer", |it, _| it.free.lines_in_all.into();
     idle_lines, "1", "lines that the peer can offer: idle, not reserved, and not held back for its own clients",
         |it, _| it.free.lines.into();

@@ -53,8 +53,6 @@ pub use crate::compat::protocol::*;
 
 pub use custom_policy::{CustomPolicy, OfferRanking};
 pub(crate) use custom_policy::{POLICY_VARIABLES, PolicyVariable, intern};
-/// The former name of [`DiagnosisReason`].
-pub use interface::DiagnosisReason as Subject;
 pub(crate) use interface::DynOutbox;
 pub use interface::{
     CallEnd, DiagnosisReason, DiagnosisResult, DispatcherAction, Input, Medium, Node, Outbox,
@@ -90,11 +88,11 @@ enum ServerKind {
 }
 
 /// Evaluates an expression on the inner server, whichever variant it is.
-macro_rules! of {
-    ($logic:expr, $server:ident => $what:expr) => {
-        match $logic {
-            ServerKind::Patent($server) => $what,
-            ServerKind::Hardened($server) => $what,
+macro_rules! dispatch {
+    ($kind:expr, $server:ident => $body:expr) => {
+        match $kind {
+            ServerKind::Patent($server) => $body,
+            ServerKind::Hardened($server) => $body,
         }
     };
 }
@@ -124,17 +122,17 @@ impl Server {
 
     /// Returns the server's current job counts.
     pub fn view(&self) -> NodeView {
-        of!(&self.0, server => server.view())
+        dispatch!(&self.0, server => server.view())
     }
 
     /// Returns the number of jobs that are waiting for a line.
     pub fn waiting_for_line(&self) -> usize {
-        of!(&self.0, server => server.waiting_for_line()).unwrap_or_default()
+        dispatch!(&self.0, server => server.waiting_for_line()).unwrap_or_default()
     }
 
     /// Returns the peer that this server believes to hold the replica of `job`.
     pub fn counts_on(&self, job: JobId) -> Option<ServerId> {
-        of!(&self.0, server => server.counts_on(job))
+        dispatch!(&self.0, server => server.counts_on(job))
     }
 
     #[cfg(test)]
@@ -147,7 +145,7 @@ impl Server {
 
     #[cfg(test)]
     fn has_job(&self, id: JobId) -> bool {
-        of!(&self.0, server => server.has_job(id))
+        dispatch!(&self.0, server => server.has_job(id))
     }
 }
 
@@ -178,11 +176,11 @@ impl Protocol for Server {
     }
 
     fn waiting_for_line(&self) -> Option<usize> {
-        of!(&self.0, server => server.waiting_for_line())
+        dispatch!(&self.0, server => server.waiting_for_line())
     }
 
     fn next_for_line(&self) -> Option<(u8, JobId)> {
-        of!(&self.0, server => server.next_for_line())
+        dispatch!(&self.0, server => server.next_for_line())
     }
 
     fn counts_on(&self, job: JobId) -> Option<ServerId> {
@@ -194,11 +192,11 @@ impl Protocol for Server {
     }
 
     fn view_of(&self, id: ServerId) -> NodeView {
-        of!(&self.0, server => server.view_of(id))
+        dispatch!(&self.0, server => server.view_of(id))
     }
 
     fn foresee(&mut self, id: ServerId, part: Option<Part>, out: &mut impl Outbox) {
-        of!(&mut self.0, server => server.foresee(id, part, out));
+        dispatch!(&mut self.0, server => server.foresee(id, part, out));
     }
 
     fn timeless(rules: Rules) -> Rules {
@@ -208,15 +206,15 @@ impl Protocol for Server {
     }
 
     fn heartbeat(&self) -> Option<Message> {
-        of!(&self.0, server => server.heartbeat())
+        dispatch!(&self.0, server => server.heartbeat())
     }
 
     fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool {
-        of!(&self.0, server => server.heeds(peer, heartbeat))
+        dispatch!(&self.0, server => server.heeds(peer, heartbeat))
     }
 
     fn owns(&self, job: JobId) -> bool {
-        of!(&self.0, server => server.owns(job))
+        dispatch!(&self.0, server => server.owns(job))
     }
 
     fn stays_idle(
@@ -238,43 +236,43 @@ impl Protocol for Server {
     }
 
     fn begin_anew(&mut self) {
-        of!(&mut self.0, server => server.begin_anew());
+        dispatch!(&mut self.0, server => server.begin_anew());
     }
 
     fn forget(&mut self) {
-        of!(&mut self.0, server => server.forget());
+        dispatch!(&mut self.0, server => server.forget());
     }
 
     fn heard(&self, peer: ServerId) -> HandoverId {
-        of!(&self.0, server => server.heard(peer))
+        dispatch!(&self.0, server => server.heard(peer))
     }
 
     fn forget_heard(&mut self, peer: ServerId) {
-        of!(&mut self.0, server => server.forget_heard(peer));
+        dispatch!(&mut self.0, server => server.forget_heard(peer));
     }
 
     fn ignores_call_to(&self, peer: ServerId) -> bool {
-        of!(&self.0, server => server.ignores_call_to(peer))
+        dispatch!(&self.0, server => server.ignores_call_to(peer))
     }
 
     fn renumbers(&self) -> bool {
-        of!(&self.0, server => server.renumbers())
+        dispatch!(&self.0, server => server.renumbers())
     }
 
     fn rounds_mut(&mut self, own_id: ServerId, visit: &mut impl FnMut(ServerId, &mut HandoverId)) {
-        of!(&mut self.0, server => server.rounds_mut(own_id, visit));
+        dispatch!(&mut self.0, server => server.rounds_mut(own_id, visit));
     }
 
     fn rounds(&self, own_id: ServerId, visit: &mut impl FnMut(ServerId, &HandoverId)) {
-        of!(&self.0, server => server.rounds(own_id, visit));
+        dispatch!(&self.0, server => server.rounds(own_id, visit));
     }
 
     fn last_round(&self) -> Option<HandoverId> {
-        of!(&self.0, server => server.last_round())
+        dispatch!(&self.0, server => server.last_round())
     }
 
     fn last_round_mut(&mut self) -> Option<&mut HandoverId> {
-        of!(&mut self.0, server => server.last_round_mut())
+        dispatch!(&mut self.0, server => server.last_round_mut())
     }
 
     fn take_place_of(&mut self, other: &Self, rename: &impl Fn(ServerId) -> ServerId) {
@@ -291,7 +289,7 @@ impl Protocol for Server {
     }
 
     fn terms(&self, visit: &mut impl FnMut(Term)) {
-        of!(&self.0, server => server.terms(visit));
+        dispatch!(&self.0, server => server.terms(visit));
     }
 }
 

@@ -11,14 +11,14 @@ use crate::units::{Span, Time};
 pub use crate::compat::record_causes::*;
 
 macro_rules! causes {
-    ($($(#[doc = $about:literal])* $cause:ident $name:literal $words:literal,)*) => {
+    ($($(#[doc = $doc:literal])* $cause:ident $name:literal $story_text:literal,)*) => {
         /// The activity or wait to which a fax's time is attributed. Time lost to a failed part
         /// counts as [`Cause::Down`], whatever the fax appears to wait for. A fax that lacks both a
         /// line and a channel counts as waiting for a line.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         #[non_exhaustive]
         pub enum Cause {
-            $($(#[doc = $about])* $cause,)*
+            $($(#[doc = $doc])* $cause,)*
         }
 
         impl Cause {
@@ -35,7 +35,7 @@ macro_rules! causes {
             /// Returns the wording used in stories.
             pub(crate) const fn story_words(self) -> &'static str {
                 match self {
-                    $(Self::$cause => $words,)*
+                    $(Self::$cause => $story_text,)*
                 }
             }
         }
@@ -73,33 +73,33 @@ causes! {
     SecondCopy "copy" "a second copy",
 }
 
-macro_rules! ends {
-    ($($(#[doc = $about:literal])* $end:ident $name:literal $words:literal,)*) => {
+macro_rules! failure_reasons {
+    ($($(#[doc = $doc:literal])* $reason:ident $name:literal $story_text:literal,)*) => {
         /// The reason why a fax was not delivered.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         #[non_exhaustive]
         pub enum FailureReason {
-            $($(#[doc = $about])* $end,)*
+            $($(#[doc = $doc])* $reason,)*
         }
 
         impl FailureReason {
             /// Returns the name used in output files.
             pub(crate) const fn name(self) -> &'static str {
                 match self {
-                    $(Self::$end => $name,)*
+                    $(Self::$reason => $name,)*
                 }
             }
 
             /// Returns the wording used in stories.
             pub(crate) const fn story_words(self) -> &'static str {
                 match self {
-                    $(Self::$end => $words,)*
+                    $(Self::$reason => $story_text,)*
                 }
             }
         }
     };
 }
-ends! {
+failure_reasons! {
     /// The fax expired before it was sent or read.
     Expired "expired" "the time was over (`expires-after`)",
     /// The destination was busy at the last permitted call attempt.

@@ -1,7 +1,7 @@
 //! The trace events of a run, which observers receive and from which reports are built.
 
 use super::causes::Cause;
-use crate::ids::{FacsimileId, JobId, Part as Failing, ServerId, TerminalId, TrunkId};
+use crate::ids::{FacsimileId, JobId, Part as FailingPart, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::Session;
 use crate::protocol::{CallEnd, Medium, Message, Node, Part, Parts, Timer};
 use crate::units::{Span, Time};
@@ -325,7 +325,7 @@ pub enum TraceEvent {
     /// A part fails, or stops as planned.
     FaultBegins {
         /// The affected part.
-        part: Failing,
+        part: FailingPart,
         /// For a line, its zero-based number. For a whole server, `Some` means a pause and `None` a
         /// stop.
         line: Option<u32>,
@@ -337,7 +337,7 @@ pub enum TraceEvent {
     /// A part works normally again.
     Repaired {
         /// The repaired part.
-        part: Failing,
+        part: FailingPart,
         /// For a line, its zero-based number. For a whole server, `Some` means a pause and `None` a
         /// stop.
         line: Option<u32>,
@@ -355,12 +355,12 @@ pub enum TraceEvent {
 impl TraceEvent {
     /// Returns the event for a server that freezes.
     pub(crate) const fn pause_started(server: ServerId) -> Self {
-        Self::FaultBegins { part: Failing::Server(server), line: Some(0) }
+        Self::FaultBegins { part: FailingPart::Server(server), line: Some(0) }
     }
 
     /// Returns the event for a frozen server that resumes.
     pub(crate) const fn pause_ended(server: ServerId) -> Self {
-        Self::Repaired { part: Failing::Server(server), line: Some(0) }
+        Self::Repaired { part: FailingPart::Server(server), line: Some(0) }
     }
 }
 
@@ -385,7 +385,7 @@ pub(crate) enum AnnotationKind {
         /// Whether only the result report was duplicated.
         is_result: bool,
         /// A part that was down while the fax was in flight.
-        failed_part: Option<Failing>,
+        failed_part: Option<FailingPart>,
     },
 }
 
@@ -405,7 +405,7 @@ pub(crate) enum Obstacle {
     /// All working channels are busy. Names the trunk if it is known.
     Channels(Option<TrunkId>),
     /// This part is down, and nothing can replace it.
-    Outage(Failing),
+    Outage(FailingPart),
     /// A peer is up, but `failover` is off.
     NoFailover,
     /// The disk of this server is full.

@@ -9,7 +9,7 @@ use super::names::NAME_PATTERN;
 use super::parsers::{ValueParser, boolean, choice, instant, integer, one_or_many, quantity, text};
 use super::reader::ScenarioReader;
 use super::section::section;
-use super::tree::{Node as Value, Value as Content};
+use super::tree::{self, Value};
 use crate::protocol::Node;
 pub use crate::record::events::MessageFault;
 use crate::units::{Span, Time};
@@ -75,8 +75,8 @@ impl ValueParser for NodeNameParser {
         "the name of a server or client".to_owned()
     }
 
-    fn read(&self, node: &Value, reader: &ScenarioReader) -> Result<Node, ScenarioError> {
-        let Content::Text(text) = &node.value else {
+    fn read(&self, node: &tree::Node, reader: &ScenarioReader) -> Result<Node, ScenarioError> {
+        let Value::Text(text) = &node.value else {
             return Err(reader.type_error(node, &self.expected()));
         };
         let kinds = [EntityKind::Server, EntityKind::Terminal, EntityKind::Queue];

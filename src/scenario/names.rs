@@ -64,12 +64,12 @@ pub(super) trait EntityId: Copy + From<usize> {
     const KIND: EntityKind;
 }
 
-macro_rules! identity {
+macro_rules! impl_entity_id {
     ($($id:ident is $kind:ident),*) => {
         $(impl EntityId for $id { const KIND: EntityKind = EntityKind::$kind; })*
     };
 }
-identity!(
+impl_entity_id!(
     LanId is Lan,
     BridgeId is Bridge,
     ServerId is Server,

@@ -161,17 +161,17 @@ impl KeyDescription {
 /// and the reader, and returns the output or an error. Fields in a trailing `with` block are not
 /// keys; `function` fills them in.
 macro_rules! section {
-    ($(#[doc = $about:literal])* $vis:vis struct $name:ident $(=> $output:ty, $resolve:path)? {
-        $($(#[doc = $doc:literal])* $field:ident: $type:ty = $shape:expr,
+    ($(#[doc = $section_doc:literal])* $vis:vis struct $name:ident $(=> $output:ty, $resolve:path)? {
+        $($(#[doc = $doc:literal])* $field:ident: $type:ty = $parser:expr,
             $presence:ident $($default:literal)?;)*
     } $(with {
-        $($(#[doc = $more_doc:literal])* $more:ident: $more_type:ty,)*
+        $($(#[doc = $extra_doc:literal])* $extra:ident: $extra_type:ty,)*
     })?) => {
-        $(#[doc = $about])*
+        $(#[doc = $section_doc])*
         #[derive(Clone, Debug, PartialEq)]
         $vis struct $name {
             $($(#[doc = $doc])* $vis $field: $type,)*
-            $($($(#[doc = $more_doc])* $vis $more: $more_type,)*)?
+            $($($(#[doc = $extra_doc])* $vis $extra: $extra_type,)*)?
         }
 
         impl $crate::scenario::section::Section for $name {
@@ -180,10 +180,10 @@ macro_rules! section {
             fn description() -> $crate::scenario::section::SectionDescription {
                 use $crate::scenario::section;
                 section::SectionDescription {
-                    doc: concat!($($about),*).trim().to_owned(),
+                    doc: concat!($($section_doc),*).trim().to_owned(),
                     keys: vec![$(section::section!(
                         @key $presence, stringify!($field), concat!($($doc),*),
-                        std::marker::PhantomData::<$type>, &$shape $(, $default)?
+                        std::marker::PhantomData::<$type>, &$parser $(, $default)?
                     ),)*],
                 }
             }
@@ -193,28 +193,28 @@ macro_rules! section {
                 reader: &$crate::scenario::reader::ScenarioReader,
             ) -> Result<Self::Output, $crate::scenario::error::ScenarioError> {
                 reader.reject_unknown_fields(table, &[$(stringify!($field)),*])?;
-                let read = Self {
+                let parsed = Self {
                     $($field: $crate::scenario::section::section!(
-                        @read $presence, reader, table, stringify!($field), &$shape
+                        @read $presence, reader, table, stringify!($field), &$parser
                         $(, $default)?
                     )?,)*
-                    $($($more: Default::default(),)*)?
+                    $($($extra: Default::default(),)*)?
                 };
-                $crate::scenario::section::section!(@resolve read, table, reader $(, $resolve)?)
+                $crate::scenario::section::section!(@resolve parsed, table, reader $(, $resolve)?)
             }
         }
     };
     (@output) => { Self };
     (@output $output:ty) => { $output };
-    (@resolve $read:ident, $table:ident, $reader:ident) => { Ok($read) };
-    (@resolve $read:ident, $table:ident, $reader:ident, $resolve:path) => {
-        $resolve($read, $table, $reader)
+    (@resolve $parsed:ident, $table:ident, $reader:ident) => { Ok($parsed) };
+    (@resolve $parsed:ident, $table:ident, $reader:ident, $resolve:path) => {
+        $resolve($parsed, $table, $reader)
     };
-    (@key required, $($about:expr),*) => { section::KeyDescription::new(section::Presence::Required, $($about),*) };
-    (@key filled, $($about:expr),*) => { section::KeyDescription::new(section::Presence::Filled, $($about),*) };
-    (@key optional, $($about:expr),*) => { section::KeyDescription::optional($($about),*) };
-    (@key default, $field:expr, $doc:expr, $type:expr, $shape:expr, $default:literal) => {
-        section::KeyDescription::new(section::Presence::Default($default), $field, $doc, $type, $shape)
+    (@key required, $($args:expr),*) => { section::KeyDescription::new(section::Presence::Required, $($args),*) };
+    (@key filled, $($args:expr),*) => { section::KeyDescription::new(section::Presence::Filled, $($args),*) };
+    (@key optional, $($args:expr),*) => { section::KeyDescription::optional($($args),*) };
+    (@key default, $field:expr, $doc:expr, $type:expr, $parser:expr, $default:literal) => {
+        section::KeyDescription::new(section::Presence::Default($default), $field, $doc, $type, $parser)
     };
     (@read required, $reader:ident, $($rest:expr),*) => { $reader.required($($rest),*) };
     (@read optional, $reader:ident, $($rest:expr),*) => { $reader.optional($($rest),*) };

@@ -1,15 +1,15 @@
 //! The names of the built-in selection strategies.
 
 /// Pairs each strategy name with the full names of the two policies that can use it.
-macro_rules! with_choices {
-    ($($choose:literal),*) => {
-        [$(($choose, [concat!("seed/", $choose), concat!("hardened/", $choose)])),*]
+macro_rules! with_policy_names {
+    ($($strategy:literal),*) => {
+        [$(($strategy, [concat!("seed/", $strategy), concat!("hardened/", $strategy)])),*]
     };
 }
 
 /// The built-in strategies for selecting a helper, each with its `seed/` and `hardened/` policy
 /// name.
-pub(super) const STRATEGIES: [(&str, [&str; 2]); 10] = with_choices![
+pub(super) const STRATEGIES: [(&str, [&str; 2]); 10] = with_policy_names![
     "first-offer",
     "nearest",
     "most-free",

@@ -45,8 +45,6 @@ pub(crate) use metrics::windows::measure_probes;
 #[doc(hidden)]
 pub use crate::compat::simulation::*;
 
-/// An alias of [`TraceEvent`], kept for compatibility.
-pub use observer::TraceEvent as Happening;
 pub use observer::{
     CallParties, Departure, DialAttempt, DialOutcome, FinishedCall, Observer, Settlement, Step,
     Takeover, TraceEvent,

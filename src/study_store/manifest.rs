@@ -12,7 +12,7 @@ use tempfile::NamedTempFile;
 use super::StoreError;
 use super::fingerprint::{fingerprint, fingerprint_with_text};
 use super::journal::read_headers;
-use crate::experiment::Source as Text;
+use crate::experiment::Source;
 use crate::experiment::design::Design;
 use crate::record::metrics;
 use crate::record::revision::REVISION;
@@ -255,7 +255,7 @@ impl StudyManifest {
         let path = folder.join(&self.scenario);
         let loaded = load(&path, &Overrides::default()).ok()?;
         let name = path.display().to_string();
-        let source = Text { name: &name, text: loaded.text() };
+        let source = Source { name: &name, text: loaded.text() };
         let rules: Vec<_> = plan.rules.iter().map(String::as_str).collect();
         let metrics: Vec<_> = plan.metrics.iter().map(|metric| metric.name.as_str()).collect();
         let variations = plan.variations.clone();

@@ -12,8 +12,8 @@ use super::node::DynNode;
 use super::registered::RegisteredProtocol;
 use super::{BUILT_IN_POLICIES, PolicyInfo, Rules, SharedQueueSettings};
 use crate::protocol::{
-    ClusterLayout, PatentSettings, Protocol, RankedSettings, Rules as Servers, SelectionStrategy,
-    hardened, ideal_pool, intern, patent, shared_queue,
+    ClusterLayout, PatentSettings, Protocol, RankedSettings, Rules as ServerRules,
+    SelectionStrategy, hardened, ideal_pool, intern, patent, shared_queue,
 };
 
 /// A protocol in the registry: its name, its description, and a function that builds it from its
@@ -28,17 +28,23 @@ pub struct Entry {
 /// The built-in protocols. To add one, append `Entry::new::<NodeType>(name, description)`, as
 /// downstream code would.
 static BUILT_IN: &[Entry] = &[
-    Entry::built_in(BUILT_IN_POLICIES[0], |_, it| require_no_settings(it, Servers::Conventional)),
+    Entry::built_in(BUILT_IN_POLICIES[0], |_, it| {
+        require_no_settings(it, ServerRules::Conventional)
+    }),
     Entry::built_in(BUILT_IN_POLICIES[1], |_, it| {
-        Ok(Servers::Seed(from_json::<PatentSettings>(it)?).into())
+        Ok(ServerRules::Seed(from_json::<PatentSettings>(it)?).into())
     }),
     Entry::built_in(BUILT_IN_POLICIES[2], |_, it| {
-        Ok(Servers::from(from_json::<hardened::Settings>(it)?).into())
+        Ok(ServerRules::from(from_json::<hardened::Settings>(it)?).into())
     }),
-    Entry::built_in(BUILT_IN_POLICIES[3], |_, it| require_no_settings(it, Servers::StaticProxy)),
-    Entry::built_in(BUILT_IN_POLICIES[4], |_, it| require_no_settings(it, Servers::OrderedList)),
+    Entry::built_in(BUILT_IN_POLICIES[3], |_, it| {
+        require_no_settings(it, ServerRules::StaticProxy)
+    }),
+    Entry::built_in(BUILT_IN_POLICIES[4], |_, it| {
+        require_no_settings(it, ServerRules::OrderedList)
+    }),
     Entry::built_in(BUILT_IN_POLICIES[5], |_, it| {
-        Ok(Servers::Ranked(from_json::<RankedSettings>(it)?).into())
+        Ok(ServerRules::Ranked(from_json::<RankedSettings>(it)?).into())
     }),
     Entry::built_in(BUILT_IN_POLICIES[6], |_, it| {
         Ok(Rules::SharedQueue(from_json::<SharedQueueSettings>(it)?))
@@ -184,7 +190,7 @@ impl Rules {
     #[must_use]
     pub fn timeless(self) -> Self {
         if let Some(settings) = self.full_hardened_settings() {
-            return Servers::from(settings.with_uniform_durations()).into();
+            return ServerRules::from(settings.with_uniform_durations()).into();
         }
         match self {
             Self::SharedQueue(settings) => {
@@ -198,12 +204,12 @@ impl Rules {
     /// Returns the name used in scenarios, without the selection strategy.
     pub const fn name(&self) -> &'static str {
         let index = match self {
-            Self::Servers(Servers::Conventional) => 0,
-            Self::Servers(Servers::Seed(_)) => 1,
-            Self::Servers(Servers::Hardened(_) | Servers::HardenedWith(_)) => 2,
-            Self::Servers(Servers::StaticProxy) => 3,
-            Self::Servers(Servers::OrderedList) => 4,
-            Self::Servers(Servers::Ranked(_)) => 5,
+            Self::Servers(ServerRules::Conventional) => 0,
+            Self::Servers(ServerRules::Seed(_)) => 1,
+            Self::Servers(ServerRules::Hardened(_) | ServerRules::HardenedWith(_)) => 2,
+            Self::Servers(ServerRules::StaticProxy) => 3,
+            Self::Servers(ServerRules::OrderedList) => 4,
+            Self::Servers(ServerRules::Ranked(_)) => 5,
             Self::SharedQueue(_) => 6,
             Self::IdealPool => 7,
             Self::Registered(protocol) => return protocol.name(),
@@ -214,7 +220,7 @@ impl Rules {
     /// Returns the strategy for selecting a helper, if the policy asks peers for help.
     pub const fn choose(&self) -> Option<SelectionStrategy> {
         match self {
-            Self::Servers(Servers::Seed(settings)) => Some(settings.choose),
+            Self::Servers(ServerRules::Seed(settings)) => Some(settings.choose),
             Self::Servers(rules) => match rules.hardened() {
                 Some(settings) => Some(settings.choose),
                 None => None,
@@ -259,8 +265,8 @@ impl Rules {
             return to_json(&settings);
         }
         match self {
-            Self::Servers(Servers::Seed(settings)) => to_json(settings),
-            Self::Servers(Servers::Ranked(settings)) => to_json(settings),
+            Self::Servers(ServerRules::Seed(settings)) => to_json(settings),
+            Self::Servers(ServerRules::Ranked(settings)) => to_json(settings),
             Self::Servers(_) | Self::IdealPool => json!({}),
             Self::SharedQueue(settings) => to_json(settings),
             Self::Registered(protocol) => protocol.settings().clone(),

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use super::TestError;
 use crate::ordering::StableSort as _;
 use crate::report::origin;
-use crate::study_store::manifest::MANIFEST_FILE as STUDY;
+use crate::study_store::manifest::MANIFEST_FILE;
 
 /// The file extension of golden records.
 pub(crate) const GOLDEN_EXTENSION: &str = "golden";
@@ -93,7 +93,7 @@ fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io
 /// Returns whether faxsim wrote `folder`. Such a folder has a copy of a scenario, but not of the
 /// files that the scenario refers to.
 fn is_output_folder(folder: &Path) -> bool {
-    let manifests = [STUDY, origin::FILE].map(|name| fs::read_to_string(folder.join(name)));
+    let manifests = [MANIFEST_FILE, origin::FILE].map(|name| fs::read_to_string(folder.join(name)));
     let mut parsed = manifests.iter().flatten().filter_map(|text| serde_json::from_str(text).ok());
     parsed.any(|origin: serde_json::Value| origin["program"] == "faxsim")
 }

@@ -21,7 +21,7 @@ use crate::simulation::Progress;
 use crate::trace::{RunDriver, RunError, TraceError};
 pub(crate) use cases::{TestSuite, filter_checks};
 pub(crate) use charts::failure_charts;
-pub(crate) use evaluate::{CulpritFax, run_checks as run};
+pub(crate) use evaluate::{CulpritFax, run_checks};
 pub(crate) use find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, find_scenarios};
 pub(crate) use runs::RunOutput;
 

@@ -294,7 +294,7 @@ fn write<Q: Quantity>(base: u64, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     f.pad(&format!("{number} {unit}"))
 }
 
-macro_rules! written {
+macro_rules! impl_text_conversions {
     ($($quantity:ident),*) => {$(
         impl fmt::Display for $quantity {
             /// The shortest exact form, such as "1.5 s" or "64 KiB".
@@ -339,7 +339,7 @@ impl<Q: Quantity> Visitor<'_> for QuantityVisitor<Q> {
     }
 }
 
-written!(Span, Octets, BitRate, EventRate, Erlangs);
+impl_text_conversions!(Span, Octets, BitRate, EventRate, Erlangs);
 
 #[cfg(test)]
 mod tests {

@@ -77,18 +77,18 @@ pub(crate) struct Variant {
 
 /// Defines one test per variant, and the table `VARIANTS` of all of them.
 macro_rules! sequences {
-    ($($(#[$about:meta])* $test:ident {
+    ($($(#[$attribute:meta])* $test:ident {
         scenario: $scenario:literal, change: $change:literal, set: [$($set:literal),* $(,)?],
-        $(append: $append:literal,)? detects: [$($break:ident),+],
+        $(append: $append:literal,)? detects: [$($regression:ident),+],
     })+) => {
         pub(crate) const VARIANTS: &[$crate::patent_sequences::golden::Variant] = &[$($crate::patent_sequences::golden::Variant {
             scenario: $scenario,
             change: $change,
             set: &[$($set),*],
             append: concat!($($append)?),
-            detects: &[$($crate::patent_sequences::golden::Regression::$break),+],
+            detects: &[$($crate::patent_sequences::golden::Regression::$regression),+],
         }),+];
-        $($(#[$about])* #[test] fn $test() {
+        $($(#[$attribute])* #[test] fn $test() {
             let is_match = |it: &&$crate::patent_sequences::golden::Variant| {
                 (it.scenario, it.change) == ($scenario, $change)
             };

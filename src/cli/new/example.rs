@@ -21,7 +21,7 @@ struct Example {
     logs: &'static [(&'static str, &'static str)],
 }
 
-macro_rules! shipped {
+macro_rules! include_scenario {
     ($($path:literal),+) => {
         include_str!(concat!("../../../scenarios/", $($path),+))
     };
@@ -29,10 +29,10 @@ macro_rules! shipped {
 
 macro_rules! example {
     ($name:literal) => {
-        Example { name: $name, text: shipped!($name, ".toml"), letters: None, logs: &[] }
+        Example { name: $name, text: include_scenario!($name, ".toml"), letters: None, logs: &[] }
     };
     ($name:literal, letters) => {
-        Example { letters: Some(shipped!($name, ".letters")), ..example!($name) }
+        Example { letters: Some(include_scenario!($name, ".letters")), ..example!($name) }
     };
 }
 
@@ -46,8 +46,8 @@ const EXAMPLES: &[Example] = &[
     example!("hardened/list-of-servers"),
     Example {
         logs: &[
-            ("north.xferfaxlog", shipped!("replay/north.xferfaxlog")),
-            ("south.xferfaxlog", shipped!("replay/south.xferfaxlog")),
+            ("north.xferfaxlog", include_scenario!("replay/north.xferfaxlog")),
+            ("south.xferfaxlog", include_scenario!("replay/south.xferfaxlog")),
         ],
         ..example!("replay/hylafax")
     },

@@ -10,8 +10,8 @@ use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{CapacityRequest, plan_capacity, situations};
 use crate::experiment::criteria::Targets;
 use crate::record::capacity::{CapacityPlan, OutageTarget, SituationKind};
-use crate::report::page::{self, capacity as page_of_answer};
-use crate::report::{capacity as words, json};
+use crate::report::page;
+use crate::report::{capacity, json};
 use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::study_store::fingerprint::fingerprint;
 use crate::what_if::PageInput;
@@ -47,7 +47,7 @@ impl Plan {
         if let Some(mut report) = report {
             let name = self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy();
             let title = &loaded.scenario.title;
-            let source = page_of_answer::ScenarioSource { title, name: &name, text: loaded.text() };
+            let source = page::capacity::ScenarioSource { title, name: &name, text: loaded.text() };
             let page_options = PageInput {
                 targets: self.targets.clone(),
                 choose: self.choose.clone(),
@@ -58,13 +58,13 @@ impl Plan {
                 report.add_text(page::WHAT_IF_FILE, &page)?;
             }
             report.finish(&[], |(command, files)| {
-                page_of_answer::html(&answer, &source, command, files)
+                page::capacity::html(&answer, &source, command, files)
             })?;
         }
         screen::print(&if self.json {
             json::plan::render_plan(&answer)
         } else {
-            words::render_text(&answer)
+            capacity::render_text(&answer)
         })?;
         if let (Some(path), true) = (&self.report, self.open) {
             screen::open(&path.join(page::FILE))?;

@@ -96,7 +96,8 @@ impl Test {
         }
         let command = self.command_line(&subjects);
         let report = self.report.start(&command)?;
-        let (mut checks, times, faxes) = test_runner::run(&ConsoleDriver, &subjects, self.bless)?;
+        let (mut checks, times, faxes) =
+            test_runner::run_checks(&ConsoleDriver, &subjects, self.bless)?;
         for check in &mut checks {
             check.report = screen::with_program_name(&check.report).into_owned();
         }

@@ -12,13 +12,13 @@ use serde::{Deserialize, Serialize};
 /// Defines the `Mutant` enum from a list of variants and names. Each variant's doc comment also
 /// serves as its description at run time.
 macro_rules! mutants {
-    ($($(#[doc = $fault:literal])+ $mutant:ident = $name:literal,)*) => {
+    ($($(#[doc = $description:literal])+ $mutant:ident = $name:literal,)*) => {
         /// A small bug that can be injected into the `hardened` protocol.
         #[derive(
             Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
         )]
         pub enum Mutant {
-            $($(#[doc = $fault])+ #[serde(rename = $name)] $mutant,)*
+            $($(#[doc = $description])+ #[serde(rename = $name)] $mutant,)*
         }
 
         impl Mutant {
@@ -35,7 +35,7 @@ macro_rules! mutants {
             /// Returns a one-sentence description of the bug.
             pub const fn fault(self) -> &'static str {
                 match self {
-                    $(Self::$mutant => concat!($($fault),+).trim_ascii(),)*
+                    $(Self::$mutant => concat!($($description),+).trim_ascii(),)*
                 }
             }
         }

@@ -9,17 +9,17 @@ use crate::ids::ServerId;
 use crate::protocol::message::HandoverId;
 
 /// Generates the same traversal for shared and for mutable references.
-macro_rules! walk {
-    ($server:ident, $hand_over:ident, $job:ident, $iter:ident, $($reference:tt)+) => {
+macro_rules! define_round_visitors {
+    ($visit_server:ident, $visit_handover:ident, $visit_job:ident, $iter:ident, $($reference:tt)+) => {
         impl Server {
             /// Visits every round number, with its issuer, except the `last_round` counter.
-            pub(super) fn $server(
+            pub(super) fn $visit_server(
                 $($reference)+ self,
                 visit: &mut impl FnMut(ServerId, $($reference)+ HandoverId),
             ) {
                 let own_id = self.setup.id;
                 for job in self.jobs.$iter() {
-                    $job(job, own_id, visit);
+                    $visit_job(job, own_id, visit);
                 }
                 for round in $($reference)+ self.open_rounds {
                     visit(own_id, round);
@@ -34,7 +34,7 @@ macro_rules! walk {
             }
         }
 
-        fn $hand_over(
+        fn $visit_handover(
             handover: $($reference)+ Handover,
             own_id: ServerId,
             visit: &mut impl FnMut(ServerId, $($reference)+ HandoverId),
@@ -45,7 +45,7 @@ macro_rules! walk {
             }
         }
 
-        fn $job(
+        fn $visit_job(
             job: $($reference)+ Job,
             own_id: ServerId,
             visit: &mut impl FnMut(ServerId, $($reference)+ HandoverId),
@@ -55,12 +55,12 @@ macro_rules! walk {
             }
             match $($reference)+ job.task {
                 Task::Send(outbound) => match $($reference)+ outbound.phase {
-                    SendPhase::HandingOver(handover) => $hand_over(handover, own_id, visit),
+                    SendPhase::HandingOver(handover) => $visit_handover(handover, own_id, visit),
                     SendPhase::AtHelper(link) => visit(own_id, $($reference)+ link.round),
                     _ => {}
                 },
                 Task::Receive(inbound) => match $($reference)+ inbound.location {
-                    DocumentLocation::HandingOver(handover) => $hand_over(handover, own_id, visit),
+                    DocumentLocation::HandingOver(handover) => $visit_handover(handover, own_id, visit),
                     DocumentLocation::AtHelper(link) => visit(own_id, $($reference)+ link.round),
                     DocumentLocation::Local => {}
                 },
@@ -78,5 +78,5 @@ macro_rules! walk {
     };
 }
 
-walk!(visit_rounds, visit_handover, visit_job, iter, &);
-walk!(visit_rounds_mut, visit_handover_mut, visit_job_mut, iter_mut, &mut);
+define_round_visitors!(visit_rounds, visit_handover, visit_job, iter, &);
+define_round_visitors!(visit_rounds_mut, visit_handover_mut, visit_job_mut, iter_mut, &mut);

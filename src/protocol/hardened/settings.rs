@@ -10,7 +10,7 @@ use crate::units::Span;
 /// Defines a struct with the settings of the stable public API, plus the additional fields given in
 /// braces.
 macro_rules! hardened_settings {
-    ($vis:vis struct $name:ident { $($later:tt)* }) => {
+    ($vis:vis struct $name:ident { $($extra_fields:tt)* }) => {
         settings! {
             /// Settings of the `hardened` policy.
             $vis struct $name {
@@ -44,7 +44,7 @@ macro_rules! hardened_settings {
                 /// Redundancy: the number of disks that must hold a fax before it is accepted. 1, or 2 for replication
                 /// to a mirror on a peer.
                 copies: u32 = 1, Integer(1, 2);
-                $($later)*
+                $($extra_fields)*
                 /// Delivery guarantee for a fax in doubt, which the remote fax machine may or may not have received:
                 /// resend it and risk a duplicate (`at-least-once`), or do not and risk that it is never delivered
                 /// (`at-most-once`).
@@ -79,8 +79,8 @@ hardened_settings! {
 
 /// Copies the fields of [`Section`] from one type to the other.
 macro_rules! convert {
-    ($from:ident: $source:ident => $target:ident { $($rest:tt)* }) => {{
-        let $source { answer_time, when_congested, lease, ask_again_after, ask_in_turn, waits_at, confirm_after, check_after, heartbeat, misses, copies, delivery, give_up_after, keep_pages, mutant, choose, .. } = $from;
+    ($value:ident: $source:ident => $target:ident { $($rest:tt)* }) => {{
+        let $source { answer_time, when_congested, lease, ask_again_after, ask_in_turn, waits_at, confirm_after, check_after, heartbeat, misses, copies, delivery, give_up_after, keep_pages, mutant, choose, .. } = $value;
         $target { answer_time, when_congested, lease, ask_again_after, ask_in_turn, waits_at, confirm_after, check_after, heartbeat, misses, copies, delivery, give_up_after, keep_pages, mutant, choose, $($rest)* }
     }};
 }

@@ -1,4 +1,4 @@
-//! Serializes a recording for the player script, `film.js`.
+//! Serializes a recording for the player script, `animation.js`.
 //!
 //! To keep the page small, tables are flat lists of integers, each row starts with the time since
 //! the previous row, and strings are interned.

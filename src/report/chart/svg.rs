@@ -13,7 +13,7 @@ use crate::report::format;
 
 /// The style sheet for charts. A page includes it once; a standalone file embeds its own copy.
 pub(crate) static STYLE: LazyLock<String> =
-    LazyLock::new(|| palette::css_variables() + include_str!("picture.css"));
+    LazyLock::new(|| palette::css_variables() + include_str!("svg.css"));
 
 /// The fill pattern that marks outages. A page includes it once; a standalone file embeds its own
 /// copy.

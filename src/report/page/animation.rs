@@ -10,8 +10,8 @@ use crate::report::format;
 /// The page's file name.
 pub(crate) const FILE: &str = "film.html";
 
-const STYLE: &str = include_str!("../animation/film.css");
-const SCRIPT: &str = include_str!("../animation/film.js");
+const STYLE: &str = include_str!("../animation/animation.css");
+const SCRIPT: &str = include_str!("../animation/animation.js");
 
 /// Renders a link to the animation, if its page is among `files`.
 pub(super) fn link(files: &[&str]) -> Markup {

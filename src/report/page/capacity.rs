@@ -15,14 +15,14 @@ use crate::report::capacity::details::{
 };
 use crate::report::capacity::verdict::{describe_needed, headline, warnings};
 use crate::report::capacity::{
-    TargetLabels, costs as cost_words, format_approx, format_question, format_volume,
-    has_baseline_targets, situation_label, situation_name, spell_out_span,
+    TargetLabels, costs, format_approx, format_question, format_volume, has_baseline_targets,
+    situation_label, situation_name, spell_out_span,
 };
 use crate::report::format::{self, capitalise};
 use crate::report::origin::Command;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
-pub(super) const STYLE: &str = include_str!("answer.css");
+pub(super) const STYLE: &str = include_str!("capacity.css");
 
 /// A headline with more characters is set in smaller type.
 const LONG_HEADLINE: usize = 110;
@@ -427,14 +427,14 @@ pub(super) fn hourly_usage_chart(answer: &CapacityPlan) -> Option<Markup> {
 fn costs_table(answer: &CapacityPlan, costs: &CostAnalysis) -> Markup {
     let is_cheapest = |number| Some(number) == costs.cheapest || costs.undecided.contains(&number);
     html! {
-        h2 { (cost_words::heading(costs)) }
+        h2 { (costs::heading(costs)) }
         table.list {
-            thead { tr { @for heading in cost_words::columns(answer) { th.n { (heading) } } } }
+            thead { tr { @for heading in costs::columns(answer) { th.n { (heading) } } } }
             @for cost in &costs.by_capacity {
-                tr.chosen[is_cheapest(cost.capacity)] { @for it in cost_words::row(costs, cost) { td.n { (it) } } }
+                tr.chosen[is_cheapest(cost.capacity)] { @for it in costs::row(costs, cost) { td.n { (it) } } }
             }
         }
-        @if let Some(note) = cost_words::redial_note(costs) { p.pale { (note) } }
+        @if let Some(note) = costs::redial_note(costs) { p.pale { (note) } }
     }
 }
 

@@ -4,7 +4,7 @@
 use super::context::{StoryContext, handover_key};
 use super::{
     BlockedCallOutcome, CallFailure, CancelReason, JobEnd, JobEvent, MessageKind, NetworkComponent,
-    NetworkEvent, Reachability, Sentence, message as words,
+    NetworkEvent, Reachability, Sentence, StoryMessage,
 };
 use crate::ids::ServerId;
 use crate::protocol::{CallEnd, HandoverSide, Medium, Message, Node, Part, Parts, Request, Timer};
@@ -213,7 +213,7 @@ fn sentence_for_message<'s>(
         _ => {}
     }
     let kind = message_kind(context, *from, *to, message)?;
-    let message = words::StoryMessage {
+    let message = StoryMessage {
         from: sender,
         job: message.job()?.0,
         what: kind,

@@ -1,7 +1,8 @@
 //! Phrases protocol messages as sentences that give the sender, the content, the receivers and the
 //! message letter.
 
-pub use crate::protocol::{CallResult as Outcome, HandoverPurpose, Part};
+use crate::protocol::CallResult;
+pub use crate::protocol::{HandoverPurpose, Part};
 use crate::report::format;
 use crate::units::{DotsPerInch, Octets};
 
@@ -83,7 +84,7 @@ pub enum MessageKind<'a> {
     /// The terminal has received its image.
     Shown,
     /// The result of sending a fax.
-    Report(Outcome),
+    Report(CallResult),
     /// The sender acknowledges a message from the receiver.
     Acknowledgement,
     /// A request for the status of a handover.
@@ -299,16 +300,16 @@ impl CancelReason {
 }
 
 /// Describes the result of sending `job`.
-fn describe_outcome(outcome: Outcome, job: u32) -> String {
+fn describe_outcome(outcome: CallResult, job: u32) -> String {
     let reason = match outcome {
-        Outcome::Sent => return format!("job {job} has been sent"),
-        Outcome::Unknown => return format!("nobody knows whether job {job} has been sent"),
-        Outcome::Busy => "the facsimile was busy",
-        Outcome::NoAnswer => "nobody answered",
-        Outcome::TimedOut => "its time is over",
-        Outcome::Broken => "the call broke",
-        Outcome::NoLine => "no line was idle, and no more documents may wait",
-        Outcome::StorageFailed => "the storage lost it",
+        CallResult::Sent => return format!("job {job} has been sent"),
+        CallResult::Unknown => return format!("nobody knows whether job {job} has been sent"),
+        CallResult::Busy => "the facsimile was busy",
+        CallResult::NoAnswer => "nobody answered",
+        CallResult::TimedOut => "its time is over",
+        CallResult::Broken => "the call broke",
+        CallResult::NoLine => "no line was idle, and no more documents may wait",
+        CallResult::StorageFailed => "the storage lost it",
     };
     format!("job {job} has not been sent: {reason}")
 }
@@ -360,7 +361,7 @@ mod tests {
         let sentences = [
             via_pstn(MessageKind::HandOver(HandoverPurpose::Mirror)),
             via_pstn(MessageKind::Sending),
-            via_pstn(MessageKind::Report(Outcome::Unknown)),
+            via_pstn(MessageKind::Report(CallResult::Unknown)),
         ];
         let expected = [
             "server14 gives server15 a second copy of job 7 by the public line (y).",
@@ -379,7 +380,7 @@ mod tests {
             MessageKind::IntoQueue,
             MessageKind::FromQueue,
             MessageKind::Void(CancelReason::GivenBack),
-            MessageKind::Report(Outcome::Busy),
+            MessageKind::Report(CallResult::Busy),
             MessageKind::Acknowledgement,
             MessageKind::StatusRequest,
             MessageKind::Leaving,

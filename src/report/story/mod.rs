@@ -14,12 +14,9 @@ mod news;
 use std::fmt;
 
 pub(crate) use events::{sentence_for_event, timer_description};
-pub use message::{
-    CancelReason, ContinueReason, HandoverPurpose, MessageKind, Outcome, Part, StoryMessage,
-};
+pub use message::{CancelReason, ContinueReason, HandoverPurpose, MessageKind, Part, StoryMessage};
 pub use news::{
-    BlockedCallOutcome, CallFailure, JobEnd, JobEvent, Mishap, NetworkComponent, NetworkEvent,
-    Reachability,
+    BlockedCallOutcome, CallFailure, JobEnd, JobEvent, NetworkComponent, NetworkEvent, Reachability,
 };
 
 pub(crate) use context::StoryContext;

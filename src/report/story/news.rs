@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::message::{Part, describe_offered_part};
-pub use crate::record::events::MessageFault as Mishap;
+use crate::record::events::MessageFault;
 use crate::report::format;
 
 /// How a job ended.
@@ -48,7 +48,7 @@ pub enum BlockedCallOutcome {
     Waits,
 }
 
-impl fmt::Display for Mishap {
+impl fmt::Display for MessageFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Lost => "gets lost on its way",
@@ -92,7 +92,7 @@ pub enum JobEvent<'a> {
     /// A transfer between servers is aborted: `(from, to)`.
     TransferBroken(&'a str, &'a str),
     /// A message about the job is lost, duplicated or delayed: `(from, to, letter, fault)`.
-    Disturbed(&'a str, &'a str, char, Mishap),
+    Disturbed(&'a str, &'a str, char, MessageFault),
     /// The job moves instantly between servers: `(from, to)`.
     Moved(&'a str, &'a str),
     /// The page with this number is confirmed.

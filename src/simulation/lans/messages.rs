@@ -3,7 +3,7 @@
 //! A server admits a document only when its disk has space for it. Until then the sender is
 //! blocked, as with TCP flow control.
 
-use super::sessions::{Payload, Transfer, server_id as peer};
+use super::sessions::{Payload, Transfer, server_id};
 use crate::ids::{JobId, LanId, ServerId};
 use crate::network::transport::Direction;
 use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Request};
@@ -65,7 +65,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// image.
     fn resend_with_image(&mut self, from: Node, server: ServerId, payload: Payload) {
         let (id, to) = (payload.job(), Node::Server(server));
-        self.discard_partial_document(server, id, peer(from));
+        self.discard_partial_document(server, id, server_id(from));
         match from {
             Node::Server(peer) if !self.faxes.get(id).holders.contains(&peer) => {
                 self.abort_handover_to(peer, server, id);
@@ -232,7 +232,7 @@ impl<O: Observer> Simulation<'_, O> {
             Node::Server(_) if !site.is_up() => true,
             Node::Terminal(_) if !site.accepts_jobs() => false,
             Node::Terminal(_) => self.try_store_submission(server, job, octets),
-            _ => self.try_store(server, job, peer(from), octets),
+            _ => self.try_store(server, job, server_id(from), octets),
         }
     }
 
@@ -313,7 +313,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Delivers a transfer that has arrived and been written, and starts the next one in its
     /// session. Delivery is postponed while the receiver is paused.
     pub(crate) fn complete_transfer(&mut self, token: u32) {
-        let receiver = peer(self.lans.sessions.get(token).to);
+        let receiver = server_id(self.lans.sessions.get(token).to);
         if let Some(until) = receiver.and_then(|server| self.sites[server.index()].paused_until()) {
             let key =
                 self.queue.push_cancellable(until, SimEvent::TransferWritten { transfer: token });
@@ -426,7 +426,7 @@ impl<O: Observer> Simulation<'_, O> {
             let transfer = self.lans.sessions.remove(token);
             session_ids.push(transfer.session_id);
             if let (Some(server), Some(id)) = (holder, transfer.job()) {
-                self.discard_partial_document(server, id, peer(transfer.from));
+                self.discard_partial_document(server, id, server_id(transfer.from));
             }
         }
         // Resume the sessions only after all cancellations, since the next transfer in a session
@@ -450,7 +450,7 @@ impl<O: Observer> Simulation<'_, O> {
                 lans.cancel(now, token, sink);
             });
         }
-        let server = peer(to).filter(|_| payload.is_document())?;
+        let server = server_id(to).filter(|_| payload.is_document())?;
         self.sites[server.index()].admission_queue.remove(session_id, token);
         was_admitted.then_some(server)
     }

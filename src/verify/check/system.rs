@@ -17,8 +17,8 @@ use crate::systems::Rules;
 use crate::verify::invariants;
 use crate::verify::log::{ActionLine, ChosenAction};
 use crate::verify::world::{
-    Action, ActionKind, Budget, ClientState, CrashPoint, Job, JobSpec, Payload, RunState as Runs,
-    Setting, Site, World,
+    Action, ActionKind, Budget, ClientState, CrashPoint, Job, JobSpec, Payload, RunState, Setting,
+    Site, World,
 };
 
 /// The size of the system to check, and its fault and loss budgets.
@@ -398,15 +398,15 @@ impl System {
     pub fn is_quiescent(state: &State) -> bool {
         let world = &state.world;
         let is_healthy_or_gone = |site: &Arc<Site>| match site.state {
-            Runs::Up => {
+            RunState::Up => {
                 site.station.unit_works
                     && site.imaging_works
                     && site.station.storage.is_up()
                     && !site.congested
                     && !site.draining
             }
-            Runs::Down => false,
-            Runs::Gone => true,
+            RunState::Down => false,
+            RunState::Gone => true,
         };
         let is_paused = |id: usize| world.is_paused(id.into());
         world.sites().iter().all(is_healthy_or_gone)

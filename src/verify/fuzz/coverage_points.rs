@@ -12,29 +12,29 @@ use crate::units::{Span, Time};
 pub use crate::compat::verify_fuzz_coverage_points::*;
 
 /// Defines the enum of coverage points and their names.
-macro_rules! marks {
-    ($($mark:ident = $name:literal,)*) => {
+macro_rules! coverage_points {
+    ($($point:ident = $name:literal,)*) => {
         /// A behaviour that a run can exercise.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum CoveragePoint {
-            $(#[doc = $name] $mark,)*
+            $(#[doc = $name] $point,)*
         }
 
         impl CoveragePoint {
             /// All coverage points.
-            pub const ALL: &'static [Self] = &[$(Self::$mark),*];
+            pub const ALL: &'static [Self] = &[$(Self::$point),*];
 
             /// Returns the name shown in reports.
             pub const fn name(self) -> &'static str {
                 match self {
-                    $(Self::$mark => $name,)*
+                    $(Self::$point => $name,)*
                 }
             }
         }
     };
 }
 
-marks! {
+coverage_points! {
     Accepted = "document accepted",
     Refused = "document refused",
     Abandoned = "document given up",

@@ -3,7 +3,7 @@
 
 use maud::{PreEscaped, html};
 
-use super::super::capacity::STYLE as ANSWER;
+use super::super::capacity::STYLE as CAPACITY_STYLE;
 use super::super::render_page_with_head;
 
 const STYLE: &str = include_str!("style.css");
@@ -57,7 +57,7 @@ pub(crate) fn page(site: &str, title: &str, logged_faxes: usize, wasm: &str) -> 
     };
     let head = html! {
         meta http-equiv="Content-Security-Policy" content=(CONTENT_SECURITY_POLICY);
-        style { (PreEscaped(ANSWER)) (PreEscaped(STYLE)) }
+        style { (PreEscaped(CAPACITY_STYLE)) (PreEscaped(STYLE)) }
     };
     render_page_with_head(&format!("What if? {title}"), &head, &body)
 }
