@@ -10,21 +10,21 @@ use std::process::Command;
 use std::{env, fs, io};
 
 /// The inputs of the build, other than the modules in `src`.
-const PARTS: [&str; 4] = ["Cargo.toml", "Cargo.lock", "examples/own-protocol.rs", "scenarios"];
+const BUILD_INPUTS: [&str; 4] = ["Cargo.toml", "Cargo.lock", "examples/own-protocol.rs", "scenarios"];
 
 /// Length of an abbreviated commit hash, in hexadecimal digits.
-const DIGITS: usize = 10;
+const HASH_DIGITS: usize = 10;
 
 fn main() -> io::Result<()> {
     println!("cargo::rerun-if-env-changed=FAXSIM_COMMIT");
-    for file in PARTS.map(PathBuf::from).into_iter().chain(modules(Path::new("src"))?) {
+    for file in BUILD_INPUTS.map(PathBuf::from).into_iter().chain(source_files(Path::new("src"))?) {
         println!("cargo::rerun-if-changed={}", file.display());
     }
     #[cfg(feature = "what-if")]
-    pack(&module())?;
-    let given = env::var("FAXSIM_COMMIT").ok().filter(|commit| !commit.is_empty());
-    let given = given.map(|commit| named(&commit, false));
-    if let Some(commit) = given.or_else(of_package).or_else(of_clone) {
+    compress_module(&build_module())?;
+    let from_env = env::var("FAXSIM_COMMIT").ok().filter(|commit| !commit.is_empty());
+    let from_env = from_env.map(|commit| format_commit(&commit, false));
+    if let Some(commit) = from_env.or_else(package_commit).or_else(checkout_commit) {
         // The name differs from `FAXSIM_COMMIT` on purpose: Cargo also sets this variable for
         // tests, so a nested Cargo started by a test would see a changed input and rebuild the
         // crate.
@@ -35,30 +35,30 @@ fn main() -> io::Result<()> {
 
 /// Compresses the WebAssembly module into `OUT_DIR`, at the highest gzip level.
 #[cfg(feature = "what-if")]
-fn pack(module: &Path) -> io::Result<()> {
-    let packed = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo says where")).join("module.gz");
+fn compress_module(module: &Path) -> io::Result<()> {
+    let path = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets `OUT_DIR`")).join("module.gz");
     let mut out =
-        flate2::write::GzEncoder::new(fs::File::create(packed)?, flate2::Compression::best());
+        flate2::write::GzEncoder::new(fs::File::create(path)?, flate2::Compression::best());
     io::copy(&mut fs::File::open(module)?, &mut out)?;
     out.finish().map(drop)
 }
 
 /// Builds the WebAssembly module and returns its path.
 #[cfg(feature = "what-if")]
-fn module() -> PathBuf {
+fn build_module() -> PathBuf {
     const TARGET: &str = "wasm32-unknown-unknown";
     println!("cargo::rerun-if-changed=webassembly");
-    let source = env::current_dir().expect("a build has a folder").join("webassembly");
+    let source = env::current_dir().expect("the working directory is accessible").join("webassembly");
     assert!(source.is_dir(), "the feature `what-if` needs a copy of the repository; build there");
-    let built = source.with_file_name("target").join("webassembly");
-    let mut cargo = Command::new(env::var_os("CARGO").expect("Cargo says where it is"));
+    let target_dir = source.with_file_name("target").join("webassembly");
+    let mut cargo = Command::new(env::var_os("CARGO").expect("Cargo sets `CARGO`"));
     cargo.current_dir(&source).args(["build", "--locked", "--profile", "webassembly"]);
-    cargo.args(["--target", TARGET, "--target-dir"]).arg(&built);
+    cargo.args(["--target", TARGET, "--target-dir"]).arg(&target_dir);
     // The outer build's Cargo and rustc settings must not leak into the module's build.
-    let others = ["CARGO_BUILD_", "CARGO_CFG_", "CARGO_FEATURE_", "CARGO_PROFILE_", "RUSTC_W"];
+    let prefixes = ["CARGO_BUILD_", "CARGO_CFG_", "CARGO_FEATURE_", "CARGO_PROFILE_", "RUSTC_W"];
     for (name, _) in env::vars_os() {
         let text = name.to_string_lossy();
-        if text.ends_with("RUSTFLAGS") || others.iter().any(|other| text.starts_with(other)) {
+        if text.ends_with("RUSTFLAGS") || prefixes.iter().any(|prefix| text.starts_with(prefix)) {
             cargo.env_remove(&name);
         }
     }
@@ -70,7 +70,7 @@ fn module() -> PathBuf {
         is_built,
         "the module for what-if.html can't be built; try `rustup target add {TARGET}`"
     );
-    built.join(TARGET).join("webassembly/faxsim_webassembly.wasm")
+    target_dir.join(TARGET).join("webassembly/faxsim_webassembly.wasm")
 }
 
 /// The `--remap-path-prefix` options among compiler flags. Both lists are in the format of
@@ -85,7 +85,7 @@ fn path_remapping(flags: &str) -> String {
 }
 
 /// Lists the source files under `folder`, excluding tests and snapshots.
-fn modules(folder: &Path) -> io::Result<Vec<PathBuf>> {
+fn source_files(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
@@ -93,35 +93,35 @@ fn modules(folder: &Path) -> io::Result<Vec<PathBuf>> {
         if name == "snapshots" || name.ends_with("tests") {
             continue;
         }
-        if path.is_dir() { found.extend(modules(&path)?) } else { found.push(path) }
+        if path.is_dir() { found.extend(source_files(&path)?) } else { found.push(path) }
     }
     found.sort_unstable();
     Ok(found)
 }
 
 /// Returns the commit that Cargo recorded when it packaged the crate.
-fn of_package() -> Option<String> {
+fn package_commit() -> Option<String> {
     let text = fs::read_to_string(".cargo_vcs_info.json").ok()?;
     let (_, commit) = text.split_once("\"sha1\": \"")?;
-    Some(named(commit, text.contains("\"dirty\": true")))
+    Some(format_commit(commit, text.contains("\"dirty\": true")))
 }
 
 /// Returns the commit of the Git checkout, marked if the build's inputs have uncommitted changes.
-fn of_clone() -> Option<String> {
+fn checkout_commit() -> Option<String> {
     // Require `.git` in this folder, so that an enclosing, unrelated repository is ignored.
-    fs::exists(".git").ok().filter(|&is_there| is_there)?;
+    fs::exists(".git").ok().filter(|&exists| exists)?;
     let git = |arguments: &[&str]| {
-        let done = Command::new("git").args(arguments).output().ok()?;
-        done.status.success().then(|| String::from_utf8(done.stdout).ok()).flatten()
+        let output = Command::new("git").args(arguments).output().ok()?;
+        output.status.success().then(|| String::from_utf8(output.stdout).ok()).flatten()
     };
     let commit = git(&["rev-parse", "HEAD"])?;
     let mut status = vec!["status", "--porcelain", "--", "src"];
-    status.extend(PARTS);
-    Some(named(&commit, !git(&status)?.is_empty()))
+    status.extend(BUILD_INPUTS);
+    Some(format_commit(&commit, !git(&status)?.is_empty()))
 }
 
 /// Abbreviates a commit hash, and appends " with changes" if `is_changed`.
-fn named(commit: &str, is_changed: bool) -> String {
+fn format_commit(commit: &str, is_changed: bool) -> String {
     let changes = if is_changed { " with changes" } else { "" };
-    commit.chars().take(DIGITS).collect::<String>() + changes
+    commit.chars().take(HASH_DIGITS).collect::<String>() + changes
 }

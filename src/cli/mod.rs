@@ -142,8 +142,8 @@ pub fn main_with(protocols: &[Entry]) -> ExitCode {
 pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     let arguments: Vec<_> = arguments.into_iter().collect();
     #[cfg(windows)]
-    if arguments.len() == 1 && window::is_own() {
-        return window::stay();
+    if arguments.len() == 1 && window::is_sole_console_process() {
+        return window::run_prompt();
     }
     let result = match parse(arguments) {
         Ok(cli) => cli.command.run(),

@@ -13,9 +13,9 @@ use crate::what_if::{PageInput, WhatIfSession, self_contained_text};
 
 /// The simulator as a gzipped WebAssembly module. Empty without the feature `what-if`.
 #[cfg(feature = "what-if")]
-const MODULE: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/module.gz"));
+const WASM_MODULE: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/module.gz"));
 #[cfg(not(feature = "what-if"))]
-const MODULE: &[u8] = &[];
+const WASM_MODULE: &[u8] = &[];
 
 /// What else can be changed on the page.
 #[derive(Debug, clap::Args)]
@@ -30,7 +30,7 @@ pub(super) struct SliderArguments {
 pub(super) fn page(file: &Path, loaded: &LoadedScenario, options: PageInput) -> Option<String> {
     let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy();
     // Do not remind scripts on every run that this build lacks the feature.
-    let should_warn = !MODULE.is_empty() || !options.vary.is_empty() || io::stderr().is_terminal();
+    let should_warn = !WASM_MODULE.is_empty() || !options.vary.is_empty() || io::stderr().is_terminal();
     build_page(&name, loaded, options)
         .map_err(|reason| {
             if should_warn {
@@ -50,7 +50,7 @@ pub(super) fn playground() -> Result<String, String> {
 }
 
 fn build_page(name: &str, loaded: &LoadedScenario, options: PageInput) -> Result<String, String> {
-    if MODULE.is_empty() {
+    if WASM_MODULE.is_empty() {
         let message = "this build does not include the what-if page; rebuild with `cargo install --path . --features what-if`";
         return Err(message.to_owned());
     }
@@ -69,5 +69,5 @@ fn build_page(name: &str, loaded: &LoadedScenario, options: PageInput) -> Result
         return Err(problem.to_owned());
     }
     let title = response["title"].as_str().unwrap_or(name);
-    Ok(what_if::page(&site, title, rows, &STANDARD.encode(MODULE)))
+    Ok(what_if::page(&site, title, rows, &STANDARD.encode(WASM_MODULE)))
 }

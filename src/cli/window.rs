@@ -8,17 +8,17 @@ use std::process::Command;
 use win32console::console::WinConsole;
 
 use super::exit::Exit;
-use crate::report::words;
+use crate::report::format;
 
 /// Returns whether this process is the only one attached to its console.
-pub(super) fn is_own() -> bool {
+pub(super) fn is_sole_console_process() -> bool {
     let processes = WinConsole::get_process_list().unwrap_or_default();
     processes.iter().filter(|&&id| id != 0).count() == 1
 }
 
 /// Prints instructions, then runs a command prompt until the user closes it.
-pub(super) fn stay() -> Exit {
-    let program = words::program();
+pub(super) fn run_prompt() -> Exit {
+    let program = format::program_name();
     println!(
         "{program} is a command-line program. You can type its commands in this window.\n\
          To simulate a day at an office and open the report in your browser:\n\n  \
@@ -29,11 +29,11 @@ pub(super) fn stay() -> Exit {
     );
     // Ignore Ctrl-C here: it is meant for the commands typed at the prompt.
     let _ = ctrlc::set_handler(|| ());
-    let own = env::current_exe().unwrap_or_default();
-    let folder = own.parent().unwrap_or(Path::new("."));
-    let others = env::var_os("PATH").unwrap_or_default();
-    let folders = std::iter::once(folder.to_owned()).chain(env::split_paths(&others));
-    let path = env::join_paths(folders).unwrap_or(others);
+    let exe = env::current_exe().unwrap_or_default();
+    let folder = exe.parent().unwrap_or(Path::new("."));
+    let old_path = env::var_os("PATH").unwrap_or_default();
+    let folders = std::iter::once(folder.to_owned()).chain(env::split_paths(&old_path));
+    let path = env::join_paths(folders).unwrap_or(old_path);
     if Command::new("cmd").arg("/K").env("PATH", path).status().is_ok() {
         return Exit::Fine;
     }

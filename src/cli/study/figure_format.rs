@@ -4,16 +4,16 @@ use clap::ValueEnum;
 
 use crate::cli::exit::{Exit, Failure};
 
-/// A format that papers and slides take.
+/// A figure format for papers and slides.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(in crate::cli) enum Format {
+pub(in crate::cli) enum FigureFormat {
     /// Vector graphics, for LaTeX
     Pdf,
     /// Raster image at 300 dpi
     Png,
 }
 
-impl Format {
+impl FigureFormat {
     /// Returns the file name extension.
     pub(super) const fn extension(self) -> &'static str {
         match self {
@@ -50,25 +50,23 @@ impl Format {
     /// Converts `svg` to this format.
     #[cfg(feature = "pictures")]
     pub(super) fn convert(self, svg: &str) -> Result<Vec<u8>, Failure> {
-        let converted = converted::from(svg, self);
-        converted.map_err(|trouble| {
-            Failure::new(Exit::Unwritable, format_args!("cannot write a figure: {trouble}"))
+        backend::convert_svg(svg, self).map_err(|error| {
+            Failure::new(Exit::Unwritable, format_args!("cannot write a figure: {error}"))
         })
     }
 }
 
 #[cfg(feature = "pictures")]
-mod converted {
+mod backend {
     use resvg::{tiny_skia, usvg};
     use svg2pdf::{ConversionOptions, PageOptions};
 
-    use super::Format;
+    use super::FigureFormat;
 
-    /// SVG user units per inch.
-    const UNITS_AN_INCH: f32 = 96.0;
-    const DOTS_AN_INCH: f32 = 300.0;
+    const SVG_UNITS_PER_INCH: f32 = 96.0;
+    const PNG_DPI: f32 = 300.0;
 
-    pub(super) fn from(svg: &str, format: Format) -> Result<Vec<u8>, String> {
+    pub(super) fn convert_svg(svg: &str, format: FigureFormat) -> Result<Vec<u8>, String> {
         let mut options = usvg::Options::default();
         let fonts = options.fontdb_mut();
         fonts.load_system_fonts();
@@ -76,26 +74,26 @@ mod converted {
         let family = usvg::fontdb::Family::SansSerif;
         if fonts.query(&usvg::fontdb::Query { families: &[family], ..Default::default() }).is_none()
         {
-            let any = fonts.faces().next().and_then(|face| face.families.first());
-            let (any, _) = any.cloned().ok_or("there are no fonts on this machine")?;
-            fonts.set_sans_serif_family(any);
+            let fallback = fonts.faces().next().and_then(|face| face.families.first());
+            let (fallback, _) = fallback.cloned().ok_or("there are no fonts on this machine")?;
+            fonts.set_sans_serif_family(fallback);
         }
-        let tree = usvg::Tree::from_str(svg, &options).map_err(|trouble| trouble.to_string())?;
+        let tree = usvg::Tree::from_str(svg, &options).map_err(|error| error.to_string())?;
         match format {
-            Format::Pdf => {
-                let page = PageOptions { dpi: UNITS_AN_INCH };
+            FigureFormat::Pdf => {
+                let page = PageOptions { dpi: SVG_UNITS_PER_INCH };
                 svg2pdf::to_pdf(&tree, ConversionOptions::default(), page)
-                    .map_err(|trouble| trouble.to_string())
+                    .map_err(|error| error.to_string())
             }
-            Format::Png => {
-                let scale = DOTS_AN_INCH / UNITS_AN_INCH;
+            FigureFormat::Png => {
+                let scale = PNG_DPI / SVG_UNITS_PER_INCH;
                 let size = tree.size().to_int_size().scale_by(scale).ok_or("it is too large")?;
-                let mut dots =
+                let mut pixmap =
                     tiny_skia::Pixmap::new(size.width(), size.height()).ok_or("it is too large")?;
-                dots.fill(tiny_skia::Color::WHITE);
+                pixmap.fill(tiny_skia::Color::WHITE);
                 let transform = tiny_skia::Transform::from_scale(scale, scale);
-                resvg::render(&tree, transform, &mut dots.as_mut());
-                dots.encode_png().map_err(|trouble| trouble.to_string())
+                resvg::render(&tree, transform, &mut pixmap.as_mut());
+                pixmap.encode_png().map_err(|error| error.to_string())
             }
         }
     }

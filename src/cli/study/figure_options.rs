@@ -2,7 +2,7 @@
 
 use clap::Args;
 
-use super::figure_format::Format;
+use super::figure_format::FigureFormat;
 use crate::cli::exit::{Exit, Failure};
 use crate::report::figure::Size;
 
@@ -20,7 +20,7 @@ pub(in crate::cli) struct FigureArguments {
     font_size: Option<f64>,
     /// Also write the figures in this format, next to the SVG
     #[arg(long, value_name = "FORMAT", requires = "report")]
-    figure_format: Option<Format>,
+    figure_format: Option<FigureFormat>,
 }
 
 /// The validated size and format of a report's figures.
@@ -28,13 +28,13 @@ pub(in crate::cli) struct FigureArguments {
 pub(in crate::cli) struct FigureOptions {
     pub(super) size: Size,
     /// A format to write in addition to SVG.
-    pub(super) format: Option<Format>,
+    pub(super) format: Option<FigureFormat>,
 }
 
 impl FigureArguments {
     pub(in crate::cli) fn resolve(&self) -> Result<FigureOptions, Failure> {
         let format = self.figure_format;
-        format.map_or(Ok(()), Format::check_supported)?;
+        format.map_or(Ok(()), FigureFormat::check_supported)?;
         let Some(size_mm) = self.figure_size else {
             return Ok(FigureOptions { size: Size::SCREEN, format });
         };
