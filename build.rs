@@ -10,7 +10,8 @@ use std::process::Command;
 use std::{env, fs, io};
 
 /// The inputs of the build, other than the modules in `src`.
-const BUILD_INPUTS: [&str; 4] = ["Cargo.toml", "Cargo.lock", "examples/own-protocol.rs", "scenarios"];
+const BUILD_INPUTS: [&str; 4] =
+    ["Cargo.toml", "Cargo.lock", "examples/own-protocol.rs", "scenarios"];
 
 /// Length of an abbreviated commit hash, in hexadecimal digits.
 const HASH_DIGITS: usize = 10;
@@ -36,7 +37,8 @@ fn main() -> io::Result<()> {
 /// Compresses the WebAssembly module into `OUT_DIR`, at the highest gzip level.
 #[cfg(feature = "what-if")]
 fn compress_module(module: &Path) -> io::Result<()> {
-    let path = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets `OUT_DIR`")).join("module.gz");
+    let path =
+        PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets `OUT_DIR`")).join("module.gz");
     let mut out =
         flate2::write::GzEncoder::new(fs::File::create(path)?, flate2::Compression::best());
     io::copy(&mut fs::File::open(module)?, &mut out)?;
@@ -48,7 +50,8 @@ fn compress_module(module: &Path) -> io::Result<()> {
 fn build_module() -> PathBuf {
     const TARGET: &str = "wasm32-unknown-unknown";
     println!("cargo::rerun-if-changed=webassembly");
-    let source = env::current_dir().expect("the working directory is accessible").join("webassembly");
+    let source =
+        env::current_dir().expect("the working directory is accessible").join("webassembly");
     assert!(source.is_dir(), "the feature `what-if` needs a copy of the repository; build there");
     let target_dir = source.with_file_name("target").join("webassembly");
     let mut cargo = Command::new(env::var_os("CARGO").expect("Cargo sets `CARGO`"));

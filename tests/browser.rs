@@ -227,7 +227,7 @@ const EXTREME_COMMANDS: [(&str, &str, &[&str]); 13] = [
 ];
 
 #[test]
-#[ignore = "makes large runs"]
+#[ignore = "needs large runs"]
 fn reports_of_extreme_runs_are_readable() {
     let Some(browser) = find_browser() else { return };
     let folder = TempDir::new().unwrap();

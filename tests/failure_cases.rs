@@ -184,24 +184,24 @@ fn published_gaps_of_the_patent_lose_faxes_except_under_hardened() {
     doc_figures::check_section("reports/policies.md", "holes", &harm_table);
     doc_figures::check_section("reports/policies.md", "price", &price_table);
     let mut failures = Vec::new();
-    let mut require = |holds: bool, case: &str, require: &str| {
+    let mut require = |holds: bool, case: &str, expectation: &str| {
         if !holds {
-            failures.push(format!("{case}: {require}"));
+            failures.push(format!("{case}: {expectation}"));
         }
     };
     for result in &results {
         let case = result.case;
         match result.impact {
-            Harmless => require(result.harmed_jobs(0) == 0.0, case, "`seed` comes through"),
+            Harmless => require(result.harmed_jobs(0) == 0.0, case, "`seed` harms no fax"),
             HarmsPatent | DestroysOnlyCopy => {
-                require(result.harmed_jobs(0) > 0.0, case, "`seed` does harm");
+                require(result.harmed_jobs(0) > 0.0, case, "`seed` harms at least one fax");
             }
         }
         if result.impact != DestroysOnlyCopy {
             require(
                 result.total(1, LOST) == 0.0,
                 case,
-                "`hardened` loses nothing that is still somewhere",
+                "`hardened` loses no fax that still has a copy",
             );
         }
         require(result.total(2, LOST) == 0.0, case, "with two copies nothing is lost");
@@ -209,11 +209,11 @@ fn published_gaps_of_the_patent_lose_faxes_except_under_hardened() {
             let counts = result.values(policy, DUPLICATED).zip(result.values(policy, IN_DOUBT));
             let all_in_doubt =
                 counts.into_iter().all(|(duplicated, in_doubt)| duplicated <= in_doubt);
-            require(all_in_doubt, case, &format!("{copies}: doubled only what was in doubt"));
+            require(all_in_doubt, case, &format!("{copies}: only faxes in doubt are duplicated"));
             // Replicas can fill the only servers that have working lines.
             let may_get_stuck = copies == "two copies" && case == "half-lines";
             let none_stuck = result.total(policy, STUCK) == 0.0;
-            require(none_stuck || may_get_stuck, case, &format!("{copies}: nothing is parked"));
+            require(none_stuck || may_get_stuck, case, &format!("{copies}: no fax is stuck"));
         }
     }
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));

@@ -24,7 +24,7 @@ fn format_estimate(json: &Value) -> String {
 }
 
 #[test]
-#[ignore = "makes a study of hundreds of runs"]
+#[ignore = "runs a study of hundreds of runs"]
 fn published_findings_for_the_office() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
     let folder = TempDir::new().expect("a temporary folder can be created");

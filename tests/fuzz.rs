@@ -57,7 +57,7 @@ fn consecutive_campaigns_equal_one_long_campaign() {
 }
 
 #[test]
-#[ignore = "makes thousands of random runs"]
+#[ignore = "needs thousands of random runs"]
 fn hardened_has_no_violations_and_reaches_every_coverage_point() {
     let outcome = run_campaign(&office("hardened"), 1, 1_000, 2);
     assert_eq!(outcome.broken, []);
@@ -374,7 +374,7 @@ const TABLE_INVARIANTS: [&str; 7] = [
 ];
 
 #[test]
-#[ignore = "makes thousands of random runs"]
+#[ignore = "needs thousands of random runs"]
 fn published_violations_of_each_policy() {
     let mut table = String::from("| policy |");
     for invariant in TABLE_INVARIANTS {

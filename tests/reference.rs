@@ -27,7 +27,7 @@ use std::process::Command;
 use super::showcase;
 
 #[test]
-#[ignore = "makes minutes of runs; the golden records of these scenarios are compared in any case"]
+#[ignore = "takes minutes; the golden records of these scenarios are always compared"]
 fn published_agreement_with_queueing_theory() {
     let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
     let report = folder.path().join("report");

@@ -36,7 +36,7 @@ fn file_stems(folder: &str, is_wanted: fn(&PathBuf) -> bool) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "showcase"]
+#[ignore = "compares a published report"]
 fn published_sequences_of_the_patent() {
     let names =
         file_stems("scenarios/seed", |path| path.extension().is_some_and(|it| it == "toml"));
@@ -54,7 +54,7 @@ fn published_sequences_of_the_patent() {
 
 /// The README embeds this animation.
 #[test]
-#[ignore = "showcase"]
+#[ignore = "compares a published report"]
 fn published_animation_of_a_takeover() {
     let takeover = ["trace", "scenarios/seed/embodiment-4.toml", "--format", "animation"];
     let result = faxsim().args(takeover).assert().success();
@@ -62,7 +62,7 @@ fn published_animation_of_a_takeover() {
 }
 
 #[test]
-#[ignore = "showcase"]
+#[ignore = "compares a published report"]
 fn published_day_at_the_office() {
     let report = publish(&["run", "scenarios/office-1993.toml"], 0, "reports/office-1993");
     browser::assert_printed_sheets(report.path(), 1);
@@ -70,7 +70,7 @@ fn published_day_at_the_office() {
 
 /// Capacity planning for an office in two commands: `new`, then `plan`.
 #[test]
-#[ignore = "showcase"]
+#[ignore = "compares a published report"]
 fn published_capacity_plan_for_an_office() {
     let folder = TempDir::new().expect("a temporary folder can be created");
     let run = |command: &str, extra_args: &[&str]| {
@@ -92,27 +92,27 @@ fn published_capacity_plan_for_an_office() {
 }
 
 #[test]
-#[ignore = "showcase"]
+#[ignore = "compares a published report"]
 fn published_study_of_neighbours() {
     publish(&["compare", "scenarios/study/neighbours.toml"], 0, "reports/neighbours");
 }
 
 #[test]
-#[ignore = "showcase"]
+#[ignore = "compares a published report"]
 fn published_random_runs_of_the_patent() {
     let command = ["fuzz", "scenarios/office-1993.toml", "--set", "rules=seed"];
     publish(&command, 1, "reports/seed-random-runs");
 }
 
 #[test]
-#[ignore = "showcase"]
+#[ignore = "compares a published report"]
 fn published_search_of_the_patent() {
     publish(&["check", "--rules", "seed"], 1, "reports/seed-search");
 }
 
 /// The full campaign: both the search and the fuzzer find every mutant.
 #[test]
-#[ignore = "makes up to 20,000 random runs for each mutant"]
+#[ignore = "needs up to 20,000 random runs for each mutant"]
 fn published_mutant_campaign() {
     let report = publish(&["mutants"], 0, "reports/mutants");
     let table = fs::read_to_string(report.path().join("mutants.csv"))

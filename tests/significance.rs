@@ -40,7 +40,7 @@ fn verdict(left: &[f64], right: &[f64]) -> PairedVerdict {
 }
 
 #[test]
-#[ignore = "makes twenty studies"]
+#[ignore = "runs 1,000 studies"]
 fn false_positive_rate_is_five_percent() {
     const STUDIES: u32 = 1_000;
     const PAIRS: u32 = 8;

@@ -369,7 +369,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 1_000, ..ProptestConfig::default() })]
 
     #[test]
-    #[ignore = "makes two thousand runs"]
+    #[ignore = "needs two thousand runs"]
     fn every_job_is_accounted_for_in_many_networks(network in network()) {
         check_invariants(&network)?;
     }

@@ -107,7 +107,7 @@ fn format_cell(mean: Option<MeanEstimate>, format_value: FormatFn) -> String {
 }
 
 #[test]
-#[ignore = "makes a study of hundreds of runs"]
+#[ignore = "runs a study of hundreds of runs"]
 fn published_policies_for_the_office() {
     doc_figures::check_section("reports/policies.md", "office", &OFFICE.to_markdown());
 }

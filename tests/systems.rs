@@ -41,7 +41,7 @@ fn ideal_pool_bounds_every_other_policy() {
 }
 
 #[test]
-#[ignore = "makes hundreds of runs"]
+#[ignore = "needs hundreds of runs"]
 fn ideal_pool_bounds_every_other_policy_with_more_seeds() {
     assert_ideal_pool_is_a_bound(2..=8);
 }

@@ -200,7 +200,7 @@ fn runs_with_random_faults_have_the_same_outcomes() {
 }
 
 #[test]
-#[ignore = "makes thousands of runs"]
+#[ignore = "needs thousands of runs"]
 fn many_runs_with_random_faults_have_the_same_outcomes() {
     assert_same_outcomes_under_random_faults(13..200);
 }

@@ -9,7 +9,7 @@ use crate::report::origin;
 use crate::scenario::{self, LoadedScenario, Overrides, ScenarioError};
 use crate::study_store::fingerprint::fingerprint;
 
-/// Which scenario, and what is to be different from what its file says.
+/// The scenario file and the overrides to apply to it.
 #[derive(Debug, Args)]
 pub(super) struct ScenarioArguments {
     /// The scenario file

@@ -112,12 +112,12 @@ pub(super) struct Compare {
     #[arg(long, value_name = "METRIC=PERCENT")]
     precision: Option<String>,
     #[command(flatten)]
-    keeping: StudyArguments,
+    study: StudyArguments,
     /// Like --out, and also write plots and a report, index.html
     #[arg(long, value_name = "DIR", group = "folder")]
     report: Option<PathBuf>,
     #[command(flatten)]
-    paper: FigureArguments,
+    figures: FigureArguments,
     /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
@@ -171,13 +171,13 @@ impl OutputFormat {
 impl Compare {
     pub(super) fn run(&self) -> Result<(), Failure> {
         runner::listen_for_interrupts()?;
-        let chart_options = self.paper.resolve()?;
+        let chart_options = self.figures.resolve()?;
         let overrides = Overrides { seed: None, set: self.overrides_with_warm_up() };
         let loaded = load(&self.file, &overrides)?;
         let study = &loaded.scenario.study;
         let mut design = self.design(&loaded, study, &[])?;
         if self.warm_up.as_deref() == Some(MSER_5) && !self.list {
-            let warm_ups = estimate_warm_ups(&design, self.keeping.jobs)?;
+            let warm_ups = estimate_warm_ups(&design, self.study.jobs)?;
             design = self.design(&loaded, study, &warm_ups)?;
         }
         let metrics = design.plan.metrics.iter().map(|it| &*it.name);
@@ -192,8 +192,8 @@ impl Compare {
         let study_origin =
             StudyManifest::new(&self.file, &loaded, plan, stopping.most, precision, &command);
         let study_dir =
-            self.keeping.open_dir(self.report.as_deref(), study_origin.clone(), &loaded)?;
-        let mut runner = StudyRunner::new(&design, &study_dir, self.shard, self.keeping.jobs)?;
+            self.study.open_dir(self.report.as_deref(), study_origin.clone(), &loaded)?;
+        let mut runner = StudyRunner::new(&design, &study_dir, self.shard, self.study.jobs)?;
         if let Some(shard) = self.shard {
             let variations = design.plan.variations.len();
             let units = units_between(&vec![0; variations], &vec![stopping.most; variations]);

@@ -24,14 +24,14 @@ const EXAMPLES: &str = "  faxsim facts
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Facts {
     #[command(flatten)]
-    words: SearchTerms,
+    search: SearchTerms,
 }
 
 impl Facts {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let name = |fact: &PolicyVariable| fact.name.to_owned();
         let facts =
-            self.words.filter(POLICY_VARIABLES, name, |fact| fact.description.to_owned())?;
+            self.search.filter(POLICY_VARIABLES, name, |fact| fact.description.to_owned())?;
         let rows = facts.iter().map(|fact| [fact.name, fact.unit, fact.description]);
         if stdout().is_terminal() {
             return screen::print(&lists::facts(rows, screen::width()));

@@ -23,14 +23,14 @@ const EXAMPLES: &str = "  faxsim keys
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Keys {
     #[command(flatten)]
-    words: SearchTerms,
+    search: SearchTerms,
 }
 
 impl Keys {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let name =
             |key: &ScenarioKey| format!("{}.{}", key.table.trim_matches(['[', ']']), key.name);
-        let keys = self.words.filter(scenario::keys(), name, |key| key.about.clone())?;
+        let keys = self.search.filter(scenario::keys(), name, |key| key.about.clone())?;
         if stdout().is_terminal() {
             let row = |key: &ScenarioKey| {
                 let meaning = format!("{} Value: {}.", key.about, key.value);

@@ -37,7 +37,7 @@ pub(super) struct Merge {
     #[arg(long)]
     report: bool,
     #[command(flatten)]
-    paper: FigureArguments,
+    figures: FigureArguments,
     /// Output format
     #[arg(long, value_name = "FORMAT", default_value = "table")]
     format: OutputFormat,
@@ -45,7 +45,7 @@ pub(super) struct Merge {
 
 impl Merge {
     pub(super) fn run(&self) -> Result<(), Failure> {
-        let chart_options = self.paper.resolve()?;
+        let chart_options = self.figures.resolve()?;
         let folder = &self.folder;
         let refuse =
             |reason: &str| Failure::new(Exit::Usage, format_args!("{} {reason}", folder.display()));

@@ -22,13 +22,13 @@ const EXAMPLES: &str = "  faxsim metrics
 #[command(after_help = examples(EXAMPLES))]
 pub(super) struct Metrics {
     #[command(flatten)]
-    words: SearchTerms,
+    search: SearchTerms,
 }
 
 impl Metrics {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let name = |metric: &Metric| metric.name.to_owned();
-        let metrics = self.words.filter(all(), name, |metric| metric.definition.to_owned())?;
+        let metrics = self.search.filter(all(), name, |metric| metric.definition.to_owned())?;
         if stdout().is_terminal() {
             return screen::print(&tables::metrics(metrics.into_iter(), screen::width()));
         }

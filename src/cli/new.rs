@@ -61,7 +61,7 @@ pub(super) struct New {
     #[arg(long, exclusive = true)]
     list_examples: bool,
     #[command(flatten)]
-    numbers: site::SiteArguments,
+    site: site::SiteArguments,
     #[command(flatten)]
     from_log: FromLogArguments,
     #[command(flatten)]
@@ -89,7 +89,7 @@ impl New {
         if let Some(model) = self.from_log.fit()? {
             return self.write_model(&model);
         }
-        let site = self.numbers.resolve()?;
+        let site = self.site.resolve()?;
         let scenario = site.as_ref().map_or_else(|| template().to_owned(), SiteParameters::to_toml);
         let Some(path) = &self.file else { return screen::print(&scenario) };
         write_new(path, &scenario)?;

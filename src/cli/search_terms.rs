@@ -5,7 +5,7 @@ use clap::Args;
 use super::exit::{Exit, Failure};
 use crate::scenario::hint;
 
-/// What is looked for.
+/// Search terms that filter a list.
 #[derive(Debug, Args)]
 pub(super) struct SearchTerms {
     /// List only the entries whose name or description contains all of these words

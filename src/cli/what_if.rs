@@ -17,7 +17,7 @@ const WASM_MODULE: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/module.gz")
 #[cfg(not(feature = "what-if"))]
 const WASM_MODULE: &[u8] = &[];
 
-/// What else can be changed on the page.
+/// Options that add sliders to the what-if page.
 #[derive(Debug, clap::Args)]
 pub(super) struct SliderArguments {
     /// Add a slider to what-if.html, such as server1.storage="2..32:2 MiB"; can be repeated
@@ -30,7 +30,8 @@ pub(super) struct SliderArguments {
 pub(super) fn page(file: &Path, loaded: &LoadedScenario, options: PageInput) -> Option<String> {
     let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy();
     // Do not remind scripts on every run that this build lacks the feature.
-    let should_warn = !WASM_MODULE.is_empty() || !options.vary.is_empty() || io::stderr().is_terminal();
+    let should_warn =
+        !WASM_MODULE.is_empty() || !options.vary.is_empty() || io::stderr().is_terminal();
     build_page(&name, loaded, options)
         .map_err(|reason| {
             if should_warn {

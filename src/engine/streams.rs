@@ -99,7 +99,7 @@ impl RandomStream {
     /// Returns an unbiased uniform integer in `0..n`, by multiplication with rejection (Lemire
     /// 2019). Panics if `n` is 0.
     pub fn below(&mut self, n: u32) -> u32 {
-        assert!(n > 0, "a choice among nothing");
+        assert!(n > 0, "cannot choose from an empty range");
         let n = u64::from(n);
         let mut product = u128::from(self.next_u64()) * u128::from(n);
         if (product as u64) < n {
@@ -299,7 +299,7 @@ mod tests {
     }
 
     #[test]
-    #[should_panic(expected = "a choice among nothing")]
+    #[should_panic(expected = "cannot choose from an empty range")]
     fn below_zero_panics() {
         RandomStreams::new(0, 0).stream("x").below(0);
     }

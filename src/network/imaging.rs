@@ -70,7 +70,7 @@ impl ImageProcessor {
     /// Panics if no task is in progress.
     pub fn finish(&mut self, now: Time) -> (u32, Option<Time>) {
         assert!(!self.failed, "a failed image processor cannot finish a task");
-        let (token, ..) = self.queue.pop_front().expect("work to finish");
+        let (token, ..) = self.queue.pop_front().expect("the imaging queue is not empty");
         (token, self.start_next(now))
     }
 
@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    #[should_panic(expected = "work to finish")]
+    #[should_panic(expected = "the imaging queue is not empty")]
     fn finish_without_a_task_panics() {
         imaging().finish(at(1));
     }

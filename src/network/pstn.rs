@@ -152,7 +152,7 @@ impl TrunkGroup {
 
     /// Releases one reservation. Panics if there is none.
     pub fn release_reservation(&mut self) {
-        assert!(self.reserved > 0, "a line that was set aside");
+        assert!(self.reserved > 0, "no line is reserved");
         self.reserved -= 1;
     }
 

@@ -109,7 +109,7 @@ impl MeteredStorage {
         self.modify(now, storage::Storage::fail)
     }
 
-    /// See [`storage::Storage::set_aside`].
+    /// See [`storage::Storage::reserve`].
     pub fn reserve(&mut self, job: JobId, from: ServerId, octets: Octets) {
         self.inner.reserve(job, from, octets);
     }

@@ -259,7 +259,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn names_stand_apart_and_every_row_is_as_wide(
+        fn names_never_overlap_and_rows_have_equal_width(
             names in prop::collection::vec("[a-zö]{1,20}", 2..8),
             (from, to) in (0_usize..8, 0_usize..8),
         ) {

@@ -6,13 +6,14 @@
 //!   `traffic`, `faults`, `drains`, `disturbances`, `study` and `expect` declare the sections of a
 //!   file. Each key is declared once; parsing, printing and the schema all derive from that
 //!   declaration.
-//! - `tree` holds the file as TOML values with their source locations. `set` applies command-line
-//!   overrides to the tree, and `groups` expands each table with a `count` into its members.
+//! - `tree` holds the file as TOML values with their source locations. `overrides` applies
+//!   command-line overrides to the tree, and `groups` expands each table with a `count` into its
+//!   members.
 //! - `defaults` adds the entities and keys that a minimal scenario omits.
 //! - `file` reads text files in the common encodings.
 //! - `parsers` parses and validates single values, with the context in `reader` and `names`.
 //! - `writer` writes a commented scenario file, `source_edits` changes values in an existing one,
-//!   and `with_rows` inlines its logs.
+//!   and `inline_logs` inlines its logs.
 //! - `logs` caches the logs that traffic sources refer to. A log is either call detail records,
 //!   which `replay` turns into traffic, or a CSV table of faxes, which `fax_table` parses.
 //!   `stand_ins` maps the parties in a log to the scenario's clients and remote fax machines.

@@ -130,7 +130,7 @@ section! {
         /// Retry interval after a dropped call.
         redial_after_broken: Span = first_interval(), default r#""60 s""#;
     } with {
-        /// All pauses where a list gives them.
+        /// The per-attempt retry intervals of the `redial-after-*` keys that are given as lists.
         pauses: RetryIntervals,
     }
 }

@@ -11,7 +11,7 @@ pub const fn restart_inputs(congested: bool, draining: bool) -> [Input; 3] {
 }
 
 /// Returns the first two inputs of [`restart_inputs`].
-#[deprecated = "a server is also told whether it is being drained: use `told_after_start`"]
+#[deprecated = "use `restart_inputs`, which also reports whether the server is draining"]
 pub const fn after_start(congested: bool) -> [Input; 2] {
     [Input::Restarted, Input::Congestion(congested)]
 }

@@ -163,7 +163,7 @@ pub trait Outbox {
 }
 
 /// All nodes of a simulated system.
-#[deprecated = "each server has its own `Logic`"]
+#[deprecated = "each server has its own `DynNode`"]
 pub type Nodes = Vec<DynNode>;
 
 #[cfg(test)]

@@ -117,7 +117,7 @@ fn office_day_animation_matches_simulation() {
 }
 
 #[test]
-#[ignore = "a day of 80,000 events, and a hundred servers"]
+#[ignore = "animates a day of 80,000 events, and a hundred servers"]
 fn large_network_animations_match_simulation() {
     check_animation("run", "scenarios/hospital-2026.toml");
     check_animation("run", "tests/fixtures/hundred-servers.toml");

@@ -149,7 +149,7 @@ fn fuzz_test_and_plan_accept_the_custom_policy() {
 /// Generates a crate, applies the bug fix from the docs, and checks that the search then finds no
 /// violation.
 #[test]
-#[ignore = "builds faxsim once more, for another program"]
+#[ignore = "rebuilds faxsim as a dependency of another crate"]
 fn generated_crate_builds_and_passes_after_the_documented_fix() {
     let dir = TestDir::new(OFFICE);
     let stdout = dir.faxsim("new mine --protocol my-ring").expect_success();

@@ -69,7 +69,7 @@ fn sweep_kills_a_server_before_each_of_its_steps() {
 }
 
 #[test]
-#[ignore = "makes a hundred runs or more"]
+#[ignore = "needs a hundred runs or more"]
 fn hardened_survives_every_crash_in_the_last_embodiment() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/seed/embodiment-5.toml");
     let stdout =

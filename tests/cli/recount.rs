@@ -363,7 +363,7 @@ fn overload_is_not_blamed_on_an_outage() {
 }
 
 #[test]
-#[ignore = "makes thousands of runs"]
+#[ignore = "needs thousands of runs"]
 fn counts_and_causes_are_right_on_many_sites() {
     assert!(check_seeds(1_000..4_000, check_run_counts) > 1_500);
     assert!(check_seeds(1_000..1_300, check_plan_counts) > 150);

@@ -26,14 +26,14 @@ impl Plan {
         targets: &Targets,
         axis: Option<&Axis>,
     ) -> Result<(), Failure> {
-        if self.keeping.out.is_some() {
+        if self.study.out.is_some() {
             return Err(usage(
                 "--out works only with --choose, and not with --also, --report or costs; use --report to save the result",
             ));
         }
         let mut command = self.command_line();
         command.blake3 = Some(fingerprint(loaded, ""));
-        let start_report = |path| ReportWriter::start(path, self.keeping.force, &command);
+        let start_report = |path| ReportWriter::start(path, self.study.force, &command);
         let report = self.report.as_deref().map(start_report).transpose()?;
         let request = self.build_request(loaded, targets, axis)?;
         let answer =
@@ -51,7 +51,7 @@ impl Plan {
             let page_options = PageInput {
                 targets: self.targets.clone(),
                 choose: self.choose.clone(),
-                vary: self.varied.vary.clone(),
+                vary: self.sliders.vary.clone(),
                 ..PageInput::default()
             };
             if let Some(page) = what_if::page(&self.file, loaded, page_options) {

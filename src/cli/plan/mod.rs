@@ -77,12 +77,12 @@ pub(super) struct Plan {
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(2..))]
     replications: Option<u32>,
     #[command(flatten)]
-    keeping: StudyArguments,
+    study: StudyArguments,
     /// Write a one-page report to this folder: index.html, and what-if.html, where readers can change the inputs
     #[arg(long, value_name = "DIR", group = "folder")]
     report: Option<PathBuf>,
     #[command(flatten)]
-    varied: SliderArguments,
+    sliders: SliderArguments,
     /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
@@ -145,7 +145,7 @@ impl Plan {
         let work = |run: &RunSpec, should_continue: &mut dyn FnMut(()) -> bool| {
             work(run, &mut || should_continue(()))
         };
-        runner::run_parallel(runs, self.keeping.jobs, &format!("runs ({status})"), work)
+        runner::run_parallel(runs, self.study.jobs, &format!("runs ({status})"), work)
     }
 
     /// Returns the command line that defines the question, without the options for storage and
@@ -163,7 +163,7 @@ impl Plan {
             .chain(survive)
             .chain(self.prices.to_args())
             .chain(option_args("--set", &self.set))
-            .chain(option_args("--vary", &self.varied.vary))
+            .chain(option_args("--vary", &self.sliders.vary))
             .chain(option_args(
                 "--replications",
                 self.replications.or(self.is_plain_search().then_some(DEFAULT_SEARCH_REPLICATIONS)),

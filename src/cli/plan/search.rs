@@ -67,8 +67,8 @@ impl Plan {
             None,
             &self.command_line(),
         );
-        let study_dir = self.keeping.open_dir(None, origin, loaded)?;
-        let mut runner = StudyRunner::new(&design, &study_dir, None, self.keeping.jobs)?;
+        let study_dir = self.study.open_dir(None, origin, loaded)?;
+        let mut runner = StudyRunner::new(&design, &study_dir, None, self.study.jobs)?;
         let max_cases = cases.iter().map(Vec::len).max().unwrap_or(0);
         let mut search = Search::new(axis.values.len(), replications)
             .with_checks(criteria.checks.len() * max_cases);

@@ -55,7 +55,7 @@ pub(super) struct Run {
     #[arg(long, value_name = "DIR", group = "place")]
     report: Option<PathBuf>,
     #[command(flatten)]
-    varied: SliderArguments,
+    sliders: SliderArguments,
     /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
@@ -91,7 +91,7 @@ impl Run {
     fn run_into_folder(&self, path: &Path, loaded: &LoadedScenario) -> Result<Results, Failure> {
         let scenario = &loaded.scenario;
         let mut command = self.scenario.command_line("run", loaded);
-        command.words.extend(option_args("--vary", &self.varied.vary));
+        command.words.extend(option_args("--vary", &self.sliders.vary));
         let folder = StagedFolder::claim(path, self.force, &command)?;
         let error_slot = ErrorSlot::default();
         let jobs = JobCsvWriter::new(&folder, scenario, &error_slot)?;
@@ -112,7 +112,8 @@ impl Run {
         folder.write("takeovers.csv", &|out| csv::takeovers(record, out))?;
         if let Some(timeline_recorder) = timeline_recorder {
             let timeline = timeline_recorder.finish();
-            let page_options = PageInput { vary: self.varied.vary.clone(), ..PageInput::default() };
+            let page_options =
+                PageInput { vary: self.sliders.vary.clone(), ..PageInput::default() };
             let page = what_if::page(&self.scenario.file, loaded, page_options);
             let extra_page = page.map(|page| (page::WHAT_IF_FILE, page));
             files.extend(report::write(

@@ -9,7 +9,7 @@ use crate::report::figure::Size;
 /// In points.
 const DEFAULT_FONT_SIZE: f64 = 8.0;
 
-/// How large the figures of a report are.
+/// Options for the size and format of a report's figures.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct FigureArguments {
     /// Figure size for print, in millimetres, such as 85x60. Figures with one row per value grow as high as needed

@@ -29,7 +29,7 @@ use crate::study_store::results;
 use crate::study_store::revisions::{self, Rerun, StoredRun};
 use crate::study_store::shard::Shard;
 
-/// How a study is worked off, and where its runs are kept.
+/// Options for running a study and storing its results.
 #[derive(Debug, Args)]
 pub(super) struct StudyArguments {
     /// Number of parallel runs; results do not depend on it

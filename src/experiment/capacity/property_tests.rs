@@ -279,7 +279,7 @@ fn total_outage_never_meets_targets() {
 }
 
 #[test]
-#[ignore = "judges two thousand sites"]
+#[ignore = "evaluates two thousand sites"]
 fn total_outage_never_meets_targets_on_many_sites() {
     for_seeds(1_000..3_000, assert_total_outage_misses_targets);
 }

@@ -258,7 +258,7 @@ impl<K: Copy> FluidNetwork<K> {
     }
 
     /// Removes one message from the batch `token`, unless the batch has already been sent.
-    #[deprecated(note = "messages alike leave together")]
+    #[deprecated(note = "identical messages are sent as one batch")]
     pub fn one_less(&mut self, token: u32) {
         if let Some(message) = self.waiting.iter_mut().find(|message| message.token == token) {
             message.count -= 1;

@@ -93,7 +93,7 @@ fn reservations_survive_line_failures() {
 }
 
 #[test]
-#[should_panic(expected = "a line that was set aside")]
+#[should_panic(expected = "no line is reserved")]
 fn releasing_without_a_reservation_panics() {
     TrunkGroup::new(1).release_reservation();
 }

@@ -691,11 +691,20 @@ impl Job {
         let has_role = self.is_owner || self.delegator.is_some() || self.replica_of.is_some();
         let needs_copy = matches!(self.copy, CopyState::Needed(_));
         let common_violation = first_violation(&[
-            (has_role, "nobody wants it"),
-            (self.is_owner || has_no_owner_state, "it is accepted, copied or claimed for another"),
-            (!is_claimed || is_claiming || self.suspended, "a claim is forgotten"),
-            (!is_claiming || is_claimed, "nothing is claimed"),
-            (!self.is_ended() || stage.is_none() && !needs_copy, "it goes on after its end"),
+            (has_role, "the server has no role in the job"),
+            (
+                self.is_owner || has_no_owner_state,
+                "a non-owner has a pending acceptance, mirror or claim",
+            ),
+            (
+                !is_claimed || is_claiming || self.suspended,
+                "a claimed job has no inquiry and is not suspended",
+            ),
+            (!is_claiming || is_claimed, "a claim inquiry has no former owner"),
+            (
+                !self.is_ended() || stage.is_none() && !needs_copy,
+                "an ended job has an inquiry or needs a copy",
+            ),
         ]);
         common_violation.or_else(|| match &self.task {
             Task::Send(outbound) => self.violated_outbound_invariant(outbound, stage),
@@ -728,13 +737,22 @@ impl Job {
         first_violation(&[
             (
                 !self.is_only_mirror() || matches!(phase, Standby | Ended(_)),
-                "a second copy is sent",
+                "a mirror is sending its second copy",
             ),
-            (self.replica_of.is_some() || !self.accepted || phase != Standby, "it is forgotten"),
-            (!self.accepted || phase != AwaitingAcceptance, "it is accepted, and does not begin"),
-            (outbound.stored || may_be_elsewhere || self.is_ended(), "it is nowhere"),
-            (outbound.encoded || !must_be_encoded, "it is called for uncoded"),
-            (stage_matches_phase, "helpers are kept for nothing"),
+            (
+                self.replica_of.is_some() || !self.accepted || phase != Standby,
+                "an accepted job is on standby but is not a second copy",
+            ),
+            (
+                !self.accepted || phase != AwaitingAcceptance,
+                "an accepted job is still awaiting acceptance",
+            ),
+            (
+                outbound.stored || may_be_elsewhere || self.is_ended(),
+                "the document is neither local nor at a peer",
+            ),
+            (outbound.encoded || !must_be_encoded, "an unencoded document is dialled or queued"),
+            (stage_matches_phase, "the inquiry stage does not match the job's state"),
         ])
     }
 
@@ -755,16 +773,19 @@ impl Job {
             !matches!(retrieval, RetrievalState::NotRequested | RetrievalState::Unconfirmed);
         let is_in_transit = matches!(location, DocumentLocation::HandingOver(_));
         first_violation(&[
-            (!self.is_only_mirror() || is_complete && is_parked, "a second copy is worked on"),
             (
-                is_complete || is_owned && !self.suspended,
-                "a call brings it to another than its owner",
+                !self.is_only_mirror() || is_complete && is_parked,
+                "a mirror is processing its second copy",
             ),
-            (reception != ReceptionState::Dropped || is_inactive, "it goes on without its call"),
-            (is_complete || !is_requested, "it is shown in part"),
+            (is_complete || is_owned && !self.suspended, "a non-owner is receiving a call"),
+            (
+                reception != ReceptionState::Dropped || is_inactive,
+                "the job is active after its call dropped",
+            ),
+            (is_complete || !is_requested, "an incomplete document is being retrieved"),
             (
                 stage != Some(InquiryStage::HandingOver) || is_in_transit,
-                "helpers are kept for nothing",
+                "the inquiry stage does not match the job's state",
             ),
         ])
     }

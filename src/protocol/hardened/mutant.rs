@@ -3,7 +3,7 @@
 //!
 //! This file describes each bug. The protocol code injects it behind a one-line `has_mutant` check.
 //! The last three mutants are bugs in the volatile state that a station keeps outside its node
-//! ([`Memory`](crate::station::Memory)).
+//! ([`VolatileState`](crate::station::VolatileState)).
 
 use std::fmt;
 

@@ -98,15 +98,18 @@ impl Fax {
         let must_be_encoded = matches!(self.phase, FaxPhase::Calling | FaxPhase::WaitingForLine);
         let page_pending = matches!(self.phase, FaxPhase::Receiving { page_pending: true, .. });
         first_violation(&[
-            (self.requester.is_none() || !involves_peer, "a peer's fax moves on"),
-            (self.stored || is_handed_over, "it is nowhere"),
+            (self.requester.is_none() || !involves_peer, "a peer's fax is handed over again"),
+            (self.stored || is_handed_over, "no server has the document"),
             (
                 self.to.is_none() || !(is_handed_over && has_inquiry),
-                "others are asked than its helper",
+                "peers are asked although a helper has the fax",
             ),
-            (self.encoded || !must_be_encoded, "it is called for uncoded"),
-            (involves_peer || self.phase != FaxPhase::Delegated, "nobody is asked"),
-            (!(is_handed_over && page_pending), "a page waits that could go on"),
+            (self.encoded || !must_be_encoded, "the fax is dialled before it is encoded"),
+            (
+                involves_peer || self.phase != FaxPhase::Delegated,
+                "the fax is delegated without a request or a helper",
+            ),
+            (!(is_handed_over && page_pending), "a page is pending that should be relayed"),
         ])
     }
 }

@@ -182,13 +182,13 @@ impl MapLayout {
         if count > max_chips {
             self.chips.push(Chip { at, node: Err(format!("{count} {plural_noun}")) });
         }
-        let place = |(index, nodes)| {
+        let place = |(index, node)| {
             let x = if count > max_chips { 0 } else { index as i32 * (CHIP_SIZE[0] + 8) };
-            ([at[0] + x, at[1]], nodes)
+            ([at[0] + x, at[1]], node)
         };
         let positions: Vec<_> = nodes.into_iter().enumerate().map(place).collect();
         if count <= max_chips {
-            self.chips.extend(positions.iter().map(|&(at, nodes)| Chip { at, node: Ok(nodes) }));
+            self.chips.extend(positions.iter().map(|&(at, node)| Chip { at, node: Ok(node) }));
         }
         positions
     }
@@ -207,8 +207,8 @@ impl MapLayout {
         let row_height = self.card_margins[0] + self.card_size[1] + self.card_margins[1];
         let first = self.lans.iter().map(|(_, from, _)| from[1]).min().unwrap_or_default();
         let last = self.lans.iter().map(|(_, from, _)| from[1]).max().unwrap_or_default();
-        for (path, backbone_y) in [(0, first), (1, PSTN_Y)] {
-            for path in self.backbone_paths[path].iter_mut().filter(|path| !path.is_empty()) {
+        for (medium, backbone_y) in [(0, first), (1, PSTN_Y)] {
+            for path in self.backbone_paths[medium].iter_mut().filter(|path| !path.is_empty()) {
                 let end = path[path.len() - 1];
                 if end[1] != backbone_y {
                     path.push([end[0], backbone_y]);

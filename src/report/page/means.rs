@@ -50,9 +50,9 @@ fn render_marker((colour, path): (&str, &str), is_filled: bool) -> Markup {
 
 /// Returns the legend: a marker for each policy, followed by the meanings of the other symbols.
 pub(super) fn legend(analysis: &StudySummary<'_>) -> Vec<LegendEntry> {
-    let policies = analysis.plan.rules.iter().enumerate().map(|(policies, name)| {
+    let policies = analysis.plan.rules.iter().enumerate().map(|(policy, name)| {
         LegendEntry::centred(
-            &render_marker(policy_style(analysis, policies), true),
+            &render_marker(policy_style(analysis, policy), true),
             &format::policy_name(name),
         )
     });

@@ -122,9 +122,9 @@ fn means_figure(
             curves::Curve { name: &names[policy_index], points: points.collect() }
         };
         // Put the baseline first, as on the page.
-        let mut policy_index: Vec<_> = (0..plan.rules.len()).collect();
-        policy_index.stable_sort_by_key(|&policy_index| style_index(plan, policy_index));
-        let curves: Vec<_> = policy_index.into_iter().map(curve).collect();
+        let mut order: Vec<_> = (0..plan.rules.len()).collect();
+        order.stable_sort_by_key(|&policy_index| style_index(plan, policy_index));
+        let curves: Vec<_> = order.into_iter().map(curve).collect();
         let x_title = scale_title(&scale);
         let axes =
             curves::Axes { across: x_title, values: &scale.values, up: name_with_unit(metric) };

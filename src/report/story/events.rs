@@ -231,7 +231,7 @@ fn message_kind<'s>(
     to: Node,
     message: &Message,
 ) -> Option<MessageKind<'s>> {
-    let name_of = |name_of| context.scenario.name_of(name_of);
+    let name_of = |node| context.scenario.name_of(node);
     Some(match *message {
         Message::Image { request, header, .. } => match (from, to, request) {
             (Node::Server(_), queue, _) if context.is_queue(queue) => MessageKind::IntoQueue,

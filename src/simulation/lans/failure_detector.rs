@@ -199,16 +199,13 @@ impl HeartbeatScheduler {
     }
 
     /// Returns a group, after recording any implicit arrival up to `now`.
-    fn refresh_group(&mut self, nth: usize, now: Time) -> &mut HeartbeatGroup {
-        let group = &mut self.groups[nth];
-        if let Some(InFlightHeartbeat {
-            sequence: nth,
-            arrival: HeartbeatArrival::Implicit(at),
-            ..
-        }) = group.in_flight
+    fn refresh_group(&mut self, index: usize, now: Time) -> &mut HeartbeatGroup {
+        let group = &mut self.groups[index];
+        if let Some(InFlightHeartbeat { sequence, arrival: HeartbeatArrival::Implicit(at), .. }) =
+            group.in_flight
             && at <= now
         {
-            group.last_received = (at, nth);
+            group.last_received = (at, sequence);
             group.in_flight = None;
         }
         group

@@ -148,7 +148,7 @@ impl DirectionCounts {
         let mut on_time = vec![totals.clone(); limits.len()];
         if !elapsed.is_empty() {
             for &(duration, is_delivered) in &self.samples {
-                let bucket = elapsed.partition_point(|&elapsed| elapsed < duration);
+                let bucket = elapsed.partition_point(|&age| age < duration);
                 totals[bucket] += 1;
                 let first = limits.partition_point(|&limit| limit < duration);
                 let first = if is_delivered { first } else { limits.len() };
@@ -200,7 +200,7 @@ mod tests {
             offered: (samples.len() + elapsed.len()) as u64,
             on_time: limits.iter().map(|limit| count(limit) as u64).collect(),
             samples: samples.iter().map(duration).collect(),
-            in_flight_ages: elapsed.iter().map(|&elapsed| Span::from_secs(elapsed)).collect(),
+            in_flight_ages: elapsed.iter().map(|&age| Span::from_secs(age)).collect(),
             max_observed: Span::from_secs(1_000),
         };
         counts.estimate_on_time(limits).into_iter().map(|counts| counts.delivered).collect()

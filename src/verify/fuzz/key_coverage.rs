@@ -10,12 +10,12 @@ use super::plan::BaseNetwork;
 use crate::scenario::{self, Fault, Overrides, Part};
 
 const REPORTS: &str = "only changes what is measured or reported";
-const TOPOLOGY: &str = "is the network, which the user gives";
-const TIMING: &str = "only changes how long things take, as drawn keys do";
+const TOPOLOGY: &str = "describes the network, which the user provides";
+const TIMING: &str = "only changes how long things take, which generated keys already vary";
 const ARRIVALS: &str =
-    "is another way to make faxes arrive; plans give each arrival, so that they can be shrunk";
-const ENDLESS: &str = "never ends, and a run has to come to rest";
-const POLICY: &str = "chooses the protocol under test, which the user does";
+    "is another arrival process; plans list each arrival so that they can be shrunk";
+const ENDLESS: &str = "never ends, but a run must become quiescent";
+const POLICY: &str = "configures the protocol under test, which the user chooses";
 
 /// Keys that plans do not generate: the table, its space-separated keys (empty for all), and the
 /// reason.
@@ -36,7 +36,7 @@ const EXEMPT: &[(&str, &str, &str)] = &[
     ("[[disturbances]]", "name active", REPORTS),
     ("[[drains]]", "name active", REPORTS),
     ("[[faults]]", "name active", REPORTS),
-    ("[[faults]]", "between", "is `at` with a random time, which plans draw themselves"),
+    ("[[faults]]", "between", "is `at` with a random time, which plans already generate"),
     ("[[faults]]", "mean-time-to-failure mean-time-to-repair", ENDLESS),
     ("[[traffic]]", "name active", REPORTS),
     (
@@ -57,7 +57,7 @@ const EXEMPT: &[(&str, &str, &str)] = &[
     ("[pages.NAME]", "file", TIMING),
     ("[facsimiles.NAME]", "count", TOPOLOGY),
     ("[facsimiles.NAME]", "modem ecm coding in-directory", TIMING),
-    ("[facsimiles.NAME]", "hours", "switches the machine off, as a drawn fault does"),
+    ("[facsimiles.NAME]", "hours", "switches the machine off, like a generated fault"),
     ("[lans.NAME]", "count", TOPOLOGY),
     (
         "[lans.NAME]",
