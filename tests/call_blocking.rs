@@ -111,9 +111,10 @@ fn unanswered_calls_do_not_count_as_busy() {
 
 #[test]
 fn far_end_busy_is_counted_separately() {
-    let site = TWO_CALLERS
-        .replace("from = \"remote\"", "to = \"remote\"")
-        .replace("redials = 2\nredial-after = \"3 min\"\n", "");
+    let caller_redials = "redials = 2\nredial-after = \"4 min\"\n";
+    assert!(TWO_CALLERS.contains(caller_redials));
+    let site =
+        TWO_CALLERS.replace("from = \"remote\"", "to = \"remote\"").replace(caller_redials, "");
     let site = format!("{site}[facsimiles.remote]\nbusy = 1\n");
     let results = run(&site, &["fax.dials=3"]);
     let names =

@@ -350,7 +350,8 @@ mod tests {
         assert!(svg.contains(broken), "{svg}");
         assert!(svg.contains(">in a call<") && svg.contains(">down or partly failed<"));
         let without_bars = render("Two", &[row()], &[]);
-        assert!(!without_bars.contains(">in a call<") && !without_bars.contains(">out of order"));
+        assert!(!without_bars.contains(">in a call<"));
+        assert!(!without_bars.contains(">down or partly failed<"));
     }
 
     #[test]
