@@ -281,6 +281,35 @@ fn modules_use_only_allowed_dependencies() {
     assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
+/// `compat` holds the former names of public items. Modules re-export them, and nothing uses them.
+#[test]
+fn compat_is_only_re_exported() {
+    let is_re_export = |line: &str| {
+        let module =
+            line.strip_prefix("pub use crate::compat::").and_then(|it| it.strip_suffix("::*;"));
+        module.is_some_and(|module| leading_identifier(module) == module)
+    };
+    let (mut re_exports, mut violations) = (0, Vec::new());
+    for SourceFile { name, module, text, .. } in read_sources() {
+        for (index, line) in text.lines().map(str::trim).enumerate() {
+            let mut identifiers = line.split(|ch: char| !ch.is_alphanumeric() && ch != '_');
+            let is_declaration = module == "lib" && line == "mod compat;";
+            if is_re_export(line) {
+                re_exports += 1;
+            } else if module != "compat" && !is_declaration && identifiers.any(|it| it == "compat")
+            {
+                violations.push(format!("{name}:{}: {line}", index + 1));
+            }
+        }
+    }
+    assert!(re_exports > 0, "the re-exports are found");
+    assert!(
+        violations.is_empty(),
+        "only `pub use crate::compat::MODULE::*;` may refer to `compat`\n{}",
+        violations.join("\n")
+    );
+}
+
 #[test]
 fn protocol_uses_no_clock_randomness_floats_or_hash_order() {
     let mut violations = Vec::new();
