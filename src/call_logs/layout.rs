@@ -67,7 +67,7 @@ pub(super) struct Column {
     /// The 0-based position of the column.
     pub(super) index: usize,
     /// The index of the column with the time of day, if this column has only the date.
-    pub(super) time_column: Option<usize>,
+    pub(super) time_index: Option<usize>,
     /// Seconds per unit, for durations written as a bare number.
     pub(super) unit_secs: f64,
     /// Whether the column is a yes/no flag, such as `incoming` or `fax_success`.
@@ -275,7 +275,7 @@ impl Column {
         Self {
             field,
             index,
-            time_column: None,
+            time_index: None,
             unit_secs: match (is_in_minutes, is_in_millis) {
                 (true, _) => 60.0,
                 (_, true) => 1e-3,
@@ -522,10 +522,10 @@ fn pair_with_time_column(column: Column, header: &[String], sample: &[Vec<String
             matches!(field, CallField::Duration | CallField::TalkTime | CallField::RingTime)
         })
     };
-    let time_column = (column.index + 1..header.len()).chain(0..column.index);
-    let time_column =
-        time_column.filter(|index| has_dates_only && !is_duration(index)).find(has_times);
-    Column { time_column, ..column }
+    let time_index = (column.index + 1..header.len()).chain(0..column.index);
+    let time_index =
+        time_index.filter(|index| has_dates_only && !is_duration(index)).find(has_times);
+    Column { time_index, ..column }
 }
 
 /// Describes the first required field that `columns` lack, if any.

@@ -211,7 +211,7 @@ impl<'l> RowParser<'l> {
             });
         };
         let (start, utc_offset) = self.to_local_time(timestamp);
-        let (caller, callee) = cells.parties(empty);
+        let (from, to) = cells.parties(empty);
         Ok(CdrRow {
             start,
             utc_offset,
@@ -219,8 +219,8 @@ impl<'l> RowParser<'l> {
             duration: cells.call_duration(self.is_minute_precision),
             is_answered: cells.is_answered(),
             status: cells.status,
-            caller,
-            callee,
+            caller: from,
+            callee: to,
             direction: cells.direction,
             is_fax: cells.is_fax,
             has_fax_label: cells.has_fax_label,
@@ -297,9 +297,9 @@ impl CellValues {
     /// Returns the caller and the callee. For a table with local and remote numbers, the call's
     /// direction decides which is which. `empty` stands for an unknown number.
     fn parties(&self, empty: StringId) -> (StringId, StringId) {
-        let (caller, callee) = (self.caller.unwrap_or(empty), self.callee.unwrap_or(empty));
+        let (from, to) = (self.caller.unwrap_or(empty), self.callee.unwrap_or(empty));
         match self.remote {
-            Some(remote) if caller == empty || callee == empty => {
+            Some(remote) if from == empty || to == empty => {
                 let local = self.local.unwrap_or(empty);
                 if self.direction == Some(CallDirection::External(Direction::Incoming)) {
                     (remote, local)
@@ -307,7 +307,7 @@ impl CellValues {
                     (local, remote)
                 }
             }
-            _ => (caller, callee),
+            _ => (from, to),
         }
     }
 
@@ -380,7 +380,7 @@ fn parse_phone_cell(
 /// Returns the text of a cell, followed by the time of day if that is in a separate column.
 fn cell_text<'r>(record: &'r StringRecord, column: &Column) -> Cow<'r, str> {
     let text = record.get(column.index).unwrap_or_default();
-    match column.time_column {
+    match column.time_index {
         Some(time) if !text.trim().is_empty() => {
             format!("{} {}", text.trim(), record.get(time).unwrap_or_default().trim()).into()
         }

@@ -367,13 +367,13 @@ impl Compare {
     }
 
     fn variations(&self, study: &Study) -> Result<Vec<Variation>, String> {
-        let axis = |text: &String| {
+        let parse_axis = |text: &String| {
             Axis::parse(text).map_err(|message| format!("--vary {text}: {message}"))
         };
-        let constraint = |text: &String| {
+        let parse_constraint = |text: &String| {
             Constraint::parse(text).map_err(|message| format!("--only {text}: {message}"))
         };
-        let axes: Vec<_> = self.vary.iter().map(axis).collect::<Result<_, _>>()?;
+        let axes: Vec<_> = self.vary.iter().map(parse_axis).collect::<Result<_, _>>()?;
         for (axis, text) in axes.iter().zip(&self.vary) {
             if let Some(last) = axis.truncated_range_end(text) {
                 let _ = writeln!(
@@ -382,7 +382,8 @@ impl Compare {
                 );
             }
         }
-        let mut constraints: Vec<_> = self.only.iter().map(constraint).collect::<Result<_, _>>()?;
+        let mut constraints: Vec<_> =
+            self.only.iter().map(parse_constraint).collect::<Result<_, _>>()?;
         if !axes.is_empty() {
             let combine = if self.lockstep { Combine::Lockstep } else { Combine::Cartesian };
             return variations(&axes, combine, &constraints, &self.overrides_with_warm_up());

@@ -160,6 +160,7 @@ pub(crate) mod report_comparison {
     pub use crate::report::comparison::VERDICT_NAMES as ALL_WORDS;
     pub use crate::report::comparison::constant_value as same_everywhere;
     pub use crate::report::comparison::format_estimate as estimate;
+    pub use crate::report::comparison::verdict_name as words;
 }
 
 pub(crate) mod report_csv {

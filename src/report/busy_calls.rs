@@ -11,11 +11,11 @@ use crate::scenario::Scenario;
 #[derive(Clone, Debug)]
 pub(crate) struct CallMetricNames {
     /// The metric of blocked faxes.
-    pub(crate) blocked_metric: String,
+    pub(crate) blocked: String,
     /// The metric for the fraction of calls that get a busy signal.
-    pub(crate) busy_metric: String,
+    pub(crate) busy: String,
     /// The metric for the number of call attempts.
-    pub(crate) attempts_metric: String,
+    pub(crate) attempts: String,
 }
 
 /// Numbers of call attempts and busy signals, summed over `runs` runs.
@@ -59,19 +59,19 @@ impl CallMetricNames {
     /// Returns the call metrics for `blocked_metric`, if it counts blocked faxes whose callers
     /// redial.
     pub(crate) fn for_blocked_metric(blocked_metric: &str, scenario: &Scenario) -> Option<Self> {
-        let busy_metric = scenario.busy_signal_metric(blocked_metric)?;
-        let attempts_metric = format!("{}made", busy_metric.strip_suffix("busy")?);
-        Some(Self { blocked_metric: blocked_metric.to_owned(), busy_metric, attempts_metric })
+        let busy = scenario.busy_signal_metric(blocked_metric)?;
+        let attempts = format!("{}made", busy.strip_suffix("busy")?);
+        Some(Self { blocked: blocked_metric.to_owned(), busy, attempts })
     }
 
     /// Returns the text to append to the observed value of a scenario's claim.
     pub(crate) fn claim_suffix(&self, counts: &BusyCallCounts) -> String {
-        format!("; {} ({})", counts.describe(), self.busy_metric)
+        format!("; {} ({})", counts.describe(), self.busy)
     }
 
     /// Extracts the call counts from the metric `values` of one run.
     pub(crate) fn counts_in_run(&self, values: &[MetricValue]) -> Option<BusyCallCounts> {
         let value = |name: &String| values.iter().find(|value| value.name == *name)?.value;
-        BusyCallCounts::new([&self.busy_metric, &self.attempts_metric].map(value))
+        BusyCallCounts::new([&self.busy, &self.attempts].map(value))
     }
 }

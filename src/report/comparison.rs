@@ -8,7 +8,7 @@ use anstyle::Style;
 use super::conclusion::{StudySummary, prose_term};
 use super::format::policy_name;
 use super::json::round_portably;
-pub use super::json::verdict_name as words;
+pub use super::json::verdict_name;
 use super::tables::render_table;
 use crate::ordering::StableSort as _;
 pub use crate::record::conclusion::constant_value;
@@ -29,7 +29,7 @@ const VERDICT_LABELS: [&str; 5] = ["better", "worse", "higher", "lower", "not si
 
 /// Returns the display label for the verdict that [`format`] names in CSV and JSON.
 pub(super) fn verdict_label(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
-    let stored = words(verdict, better);
+    let stored = verdict_name(verdict, better);
     VERDICT_NAMES.iter().position(|it| *it == stored).map_or(stored, |index| VERDICT_LABELS[index])
 }
 
@@ -267,7 +267,7 @@ pub fn csv(plan: &StudyPlan, findings: &[Finding], out: impl io::Write) -> csv::
             &cell(difference.map(|it| it.value)),
             &difference_low,
             &difference_high,
-            difference.map_or("", |it| words(it.verdict, *better)),
+            difference.map_or("", |it| verdict_name(it.verdict, *better)),
             &cell(correlation.map(|it| it.value)),
             &cell(exact.as_ref().and_then(|exact| exact.values[variation])),
         ];
@@ -363,9 +363,9 @@ mod tests {
 
     #[test]
     fn verdict_name_follows_the_preferred_direction() {
-        assert_eq!(words(PairedVerdict::Less, Some(Better::Less)), "better");
-        assert_eq!(words(PairedVerdict::Less, Some(Better::More)), "worse");
-        assert_eq!(words(PairedVerdict::More, None), "more");
-        assert_eq!(words(PairedVerdict::NotToldApart, Some(Better::More)), "not told apart");
+        assert_eq!(verdict_name(PairedVerdict::Less, Some(Better::Less)), "better");
+        assert_eq!(verdict_name(PairedVerdict::Less, Some(Better::More)), "worse");
+        assert_eq!(verdict_name(PairedVerdict::More, None), "more");
+        assert_eq!(verdict_name(PairedVerdict::NotToldApart, Some(Better::More)), "not told apart");
     }
 }

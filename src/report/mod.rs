@@ -32,14 +32,10 @@ pub mod xferfaxlog;
 pub use crate::compat::report::*;
 
 #[cfg(test)]
-fn sample_record() -> crate::record::Record {
-    use crate::record::metrics::DEFAULT_LIMITS;
-    use crate::record::{
-        BridgeRecord, JobCounts, LanRecord, Record, ServerRecord, ServersUp, ServiceLevel,
-        TakeoverCount, TimeStats, TimesByDirection, TrafficRecord,
-    };
-    use crate::units::{Octets, Span};
-    let server = ServerRecord {
+fn sample_server() -> crate::record::ServerRecord {
+    use crate::record::ServerRecord;
+    use crate::units::Octets;
+    ServerRecord {
         name: "a, b".to_owned(),
         lines: 4,
         sent: 3,
@@ -64,7 +60,17 @@ fn sample_record() -> crate::record::Record {
         storage_mean: 1_024.0,
         storage_max: Octets::new(2_048),
         imaging_busy: 0.25,
+    }
+}
+
+#[cfg(test)]
+fn sample_record() -> crate::record::Record {
+    use crate::record::metrics::DEFAULT_LIMITS;
+    use crate::record::{
+        BridgeRecord, JobCounts, LanRecord, Record, ServersUp, ServiceLevel, TakeoverCount,
+        TimeStats, TimesByDirection, TrafficRecord,
     };
+    use crate::units::Span;
     let (sd, min, max) = (10.0, 40.0, 60.0);
     let times = TimeStats { count: 2, mean: 50.0, sd, min, p50: 40.0, p95: 60.0, p99: 60.0, max };
     Record {
@@ -120,7 +126,7 @@ fn sample_record() -> crate::record::Record {
         in_doubt: 0,
         given_up: 0,
         adopted: 0,
-        servers: vec![server],
+        servers: vec![sample_server()],
         lans: vec![LanRecord {
             name: "lan1".to_owned(),
             utilisation: 0.125,

@@ -201,7 +201,9 @@ fn resolve_paired_member(node: &mut Node, number: usize, groups: &Groups) {
             }
         }
         Value::List(nodes) => {
-            nodes.iter_mut().for_each(|it| resolve_paired_member(it, number, groups));
+            for node in nodes {
+                resolve_paired_member(node, number, groups);
+            }
         }
         _ => {}
     }

@@ -320,7 +320,7 @@ impl<'s> AnimationRecorder<'s> {
         let stored = levels.stored.get();
         let shown_state =
             states.iter().find(|state| [DOWN, PAUSED].contains(state)).or(states.last());
-        let status: Cow<'static, str> = match shown_state {
+        let label: Cow<'static, str> = match shown_state {
             Some(state) => (*state).into(),
             None if storage.saturating_sub(stored) <= low_water => "▲ disk space low".into(),
             None if levels.waiting > 0 => format!("▲ {} queued", levels.waiting).into(),
@@ -331,7 +331,7 @@ impl<'s> AnimationRecorder<'s> {
         let rows = &mut self.recording.server_states[server];
         // Keep only the last sample of each millisecond.
         rows.pop_if(|last| last.at == at);
-        rows.push(ServerSnapshot { at, busy_lines: busy, waiting, stored, status });
+        rows.push(ServerSnapshot { at, busy_lines: busy, waiting, stored, status: label });
     }
 
     fn finish(mut self) -> Recording<'s> {

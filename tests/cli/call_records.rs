@@ -193,9 +193,9 @@ fn fixture_calls() -> Vec<Vec<String>> {
 fn same_calls_give_the_same_model_in_every_record_format() {
     let calls = fixture_calls();
     let format_calls = |header: &str, row: &dyn Fn(&[&str]) -> String| {
-        let rows = calls.iter().map(|cells| {
-            let cells: Vec<&str> = cells.iter().map(String::as_str).collect();
-            row(&cells) + "\n"
+        let rows = calls.iter().map(|call| {
+            let fields: Vec<&str> = call.iter().map(String::as_str).collect();
+            row(&fields) + "\n"
         });
         header.to_owned() + &rows.collect::<String>()
     };

@@ -1,7 +1,6 @@
 //! The requester's side of an inquiry, up to the choice of a helper: notifies the peers (18),
-//! collects their offers, selects one ([`crate::protocol::SelectionStrategy`]), and
-//! chooses between LAN and
-//! PSTN. A late offer still counts while the job waits for the next round.
+//! collects their offers, selects one ([`crate::protocol::SelectionStrategy`]), and chooses
+//! between LAN and PSTN. A late offer still counts while the job waits for the next round.
 
 use smallvec::SmallVec;
 

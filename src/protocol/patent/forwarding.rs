@@ -4,8 +4,9 @@
 //! - `static-proxy` (like HylaFAX+ with a proxy) always forwards to the same peer.
 //! - `ordered-list` (like Zetafax with a server list) forwards to the first listed peer that
 //!   accepts the fax.
-//! - `ranked` (like MESSAGEmanager) forwards to the server with the lowest cost in time and money,
-//!   based on the peers' state reports. The server itself is a candidate as long as it can send.
+//! - `ranked` (like `MESSAGEmanager`) forwards to the server with the lowest cost in time and
+//!   money, based on the peers' state reports. The server itself is a candidate as long as it can
+//!   send.
 //!
 //! The sender learns of a refusal if the peer is down, or has no idle line and a full queue. If the
 //! peer crashes while holding the fax, the sender waits for it to restart. A full disk never causes

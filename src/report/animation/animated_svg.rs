@@ -67,17 +67,17 @@ impl Animator<'_> {
         states: &[(u64, &str)],
         render: impl Fn(String, String) -> String,
     ) -> String {
-        let status: BTreeSet<_> = states.iter().map(|(_, status)| *status).collect_by_insertion();
-        let status = status.into_iter().filter(|status| !status.is_empty());
-        let visibility = |status: &str| {
-            let states = states.iter().map(|(at, current)| {
-                (self.pacing.playback_time(*at), u8::from(*current == status))
-            });
+        let labels: BTreeSet<_> = states.iter().map(|(_, label)| *label).collect_by_insertion();
+        let labels = labels.into_iter().filter(|label| !label.is_empty());
+        let visibility = |label: &str| {
+            let states = states
+                .iter()
+                .map(|(at, current)| (self.pacing.playback_time(*at), u8::from(*current == label)));
             let mut steps: Vec<_> = std::iter::once((0, 0)).chain(states).collect();
             steps.dedup_by(|next, previous| next.1 == previous.1);
             self.animate_attribute(opacity, &steps)
         };
-        status.map(|status| render(escape_xml(status), visibility(status))).collect()
+        labels.map(|label| render(escape_xml(label), visibility(label))).collect()
     }
 
     /// Renders the transfer at `index` as a token that moves along its route.

@@ -130,11 +130,7 @@ pub fn draw_sized(
     let (left, right) = (scaled(left_margin), scaled(width - legend_width - 14));
     let (plot_top, plot_bottom) = (scaled(top), scaled(height - x_axis_height - legend_height));
     let tick_count = |length: i32, spacing: i32| (length / scaled(spacing)).max(3) as u32;
-    // On a linear axis, values such as 1, 10 and 100 would crowd at one end.
-    let crowded_count =
-        axes.values.iter().filter(|&&value| value - first < (last - first) / 10.0).count();
-    let is_logarithmic =
-        first > 0.0 && axes.values.len() > 2 && crowded_count * 2 > axes.values.len();
+    let is_logarithmic = needs_logarithmic_axis(axes.values);
     let offset =
         |value: f64| if is_logarithmic { libm::log10(value / first) } else { value - first };
     let x = |value: f64| left + (offset(value) / offset(last) * f64::from(right - left)) as i32;
@@ -165,12 +161,8 @@ pub fn draw_sized(
             draw_text(&label, (x(tick), plot_bottom + scaled(8)), style);
         }
         stroke(vec![(left, plot_bottom), (right, plot_bottom)], line_style(PALE, 1.0));
-        draw_text_lines(
-            area,
-            &titles[0],
-            (scaled(8), scaled(8)),
-            &text_style(12, PALE, HPos::Left, VPos::Top),
-        );
+        let title_style = text_style(12, PALE, HPos::Left, VPos::Top);
+        draw_text_lines(area, &titles[0], (scaled(8), scaled(8)), &title_style);
         let middle = if size.is_narrow() { scaled(width / 2) } else { i32::midpoint(left, right) };
         draw_text_lines(
             area,
@@ -208,6 +200,15 @@ pub fn draw_sized(
             draw_text_lines(area, name, (x + scaled(MARKER_WIDTH), y), &legend_style);
         }
     })
+}
+
+/// Returns whether most of the ascending `values` would crowd at the low end of a linear axis, as
+/// 1, 10 and 100 do.
+fn needs_logarithmic_axis(values: &[f64]) -> bool {
+    let (first, last) = (values[0], values[values.len() - 1]);
+    let crowded_count =
+        values.iter().filter(|&&value| value - first < (last - first) / 10.0).count();
+    first > 0.0 && values.len() > 2 && crowded_count * 2 > values.len()
 }
 
 /// Draws the marker of an exact value.

@@ -49,6 +49,19 @@ pub fn draw(
     draw_sized(Size::SCREEN, title, x_title, has_zero_line, groups)
 }
 
+/// Returns a range that covers `values`, and zero if `has_zero_line`, with a margin at both ends.
+fn axis_range(values: &[f64], has_zero_line: bool) -> [f64; 2] {
+    let x_min = values.iter().copied().fold(f64::INFINITY, f64::min);
+    let x_max = values.iter().copied().fold(f64::NEG_INFINITY, f64::max);
+    let [x_min, x_max] = match (x_min <= x_max, has_zero_line) {
+        (false, _) => [0.0, 1.0],
+        (true, true) => [x_min.min(0.0), x_max.max(0.0)],
+        (true, false) => [x_min, x_max],
+    };
+    let margin = if x_max > x_min { (x_max - x_min) * 0.05 } else { 0.5 };
+    [x_min - margin, x_max + margin]
+}
+
 /// Like [`draw`], with the width of `size`. The height depends on the number of rows.
 pub fn draw_sized(
     size: Size,
@@ -78,27 +91,11 @@ pub fn draw_sized(
     let rows_height: i32 =
         rows_height.chain(dots().map(|dot| height_of(&name_lines(dot), ROW_HEIGHT))).sum();
     let x_title = wrap_to_width(x_title, width - 16, 12);
-    let values = || dots().filter_map(|dot| dot.value).flatten();
-    let x_min = values().fold(f64::INFINITY, f64::min);
-    let x_max = values().fold(f64::NEG_INFINITY, f64::max);
-    let [x_min, x_max] = match (x_min <= x_max, has_zero_line) {
-        (false, _) => [0.0, 1.0],
-        (true, true) => [x_min.min(0.0), x_max.max(0.0)],
-        (true, false) => [x_min, x_max],
-    };
-    let margin = if x_max > x_min { (x_max - x_min) * 0.05 } else { 0.5 };
-    let [x_min, x_max] = [x_min - margin, x_max + margin];
-    let (left, right) = (
-        scaled(left_edge),
-        scaled(
-            width
-                - if dots().all(|dot| dot.said.is_empty()) && size.is_narrow() {
-                    14
-                } else {
-                    RIGHT_MARGIN
-                },
-        ),
-    );
+    let values: Vec<_> = dots().filter_map(|dot| dot.value).flatten().collect();
+    let [x_min, x_max] = axis_range(&values, has_zero_line);
+    let has_no_notes = dots().all(|dot| dot.said.is_empty());
+    let right_margin = if has_no_notes && size.is_narrow() { 14 } else { RIGHT_MARGIN };
+    let (left, right) = (scaled(left_edge), scaled(width - right_margin));
     let x =
         |value: f64| left + ((value - x_min) / (x_max - x_min) * f64::from(right - left)) as i32;
     let plot_bottom = scaled(TOP_MARGIN + rows_height);

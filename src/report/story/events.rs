@@ -240,9 +240,6 @@ fn message_kind<'s>(
             (_, Node::Terminal(terminal), _) => {
                 MessageKind::Image(context.scenario.terminals[terminal.index()].resolution)
             }
-            (Node::Terminal(_), _, Request::Send(facsimile)) => {
-                MessageKind::Submission(name_of(Node::Facsimile(facsimile)))
-            }
             (Node::Terminal(_), _, Request::Keep(terminal)) => {
                 MessageKind::Submission(name_of(Node::Terminal(terminal)))
             }

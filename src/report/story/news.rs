@@ -189,19 +189,7 @@ impl JobEvent<'_> {
             Self::HeldNoMore(server) => {
                 format!("{server} keeps the facsimile of job {job} waiting no longer.")
             }
-            Self::CallFailed(server, failure) => match failure {
-                CallFailure::Busy => format!("{server} finds the facsimile of job {job} busy."),
-                CallFailure::NoAnswer => {
-                    format!("Nobody answers the call of {server} for job {job}.")
-                }
-                CallFailure::Broken => format!("The call of {server} for job {job} breaks off."),
-                CallFailure::UnitFailed => {
-                    format!(
-                        "The call of {server} for job {job} breaks off: its FAX unit has failed."
-                    )
-                }
-                CallFailure::NotDialled => format!("{server} can't dial for job {job} now."),
-            },
+            Self::CallFailed(server, failure) => describe_call_failure(server, job, *failure),
             Self::InDoubt(server) => {
                 format!("{server} can't tell whether the facsimile has job {job}.")
             }
@@ -239,6 +227,20 @@ impl JobEvent<'_> {
                 }
             }
         }
+    }
+}
+
+fn describe_call_failure(server: &str, job: u32, failure: CallFailure) -> String {
+    match failure {
+        CallFailure::Busy => format!("{server} finds the facsimile of job {job} busy."),
+        CallFailure::NoAnswer => {
+            format!("Nobody answers the call of {server} for job {job}.")
+        }
+        CallFailure::Broken => format!("The call of {server} for job {job} breaks off."),
+        CallFailure::UnitFailed => {
+            format!("The call of {server} for job {job} breaks off: its FAX unit has failed.")
+        }
+        CallFailure::NotDialled => format!("{server} can't dial for job {job} now."),
     }
 }
 

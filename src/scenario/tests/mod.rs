@@ -158,7 +158,7 @@ fn documents_are_resolved_to_sizes() {
 }
 
 #[test]
-fn traffic_and_faults_are_resolved_to_simulation_time() {
+fn traffic_is_resolved_to_simulation_time() {
     let scenario = parse_text(FULL_SCENARIO).unwrap().scenario;
     let rate = |text: &str| text.parse::<EventRate>().unwrap();
     let [morning, numbered, once, notices, senders, steady] = &scenario.traffic[..] else {
@@ -211,7 +211,12 @@ fn traffic_and_faults_are_resolved_to_simulation_time() {
     let other_numbers: Vec<_> =
         once.other_numbers.iter().map(|number| &number.servers[..]).collect();
     assert_eq!(other_numbers, [&[ServerId(0)][..], &[ServerId(0), ServerId(1)]]);
+    assert!(morning.active && !once.active);
+}
 
+#[test]
+fn faults_drains_and_disturbances_are_resolved_to_simulation_time() {
+    let scenario = parse_text(FULL_SCENARIO).unwrap().scenario;
     let parts: Vec<_> = scenario.faults.iter().map(|fault| fault.part).collect();
     let server = ServerId(0);
     assert_eq!(
@@ -249,7 +254,6 @@ fn traffic_and_faults_are_resolved_to_simulation_time() {
     assert_eq!((scenario.faults[8].lines, scenario.faults[8].slows_to), (1, Some(0.1)));
     let active: Vec<_> = scenario.faults.iter().map(|fault| fault.active).collect();
     assert_eq!(active, [true, true, true, true, true, true, true, true, false, true, true]);
-    assert!(morning.active && !once.active);
 
     let [drain, second] = &scenario.drains[..] else { panic!("expected two drains") };
     assert_eq!((drain.name.as_str(), drain.server.id(), drain.active), ("drain1", server, true));

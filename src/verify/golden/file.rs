@@ -154,9 +154,9 @@ impl Transcript {
 fn pack(text: &str) -> String {
     let mut encoder = ZlibEncoder::new(Vec::new(), Compression::best());
     encoder.write_all(text.as_bytes()).expect("writing to a Vec cannot fail");
-    let encoded = BASE64_STANDARD.encode(encoder.finish().expect("writing to a Vec cannot fail"));
+    let base64 = BASE64_STANDARD.encode(encoder.finish().expect("writing to a Vec cannot fail"));
     let lines =
-        encoded.as_bytes().chunks(PACKED_WIDTH).map(|line| String::from_utf8_lossy(line) + "\n");
+        base64.as_bytes().chunks(PACKED_WIDTH).map(|line| String::from_utf8_lossy(line) + "\n");
     lines.collect()
 }
 
