@@ -46,7 +46,8 @@ macro_rules! settings {
     })?) => {
         $(#[doc = $struct_doc])*
         #[derive(
-            Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize,
+            Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash,
+            serde::Serialize, serde::Deserialize,
         )]
         #[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
         $vis struct $name {

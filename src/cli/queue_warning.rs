@@ -17,7 +17,10 @@ pub(super) fn for_policies<'r>(
         let can_queue_at_peer = settings.get("waits-at").is_none_or(|it| it != "home")
             || settings.get("waiting-threshold").is_some_and(|it| it != 0);
         !can_queue_at_peer
-            && matches!(policies.choose(), Some(SelectionStrategy::Policy(it)) if it.compares_queues())
+            && matches!(
+                policies.choose(),
+                Some(SelectionStrategy::Policy(it)) if it.compares_queues()
+            )
     };
     let affected: Vec<_> =
         policies.into_iter().filter(is_ineffective).map(format::policy_name).collect();

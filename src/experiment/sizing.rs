@@ -275,7 +275,8 @@ mod tests {
             count in 1_usize..200, a in 0_usize..200, b in 0_usize..200,
         ) {
             let (misses_below, meets_from) = (a.min(b).min(count - 1), a.max(b).min(count - 1));
-            let (answer, between, tries) = search_with_inconclusive_range(count, misses_below, meets_from);
+            let (answer, between, tries) =
+                search_with_inconclusive_range(count, misses_below, meets_from);
             prop_assert_eq!((answer, between), (Some(meets_from), misses_below..meets_from));
             prop_assert!(tries <= 2 * count.ilog2() as usize + 3);
         }

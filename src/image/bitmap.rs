@@ -127,7 +127,9 @@ mod tests {
 
     proptest! {
         #[test]
-        fn row_round_trips_through_colour_changes(pixels in prop::collection::vec(any::<bool>(), 1..70)) {
+        fn row_round_trips_through_colour_changes(
+            pixels in prop::collection::vec(any::<bool>(), 1..70),
+        ) {
             let width = pixels.len() as u32;
             let mut row = vec![0; pixels.len().div_ceil(8)];
             for (at, _) in (0..).zip(&pixels).filter(|(_, is_black)| **is_black) {

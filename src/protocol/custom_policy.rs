@@ -165,7 +165,12 @@ pub(crate) struct PolicyVariable {
 
 macro_rules! variables {
     ($($name:ident, $unit:literal, $description:literal, $value:expr;)*) => {
-        [$(PolicyVariable { name: stringify!($name), unit: $unit, description: $description, value: $value }),*]
+        [$(PolicyVariable {
+            name: stringify!($name),
+            unit: $unit,
+            description: $description,
+            value: $value,
+        }),*]
     };
 }
 

@@ -382,7 +382,10 @@ mod tests {
             let start = origin.after(Time::ZERO + minutes(start));
             let clock_time = start.after(Time::ZERO + minutes(elapsed)).since_monday();
             let expected = rate_at(&shift_stages(&stages, origin), DAY, clock_time);
-            prop_assert_eq!(rate_at(&shift_stages(&stages, start), DAY, minutes(elapsed)), expected);
+            prop_assert_eq!(
+                rate_at(&shift_stages(&stages, start), DAY, minutes(elapsed)),
+                expected
+            );
         }
     }
 }

@@ -245,12 +245,18 @@ mod tests {
                 let clock = Clock::default().after(Time::ZERO + minutes(start));
                 let is_in = |at: u64| hours.include(clock, Time::ZERO + minutes(at));
                 let first = (now..now + 8 * 24 * 60).find(|&at| is_in(at)).unwrap();
-                prop_assert_eq!(hours.next(clock, Time::ZERO + minutes(now)), Time::ZERO + minutes(first));
+                prop_assert_eq!(
+                    hours.next(clock, Time::ZERO + minutes(now)),
+                    Time::ZERO + minutes(first)
+                );
                 let mut at = first;
                 for _ in 0..span {
                     at = (at + 1..at + 8 * 24 * 60).find(|&next| is_in(next - 1)).unwrap();
                 }
-                prop_assert_eq!(hours.after(clock, Time::ZERO + minutes(now), minutes(span)), Time::ZERO + minutes(at));
+                prop_assert_eq!(
+                    hours.after(clock, Time::ZERO + minutes(now), minutes(span)),
+                    Time::ZERO + minutes(at)
+                );
                 let end = hours.end(clock, Time::ZERO + minutes(first));
                 let expected = (first..first + 8 * 24 * 60).find(|&at| !is_in(at));
                 prop_assert_eq!(end, expected.map(|at| Time::ZERO + minutes(at)));

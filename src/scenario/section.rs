@@ -210,11 +210,17 @@ macro_rules! section {
     (@resolve $parsed:ident, $table:ident, $reader:ident, $resolve:path) => {
         $resolve($parsed, $table, $reader)
     };
-    (@key required, $($args:expr),*) => { section::KeyDescription::new(section::Presence::Required, $($args),*) };
-    (@key filled, $($args:expr),*) => { section::KeyDescription::new(section::Presence::Filled, $($args),*) };
+    (@key required, $($args:expr),*) => {
+        section::KeyDescription::new(section::Presence::Required, $($args),*)
+    };
+    (@key filled, $($args:expr),*) => {
+        section::KeyDescription::new(section::Presence::Filled, $($args),*)
+    };
     (@key optional, $($args:expr),*) => { section::KeyDescription::optional($($args),*) };
     (@key default, $field:expr, $doc:expr, $type:expr, $parser:expr, $default:literal) => {
-        section::KeyDescription::new(section::Presence::Default($default), $field, $doc, $type, $parser)
+        section::KeyDescription::new(
+            section::Presence::Default($default), $field, $doc, $type, $parser
+        )
     };
     (@read required, $reader:ident, $($rest:expr),*) => { $reader.required($($rest),*) };
     (@read optional, $reader:ident, $($rest:expr),*) => { $reader.optional($($rest),*) };

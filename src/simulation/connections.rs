@@ -147,7 +147,9 @@ mod tests {
 
     proptest! {
         #[test]
-        fn lookup_by_server_returns_exactly_its_connections(steps in prop::collection::vec((0..6_u32, 0..6_u32, 0..3_usize), 1..80)) {
+        fn lookup_by_server_returns_exactly_its_connections(
+            steps in prop::collection::vec((0..6_u32, 0..6_u32, 0..3_usize), 1..80),
+        ) {
             let mut table: ConnectionTable<Ends> = ConnectionTable::new(5);
             let mut expected: Vec<(u32, Ends)> = Vec::new();
             for (from, to, kind) in steps {
@@ -162,7 +164,8 @@ mod tests {
                     expected.push((id, ends));
                 }
                 for server in (0..5).map(ServerId) {
-                    let expected_ids = expected.iter().filter(|(_, ends)| ends.contains(&Some(server)));
+                    let expected_ids =
+                        expected.iter().filter(|(_, ends)| ends.contains(&Some(server)));
                     let mut expected_ids: Vec<u32> = expected_ids.map(|&(id, _)| id).collect();
                     expected_ids.sort_unstable();
                     prop_assert_eq!(table.server_ids_where(server, |_| true), expected_ids);

@@ -127,7 +127,9 @@ mod tests {
                 let Interval { low, high } = mean(&sample, confidence).unwrap().interval.unwrap();
                 high - low
             };
-            prop_assert!(width(0.99) >= width(DEFAULT_CONFIDENCE) && width(DEFAULT_CONFIDENCE) >= width(0.5));
+            prop_assert!(
+                width(0.99) >= width(DEFAULT_CONFIDENCE) && width(DEFAULT_CONFIDENCE) >= width(0.5)
+            );
         }
     }
 }

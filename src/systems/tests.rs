@@ -67,7 +67,8 @@ fn any_message() -> impl Strategy<Value = Message> {
             request,
             header: Header { round, ..Header::of_client(TERMINAL) },
         }),
-        1 => (any_job(), 0..4_u32).prop_map(|(job, round)| Message::ReceptionComplete { job, round }),
+        1 => (any_job(), 0..4_u32)
+            .prop_map(|(job, round)| Message::ReceptionComplete { job, round }),
         1 => any_job().prop_map(Message::ImageRequest),
         1 => any_job().prop_map(|job| Message::ForwardedRequest { job, terminal: TERMINAL }),
         3 => (any_job(), 0..4_u32, result)
@@ -119,7 +120,8 @@ fn any_input() -> impl Strategy<Value = Input> {
         3 => (any_job(), any_call_end()).prop_map(|(job, end)| Input::CallEnded { job, end }),
         3 => (subject, any::<bool>(), 0..3_u32).prop_map(|(subject, fits, idle_lines)| {
             let free = FreeCapacity { lines: idle_lines, ..FreeCapacity::default() };
-            let findings = DiagnosisResult { unusable: Parts::NONE, fits, free, size: Octets::ZERO };
+            let findings =
+                DiagnosisResult { unusable: Parts::NONE, fits, free, size: Octets::ZERO };
             Input::Diagnosed { subject, findings }
         }),
         3 => any_job().prop_map(Input::Coded),
@@ -192,10 +194,13 @@ proptest! {
                     Err(part) => nodes[node_index(node.0)].foresee(node, part, &mut acts),
                 }
                 for act in acts.0 {
-                    let (DispatcherAction::At(at, _) | DispatcherAction::Move { from: at, .. }) = act;
+                    let (DispatcherAction::At(at, _) | DispatcherAction::Move { from: at, .. }) =
+                        act;
                     prop_assert!(at.0 < sites, "{:?}", act);
                 }
-                (0..sites).for_each(|node| assert!(nodes[node_index(node)].view_of(ServerId(node)).jobs <= 3));
+                (0..sites).for_each(|node| {
+                    assert!(nodes[node_index(node)].view_of(ServerId(node)).jobs <= 3);
+                });
             }
         }
     }

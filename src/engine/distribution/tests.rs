@@ -183,7 +183,8 @@ proptest! {
         for distribution in distributions {
             let value = distribution.sample(&mut RandomStreams::new(seed, 0).stream("x"));
             prop_assert!(value >= 0.0 && value.is_finite(), "{:?} gave {}", distribution, value);
-            let min_value = if matches!(distribution, Distribution::Geometric { .. }) { 1.0 } else { 0.0 };
+            let min_value =
+                if matches!(distribution, Distribution::Geometric { .. }) { 1.0 } else { 0.0 };
             prop_assert!(value >= min_value);
         }
     }

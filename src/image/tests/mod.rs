@@ -64,7 +64,10 @@ proptest! {
     fn encoding_round_trips(image in arbitrary_image()) {
         for scheme in SCHEMES {
             let encoded = encode(&image, scheme);
-            prop_assert_eq!(&decode(&encoded, scheme, image.width(), Some(image.height())), &Ok(image.clone()));
+            prop_assert_eq!(
+                &decode(&encoded, scheme, image.width(), Some(image.height())),
+                &Ok(image.clone())
+            );
             if scheme != EncodingScheme::CcittRle {
                 prop_assert_eq!(&decode(&encoded, scheme, image.width(), None), &Ok(image.clone()));
             }
@@ -102,7 +105,10 @@ proptest! {
     }
 
     #[test]
-    fn reading_arbitrary_input_never_panics(octets in prop::collection::vec(any::<u8>(), 0..300), prefix in 0..5_usize) {
+    fn reading_arbitrary_input_never_panics(
+        octets in prop::collection::vec(any::<u8>(), 0..300),
+        prefix in 0..5_usize,
+    ) {
         let prefix: &[u8] = [&b""[..], b"II\x2A\0\x08\0\0\0\x05\0", b"MM\0\x2A\0\0\0\x08\0\x05", b"P4 9 9 ", b"P1 3 "][prefix];
         let _ = read(&[prefix, &octets].concat());
     }
@@ -112,7 +118,10 @@ proptest! {
         flips in prop::collection::vec((any::<u16>(), any::<u8>()), 1..5),
         end in any::<u16>(),
     ) {
-        let mut file = write_tiff(&[page_from_runs(&[vec![3, 4], vec![9, 700]]), page_from_runs(&[vec![1_728]])]);
+        let mut file = write_tiff(&[
+            page_from_runs(&[vec![3, 4], vec![9, 700]]),
+            page_from_runs(&[vec![1_728]]),
+        ]);
         let length = file.len();
         for (at, octet) in flips {
             file[usize::from(at) % length] = octet;

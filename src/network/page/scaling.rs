@@ -62,9 +62,15 @@ mod tests {
 
     proptest! {
         #[test]
-        fn scaling_to_the_same_resolution_keeps_the_size(octets in 1..1_u64 << 40, source in resolution()) {
+        fn scaling_to_the_same_resolution_keeps_the_size(
+            octets in 1..1_u64 << 40,
+            source in resolution(),
+        ) {
             let bitmap = Octets::new(octets);
-            prop_assert_eq!(scale(bitmap, source.pels_per_100_inches(), source.pels_per_100_inches()), bitmap);
+            prop_assert_eq!(
+                scale(bitmap, source.pels_per_100_inches(), source.pels_per_100_inches()),
+                bitmap
+            );
         }
 
         #[test]
@@ -85,9 +91,16 @@ mod tests {
         }
 
         #[test]
-        fn scaling_up_and_down_again_loses_nothing(octets in 1..1_u64 << 30, source in resolution()) {
+        fn scaling_up_and_down_again_loses_nothing(
+            octets in 1..1_u64 << 30,
+            source in resolution(),
+        ) {
             let (bitmap, larger) = (Octets::new(octets), (60_000, 60_000));
-            let back = scale(scale(bitmap, source.pels_per_100_inches(), larger), larger, source.pels_per_100_inches());
+            let back = scale(
+                scale(bitmap, source.pels_per_100_inches(), larger),
+                larger,
+                source.pels_per_100_inches(),
+            );
             prop_assert!(back >= bitmap && back.get() <= bitmap.get() + 1);
         }
     }

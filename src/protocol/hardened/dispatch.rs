@@ -50,10 +50,14 @@ impl<O: Outbox> StepContext<'_, O> {
             Message::Image { job, header, .. } | Message::CodedData { job, header, .. } => {
                 self.on_handover_received(job, link(header.round), message);
             }
-            Message::ReceptionComplete { job, round } => self.on_reception_complete(job, link(round)),
+            Message::ReceptionComplete { job, round } => {
+                self.on_reception_complete(job, link(round));
+            }
             Message::ForwardedRequest { .. } if self.has_mutant(Mutant::WishIgnored) => {}
             Message::ForwardedRequest { job, .. } => self.handle_image_request(job),
-            Message::TransferComplete { job, round } => self.on_retrieved_from_helper(job, link(round)),
+            Message::TransferComplete { job, round } => {
+                self.on_retrieved_from_helper(job, link(round));
+            }
             Message::Result { job, round, result } => {
                 self.on_result(job, link(round), result);
             }
@@ -65,7 +69,9 @@ impl<O: Outbox> StepContext<'_, O> {
                 HandoverSide::Taker if self.has_mutant(Mutant::AskerDoesNotAnswer) => {}
                 HandoverSide::Taker => self.answer_receiver(job, link(round)),
             },
-            Message::Wanted { job, round, side: HandoverSide::Giver } => self.on_still_wanted(job, link(round)),
+            Message::Wanted { job, round, side: HandoverSide::Giver } => {
+                self.on_still_wanted(job, link(round));
+            }
             Message::Void { job, round, side } => match side {
                 HandoverSide::Giver if self.has_mutant(Mutant::VoidIgnored) => {}
                 HandoverSide::Giver => self.on_withdrawn(job, link(round)),
@@ -75,7 +81,9 @@ impl<O: Outbox> StepContext<'_, O> {
             Message::Assigned { job, copy, round, purpose } => {
                 self.on_assigned(job, link(copy), link(round), purpose);
             }
-            Message::Claim { job, of: former_owner, round, term } => self.on_claim(job, former_owner, link(round), term),
+            Message::Claim { job, of: former_owner, round, term } => {
+                self.on_claim(job, former_owner, link(round), term);
+            }
             Message::Adopted { job, term } => self.on_takeover_notice(job, peer, term),
             Message::Heartbeat { open_from } => {
                 self.on_heartbeat(peer);

@@ -315,7 +315,10 @@ fn is_active_link(job: &Job, link: HandoverLink) -> bool {
         handover.link == link || copy == Some(link)
     };
     // For an inbound document, the peer's copy counts whichever round it came from.
-    let peer_has_copy = matches!((&job.task, job.copy), (Task::Receive(_), CopyState::StoredAt(copy)) if copy.peer == link.peer);
+    let peer_has_copy = matches!(
+        (&job.task, job.copy),
+        (Task::Receive(_), CopyState::StoredAt(copy)) if copy.peer == link.peer
+    );
     job.pending_handover().is_some_and(matches_link)
         || job.confirmed_helper() == Some(link)
         || job.copy_link() == Some(link)

@@ -130,7 +130,12 @@ impl<O: Outbox> StepContext<'_, O> {
             self.send_void(id, displaced, HandoverSide::Taker);
         }
         if verdict == CopyVerdict::SwapRoles {
-            let has_other_mirror = |job: &mut Job| !matches!(job.copy, CopyState::StoredAt(mirror) if mirror.peer == link.peer);
+            let has_other_mirror = |job: &mut Job| {
+                !matches!(
+                    job.copy,
+                    CopyState::StoredAt(mirror) if mirror.peer == link.peer
+                )
+            };
             if self.job(id).is_some_and(has_other_mirror) {
                 self.drop_copy(id);
             }

@@ -50,22 +50,29 @@ macro_rules! define_round_visitors {
             own_id: ServerId,
             visit: &mut impl FnMut(ServerId, $($reference)+ HandoverId),
         ) {
-            for link in [$($reference)+ job.delegator, $($reference)+ job.replica_of].into_iter().flatten() {
+            let links = [$($reference)+ job.delegator, $($reference)+ job.replica_of];
+            for link in links.into_iter().flatten() {
                 visit(link.peer, $($reference)+ link.round);
             }
             match $($reference)+ job.task {
                 Task::Send(outbound) => match $($reference)+ outbound.phase {
-                    SendPhase::HandingOver(handover) => $visit_handover(handover, own_id, visit),
+                    SendPhase::HandingOver(handover) => {
+                        $visit_handover(handover, own_id, visit);
+                    }
                     SendPhase::AtHelper(link) => visit(own_id, $($reference)+ link.round),
                     _ => {}
                 },
                 Task::Receive(inbound) => match $($reference)+ inbound.location {
-                    DocumentLocation::HandingOver(handover) => $visit_handover(handover, own_id, visit),
+                    DocumentLocation::HandingOver(handover) => {
+                        $visit_handover(handover, own_id, visit);
+                    }
                     DocumentLocation::AtHelper(link) => visit(own_id, $($reference)+ link.round),
                     DocumentLocation::Local => {}
                 },
             }
-            if let CopyState::Sending { link, .. } | CopyState::StoredAt(link) = $($reference)+ job.copy {
+            if let CopyState::Sending { link, .. } | CopyState::StoredAt(link) =
+                $($reference)+ job.copy
+            {
                 visit(own_id, $($reference)+ link.round);
             }
             if let Some(link) = $($reference)+ job.former_copy {

@@ -80,8 +80,16 @@ hardened_settings! {
 /// Copies the fields of [`Section`] from one type to the other.
 macro_rules! convert {
     ($value:ident: $source:ident => $target:ident { $($rest:tt)* }) => {{
-        let $source { answer_time, when_congested, lease, ask_again_after, ask_in_turn, waits_at, confirm_after, check_after, heartbeat, misses, copies, delivery, give_up_after, keep_pages, mutant, choose, .. } = $value;
-        $target { answer_time, when_congested, lease, ask_again_after, ask_in_turn, waits_at, confirm_after, check_after, heartbeat, misses, copies, delivery, give_up_after, keep_pages, mutant, choose, $($rest)* }
+        let $source {
+            answer_time, when_congested, lease, ask_again_after, ask_in_turn, waits_at,
+            confirm_after, check_after, heartbeat, misses, copies, delivery, give_up_after,
+            keep_pages, mutant, choose, ..
+        } = $value;
+        $target {
+            answer_time, when_congested, lease, ask_again_after, ask_in_turn, waits_at,
+            confirm_after, check_after, heartbeat, misses, copies, delivery, give_up_after,
+            keep_pages, mutant, choose, $($rest)*
+        }
     }};
 }
 

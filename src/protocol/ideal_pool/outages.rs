@@ -26,7 +26,10 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         self.evacuate(server_id);
         let is_being_delivered = |job: &PoolJob| match &job.task {
             JobTask::Receive(inbound) => {
-                matches!(inbound.delivery, ImageDelivery::Transferring(worker) if worker == server_id)
+                matches!(
+                    inbound.delivery,
+                    ImageDelivery::Transferring(worker) if worker == server_id
+                )
             }
             JobTask::Send(_) => false,
         };

@@ -459,7 +459,10 @@ impl<O: Outbox> QueueStep<'_, O> {
 
     fn is_assigned_to(&mut self, id: JobId, from: ServerId, expected_round: HandoverId) -> bool {
         let phase = self.sending(id).map(|sending| sending.phase);
-        matches!(phase, Some(SendPhase::Assigned { to, round, .. }) if (to, round) == (from, expected_round))
+        matches!(
+            phase,
+            Some(SendPhase::Assigned { to, round, .. }) if (to, round) == (from, expected_round)
+        )
     }
 
     fn on_job_returned(&mut self, from: ServerId, id: JobId, round: HandoverId) {

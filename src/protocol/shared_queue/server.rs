@@ -402,8 +402,10 @@ impl<O: Outbox> WorkerStep<'_, O> {
                 self.on_downloaded(job, to, header.round);
             }
             Message::Acknowledged { job, round } => {
-                if matches!(self.server.jobs.get(&job), Some(WorkerJob::Reporting { round: current, .. }) if *current == round)
-                {
+                if matches!(
+                    self.server.jobs.get(&job),
+                    Some(WorkerJob::Reporting { round: current, .. }) if *current == round
+                ) {
                     self.out.put(Output::Disarm(Timer::Retry(job)));
                     self.server.jobs.remove(&job);
                 }

@@ -84,9 +84,12 @@ fn message() -> impl Strategy<Value = Message> {
         2 => (job(), 0..3_u32, result)
             .prop_map(|(job, round, result)| Message::Result { job, round, result }),
         1 => (job(), 0..3_u32).prop_map(|(job, round)| Message::Acknowledged { job, round }),
-        1 => (job(), 0..3_u32, side()).prop_map(|(job, round, side)| Message::StatusRequest { job, round, side }),
-        1 => (job(), 0..3_u32, side()).prop_map(|(job, round, side)| Message::Wanted { job, round, side }),
-        2 => (job(), 0..3_u32, side()).prop_map(|(job, round, side)| Message::Void { job, round, side }),
+        1 => (job(), 0..3_u32, side())
+            .prop_map(|(job, round, side)| Message::StatusRequest { job, round, side }),
+        1 => (job(), 0..3_u32, side())
+            .prop_map(|(job, round, side)| Message::Wanted { job, round, side }),
+        2 => (job(), 0..3_u32, side())
+            .prop_map(|(job, round, side)| Message::Void { job, round, side }),
         1 => (job(), 0..3_u32, 0..3_u32, purpose).prop_map(|(job, copy, round, purpose)| {
             Message::Assigned { job, copy, round, purpose }
         }),

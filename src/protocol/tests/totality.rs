@@ -141,7 +141,8 @@ proptest! {
 
     #[test]
     fn fax_spooler_accepts_any_input(inputs in prop::collection::vec(input(), 1..60)) {
-        let mut spooler = FaxSpooler::new(RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() });
+        let mut spooler =
+            FaxSpooler::new(RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() });
         for input in inputs {
             let mut outputs = Vec::new();
             let without_line = spooler.step(input, &mut outputs);
@@ -170,7 +171,9 @@ proptest! {
         for (input, choice) in inputs {
             let latest = responses.iter().rev().take(40).nth(usize::from(choice % 50));
             server.step(&rules, latest.copied().unwrap_or(input), &mut outputs);
-            outputs.drain(..).for_each(|output| super::responses::push_responses(&output, &mut responses));
+            outputs
+                .drain(..)
+                .for_each(|output| super::responses::push_responses(&output, &mut responses));
         }
     }
 }

@@ -213,7 +213,8 @@ pub(crate) fn format_question(plan: &CapacityPlan) -> String {
     let baseline = &plan.situations[0];
     let noun = plan.resource;
     let costs = plan.costs.as_ref().map(|CostAnalysis { prices, .. }| {
-        let [line, fax] = [prices.per_line, prices.per_lost_fax].map(|price| format_money(price, price));
+        let [line, fax] =
+            [prices.per_line, prices.per_lost_fax].map(|price| format_money(price, price));
         let (singular, time) = (noun.trim_end_matches('s'), spell_out_span(prices.period));
         format!("A {singular} costs {line} for {time} and a lost fax costs {fax}. How many {noun} cost least?")
     });

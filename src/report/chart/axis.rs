@@ -176,13 +176,18 @@ mod tests {
         fn axis_has_three_ticks_and_covers_all_means(
             exponents in proptest::collection::vec(-3.0..5.0_f64, 1..12), spread in 0.0..1.5_f64, target_count in 3_u32..7,
         ) {
-            let point = |exponent: &f64| [1.0, 1.0 - spread, 1.0 + spread].map(|it| it * libm::pow(10.0, *exponent));
+            let point = |exponent: &f64| {
+                [1.0, 1.0 - spread, 1.0 + spread].map(|it| it * libm::pow(10.0, *exponent))
+            };
             let points: Vec<_> = exponents.iter().map(point).collect();
             let axis = ValueAxis::new(&points, true);
-            let mut labels: Vec<_> = axis.ticks(target_count).into_iter().map(|(_, label)| label).collect();
+            let mut labels: Vec<_> =
+                axis.ticks(target_count).into_iter().map(|(_, label)| label).collect();
             labels.dedup();
             proptest::prop_assert!(labels.len() >= 3, "{axis:?}: {labels:?}");
-            proptest::prop_assert!(points.iter().all(|[mean, ..]| (axis.low..=axis.high).contains(mean)));
+            proptest::prop_assert!(
+                points.iter().all(|[mean, ..]| (axis.low..=axis.high).contains(mean))
+            );
         }
     }
 

@@ -180,7 +180,8 @@ fn headroom_json(headroom: &Headroom) -> Json {
 
 fn costs_json(costs: &CostAnalysis) -> Json {
     let tried = costs.by_capacity.iter().map(|cost| {
-        let [capacity_cost, lost_faxes, lost_cost] = [cost.capacity_price, cost.lost_faxes, cost.loss_price].map(round_portably);
+        let [capacity_cost, lost_faxes, lost_cost] =
+            [cost.capacity_price, cost.lost_faxes, cost.loss_price].map(round_portably);
         json!({ "capacity": cost.capacity, "capacity_cost": capacity_cost, "lost_faxes": lost_faxes, "lost_cost": lost_cost })
     });
     json!({ "cheapest": costs.cheapest, "inconclusive": costs.undecided, "tried": tried.collect::<Json>() })

@@ -236,7 +236,10 @@ proptest! {
     }
 
     #[test]
-    fn file_with_deleted_range_loads_or_gives_located_error(start in 0..FULL_SCENARIO.len(), length in 0..40_usize) {
+    fn file_with_deleted_range_loads_or_gives_located_error(
+        start in 0..FULL_SCENARIO.len(),
+        length in 0..40_usize,
+    ) {
         let mut text = FULL_SCENARIO.to_owned();
         text.replace_range(start..(start + length).min(FULL_SCENARIO.len()), "");
         match parse_text(&text) {

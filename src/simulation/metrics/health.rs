@@ -96,7 +96,12 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns whether everything works at time `at`, except for servers that have stopped
     /// permanently or are being drained.
     pub(crate) fn is_fault_free(&self, at: Time) -> bool {
-        let is_exempt = |part: &Part| matches!(*part, Part::Server(id) if self.is_gone_for_good(id) || self.is_draining(id));
+        let is_exempt = |part: &Part| {
+            matches!(
+                *part,
+                Part::Server(id) if self.is_gone_for_good(id) || self.is_draining(id)
+            )
+        };
         self.outages.down().iter().all(is_exempt)
             && self.are_lans_healthy()
             && self.sites.iter().all(|site| site.slowed_by.is_empty() && site.pause.is_none())

@@ -25,14 +25,22 @@ impl World {
     /// not at all.
     pub fn drop_heartbeats(&mut self) {
         let Self { in_flight, sites, .. } = self;
-        let is_instant = |in_flight: &Envelope| matches!(in_flight.from, Node::Server(from) if sites[from.index()].logic().heartbeat().is_some());
+        let is_instant = |in_flight: &Envelope| {
+            matches!(
+                in_flight.from,
+                Node::Server(from) if sites[from.index()].logic().heartbeat().is_some()
+            )
+        };
         in_flight.retain(|in_flight| !(in_flight.is_heartbeat() && is_instant(in_flight)));
     }
 
     /// Returns whether `action` fires the heartbeat timer of a server whose heartbeats arrive
     /// immediately or not at all.
     pub(in crate::verify) fn is_instant_heartbeat(&self, action: &Action) -> bool {
-        matches!(action, Action::Elapse(id, Timer::Heartbeat) if self.site(*id).logic().heartbeat().is_some())
+        matches!(
+            action,
+            Action::Elapse(id, Timer::Heartbeat) if self.site(*id).logic().heartbeat().is_some()
+        )
     }
 
     /// Returns the heartbeats that would affect their receivers if delivered now.

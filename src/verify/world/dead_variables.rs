@@ -43,8 +43,10 @@ impl World {
     fn find_forgettable_peer(&self, id: ServerId) -> Option<ServerId> {
         let has_stale_notice = |peer: ServerId, last_round: HandoverId| {
             self.in_flight.iter().any(|envelope| {
-                matches!(envelope.parcel, Payload::Message(Message::Notice { round, .. }) if round <= last_round)
-                    && (envelope.from, envelope.to) == (Node::Server(peer), Node::Server(id))
+                matches!(
+                    envelope.parcel,
+                    Payload::Message(Message::Notice { round, .. }) if round <= last_round
+                ) && (envelope.from, envelope.to) == (Node::Server(peer), Node::Server(id))
             })
         };
         let last_round = |peer: &ServerId| self.site(id).logic().heard(*peer);

@@ -29,7 +29,12 @@ pub(super) struct DialLog {
 impl DialLog {
     pub(super) fn new(setting: &Setting) -> Self {
         let guarantees = setting.rules.assumptions().guarantees;
-        let is_deferred = |job: &JobSpec| matches!(job, JobSpec::Outgoing(.., handling) | JobSpec::Again(.., handling) if handling.deferred);
+        let is_deferred = |job: &JobSpec| {
+            matches!(
+                job,
+                JobSpec::Outgoing(.., handling) | JobSpec::Again(.., handling) if handling.deferred
+            )
+        };
         let deferred =
             (1..).zip(&setting.jobs).filter(|(_, job)| guarantees.send_times && is_deferred(job));
         Self {
