@@ -170,7 +170,6 @@ pub(crate) mod report_csv {
     pub use crate::report::csv::time_series as over_time;
 }
 
-#[cfg(feature = "figures")]
 pub(crate) mod report_figure {
     pub use crate::report::figure::deviations as agreements;
 }
@@ -186,7 +185,6 @@ pub(crate) mod report_figure_intervals {
     pub use crate::report::figure::intervals::draw_sized as draw_as;
 }
 
-#[cfg(feature = "figures")]
 pub(crate) mod report_figure_over_time {
     pub use crate::report::figure::over_time::TimeAxis as Times;
 }
@@ -228,6 +226,7 @@ pub(crate) mod report_page_run {
     pub use crate::report::page::run::TIME_SERIES_FILE as OVER_TIME;
 }
 
+#[cfg(feature = "figures")]
 pub(crate) mod report_page_search {
     pub use crate::report::page::search::DEPTHS_FILE as DEPTHS;
     pub use crate::report::page::search::SearchSummary as Search;
@@ -242,6 +241,7 @@ pub(crate) mod report_page_sequence {
     pub use crate::report::page::sequence::SequenceReport as Sequence;
 }
 
+#[cfg(feature = "figures")]
 pub(crate) mod report_page_study {
     pub use crate::report::page::study::StudyProvenance as Source;
     pub use crate::report::page::study::figures_sized as figures_as;

@@ -23,22 +23,18 @@ impl FigureFormat {
     }
 
     /// Fails with installation instructions if this build cannot write the format.
-    #[cfg_attr(
-        feature = "pictures",
-        expect(clippy::unused_self, reason = "`self` is used without this feature")
-    )]
     pub(super) fn check_supported(self) -> Result<(), Failure> {
-        #[cfg(not(feature = "pictures"))]
-        return Err(Failure::new(
+        if cfg!(feature = "pictures") {
+            return Ok(());
+        }
+        Err(Failure::new(
             Exit::Usage,
             format_args!(
                 "--figure-format {}: this faxsim writes figures as SVG only; install it with the \
                  feature `pictures`: cargo install --features pictures ...",
                 self.extension()
             ),
-        ));
-        #[cfg(feature = "pictures")]
-        Ok(())
+        ))
     }
 
     /// Always fails, because this build lacks the feature `pictures`.
