@@ -1,8 +1,8 @@
 //! Checks scenarios against their expectations and golden records.
 //!
 //! [`find_scenarios`] finds the files, each [`TestSuite`] lists the checks of one file,
-//! [`filter_checks`] filters them, and [`run`] executes them. The caller's [`Host`] loads scenarios
-//! and supplies threads, progress and cancellation.
+//! [`filter_checks`] filters them, and [`run_checks`] executes them. The caller's [`Host`] loads
+//! scenarios and supplies threads, progress and cancellation.
 
 mod cases;
 mod charts;

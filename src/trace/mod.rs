@@ -1,7 +1,7 @@
 //! Builds traces of runs and replays: sequence charts, stories, animations, and events for
 //! Perfetto.
 //!
-//! Every format is built from a [`TraceSource`]: a [`Run`] of a scenario, a run checked against
+//! Every format is built from a [`TraceSource`]: a [`ScenarioRun`], a run checked against
 //! invariants ([`checked_run`]), or the [`replay`] of a log. The caller supplies the writer and,
 //! through a [`RunDriver`], progress reporting and cancellation.
 

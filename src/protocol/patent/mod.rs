@@ -2,7 +2,7 @@
 //! 6 and 7) and `patent` (embodiments 1 to 5, claims 1 to 5). `forwarding` adds the commercial
 //! products that forward faxes without asking.
 //!
-//! The [spooler](super::spooler) handles a server's own faxes. The submodules implement cooperation
+//! The [`spooler`] handles a server's own faxes. The submodules implement cooperation
 //! between servers and follow the patent's components, listed with their reference numerals:
 //! `diagnosis` (17), `notice` (18), `reception` (19), `diagnosis_start` (20), `main_control` (59)
 //! and `lan_interface` (61).

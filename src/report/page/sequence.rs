@@ -57,7 +57,7 @@ pub fn html(sequence: &SequenceReport<'_>, origin: (&Command, &[&str])) -> Strin
     )
 }
 
-/// Like [`html`], with the run's result as the headline.
+/// Like [`html()`], with the run's result as the headline.
 pub(crate) fn html_with_headline(
     sequence: &SequenceReport<'_>,
     Headline { result, cause }: &Headline,

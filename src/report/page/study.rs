@@ -263,7 +263,7 @@ pub(crate) fn run_charts(
     metrics.into_iter().filter_map(chart).collect()
 }
 
-/// Like [`html`], but also shows the charts of individual `runs`.
+/// Like [`html()`], but also shows the charts of individual `runs`.
 pub(crate) fn html_with_runs(
     analysis: &StudySummary<'_>,
     figures: &[Figure],

@@ -49,7 +49,7 @@ pub(crate) struct HeartbeatScheduler {
     pub(crate) pending: Option<Message>,
     /// The number of heartbeats sent to groups so far, used as a sequence number.
     sent_count: u64,
-    /// The pending [`Event::HeartbeatMissed`] events, as `(deadline, sequence number of the last
+    /// The pending [`SimEvent::HeartbeatMissed`] events, as `(deadline, sequence number of the last
     /// heartbeat received, group index)`. The sequence number orders equal deadlines by when the
     /// last heartbeat was received.
     timeouts: BTreeSet<(Time, u64, usize)>,

@@ -1,7 +1,7 @@
 //! Collects the metrics of a run as counters, histograms and time-weighted means, without storing
 //! individual jobs.
 //!
-//! [`MetricsCollector`] observes the events. [`Finished::record`] combines its counts with the
+//! [`MetricsCollector`] observes the events. [`FinishedRun::record`] combines its counts with the
 //! resource statistics in [`ResourceMetrics`].
 
 pub(crate) mod batches;

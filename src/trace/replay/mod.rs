@@ -1,4 +1,4 @@
-//! Turns the replay of a model checker's log into a trace source. [`entries`] collects the events
+//! Turns the replay of a model checker's log into a trace source. [`recorder`] collects the events
 //! during the replay, and [`source`] plays them back.
 
 mod fates;
