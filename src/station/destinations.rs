@@ -14,7 +14,8 @@ use crate::ids::{FacsimileId, JobId, ServerId};
 pub struct DestinationQueues<W = ServerId> {
     /// The number of calls in progress to each destination.
     active_calls: BTreeMap<FacsimileId, u32>,
-    /// Waiting documents, ordered by destination, priority and age.
+    /// Waiting documents, keyed by destination, priority (lower goes first) and job. Older jobs
+    /// have lower IDs.
     waiting: BTreeMap<(FacsimileId, u8, JobId), W>,
     /// Destinations whose next document could be dialled but found no idle line.
     awaiting_line: BTreeSet<FacsimileId>,
@@ -50,12 +51,14 @@ impl<W> DestinationQueues<W> {
         self.active_calls.get(&to).copied().unwrap_or_default()
     }
 
-    /// Queues a document until a call to its destination ends.
+    /// Queues a document until a call to its destination ends, and stores the value `waiter` with
+    /// it. A lower `priority` goes first.
     pub fn enqueue(&mut self, (to, priority, job): (FacsimileId, u8, JobId), waiter: W) {
         self.waiting.insert((to, priority, job), waiter);
     }
 
-    /// Removes a document from its queue. Returns the value stored with it, if it was queued.
+    /// Removes the document with the given destination, priority and job from its queue. Returns
+    /// the value stored with it, if it was queued.
     pub fn remove(&mut self, key: (FacsimileId, u8, JobId)) -> Option<W> {
         self.waiting.remove(&key)
     }
@@ -66,12 +69,12 @@ impl<W> DestinationQueues<W> {
         self.waiting.remove(&key).map(|waiter| (key.2, waiter))
     }
 
-    /// Returns the next document for `to`.
+    /// Returns the next document for `to`, without removing it.
     pub fn first(&self, to: FacsimileId) -> Option<JobId> {
         self.waiting_for(to).next().map(|(.., job)| job)
     }
 
-    /// Returns the next document for `to` with its stored value.
+    /// Like [`Self::first`], but also returns the value stored with the document.
     pub(super) fn peek(&self, to: FacsimileId) -> Option<(JobId, &W)> {
         self.waiting_for(to).next().map(|key| (key.2, &self.waiting[&key]))
     }
@@ -80,6 +83,7 @@ impl<W> DestinationQueues<W> {
         self.waiting.values_mut()
     }
 
+    /// Returns the keys of the documents queued for `to`, in the order of service.
     fn waiting_for(&self, to: FacsimileId) -> impl Iterator<Item = (FacsimileId, u8, JobId)> {
         let range = (to, 0, JobId(0))..=(to, u8::MAX, JobId(u32::MAX));
         self.waiting.range(range).map(|(&key, _)| key)
@@ -87,7 +91,7 @@ impl<W> DestinationQueues<W> {
 
     /// Returns whether `job` is queued.
     pub fn has(&self, job: JobId) -> bool {
-        self.waiting.keys().any(|&(.., waiting)| waiting == job)
+        self.waiting.keys().any(|&(.., queued_job)| queued_job == job)
     }
 
     /// Returns the queued jobs whose stored value satisfies `predicate`.

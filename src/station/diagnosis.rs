@@ -1,5 +1,6 @@
-//! Diagnosis (17 in the patent): determines which parts are unusable and how much capacity is free,
-//! and reserves the parts that a peer requests.
+//! Diagnosis (reference numeral 17 in the patent): a server's check of its parts, which are its
+//! disk, lines, fax modem and image processing. It determines which parts are unusable and how much
+//! capacity is free, and reserves the parts that a peer requests.
 
 use super::{
     DiagnosisRequest, Environment, EventContext, Reservation, ResourceReadings, ServerState,
@@ -15,13 +16,16 @@ use crate::units::Octets;
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct ResourceStatus {
-    /// Whether the storage would have no spare space after storing the data in question.
+    /// Whether free disk space would be at or below the low-water mark after storing the pending
+    /// page or making the requested reservation.
     pub storage_is_short: bool,
-    /// Whether the pending page fits into the storage. True if there is no pending page.
+    /// Whether the pending page (received in a call, but not stored yet) or the requested
+    /// reservation fits on the disk.
     pub fits: bool,
-    /// Whether the fax unit works (the patent's FAX communication control, 63).
+    /// Whether the fax modem works ("FAX communication control", reference numeral 63 in the
+    /// patent).
     pub unit_works: bool,
-    /// Whether image processing works (62 in the patent).
+    /// Whether image processing works (reference numeral 62 in the patent).
     pub imaging_works: bool,
     /// Lines that are idle and not reserved.
     pub idle_lines: u32,
@@ -30,10 +34,10 @@ pub struct ResourceStatus {
     /// Total lines in service.
     #[doc(alias = "total_lines")]
     pub lines_in_all: u32,
-    /// Free storage space.
+    /// Free disk space.
     #[doc(alias = "free_space")]
     pub memory: Octets,
-    /// Total storage capacity.
+    /// Total disk capacity.
     #[doc(alias = "capacity")]
     pub memory_in_all: Octets,
     /// The size of the job's document received so far, including the pending page.
@@ -41,10 +45,11 @@ pub struct ResourceStatus {
 }
 
 impl ResourceStatus {
-    /// Returns the findings for `parts`. Lines that the server keeps for its own clients are not
-    /// available to a peer with a shortage.
+    /// Returns the findings for `parts`. `subject` is the reason for the diagnosis. If a peer asks
+    /// for help because it lacks a part, the lines that this server keeps for its own clients count
+    /// as unavailable.
     pub fn findings(&self, parts: Parts, subject: &DiagnosisReason) -> DiagnosisResult {
-        let lines = match subject {
+        let available_lines = match subject {
             DiagnosisReason::Peer { about: RequestTopic::Trouble(_), .. } => {
                 self.idle_lines.saturating_sub(self.own_lines)
             }
@@ -52,7 +57,7 @@ impl ResourceStatus {
         };
         let checks = [
             (Part::Storage, self.storage_is_short),
-            (Part::Line, lines == 0),
+            (Part::Line, available_lines == 0),
             (Part::Unit, !self.unit_works),
             (Part::Imaging, !self.imaging_works),
         ];
@@ -64,7 +69,7 @@ impl ResourceStatus {
             free: FreeCapacity {
                 memory: self.memory,
                 memory_in_all: self.memory_in_all,
-                lines,
+                lines: available_lines,
                 lines_in_all: self.lines_in_all,
                 places: 0,
                 waiting: 0,
@@ -75,6 +80,9 @@ impl ResourceStatus {
 }
 
 impl<W: Environment> EventContext<'_, W> {
+    /// Completes a diagnosis and sends the findings to the node. If a peer asked for a reservation,
+    /// it replaces the peer's earlier one for the same job and topic, provided that all requested
+    /// parts are usable.
     pub(super) fn on_diagnosed(&mut self, diagnosis: DiagnosisRequest, readings: ResourceReadings) {
         let DiagnosisRequest { parts, subject, reserve } = diagnosis;
         let (Some(space), DiagnosisReason::Peer { asker: requester, about: topic, job, .. }) =
@@ -86,13 +94,13 @@ impl<W: Environment> EventContext<'_, W> {
             }
             return self.notify_node(Input::Diagnosed { subject, findings });
         };
-        let previous = self.state.volatile.renew(&mut self.state.storage, (requester, job), topic);
+        let released = self.state.volatile.renew(&mut self.state.storage, (requester, job), topic);
         let findings = self.inspect(diagnosis, readings);
         self.emit(StationEffect::UsageChanged(job));
         let space = if parts.has(Part::Storage) { space } else { Octets::ZERO };
         let needs_line = parts.has(Part::Line);
         if !findings.unusable.is_empty() {
-            self.announce_released(previous);
+            self.announce_released(released);
         } else if space > Octets::ZERO || needs_line {
             self.state.volatile.reserve(
                 &mut self.state.storage,
@@ -111,16 +119,17 @@ impl<W: Environment> EventContext<'_, W> {
         readings: ResourceReadings,
     ) -> DiagnosisResult {
         let DiagnosisRequest { parts, subject, reserve } = diagnosis;
-        let page = match subject {
+        let page_size = match subject {
             DiagnosisReason::Job(job) => self.unstored_page_size(job),
             _ => None,
         };
-        let fits_shared_store = page.is_none_or(|page| self.check_shared_store_space(page));
+        let fits_shared_store =
+            page_size.is_none_or(|page_size| self.check_shared_store_space(page_size));
         let ServerState { storage, volatile, unit_works, .. } = &*self.state;
-        let wanted =
-            reserve.map(|space_level| space_level.saturating_sub(W::SIZE_ROUNDING)).or(page);
+        let needed_space =
+            reserve.map(|space| space.saturating_sub(W::SIZE_ROUNDING)).or(page_size);
         let space_level =
-            storage.space_level_after(wanted.unwrap_or_default() + readings.withheld_space);
+            storage.space_level_after(needed_space.unwrap_or_default() + readings.withheld_space);
         let stored_size = |job| storage.size(self.env.document(job).image, job);
         let status = ResourceStatus {
             storage_is_short: space_level != SpaceLevel::Plenty,
@@ -133,7 +142,8 @@ impl<W: Environment> EventContext<'_, W> {
             lines_in_all: readings.lines_in_service,
             memory: storage.free().saturating_sub(readings.withheld_space),
             memory_in_all: storage.capacity(),
-            size: subject.own_job().map_or(Octets::ZERO, stored_size) + page.unwrap_or_default(),
+            size: subject.own_job().map_or(Octets::ZERO, stored_size)
+                + page_size.unwrap_or_default(),
         };
         status.findings(parts, &subject)
     }

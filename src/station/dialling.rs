@@ -1,5 +1,6 @@
-//! Outbound calls to facsimiles (63 in the patent). A document waits until its destination is free,
-//! and then takes the line reserved for it, or else an unreserved line.
+//! Outbound calls to remote fax machines, made by the fax modem (reference numeral 63 in the
+//! patent). A document waits until its destination is free, and then takes the line reserved for
+//! it, or else an unreserved line.
 
 use super::{DocumentInfo, Environment, EventContext, Station, StationEffect};
 use crate::ids::{FacsimileId, JobId, ServerId};
@@ -32,14 +33,15 @@ impl<W: Environment> EventContext<'_, W> {
         self.state.destinations.calls(to) >= self.env.destination_lines(to)
     }
 
-    /// Places a call if a line is available. Returns whether the call was placed.
+    /// Places a call if a line is available, and otherwise reports to the node that no call was
+    /// made. Returns whether the call was placed.
     fn try_call(&mut self, job: JobId, to: FacsimileId) -> bool {
-        let idle = self.env.idle_lines();
-        let may_try = self.state.can_call() && (idle == 0 || !self.env.trunks_are_full(job));
-        // A reserved line may have failed.
+        let idle_lines = self.env.idle_lines();
+        let may_try = self.state.can_call() && (idle_lines == 0 || !self.env.trunks_are_full(job));
+        // A reservation does not guarantee an idle line, because the line may have failed since.
         let has_line = may_try
-            && (self.take_reserved_line(job) && idle > 0
-                || idle > self.state.volatile.promises.lines());
+            && (self.take_reserved_line(job) && idle_lines > 0
+                || idle_lines > self.state.volatile.promises.lines());
         if has_line {
             self.state.destinations.start_call(to);
             self.emit(StationEffect::PlaceCall(job, to));
@@ -65,7 +67,8 @@ impl<W: Environment> EventContext<'_, W> {
         was_reserved
     }
 
-    /// Gives up the job's line while the job waits, so that another job can use it.
+    /// Releases any line reserved for the job, so that another job can use the line while this one
+    /// waits.
     pub(super) fn yield_line(&mut self, job: JobId) {
         self.take_reserved_line(job);
         self.emit(StationEffect::LineFreed);
@@ -82,8 +85,9 @@ impl<W: Environment> EventContext<'_, W> {
         }
     }
 
-    /// Dials the next document queued for destination `to`. If no line is available, the document
-    /// waits for one like any other.
+    /// Dials the next document queued for destination `to`, unless the document has expired or is
+    /// outside its send window. If the call cannot be placed, the node is notified, and the
+    /// destination is marked as waiting for a line.
     pub(super) fn on_destination_available(&mut self, to: FacsimileId) {
         self.state.destinations.clear_awaiting_line(to);
         let next = self.state.destinations.peek(to).filter(|_| !self.is_destination_busy(to));
@@ -126,8 +130,8 @@ impl<W: Environment> EventContext<'_, W> {
         }
     }
 
-    /// Notifies the node that no call was made for `job`: immediately if the server is up, and
-    /// otherwise at its restart.
+    /// Hands a delayed dial back to the node as an elapsed `Timer::Redial`, which means that no
+    /// call was made for `job`. If the server is down, this waits for its restart.
     pub(super) fn return_dial(&mut self, job: JobId) {
         if self.state.is_up {
             self.notify_node(Input::Elapsed(Timer::Redial(job)));

@@ -1,4 +1,4 @@
-//! Adds documents to the storage (64 in the patent) and removes them.
+//! Adds documents to the server's disk (reference numeral 64 in the patent) and removes them.
 
 use super::{DocumentInfo, Environment, EventContext, IncomingKey, ServerState, StationEffect};
 use crate::ids::{JobId, ServerId};
@@ -6,20 +6,22 @@ use crate::protocol::{Input, Part};
 use crate::units::Octets;
 
 impl<W: Environment> EventContext<'_, W> {
+    /// Adds `octets` to a document in transfer, which counts as stored only once it is complete.
     pub(super) fn on_chunk_received(&mut self, document: IncomingKey, octets: Octets) {
         let ServerState { volatile, storage, .. } = self.state;
         volatile.receive_chunk(storage, document, octets);
         self.emit(StationEffect::UsageChanged(document.0));
     }
 
+    /// Adds `octets` to the job's stored document directly, without waiting for a transfer to end.
     #[inline]
     pub(super) fn store_chunk(&mut self, job: JobId, octets: Octets) {
         self.state.storage.add(job, octets);
         self.emit(StationEffect::UsageChanged(job));
     }
 
-    /// Replaces the job's stored data with the completed document. If the document's image is
-    /// already stored, only its header is kept.
+    /// Replaces the job's stored data with the completed document. If another job already stores
+    /// the same image, as in a broadcast, this job keeps only a small header and shares that image.
     #[inline]
     pub(super) fn on_transfer_complete(&mut self, document: IncomingKey, is_encoded: bool) {
         let (job, _) = document;
@@ -57,6 +59,7 @@ impl<W: Environment> EventContext<'_, W> {
         }
     }
 
+    /// Cuts the job's stored document to the size `octets`. A size of zero deletes it.
     pub(super) fn truncate(&mut self, job: JobId, octets: Octets) {
         let storage = &mut self.state.storage;
         if octets > Octets::ZERO {
@@ -68,14 +71,17 @@ impl<W: Environment> EventContext<'_, W> {
         self.emit(StationEffect::UsageChanged(job));
     }
 
-    pub(super) fn release_store_space(&mut self, job: JobId, from: ServerId) {
+    /// Releases the space that this station, as the shared store, reserved for data of server
+    /// `from`.
+    pub(super) fn release_shared_store_space(&mut self, job: JobId, from: ServerId) {
         if self.state.storage.release_reservation(job, from) > Octets::ZERO {
             self.emit(StationEffect::SpaceFreed);
         }
     }
 
-    /// Notifies the node of free space only if the node may be waiting for it: for a pending page,
-    /// or for work from the shared queue.
+    /// Notifies the protocol node of free space, but only if the node may be waiting for it. That
+    /// is so if a received page is not confirmed yet, or if space was short when the server last
+    /// asked the shared queue for work.
     #[inline]
     pub(super) fn on_space_available(&mut self) {
         if std::mem::take(&mut self.state.was_short_of_space) || self.state.has_pending_page() {

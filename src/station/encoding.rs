@@ -1,5 +1,6 @@
-//! Tracks the images being encoded. An image that several documents share is encoded once, for all
-//! jobs that request it in the meantime.
+//! Tracks the page images that are being encoded for transmission. Documents may share an image, as
+//! in a broadcast. Such an image is encoded once, for all jobs that request it in the meantime. An
+//! image is identified by the ID of the first job that has it.
 
 use std::collections::BTreeMap;
 
@@ -10,8 +11,8 @@ use crate::ids::JobId;
 use crate::protocol::Input;
 use crate::units::Octets;
 
-/// For each image being encoded, the other jobs that are waiting for the result. Cleared when the
-/// server crashes.
+/// For each image being encoded, the jobs that are waiting for the result, not counting the job
+/// that started the encoding. Cleared when the server crashes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PendingEncodings<J = JobId>(BTreeMap<JobId, SmallVec<[J; 4]>>);
 
@@ -54,8 +55,9 @@ impl<K, H> ServerState<K, H> {
 }
 
 impl<W: Environment> EventContext<'_, W> {
-    /// Encodes the job's document, unless its shared image is already encoded or being encoded. If
-    /// `is_encoded` is `None`, the server's own storage is consulted.
+    /// Encodes the job's document, unless its shared image is already encoded or being encoded.
+    /// `is_encoded` says whether the image is already encoded; if it is `None`, this is looked up
+    /// on the server's own disk.
     pub(super) fn encode(&mut self, job: JobId, is_encoded: Option<bool>) {
         let DocumentInfo { image, is_shared, is_outgoing, .. } = self.env.document(job);
         // Inbound images are decoded separately for each terminal.
@@ -73,13 +75,14 @@ impl<W: Environment> EventContext<'_, W> {
         }
     }
 
+    /// Replaces the stored bitmap with the encoded image of size `octets`, if that fits.
     pub(super) fn on_image_replaced(&mut self, job: JobId, octets: Octets) {
         let (image, storage) = (self.env.document(job).image, &mut self.state.storage);
-        let image_owner = storage.image_holder(image, job);
+        let image_holder = storage.image_holder(image, job);
         storage.mark_encoded(image);
-        if storage.has(image_owner) && storage.fits_in_place(image_owner, octets) {
-            storage.replace(image_owner, octets);
-            self.emit(StationEffect::UsageChanged(image_owner));
+        if storage.has(image_holder) && storage.fits_in_place(image_holder, octets) {
+            storage.replace(image_holder, octets);
+            self.emit(StationEffect::UsageChanged(image_holder));
             self.emit(StationEffect::SpaceFreed);
         }
     }
@@ -97,8 +100,8 @@ impl<W: Environment> EventContext<'_, W> {
         for &job in jobs {
             let DocumentInfo { image, is_shared, is_outgoing, .. } = self.env.document(job);
             if is_shared && is_outgoing {
-                for (other, _) in self.state.encodings.finish(image) {
-                    self.notify_node(make_input(other));
+                for (waiting_job, _) in self.state.encodings.finish(image) {
+                    self.notify_node(make_input(waiting_job));
                 }
             }
         }

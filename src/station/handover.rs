@@ -12,7 +12,7 @@ pub struct TransferKey {
     pub to: ServerId,
     /// The job of the document.
     pub job: JobId,
-    /// The ID that the sender assigned to the handover.
+    /// The number that the sender assigned to this attempt to hand the document over.
     pub round: HandoverId,
     /// The reason for the transfer.
     pub purpose: HandoverPurpose,

@@ -1,5 +1,8 @@
-//! The interface of a station: the events it handles, the effects it emits, and the queries it
-//! makes of its environment.
+//! The interface of a station (one server: its protocol node plus its resources): the events it
+//! handles, the effects it emits, and the queries it makes of its environment.
+//!
+//! A helper is a peer that takes over a fax. An ideal pool is a policy in which one dispatcher node
+//! operates all servers. The shared store is the central disk of the `shared-queue` policy.
 
 use super::IncomingKey;
 use crate::ids::{FacsimileId, JobId, ServerId};
@@ -19,7 +22,7 @@ pub(crate) enum Event<'a, K = ()> {
     FaultImminent(Option<Part>),
     /// Executes an output of the node.
     Output(&'a Output),
-    /// The environment has set a timer, which it identifies by the key.
+    /// The environment has set a timer. `K` is the key by which the timer can be cancelled.
     TimerArmed(Timer, K),
     TimerElapsed(Timer),
     Diagnosed(DiagnosisRequest, ResourceReadings),
@@ -39,21 +42,22 @@ pub(crate) enum Event<'a, K = ()> {
     /// A stored document is cut to the given size. The rest will be sent again, or has moved to
     /// another storage.
     Truncated(JobId, Octets),
-    /// The shared store reserves space for data that the given server has received.
-    ReserveStoreSpace(JobId, ServerId, Octets),
-    ReleaseStoreSpace(JobId, ServerId),
+    /// This station is the shared store, and reserves space for data that the given server has
+    /// received.
+    ReserveSharedStoreSpace(JobId, ServerId, Octets),
+    ReleaseSharedStoreSpace(JobId, ServerId),
     /// Freed storage space is available to the node.
     SpaceAvailable,
 
-    /// A facsimile has sent a page and is waiting for its confirmation.
+    /// A remote fax machine has sent a page and is waiting for its confirmation.
     PageReceived {
         job: JobId,
         octets: Octets,
         last: bool,
     },
-    /// A relayed page is being sent to the helper.
+    /// The transfer of a received page to the helper has started.
     RelayStarted(JobId),
-    /// A relayed page cannot be sent to the helper yet.
+    /// A received page is to be relayed to the helper, but cannot be sent yet.
     RelayDelayed(JobId),
     /// The helper has stored a relayed page.
     RelayComplete(JobId),
@@ -70,12 +74,14 @@ pub(crate) enum Event<'a, K = ()> {
     },
     /// The encoded image, of the given size, replaces the stored bitmap.
     ImageReplaced(JobId, Octets),
-    /// Image processing (62 in the patent) has finished with a document.
+    /// Image processing (reference numeral 62 in the patent) has finished with a document.
     Encoded(JobId),
 
-    /// A document that was due to be dialled has to wait for its send window.
+    /// A document that was due to be dialled has to wait for its send window, the period in which
+    /// it may be sent.
     Postponed(JobId),
-    /// A deferred dial is [returned to the node](crate::protocol::Assumptions::takes_back_dials).
+    /// A postponed dial is [handed back to the
+    /// node](crate::protocol::Assumptions::takes_back_dials), without a call having been made.
     DialReturned(JobId),
     /// An outbound call to the destination has ended.
     OutboundCallEnded(FacsimileId),
@@ -88,6 +94,7 @@ pub(crate) enum Event<'a, K = ()> {
 
     /// The server is about to crash during the step that accepts the job.
     AcceptInterrupted(JobId),
+    /// The server has crashed or was shut down.
     Stopped,
     Restarted {
         congested: bool,
@@ -97,7 +104,7 @@ pub(crate) enum Event<'a, K = ()> {
     StorageFailed,
     StorageRepaired,
     UnitFailed,
-    /// The fax unit works again. The node is notified of each spare line.
+    /// The fax modem works again. The node is notified of each line that is idle and not reserved.
     UnitRepaired,
     /// Image processing has failed while working on the given jobs.
     ImagingFailed(&'a [JobId]),
@@ -126,8 +133,8 @@ pub(crate) enum StationEffect<K = ()> {
     },
     Accept(JobId),
     Refuse(JobId),
-    /// Sets a timer for the given span or, with `None`, for the time that its document specifies.
-    /// [`Event::TimerArmed`] follows.
+    /// Sets a timer for the given duration. With `None`, the timer is set for the job's earliest
+    /// send time or expiry time, depending on the kind of timer. [`Event::TimerArmed`] follows.
     ArmTimer(Timer, Option<Span>),
     /// Cancels the timer with the given key.
     CancelTimer(K),
@@ -155,7 +162,7 @@ pub(crate) enum StationEffect<K = ()> {
     PartialDeleted(IncomingKey),
     /// The document was lost when the storage failed.
     Lost(JobId),
-    /// Space has been freed, so documents waiting for admission may enter.
+    /// Disk space has been freed, so documents that are waiting for space may be received.
     /// [`Event::SpaceAvailable`] follows.
     SpaceFreed,
     /// The shared store has no space for a page.
@@ -168,7 +175,8 @@ pub(crate) enum StationEffect<K = ()> {
     RelayPage(JobId, Octets),
     /// Keeps the facsimile waiting for its confirmation.
     HoldCaller(JobId),
-    /// Confirms the page (T.30 MCF). `is_safe` is true if a server has the page.
+    /// Confirms the page to the caller (T.30 MCF). `is_safe` is true if a server has the page, or
+    /// will get it without the caller resending it.
     Confirm {
         job: JobId,
         is_safe: bool,
@@ -176,7 +184,8 @@ pub(crate) enum StationEffect<K = ()> {
 
     /// Seizes an idle line and places a call. [`Event::OutboundCallEnded`] follows.
     PlaceCall(JobId, FacsimileId),
-    /// No call was made: the document is overdue, or no line, channel or fax unit is available.
+    /// No call was made: the document has expired (`is_overdue`), or no line, trunk channel or fax
+    /// modem is available.
     NotDialled {
         job: JobId,
         is_overdue: bool,
@@ -199,13 +208,14 @@ pub(crate) enum StationEffect<K = ()> {
     DropAllCalls(CallEnd),
 }
 
-/// A request to check some of the server's parts (the patent's diagnosis, 17).
+/// A request for a diagnosis: a check of some of the server's parts (reference numeral 17 in the
+/// patent).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct DiagnosisRequest {
     pub(crate) parts: Parts,
     pub(crate) subject: DiagnosisReason,
-    /// The space to reserve. If set, and all parts are usable, they are reserved for the requesting
-    /// peer.
+    /// The disk space to reserve, or `None` to reserve nothing. If this is set and all of `parts`
+    /// are usable, the space and any line in `parts` are reserved for the requesting peer.
     pub(crate) reserve: Option<Octets>,
 }
 
@@ -218,8 +228,9 @@ pub(crate) struct ResourceReadings {
     pub(crate) lines_in_service: u32,
     /// Idle lines that the server keeps for its own clients.
     pub(crate) client_only_lines: u32,
-    /// Space that the shared store holds back for its servers, unless the environment has already
-    /// reserved it with [`Event::ReserveStoreSpace`].
+    /// Space in the shared store that must not count as free, because it is held for data that
+    /// servers have received. Zero if the environment reserves that space with
+    /// [`Event::ReserveSharedStoreSpace`] instead.
     pub(crate) withheld_space: Octets,
 }
 
@@ -233,7 +244,9 @@ pub(crate) struct DocumentInfo {
     /// Whether the document is addressed to a facsimile.
     pub(crate) is_outgoing: bool,
     pub(crate) to: FacsimileId,
+    /// Lower values are dialled first.
     pub(crate) priority: u8,
+    /// Whether the document's expiry time has passed.
     pub(crate) is_overdue: bool,
 }
 
@@ -246,15 +259,16 @@ pub(crate) trait Environment {
     type JobHandle;
     /// The stored size of a document whose image is stored under another job.
     const HEADER_SIZE: Octets;
-    /// The amount by which document sizes are rounded up. A reservation must leave some space free,
-    /// and the rounding always leaves this much.
+    /// The amount by which the environment rounds document sizes up. A diagnosis subtracts it from
+    /// the space to reserve, because it grants a reservation only if some space stays free. Without
+    /// this, a disk that holds exactly one page could not reserve one page.
     const SIZE_ROUNDING: Octets;
 
     /// Queues an effect.
     fn push_effect(&mut self, effect: StationEffect<Self::TimerKey>);
     /// Queues an output of the node, to be passed back as an [`Event::Output`]. The server may
     /// crash before that happens.
-    fn queue_output(&mut self, act: DispatcherAction);
+    fn queue_output(&mut self, action: DispatcherAction);
     /// Chooses one of `n` alternatives on behalf of the node.
     fn choose(&mut self, n: u32) -> u32;
 
@@ -273,6 +287,7 @@ pub(crate) trait Environment {
     /// Returns the number of idle lines, including reserved ones.
     fn idle_lines(&self) -> u32;
 
+    /// Returns whether a delayed dial is handed back to the node if the server can no longer call.
     /// See [`Assumptions::takes_back_dials`](crate::protocol::Assumptions::takes_back_dials).
     fn takes_back_dials(&self) -> bool {
         false

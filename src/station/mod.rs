@@ -60,12 +60,13 @@ use crate::systems::DynNode;
 #[doc(hidden)]
 pub use crate::compat::station::*;
 
-/// A server, or the shared queue. `K` is [`Environment::TimerKey`], and `H` is
-/// [`Environment::JobHandle`].
+/// A server, or the central node of the `shared-queue` policy. `K` is [`Environment::TimerKey`],
+/// and `H` is [`Environment::JobHandle`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Station<K = (), H = ()> {
-    /// The servers of an ideal pool share one node, and only one of them [holds
-    /// it](Self::swap_dispatcher) at a time.
+    /// The protocol state machine. In an ideal pool (a policy with one dispatcher for all servers),
+    /// the servers share one node. Only one of them [holds it](Self::swap_dispatcher) at a time,
+    /// and the others have `None`.
     node: Option<DynNode>,
     state: ServerState<K, H>,
 }
@@ -76,6 +77,8 @@ pub(crate) struct Station<K = (), H = ()> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct ServerState<K, H> {
     pub(crate) storage: Storage,
+    /// Reservations and timers. Each timer is stored with its key and the handle of its job, if
+    /// any.
     pub(crate) volatile: VolatileState<(K, Option<H>)>,
     /// Calls in progress and waiting documents per destination number. Each document is stored with
     /// the server that will dial it.
@@ -84,15 +87,17 @@ pub(crate) struct ServerState<K, H> {
     /// Pages received from facsimiles and not yet confirmed.
     pages: BTreeMap<JobId, page::PendingPage>,
     pub(crate) is_up: bool,
-    /// Whether the fax unit works (the patent's FAX communication control, 63).
+    /// Whether the fax modem works ("FAX communication control", reference numeral 63 in the
+    /// patent).
     pub(crate) unit_works: bool,
-    /// Whether the storage has lost documents and the node has not been notified yet.
+    /// Whether the disk has failed and lost data, and the node has not been notified yet.
     has_unreported_loss: bool,
     /// Whether the storage was short of space when the server last asked the shared queue for work.
     was_short_of_space: bool,
     /// Jobs whose acceptance was interrupted by a crash in the same step.
     interrupted_accepts: Vec<JobId>,
-    /// Jobs whose dials were still deferred when the server crashed.
+    /// Jobs whose dials were still delayed when the server crashed. They are handed back to the
+    /// node at the restart.
     returned_dials: Vec<JobId>,
 }
 
@@ -102,8 +107,9 @@ impl<K, H> ServerState<K, H> {
         self.is_up && self.unit_works
     }
 
-    /// Returns whether the node will receive other inputs before [`Input::Restarted`].
-    pub(crate) const fn has_pending_inputs(&self) -> bool {
+    /// Returns whether inputs have been saved for the node, to be delivered before
+    /// [`Input::Restarted`].
+    pub(crate) const fn has_inputs_awaiting_restart(&self) -> bool {
         self.has_unreported_loss
             || !self.interrupted_accepts.is_empty()
             || !self.returned_dials.is_empty()
@@ -166,10 +172,12 @@ impl<K, H> Station<K, H> {
             }
             Event::TransferAborted(document) => context.on_transfer_aborted(document),
             Event::Truncated(job, octets) => context.truncate(job, octets),
-            Event::ReserveStoreSpace(job, from, octets) => {
+            Event::ReserveSharedStoreSpace(job, from, octets) => {
                 context.state.storage.reserve(job, from, octets);
             }
-            Event::ReleaseStoreSpace(job, from) => context.release_store_space(job, from),
+            Event::ReleaseSharedStoreSpace(job, from) => {
+                context.release_shared_store_space(job, from)
+            }
             Event::SpaceAvailable => context.on_space_available(),
 
             Event::PageReceived { job, octets, last } => {

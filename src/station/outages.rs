@@ -3,9 +3,9 @@
 use super::{Environment, EventContext, PendingEncodings, StationEffect};
 use crate::protocol::{CallEnd, Input, Timer};
 
-/// Returns the inputs that a node receives, in order, when its server restarts. If the storage
-/// failed while the server was down, the node must be notified before these inputs, so that it does
-/// not continue with lost documents.
+/// Returns the inputs that a protocol node receives, in order, when its server restarts. If the
+/// disk failed while the server was down, the node must be notified of that before these inputs.
+/// Otherwise it would resume work on documents that are lost.
 pub const fn restart_inputs(congested: bool, draining: bool) -> [Input; 3] {
     [Input::Restarted, Input::Congestion(congested), Input::Drain(draining)]
 }
@@ -17,17 +17,18 @@ pub const fn after_start(congested: bool) -> [Input; 2] {
 }
 
 impl<W: Environment> EventContext<'_, W> {
-    /// Handles a crash. The node and the documents survive on disk; all other state is lost.
+    /// Handles a crash. The protocol node's state and the documents survive on disk. Calls,
+    /// unconfirmed pages, encodings in progress, timers and reservations are lost.
     pub(super) fn on_stopped(&mut self) {
         self.state.is_up = false;
         self.state.encodings = PendingEncodings::default();
         self.state.pages.clear();
-        let lost = self.state.volatile.crash();
-        for (key, _) in lost.timers.into_values() {
+        let lost_state = self.state.volatile.crash();
+        for (key, _) in lost_state.timers.into_values() {
             self.emit(StationEffect::CancelTimer(key));
         }
-        lost.promises.release_space(&mut self.state.storage);
-        for (_, job, _) in lost.promises.all() {
+        lost_state.promises.release_space(&mut self.state.storage);
+        for (_, job, _) in lost_state.promises.all() {
             self.emit(StationEffect::UsageChanged(job));
         }
         self.emit(StationEffect::DropAllCalls(CallEnd::Broken));
@@ -41,15 +42,15 @@ impl<W: Environment> EventContext<'_, W> {
         for job in std::mem::take(&mut self.state.returned_dials) {
             self.emit(StationEffect::QueueInputFirst(Input::Elapsed(Timer::Redial(job))));
         }
-        self.report_loss();
+        self.report_lost_documents();
         for input in restart_inputs(congested, draining) {
             self.notify_node(input);
         }
     }
 
-    /// Handles a disk failure. A server notices the failure through I/O errors (POSIX `EIO`) on its
-    /// documents, or on a page that it is about to write. If it has neither, the next diagnosis
-    /// detects the failure.
+    /// Handles a disk failure. A server notices the failure at once through I/O errors (POSIX
+    /// `EIO`) on its documents, or on a page that it is about to write. If it has neither, it
+    /// notices at its next diagnosis (check of its parts).
     pub(super) fn on_storage_failed(&mut self) {
         self.state.has_unreported_loss |= self.state.has_pending_page();
         for job in self.state.storage.fail() {
@@ -60,12 +61,12 @@ impl<W: Environment> EventContext<'_, W> {
         for job in self.state.volatile.promises.drop_space() {
             self.emit(StationEffect::UsageChanged(job));
         }
-        self.report_loss();
+        self.report_lost_documents();
     }
 
     /// Notifies the node of lost documents if the server is up. Otherwise the notification waits
     /// for the restart.
-    fn report_loss(&mut self) {
+    fn report_lost_documents(&mut self) {
         if self.state.is_up && std::mem::take(&mut self.state.has_unreported_loss) {
             self.emit(StationEffect::QueueInputFirst(Input::StorageFailed));
         }

@@ -1,5 +1,6 @@
-//! Handles the pending page of an inbound call: a page that a facsimile has sent and that has not
-//! been confirmed yet.
+//! Handles the pending page of an inbound call: a page that a facsimile (a remote fax machine) has
+//! sent and that has not been confirmed yet. The server either stores the page, or relays it to a
+//! helper, a peer that takes over the fax.
 
 use super::{Environment, EventContext, ServerState, StationEffect};
 use crate::ids::JobId;
@@ -17,7 +18,8 @@ pub enum PageState {
     Stored,
     /// On its way to a helper.
     Relaying {
-        /// Whether the page is confirmed as soon as it is forwarded.
+        /// Whether the page is confirmed as soon as its transfer starts, without waiting for the
+        /// helper to store it.
         confirm: bool,
     },
     /// In the helper's storage.
@@ -38,8 +40,8 @@ impl PageState {
         }
     }
 
-    /// Records that the helper has stored the page. Returns whether the node is waiting for that
-    /// notification.
+    /// Records that the helper has stored the page. Returns whether the protocol node must be
+    /// notified, which is the case if it has held back the confirmation until now.
     pub const fn complete_relay(&mut self) -> bool {
         let is_awaited = matches!(self, Self::Relaying { confirm: false });
         if is_awaited {
@@ -49,7 +51,7 @@ impl PageState {
     }
 
     /// Records that the transfer to the helper was aborted. The helper discards what it received,
-    /// so the page is pending again unless it is stored locally.
+    /// so the page returns to [`Self::Waits`] unless it is stored locally.
     pub const fn abort_relay(&mut self) {
         if self.is_unstored() {
             *self = Self::Waits;
@@ -140,9 +142,9 @@ impl<W: Environment> EventContext<'_, W> {
         }
     }
 
-    /// Handles a page that cannot be relayed yet. A page that is to be confirmed on forwarding is
-    /// buffered in the storage and confirmed. Otherwise, or without space, the facsimile is kept
-    /// waiting.
+    /// Handles a page that cannot be relayed yet. If the page was to be confirmed at the start of
+    /// its transfer and fits on the local disk, it is buffered there and confirmed now. Otherwise
+    /// the facsimile is kept waiting.
     pub(super) fn on_relay_delayed(&mut self, job: JobId) {
         let Some(&PendingPage { state, octets, .. }) = self.state.pages.get(&job) else { return };
         if state == (PageState::Relaying { confirm: true }) && self.state.storage.fits(octets) {

@@ -29,8 +29,12 @@ impl Reservation {
         u32::from(self.to_dial) + u32::from(self.to_be_called)
     }
 
-    /// Removes and returns the part of the reservation that concerns `topic`. When the peer repeats
-    /// a request, the new answer may reuse these resources.
+    /// Removes and returns the part of the reservation that concerns `topic`. This is the first
+    /// step of a renewal: when the peer repeats a request, the removed resources can be reserved
+    /// again.
+    ///
+    /// For [`RequestTopic::LineUse`], that part is the inbound line. For a request for help, it is
+    /// the space and the outbound line.
     #[must_use]
     pub fn renew(&mut self, topic: RequestTopic) -> Self {
         let remaining = match topic {
@@ -46,8 +50,8 @@ impl Reservation {
         }
     }
 
-    /// Adds `space` to the reservation and, if `line` is true, the kind of line that `topic` calls
-    /// for.
+    /// Adds `space` to the reservation. If `line` is true, also adds a line: an inbound one for
+    /// [`RequestTopic::LineUse`], and an outbound one for a request for help.
     pub fn add(&mut self, topic: RequestTopic, space: Octets, line: bool) {
         self.room += space;
         match topic {
@@ -60,6 +64,7 @@ impl Reservation {
 /// All reservations of a server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Reservations {
+    /// The non-empty reservations, keyed by job and requester.
     by_job: BTreeMap<(JobId, ServerId), Reservation>,
     /// The total number of reserved lines.
     lines: u32,
@@ -121,7 +126,8 @@ impl Reservations {
         !self.by_job.is_empty() && self.for_job(job).next().is_some()
     }
 
-    /// Returns the requester for which an outbound line is reserved to send `job`.
+    /// Returns the ID of the peer whose reservation includes an outbound line for sending `job`, or
+    /// `None` if no such line is reserved.
     pub fn line_to_dial(&self, job: JobId) -> Option<ServerId> {
         self.for_job(job)
             .find(|(_, reservation)| reservation.to_dial)
@@ -194,12 +200,12 @@ mod tests {
             reservation.add(RequestTopic::LineUse, Octets::ZERO, true);
         });
         assert_eq!((reservations.lines(), reservations.reserved_space()), (2, space));
-        let call = reservations
+        let released_for_call = reservations
             .change(REQUESTER, JOB, |reservation| reservation.renew(RequestTopic::LineUse));
-        assert_eq!((call.lines(), call.room), (1, Octets::ZERO));
-        let previous =
+        assert_eq!((released_for_call.lines(), released_for_call.room), (1, Octets::ZERO));
+        let released_for_shortage =
             reservations.change(REQUESTER, JOB, |reservation| reservation.renew(SHORTAGE));
-        assert_eq!((previous.lines(), previous.room), (1, space));
+        assert_eq!((released_for_shortage.lines(), released_for_shortage.room), (1, space));
         assert!(reservations.is_empty(), "an empty reservation is removed");
     }
 

@@ -1,4 +1,5 @@
-//! Tests of a single station: events go in, and the emitted effects are checked.
+//! Tests of a single station (a server's protocol node plus its resources): events go in, and the
+//! emitted effects are checked.
 
 use super::*;
 use crate::ids::{FacsimileId, TerminalId};
@@ -45,8 +46,8 @@ impl Environment for TestEnvironment {
         }
     }
 
-    fn queue_output(&mut self, act: DispatcherAction) {
-        self.outputs.act(act);
+    fn queue_output(&mut self, action: DispatcherAction) {
+        self.outputs.act(action);
     }
 
     fn choose(&mut self, _: u32) -> u32 {
@@ -92,7 +93,8 @@ impl Environment for TestEnvironment {
     }
 }
 
-/// A conventional server with one line and space for two and a half pages.
+/// A server with one line and space for two and a half pages. Its policy is `conventional`, which
+/// has no load sharing.
 struct Fixture {
     station: Station<u32>,
     env: TestEnvironment,
@@ -115,6 +117,8 @@ impl Fixture {
         Self { station, env: TestEnvironment::default() }
     }
 
+    /// Handles `event`, executes the resulting outputs of the node, and returns all effects except
+    /// `UsageChanged`.
     fn handle(&mut self, event: Event<'_, u32>) -> Vec<StationEffect<u32>> {
         self.station.handle_event(event, &mut self.env);
         for output in std::mem::take(&mut self.env.outputs) {
@@ -127,6 +131,7 @@ impl Fixture {
         self.handle(Event::Output(&output))
     }
 
+    /// Stores a one-page document of `job`, as if a terminal had sent it. The node is not notified.
     fn submit(&mut self, job: JobId) {
         self.handle(Event::ChunkReceived((job, None), PAGE_SIZE));
         self.handle(Event::TransferComplete { document: (job, None), is_encoded: false });
@@ -197,12 +202,12 @@ fn node_is_notified_of_a_released_line() {
     let mut fixture = Fixture::new();
     fixture.reserve(JOB);
     let (requester, job) = (PEER, JOB);
-    let freed = [
+    let release_effects = [
         StationEffect::Released { requester, job },
         queued_input(Input::Usable(Part::Line)),
         StationEffect::SpaceFreed,
     ];
-    assert_eq!(fixture.execute(Output::Free { asker: requester, job }), freed);
+    assert_eq!(fixture.execute(Output::Free { asker: requester, job }), release_effects);
     assert_eq!(fixture.execute(Output::Free { asker: requester, job }), []);
 }
 
@@ -234,30 +239,30 @@ fn page_without_space_keeps_the_caller_waiting() {
     assert_eq!(fixture.handle(Event::SpaceAvailable), [], "the node is not waiting for space");
     let page_notification =
         fixture.handle(Event::PageReceived { job: JOB, octets: PAGE_SIZE, last: true });
-    let store = Output::Store { job: JOB, confirm: true };
-    assert_eq!(fixture.execute(store), page_notification);
+    let store_page = Output::Store { job: JOB, confirm: true };
+    assert_eq!(fixture.execute(store_page), page_notification);
     assert_eq!(
         fixture.execute(Output::Discard(OTHER_JOB)),
         [StationEffect::SpaceFreed, StationEffect::Deleted(OTHER_JOB)]
     );
     assert_eq!(fixture.handle(Event::SpaceAvailable), [queued_input(Input::Usable(Part::Storage))]);
     let confirm = StationEffect::Confirm { job: JOB, is_safe: true };
-    assert_eq!(fixture.execute(store), [StationEffect::PageStored(JOB, PAGE_SIZE), confirm]);
-    assert_eq!(fixture.execute(store), []);
+    assert_eq!(fixture.execute(store_page), [StationEffect::PageStored(JOB, PAGE_SIZE), confirm]);
+    assert_eq!(fixture.execute(store_page), []);
 }
 
 #[test]
 fn page_is_stored_once_unless_it_was_deleted() {
     let mut fixture = Fixture::new();
     fixture.handle(Event::PageReceived { job: JOB, octets: PAGE_SIZE, last: true });
-    let store = Output::Store { job: JOB, confirm: false };
+    let store_page = Output::Store { job: JOB, confirm: false };
     for _ in 0..2 {
         fixture.execute(Output::Discard(JOB));
         assert_eq!(
-            fixture.execute(store),
+            fixture.execute(store_page),
             [StationEffect::PageStored(JOB, PAGE_SIZE), StationEffect::HoldCaller(JOB)]
         );
-        assert_eq!(fixture.execute(store), [StationEffect::HoldCaller(JOB)]);
+        assert_eq!(fixture.execute(store_page), [StationEffect::HoldCaller(JOB)]);
     }
     fixture.env.is_handing_over = true;
     let effects = fixture.execute(Output::Relay { job: JOB, confirm: true });
@@ -284,7 +289,7 @@ fn dropping_all_calls_empties_the_destination_queues() {
 }
 
 #[test]
-fn relayed_page_becomes_unsafe_when_its_handover_is_aborted() {
+fn relayed_page_becomes_unsafe_to_confirm_when_no_handover_remains() {
     for is_handing_over in [true, false] {
         let mut fixture = Fixture::new();
         fixture.env.is_handing_over = true;
@@ -359,7 +364,7 @@ fn restarted_node_receives_missed_inputs_first() {
 }
 
 #[test]
-fn empty_storage_failure_is_reported_only_with_a_pending_page() {
+fn failure_of_an_empty_disk_is_reported_only_with_a_pending_page() {
     let mut fixture = Fixture::new();
     assert_eq!(fixture.handle(Event::StorageFailed), []);
     fixture.handle(Event::StorageRepaired);

@@ -8,7 +8,7 @@ use crate::protocol::{Mutant, RequestTopic, Timer};
 use crate::units::Octets;
 
 /// The state that a server keeps in memory rather than on disk, and loses in a crash. `K` is the
-/// key by which the driver identifies a timer.
+/// value stored with each armed timer, such as the key for cancelling it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct VolatileState<K = ()> {
@@ -37,7 +37,8 @@ impl<K> VolatileState<K> {
         Self { promises: reservations, timers, mutant, drop_next_timer: false }
     }
 
-    /// Clears the state, as a crash does, and returns the previous contents.
+    /// Clears the state, as a crash does, and returns the previous contents. An injected bug may
+    /// keep the reservations, or cause a later timer to be dropped.
     #[must_use]
     pub fn crash(&mut self) -> Self {
         let mut before = std::mem::replace(self, Self::with_mutant(self.mutant));
@@ -51,8 +52,9 @@ impl<K> VolatileState<K> {
         before
     }
 
-    /// Releases the part of a job's reservation that concerns `topic`, so that a new diagnosis for
-    /// `requester` can reuse it. Returns the released part.
+    /// Releases the part of a job's reservation that concerns `topic`, and returns that part. This
+    /// is the first step of a renewal: a repeated request of `requester` can then reserve the same
+    /// resources again.
     pub fn renew(
         &mut self,
         storage: &mut Storage,
@@ -103,6 +105,7 @@ impl<K> VolatileState<K> {
         self.sync_reserved_space(storage, document);
     }
 
+    /// Reduces the space in the sender's reservation to what `storage` still has reserved for it.
     fn sync_reserved_space(&mut self, storage: &Storage, (job, from): IncomingKey) {
         if let Some(from) = from {
             let remaining = storage.reserved_for(job, from);
@@ -112,19 +115,20 @@ impl<K> VolatileState<K> {
         }
     }
 
-    /// Returns whether `timer` is dropped instead of being armed. Only a mutant drops timers.
+    /// Returns whether `timer` is dropped instead of being armed, and if so clears
+    /// `drop_next_timer`. Timers are dropped only by an injected bug.
     pub(crate) const fn should_drop_timer(&mut self, timer: Timer) -> bool {
         self.drop_next_timer
             && timer.job().is_some()
             && std::mem::replace(&mut self.drop_next_timer, false)
     }
 
-    /// Returns the number of lines that can be reserved, given the number of unreserved `idle`
-    /// lines.
-    pub(crate) fn reservable_lines(&self, idle: u32) -> u32 {
+    /// Returns the number of lines that can be reserved. This equals `spare_lines`, the lines that
+    /// are idle and not reserved, unless an injected bug adds the reserved ones.
+    pub(crate) fn reservable_lines(&self, spare_lines: u32) -> u32 {
         match self.mutant {
-            Some(Mutant::LinePromisedTwice) => idle + self.promises.lines(),
-            _ => idle,
+            Some(Mutant::LinePromisedTwice) => spare_lines + self.promises.lines(),
+            _ => spare_lines,
         }
     }
 }

@@ -58,7 +58,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Reserves space in the store for another `octets` of `job` that `server` has received.
     pub(crate) fn reserve_store_space(&mut self, server: ServerId, job: JobId, octets: Octets) {
         if let Some(store) = self.shared_store_of(server) {
-            self.dispatch_event(store, Event::ReserveStoreSpace(job, server, octets));
+            self.dispatch_event(store, Event::ReserveSharedStoreSpace(job, server, octets));
         }
     }
 
@@ -68,7 +68,7 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(store) = self.shared_store_of(server)
             && self.storage(server).stored_size(job) == Octets::ZERO
         {
-            self.dispatch_event(store, Event::ReleaseStoreSpace(job, server));
+            self.dispatch_event(store, Event::ReleaseSharedStoreSpace(job, server));
         }
     }
 

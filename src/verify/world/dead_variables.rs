@@ -18,7 +18,9 @@ impl World {
         let disks_may_fail = self.budget.storages > 0;
         for id in (0..self.sites.len()).map(ServerId::from) {
             let site = self.site(id);
-            if site.state == RunState::Down && !disks_may_fail && !site.station.has_pending_inputs()
+            if site.state == RunState::Down
+                && !disks_may_fail
+                && !site.station.has_inputs_awaiting_restart()
             {
                 self.clear_volatile_state(id);
             }
