@@ -1,5 +1,9 @@
-//! Claims (**u**). A mirror that takes over a dead server's job asks all live peers which of them
-//! is processing the job. That helper continues, and reports to the mirror from then on.
+//! Claims (message **u**). A mirror, the holder of a job's second copy, takes the job over when its
+//! owner dies. The mirror then sends a claim to ask all live peers whether one of them is
+//! processing the job as its helper. Such a helper continues, and reports to the mirror from then
+//! on.
+//!
+//! A *term* is a job's ownership number; the latest term wins.
 
 use super::job::{HandoverLink, InquiryStage, Job, PeerInquiry, SendPhase, Task};
 use super::{Mutant, StepContext};
@@ -53,12 +57,13 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Continues a claimed job that no peer is processing. An outbound fax is in doubt, because its
-    /// former owner may have sent it.
+    /// Continues a claimed job that no peer is processing. An outbound fax is then in doubt,
+    /// because its former owner may already have sent it.
     pub(super) fn finish_claim_without_helper(&mut self, id: JobId) {
         self.cancel_inquiry(id);
         if self.job(id).and_then(|job| job.claimed_from.take()) == Some(self.server.setup.id) {
-            // The second copy may have been postponed until all peers had answered.
+            // This server claimed its own job. In that case `send_copy` postpones the second copy
+            // until all peers have answered, so send it now.
             self.send_copy(id);
         }
         let Some(job) = self.job(id) else { return };
@@ -83,8 +88,9 @@ impl<O: Outbox> StepContext<'_, O> {
     /// peer from now on.
     ///
     /// The peer has taken the job over from `former_owner`, which it considers dead and which may
-    /// be this server. If `former_owner` is the peer itself, the job is the peer's own, and its
-    /// client may have missed the acceptance.
+    /// be this server. In a *self-claim*, `former_owner` is the peer itself. The job is then the
+    /// peer's own, but its client may have missed the acceptance and submitted the job to another
+    /// server.
     pub(super) fn on_claim(
         &mut self,
         id: JobId,
@@ -94,8 +100,8 @@ impl<O: Outbox> StepContext<'_, O> {
     ) {
         let own_id = self.server.setup.id;
         let is_self_claim = former_owner == link.peer;
-        // A takeover waits for every live peer. A repeated claim suggests that the LAN is losing
-        // this server's replies.
+        // The claimant cannot finish its takeover until every live peer has replied. A repeated
+        // claim suggests that the LAN is losing this server's replies, so reply over the PSTN too.
         let is_repeated =
             self.peer(link.peer).is_some_and(|peer| peer.last_copy_round >= link.round)
                 || self.server.jobs.get(id).is_some_and(|job| job.delegator == Some(link));
@@ -125,8 +131,8 @@ impl<O: Outbox> StepContext<'_, O> {
                 && (job.is_transferred_to(former_owner) || has_earlier_term)
         };
         if self.job(id).is_some_and(is_superseded) {
-            // This server's mirror or helper took the job over before dying, so the claimant is the
-            // owner.
+            // This server's mirror or helper took the job over and then died. The claimant has
+            // taken the job over from that server in turn, so the claimant is now the owner.
             self.relinquish(id, term);
             return self.send_void(id, link, HandoverSide::Taker);
         }
@@ -139,8 +145,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let is_owned = self.job(id).is_some_and(|job| job.is_owner && job.accepted);
         if is_owned || is_former_owner {
-            // If this server remains the owner, the claimant is told so once the claimant's copy is
-            // no longer needed.
+            // If this server remains the owner, it does not tell the claimant so until the
+            // claimant's copy is no longer needed.
             if !(is_owned && self.try_defend_ownership(id, link, term)) {
                 self.send_void(id, link, HandoverSide::Taker);
             }

@@ -1,5 +1,7 @@
-//! Second copies of this server's jobs. A job is accepted once a mirror also has its document and
-//! header on disk.
+//! Second copies of this server's jobs. The peer that holds a job's second copy is its *mirror*. A
+//! job is accepted once a mirror also has its document and header on disk.
+//!
+//! A mirror only stores the job, unlike a *helper*, which processes it for this server.
 
 use super::job::{
     CopyState, Handover, HandoverLink, PageState, ReceptionState, RetrievalState, SendPhase, Task,
@@ -38,17 +40,20 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.job(id) else { return };
         let CopyState::Needed(next_position) = job.copy else { return };
         if job.claimed_from == Some(own_id) {
-            // The client may have failed over to a peer. A mirror holds a job for only one owner,
-            // so this copy could displace that peer's.
+            // This server is still asking its peers whether the client has failed over to one of
+            // them. A mirror holds a job for only one owner, so a copy sent now could displace that
+            // peer's copy.
             return;
         }
         let helper = job.helper_link().map(|link| link.peer);
         // The server that handed the job over is the mirror of last resort.
         let last_resort = job.delegator.map(|link| link.peer);
         let peers = &self.server.peers;
-        let first = self.ring_start();
-        // The ring is traversed once per rank, so demoting a slow peer does not shift the positions
-        // of the others.
+        let ring_start = self.ring_start();
+        // Lower ranks are tried first: 0 for a normal peer, 1 for a slow one, 2 for one reachable
+        // only over the PSTN, and 3 for the last resort. The search goes round the ring once per
+        // rank, so a peer's search position is `rank * peers.len() + ring_index`. A change in one
+        // peer's rank therefore does not shift the positions of the others.
         let rank = |peer: &PeerState| match (
             Some(peer.id) == last_resort,
             peer.reachability,
@@ -58,11 +63,11 @@ impl<O: Outbox> StepContext<'_, O> {
             (_, Reachability::Pstn, _) => 2,
             (.., is_slow) => usize::from(is_slow),
         };
-        let ring = peers[first..].iter().chain(&peers[..first]).enumerate();
+        let ring = peers[ring_start..].iter().chain(&peers[..ring_start]).enumerate();
         let candidates = ring
             .filter(|(_, peer)| peer.reachability != Reachability::Dead && Some(peer.id) != helper);
         let positions =
-            candidates.map(|(position, peer)| (rank(peer) * peers.len() + position, peer.id));
+            candidates.map(|(ring_index, peer)| (rank(peer) * peers.len() + ring_index, peer.id));
         let Some((position, peer)) =
             positions.filter(|&(position, _)| position >= next_position).min()
         else {
@@ -83,7 +88,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.server.peers.iter().position(|peer| peer.id > self.server.setup.id).unwrap_or(0)
     }
 
-    /// Returns the position at which [`Self::send_copy`] continues after `slow_peer`.
+    /// Returns the search position at which [`Self::send_copy`] continues after `slow_peer`. Slow
+    /// peers have rank 1, so this position lies in the second pass round the ring.
     pub(super) fn position_after_slow_peer(&self, slow_peer: ServerId) -> usize {
         let count = self.server.peers.len();
         let index = self.server.peers.iter().position(|peer| peer.id == slow_peer).unwrap_or(0);
@@ -105,7 +111,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.send(peer, message);
     }
 
-    /// Returns whether jobs are accepted without a second copy because all peers are dead.
+    /// Returns whether a job may be accepted without a second copy: the settings allow it, and all
+    /// peers are dead.
     pub(super) fn can_accept_one_copy(&self) -> bool {
         self.settings.accept_one_copy && self.live_peers().next().is_none()
     }
@@ -208,13 +215,16 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Refuses a fresh submission with probability 1/2 after no peer has taken its second copy. Two
-    /// servers can deadlock, each filled by a document that its terminal has just submitted. The
-    /// random refusal breaks the deadlock, and the terminal submits the document again.
+    /// Called when no peer has taken the second copy of a job. If the job is a fresh submission and
+    /// a peer is alive, refuses the job with probability 1/2.
+    ///
+    /// Two servers can deadlock if each has a full disk because of a document that its terminal has
+    /// just submitted: neither has space for the other's copy. The random refusal breaks the
+    /// deadlock, and the terminal submits the document again.
     fn maybe_refuse_submission(&mut self, id: JobId) {
-        let has_peers = self.live_peers().next().is_some();
+        let has_live_peers = self.live_peers().next().is_some();
         let is_fresh_submission = self.job(id).is_some_and(|job| job.is_fresh_submission());
-        if !(has_peers && is_fresh_submission && self.out.choose(2) == 0) {
+        if !(has_live_peers && is_fresh_submission && self.out.choose(2) == 0) {
             return;
         }
         self.drop_copy(id);
@@ -263,8 +273,8 @@ impl<O: Outbox> StepContext<'_, O> {
     /// lost.
     pub(super) fn assign_to_mirror(&mut self, id: JobId, link: HandoverLink) {
         let purpose = HandoverPurpose::Help;
-        // Without mirroring, the copy is the document that was handed to a helper later declared
-        // dead.
+        // Without mirroring, the "mirror" is a former helper that was declared dead after it had
+        // received the document. That handover continues in its original round.
         let reused_copy = self.is_mirroring().then_some(link.round);
         let round = if reused_copy.is_some() { self.next_round() } else { link.round };
         let link = HandoverLink { round, ..link };
@@ -282,8 +292,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.query_helper(id);
     }
 
-    /// Returns whether the job has enough copies without its former owner's. Only then may the
-    /// former owner be told of the takeover, because it deletes its copy in response.
+    /// Returns whether the job has enough copies, not counting the one at its former owner. Only
+    /// then may the former owner be told of the takeover, because it deletes its copy in response.
     pub(super) fn has_enough_copies(&mut self, id: JobId) -> bool {
         let Some(job) = self.job(id) else { return true };
         let has_live_helper = job.confirmed_helper().is_some_and(|link| !self.is_dead(link.peer));
@@ -307,8 +317,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Marks the retrieval as uncertain: another server may have delivered the image, or the
-    /// terminal may not know which server to ask.
+    /// If no retrieval is in progress, marks it as uncertain whether the terminal has the image.
+    /// Another server may have delivered the image, or the terminal may not know which server to
+    /// ask.
     pub(super) fn mark_retrieval_unconfirmed(&mut self, id: JobId) {
         if let Some(inbound) = self.inbound(id)
             && inbound.retrieval == RetrievalState::NotRequested

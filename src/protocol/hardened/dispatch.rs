@@ -1,5 +1,8 @@
-//! Dispatches each message from a peer or terminal to its handler. The patent calls this
-//! "other-terminal information reception" (19).
+//! Dispatches each message from a peer server or a terminal (a client PC) to its handler. The
+//! patent calls this "other-terminal information reception" (reference numeral 19).
+//!
+//! In messages about a handover, `HandoverSide::Giver` is the server that sends the document and
+//! `HandoverSide::Taker` the one that receives it.
 
 use super::job::HandoverLink;
 use super::{Mutant, StepContext};
@@ -13,8 +16,8 @@ impl<O: Outbox> StepContext<'_, O> {
         match (from, message) {
             (Node::Terminal(terminal), _) => self.receive_from_terminal(terminal, message),
             (Node::Server(peer), _) => self.receive_from_peer(peer, message),
-            // A remote fax machine's document arrives page by page through the fax modem (63), not
-            // as a message.
+            // A remote fax machine's document arrives page by page through the fax modem, not as a
+            // message.
             (Node::Facsimile(_), _) => {}
         }
     }
@@ -78,8 +81,8 @@ impl<O: Outbox> StepContext<'_, O> {
                 HandoverSide::Taker if self.has_mutant(Mutant::RefusalIgnored) => {}
                 HandoverSide::Taker => self.on_void_from_receiver(job, link(round)),
             },
-            Message::Assigned { job, copy, round, purpose } => {
-                self.on_assigned(job, link(copy), link(round), purpose);
+            Message::Assigned { job, copy: copy_round, round, purpose } => {
+                self.on_assigned(job, link(copy_round), link(round), purpose);
             }
             Message::Claim { job, of: former_owner, round, term } => {
                 self.on_claim(job, former_owner, link(round), term);
@@ -89,7 +92,8 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.on_heartbeat(peer);
                 self.release_offers_before(peer, open_from);
             }
-            // The document is still in transit, so keep waiting.
+            // `Wanted` from the receiver means that the document is still in transit, so keep
+            // waiting. The next three messages are exchanged only with terminals.
             Message::Wanted { side: HandoverSide::Taker, .. }
             | Message::ImageReceived(_)
             | Message::ImageRequest(_)

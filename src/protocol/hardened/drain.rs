@@ -1,6 +1,6 @@
 //! Draining: an administrator takes the server out of service. The server accepts no new jobs and
-//! finishes its calls. Peers adopt its jobs, along with their clients. If no peer has disk space or
-//! a line, the server processes the jobs itself.
+//! finishes its calls. Peers *adopt* its jobs: they become the owners, and deal with the clients
+//! from then on. If no peer has disk space or a line, the server processes the jobs itself.
 
 use super::job::{HandoverLink, Job, SendPhase, Task};
 use super::{Mutant, StepContext};
@@ -22,8 +22,9 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Returns whether a drain requires `job` to move to a peer. An inbound fax with a second copy
-    /// stays, because its mirror takes over when the server stops. An outbound fax would be in
-    /// doubt after such a takeover, so it moves.
+    /// stays, because its mirror (the peer with that copy) takes over when the server stops. An
+    /// outbound fax moves, because after such a takeover the mirror could not tell whether the fax
+    /// had been sent.
     pub(super) fn should_evacuate(&self, job: &Job) -> bool {
         let is_left_to_mirror =
             || self.is_mirroring() && job.is_owner && matches!(job.task, Task::Receive(_));
@@ -36,10 +37,11 @@ impl<O: Outbox> StepContext<'_, O> {
             && self.server.jobs.get(id).is_some_and(|job| self.should_evacuate(job))
     }
 
-    /// Asks the peers to adopt the job, unless it is busy. A peer's fax that is waiting for its
-    /// `send-at` is offered back.
+    /// If a drain requires the job to move, asks the peers to adopt it. Does nothing if the job is
+    /// busy. A fax that this server is holding for a peer until its `send-at` time is offered back
+    /// to that peer.
     pub(super) fn evacuate(&mut self, id: JobId) {
-        let mutant_drops = self.has_mutant(Mutant::DrainDrops);
+        let has_discard_bug = self.has_mutant(Mutant::DrainDrops);
         if !self.should_evacuate_by_id(id) {
             return;
         }
@@ -54,6 +56,8 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             return;
         }
+        // A drain is reported to the peers as a shortage: of the fax modem for an outbound fax, and
+        // of disk space for an inbound one.
         let is_idle = job.is_idle();
         match &mut job.task {
             Task::Send(outbound) => match outbound.phase {
@@ -67,21 +71,22 @@ impl<O: Outbox> StepContext<'_, O> {
                 }
                 _ => {}
             },
-            Task::Receive(_) if is_idle && mutant_drops => self.discard_job(id),
+            Task::Receive(_) if is_idle && has_discard_bug => self.discard_job(id),
             Task::Receive(_) if is_idle => self.request_help(id, Part::Storage),
             Task::Receive(_) => {}
         }
     }
 
-    /// Asks the delegator to take the fax back, with a notice to that peer only. The fax stays here
-    /// until the peer withdraws it, because this may be the only copy.
+    /// Asks the delegator (the peer that handed the fax over) to take it back, with a notice to
+    /// that peer only. The fax stays here until the peer withdraws it, because this may be the only
+    /// copy.
     pub(super) fn offer_back(&mut self, id: JobId, link: HandoverLink) {
         let Some(size) = self.job(id).map(|job| job.size) else { return };
         let round = self.next_round();
         self.send(link.peer, Message::Notice { trouble: Part::Unit, job: id, round, room: size });
     }
 
-    /// Asks the helper at `link` to become the job's owner (**v**).
+    /// Asks the helper at `link`, which is processing the job, to become its owner (message **v**).
     pub(super) fn request_adoption(&mut self, id: JobId, link: HandoverLink) {
         let (copy, round, purpose) = (link.round, link.round, HandoverPurpose::Adopt);
         self.send(link.peer, Message::Assigned { job: id, copy, round, purpose });

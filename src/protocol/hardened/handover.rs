@@ -1,5 +1,9 @@
 //! Hands documents over to helpers and handles their results. The local document is frozen from the
-//! start of a handover until the helper confirms (**d**), refuses or dies.
+//! start of a handover until the helper confirms, refuses or dies.
+//!
+//! A *helper* is a peer that processes a job for this server, and a *mirror* is a peer that holds
+//! its second copy. An outbound fax is *in doubt* if it may or may not have been sent. Bold letters
+//! such as **m** name messages.
 
 use super::job::{
     CopyState, DocumentLocation, Handover, HandoverLink, InboundState, PageState, ReceptionState,
@@ -13,17 +17,18 @@ use crate::protocol::message::{CallResult, HandoverPurpose, HandoverSide, Messag
 use crate::protocol::options::Delivery;
 
 impl<O: Outbox> StepContext<'_, O> {
-    /// Sends the document and its processing request to `helper`.
+    /// Sends the document to `helper`, with a header that says what to do with it.
     pub(super) fn hand_over(&mut self, id: JobId, helper: ServerId, medium: Medium) {
-        // With mirroring, a helper adopts a job only after it has started processing it, so that
-        // the handover never waits for a mirror.
+        // With mirroring, a helper adopts a job (becomes its owner) only after it has started
+        // processing the job. That way the handover never waits for a mirror.
         let should_adopt = self.should_evacuate_by_id(id) && !self.is_mirroring();
         self.server.selection_state.record_helper(self.settings.choose, helper);
-        // A helper that made an offer already knows of any takeover of this job from it.
+        // If this server took the job over from `helper`, no takeover notice is needed any more: a
+        // peer that has made an offer for the job already knows.
         self.clear_takeover_notice(id, helper);
         let Some(job) = self.job(id) else { return };
         let Some(inquiry) = &mut job.inquiry else { return };
-        inquiry.offers.retain(|offer| offer.confirmed_helper != helper);
+        inquiry.offers.retain(|offer| offer.helper != helper);
         inquiry.stage = super::job::InquiryStage::HandingOver;
         let link = HandoverLink { peer: helper, round: inquiry.round };
         let purpose = if should_adopt && job.is_owner {
@@ -68,7 +73,7 @@ impl<O: Outbox> StepContext<'_, O> {
         round: crate::protocol::HandoverId,
         is_complete: bool,
     ) {
-        let drops_early = self.has_mutant(Mutant::CopyDroppedEarly);
+        let has_early_drop_bug = self.has_mutant(Mutant::CopyDroppedEarly);
         let link = HandoverLink { peer, round };
         let Some(job) = self.job(id) else { return };
         if job.copy_link() == Some(link) {
@@ -83,7 +88,7 @@ impl<O: Outbox> StepContext<'_, O> {
             self.send_void(id, link, HandoverSide::Giver);
             return self.on_handover_failed(id);
         }
-        if drops_early {
+        if has_early_drop_bug {
             return self.complete_handover(id, link);
         }
         if let Some(handover) = job.pending_handover_mut() {
@@ -128,14 +133,14 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Checks the job's ownership with the mirror when a helper no longer knows an outbound
-    /// document. The mirror may have taken the job over and told the helper to drop it. Returns
-    /// whether the job is now suspended or abandoned.
-    pub(super) fn try_consult_mirror(&mut self, id: JobId, helper: HandoverLink) -> bool {
+    /// Handles a helper's report that it does not have an outbound document that was transferred to
+    /// it. This server's mirror may have taken the job over and told the helper to drop it, so
+    /// suspends the job and asks the mirror. Returns whether the job is now suspended or abandoned.
+    pub(super) fn try_consult_mirror(&mut self, id: JobId, helper_link: HandoverLink) -> bool {
         let Some(job) = self.job(id).filter(|job| job.is_owner) else { return false };
         let is_transferred =
-            job.pending_handover().is_some_and(|it| it.transferred && it.link == helper);
-        let is_confirmed = job.confirmed_helper() == Some(helper);
+            job.pending_handover().is_some_and(|it| it.transferred && it.link == helper_link);
+        let is_confirmed = job.confirmed_helper() == Some(helper_link);
         let Task::Send(outbound) = &mut job.task else { return false };
         if !(is_transferred || is_confirmed) {
             return false;
@@ -149,13 +154,13 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             return should_abandon;
         }
-        let CopyState::StoredAt(copy) = job.copy else { return false };
+        let CopyState::StoredAt(mirror_link) = job.copy else { return false };
         outbound.phase = SendPhase::AskingPeers;
         job.suspended = true;
-        if self.is_dead(copy.peer) {
-            self.on_mirror_dead(id, copy.peer);
+        if self.is_dead(mirror_link.peer) {
+            self.on_mirror_dead(id, mirror_link.peer);
         } else {
-            self.request_status(id, copy, HandoverSide::Giver);
+            self.request_status(id, mirror_link, HandoverSide::Giver);
         }
         true
     }
@@ -179,6 +184,7 @@ impl<O: Outbox> StepContext<'_, O> {
         self.query_helper(id);
     }
 
+    /// Continues the job locally after a failed handover that has no inquiry to return to.
     fn retry_job(&mut self, id: JobId) {
         match self.job(id).map(|job| &job.task) {
             Some(Task::Send(_)) => self.retry_sending(id),
@@ -224,8 +230,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Records the dead helper's document as a copy, in case the local disk fails. With mirroring,
-    /// the job has a second copy already.
+    /// Records the document at the dead helper as the job's second copy, in case the local disk
+    /// fails and the helper restarts. Does nothing with mirroring, because the job then has a
+    /// second copy already.
     fn count_dead_helper_as_copy(&mut self, id: JobId, handover: Handover) {
         let is_mirroring = self.is_mirroring();
         if let Some(job) = self.job(id)
@@ -256,20 +263,20 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Swaps the roles of a dead helper and a live mirror if only they have an inbound document.
-    /// The mirror processes the job, and the helper holds the second copy once it restarts. Returns
-    /// whether the roles were swapped.
+    /// Swaps the roles of a dead helper and a live mirror if they hold the only copies of an
+    /// inbound document. The mirror processes the job, and the helper holds the second copy once it
+    /// restarts. Returns whether the roles were swapped.
     fn try_swap_helper_and_mirror(&mut self, id: JobId) -> bool {
         let Some(job) = self.job(id) else { return false };
-        let CopyState::StoredAt(copy) = job.copy else { return false };
+        let CopyState::StoredAt(mirror_link) = job.copy else { return false };
         let helper = job.helper_link();
         let is_remote_only =
             job.accepted && job.as_inbound().is_some_and(|inbound| !inbound.stored);
         let Some(helper) = helper.filter(|_| is_remote_only) else { return false };
-        if !self.is_dead(helper.peer) || self.is_dead(copy.peer) {
+        if !self.is_dead(helper.peer) || self.is_dead(mirror_link.peer) {
             return false;
         }
-        self.assign_to_mirror(id, copy);
+        self.assign_to_mirror(id, mirror_link);
         if let Some(job) = self.job(id) {
             job.copy = CopyState::StoredAt(helper);
         }
@@ -280,17 +287,17 @@ impl<O: Outbox> StepContext<'_, O> {
     /// abandoned as in doubt.
     pub(super) fn on_result(&mut self, id: JobId, link: HandoverLink, result: CallResult) {
         let is_mirroring = self.is_mirroring();
-        let has_copy = self.live_mirror(id).is_some();
-        // With mirroring, the result also needs two copies until the client has it. Without a
-        // mirror, withhold the acknowledgement so that the helper keeps the result.
+        let has_live_mirror = self.live_mirror(id).is_some();
+        // With mirroring, the result also needs two copies until the client has it. If the job has
+        // no live mirror, withhold the acknowledgement so that the helper keeps the result.
         let helper_keeps_result =
-            is_mirroring && !has_copy && self.job(id).is_some_and(|job| job.is_owner);
+            is_mirroring && !has_live_mirror && self.job(id).is_some_and(|job| job.is_owner);
         if !helper_keeps_result {
             self.send(link.peer, Message::Acknowledged { job: id, round: link.round });
         }
         let Some(job) = self.job(id) else { return };
-        // A result from the owner has round 0. Rounds of different servers are never compared,
-        // because each server numbers its own.
+        // A result that an owner passes to its mirror or helper has round 0, and so is matched by
+        // peer only.
         let is_from_owner =
             |owner_link: &HandoverLink| link.round == 0 && owner_link.peer == link.peer;
         if job.is_only_mirror() && job.replica_of.as_ref().is_some_and(is_from_owner) {
@@ -350,7 +357,7 @@ impl<O: Outbox> StepContext<'_, O> {
             job.term = Term::over(own_id);
         }
         let (delegator, keeps_document) = (job.delegator, job.replica_of.is_some());
-        let is_submitted = job.is_awaiting_acceptance();
+        let is_awaiting_acceptance = job.is_awaiting_acceptance();
         let Some(inbound) = job.as_inbound() else { return };
         inbound.retrieval = RetrievalState::Done;
         inbound.reception = ReceptionState::Complete;
@@ -361,7 +368,7 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             return self.send(link.peer, Message::TransferComplete { job: id, round: link.round });
         }
-        if is_submitted {
+        if is_awaiting_acceptance {
             // The terminal that submitted the document can delete its copy.
             self.out.put(Output::Accept(id));
         }

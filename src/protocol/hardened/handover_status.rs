@@ -1,5 +1,9 @@
-//! Status requests for handovers (**r**) and their replies. Either side may ask, and the other
-//! answers from its journal. Replies about an earlier handover are ignored.
+//! Status requests for handovers, and their replies. The sender of a document
+//! (`HandoverSide::Giver`) and its receiver (`HandoverSide::Taker`) may each ask, and the other
+//! side answers from its durable state. Replies about an earlier handover are ignored.
+//!
+//! The receiver is either a *helper*, which processes the job, or a *mirror*, which holds its
+//! second copy. Bold letters such as **v** name messages.
 
 use super::job::{
     CopyState, DocumentLocation, Handover, HandoverLink, InquiryStage, Job, OutboundState,
@@ -11,6 +15,7 @@ use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{HandoverPurpose, HandoverSide, Message};
 
 impl<O: Outbox> StepContext<'_, O> {
+    /// Asks the peer at `link` for the status of that handover. `side` is this server's side of it.
     pub(super) fn request_status(&mut self, id: JobId, link: HandoverLink, side: HandoverSide) {
         self.send(link.peer, Message::StatusRequest { job: id, round: link.round, side });
     }
@@ -20,11 +25,11 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn query_helper(&mut self, id: JobId) {
         let needs_adoption = self.server.jobs.get(id).is_some_and(|job| self.needs_adoption(job));
         let Some(job) = self.job(id) else { return };
-        if let Some(Handover { link, purpose, reused_copy: Some(copy), .. }) =
+        if let Some(Handover { link, purpose, reused_copy: Some(copy_round), .. }) =
             job.pending_handover()
         {
             let round = link.round;
-            self.send(link.peer, Message::Assigned { job: id, copy, round, purpose });
+            self.send(link.peer, Message::Assigned { job: id, copy: copy_round, round, purpose });
         } else if let Some(handover) = job.pending_handover() {
             self.request_status(id, handover.link, HandoverSide::Giver);
         } else if let Some(link) = job.confirmed_helper() {
@@ -36,6 +41,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
+    /// Tells the peer at `link` that the handover is void: refused, withdrawn or unknown. `side` is
+    /// this server's side of it.
     pub(super) fn send_void(&mut self, id: JobId, link: HandoverLink, side: HandoverSide) {
         self.send(link.peer, Message::Void { job: id, round: link.round, side });
     }
@@ -44,7 +51,8 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn answer_receiver(&mut self, id: JobId, link: HandoverLink) {
         let (round, side) = (link.round, HandoverSide::Giver);
         if let Some(result) = self.unreported_result(id) {
-            // If this server dies before the client has the result, the peer reports it.
+            // Pass the result on, so that the peer can report it if this server dies before the
+            // client has it. Round 0 marks a result from the job's owner.
             self.send(link.peer, Message::Result { job: id, round: 0, result });
         } else if self.job(id).is_some_and(|job| is_active_link(job, link)) {
             self.send(link.peer, Message::Wanted { job: id, round, side });
@@ -73,9 +81,9 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles the sender's withdrawal of a handover (**x**).
     pub(super) fn on_withdrawn(&mut self, id: JobId, link: HandoverLink) {
-        let any_round = self.has_mutant(Mutant::VoidOfAnyRound);
+        let has_any_round_bug = self.has_mutant(Mutant::VoidOfAnyRound);
         let matches_link =
-            |other: HandoverLink| other == link || any_round && other.peer == link.peer;
+            |other: HandoverLink| other == link || has_any_round_bug && other.peer == link.peer;
         self.release_withdrawn_reservation(id, link);
         let Some(job) = self.job(id) else { return };
         let is_peer_the_mirror = job.copy_link().is_some_and(|copy| copy.peer == link.peer);
@@ -149,7 +157,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Stops processing a job for a peer. Keeps the document only if it is also a second copy.
+    /// Stops processing a job for a peer. Keeps the document only if this server is also a mirror
+    /// for the job.
     pub(super) fn stop_helping(&mut self, id: JobId) {
         // The peer that no longer needs help has the job, so a pending submission can be accepted.
         self.accept_if_submitted(id);
@@ -164,9 +173,9 @@ impl<O: Outbox> StepContext<'_, O> {
         self.cancel_inquiry(id);
         self.leave_queue(id);
         let Some(job) = self.job(id) else { return };
-        let link = job.delegator.take();
-        if let Some(mirror) = job.replica_of {
-            job.term.server = mirror.peer;
+        let delegator_link = job.delegator.take();
+        if let Some(owner_link) = job.replica_of {
+            job.term.server = owner_link.peer;
         }
         job.is_owner = false;
         job.accepted = true;
@@ -182,7 +191,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 inbound.retrieval = RetrievalState::NotRequested;
             }
         }
-        if let Some(link) = link {
+        if let Some(link) = delegator_link {
             self.release_reservation(link.peer, id);
         }
     }
@@ -194,7 +203,8 @@ impl<O: Outbox> StepContext<'_, O> {
         if job.copy_link() == Some(link) {
             return self.on_copy_confirmed(id, link);
         }
-        // In the case of a claim, the dead server's helper works for this server from now on.
+        // This also covers a reply to a claim, by which this server took over a dead server's job.
+        // The dead server's helper works for this server from now on.
         if job.pending_handover().is_some_and(|handover| handover.link == link)
             || is_awaiting_claim_reply(job, link)
         {
@@ -216,7 +226,7 @@ impl<O: Outbox> StepContext<'_, O> {
         self.accept_if_submitted(id);
         let Some(job) = self.job(id) else { return };
         // With mirroring, keep the local copy until a server other than the helper has one.
-        let keeps_copy = job.replica_of.is_some() || is_mirroring && !has_other_mirror;
+        let keeps_local_copy = job.replica_of.is_some() || is_mirroring && !has_other_mirror;
         match &mut job.task {
             Task::Send(outbound) => {
                 outbound.phase = SendPhase::AtHelper(link);
@@ -234,7 +244,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 if let Some(job) = self.job(id) {
                     job.accepted = true;
                 }
-                if !keeps_copy {
+                if !keeps_local_copy {
                     if let Some(inbound) = self.inbound(id) {
                         inbound.stored = false;
                     }
@@ -255,16 +265,17 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Handles an assignment (**v**), which turns a mirror into a helper or owner, or a helper into
-    /// the owner.
+    /// the owner. `document_link` identifies the handover by which this server got the document,
+    /// and `link` the assignment itself.
     pub(super) fn on_assigned(
         &mut self,
         id: JobId,
-        copy: HandoverLink,
+        document_link: HandoverLink,
         link: HandoverLink,
         purpose: HandoverPurpose,
     ) {
         let Some(job) = self.job(id) else { return self.answer_sender(id, link) };
-        if job.delegator.is_none() && job.replica_of == Some(copy) {
+        if job.delegator.is_none() && job.replica_of == Some(document_link) {
             // This mirror's copy becomes the primary one, and may need a second copy elsewhere.
             self.cancel_postponed_takeover(id);
             self.accept_if_submitted(id);
@@ -296,7 +307,7 @@ impl<O: Outbox> StepContext<'_, O> {
             && !job.is_ended()
         {
             job.delegator = None;
-            job.replica_of = job.replica_of.filter(|mirror| mirror.peer != link.peer);
+            job.replica_of = job.replica_of.filter(|owner_link| owner_link.peer != link.peer);
             job.is_owner = true;
             self.release_reservation(link.peer, id);
             self.adopt(id, link.peer);
@@ -311,8 +322,8 @@ impl<O: Outbox> StepContext<'_, O> {
 /// claim.
 fn is_active_link(job: &Job, link: HandoverLink) -> bool {
     let matches_link = |handover: Handover| {
-        let copy = handover.reused_copy.map(|round| HandoverLink { round, ..handover.link });
-        handover.link == link || copy == Some(link)
+        let reused_link = handover.reused_copy.map(|round| HandoverLink { round, ..handover.link });
+        handover.link == link || reused_link == Some(link)
     };
     // For an inbound document, the peer's copy counts whichever round it came from.
     let peer_has_copy = matches!(

@@ -1,6 +1,10 @@
-//! The patent's main control (59) for inbound faxes: stores them page by page (64), relays them to
-//! a helper, keeps the confirmed pages of a dropped call, and delivers them to the terminal on
-//! request.
+//! Handles inbound faxes: stores them page by page, relays them to a helper, keeps the confirmed
+//! pages of a dropped call, and delivers them to the terminal on request. This is part of the
+//! patent's main control (reference numeral 59).
+//!
+//! A *terminal* is a client PC. A *helper* is a peer that stores or decodes a fax for this server,
+//! and a *mirror* is a peer that holds its second copy. A *diagnosis* is a check of this server's
+//! parts, here its disk. Bold letters such as **e** name messages.
 
 use super::job::{
     CopyState, DocumentLocation, InboundState, Job, PageState, PeerInquiry, ReceptionState,
@@ -44,9 +48,12 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Answer(id));
     }
 
-    /// Returns whether the caller is resending a document that is already stored here. The caller
-    /// missed the confirmation of its earlier call, and this server has since taken the job over
-    /// from the server that answered. T.30 has no document IDs, so the resend looks like a new fax.
+    /// Returns whether this server already has the complete document, so that a call for this job
+    /// is a resend.
+    ///
+    /// That happens if the caller missed the confirmation of its earlier call, and this server has
+    /// since taken the job over from the server that answered that call. T.30 has no document IDs,
+    /// so the resend looks like a new fax.
     fn has_document_of_earlier_call(&mut self, id: JobId) -> bool {
         self.job(id).is_some_and(|job| {
             let is_owned =
@@ -113,19 +120,20 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Handles the disk diagnosis for a pending page or for a document from a peer.
-    pub(super) fn on_inbound_diagnosed(&mut self, id: JobId, findings: DiagnosisResult) {
-        let is_space_low = findings.unusable.has(Part::Storage);
+    pub(super) fn on_inbound_diagnosed(&mut self, id: JobId, diagnosis: DiagnosisResult) {
+        let is_space_low = diagnosis.unusable.has(Part::Storage);
         let Some(job) = self.job(id) else { return };
         // Late offers from the last round may still arrive.
-        let expects_offers = |inquiry: &PeerInquiry| !inquiry.awaited.is_empty() && findings.fits;
+        let expects_offers = |inquiry: &PeerInquiry| !inquiry.awaited.is_empty() && diagnosis.fits;
         let has_open_inquiry =
             job.is_asking_peers() || job.inquiry.as_deref().is_some_and(expects_offers);
         let should_ask_peers = is_space_low && !has_open_inquiry && !job.is_only_mirror();
         let Some(inbound) = job.as_inbound() else { return };
         if inbound.location != DocumentLocation::Local {
-            // A page that fits is stored, and follows the earlier pages to the helper. Otherwise
-            // that page and all later ones are only relayed.
-            return if inbound.page == PageState::Pending && findings.fits && !inbound.relayed {
+            // The document is at a helper or on its way there. A page that fits is stored here, and
+            // follows the earlier pages to the helper. Once a page does not fit, it and all later
+            // pages are relayed without being stored.
+            return if inbound.page == PageState::Pending && diagnosis.fits && !inbound.relayed {
                 self.store_page(id);
             } else {
                 self.relay_pending_page(id);
@@ -133,19 +141,22 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let has_pending_page = inbound.page == PageState::Pending;
         let is_idle = self.job(id).is_some_and(|job| job.is_idle());
-        let has_copy = self.live_mirror(id).is_some();
-        if has_pending_page && !findings.fits && self.has_mutant(Mutant::PageConfirmedUnstored) {
+        let has_live_mirror = self.live_mirror(id).is_some();
+        if has_pending_page && !diagnosis.fits && self.has_mutant(Mutant::PageConfirmedUnstored) {
             return self.out.put(Output::Confirm(id));
         }
-        if has_pending_page && findings.fits {
+        if has_pending_page && diagnosis.fits {
             self.store_page(id);
         }
         // With mirroring, a document moves only once it is complete and has a second copy.
-        let can_move =
-            if self.is_mirroring() { is_idle && has_copy } else { has_pending_page || is_idle };
+        let can_move = if self.is_mirroring() {
+            is_idle && has_live_mirror
+        } else {
+            has_pending_page || is_idle
+        };
         if should_ask_peers && can_move {
             self.request_help(id, Part::Storage);
-        } else if has_pending_page && !findings.fits {
+        } else if has_pending_page && !diagnosis.fits {
             self.free_up_space();
         }
     }
@@ -154,8 +165,8 @@ impl<O: Outbox> StepContext<'_, O> {
     fn free_up_space(&mut self) {
         let can_move = |job: &&Job| {
             let is_in_transition = job.suspended || job.inquiry.is_some();
-            // A helper without a mirror keeps the document: the owner would not know the next
-            // helper, and so would not notice its death.
+            // If this server is a helper and the job has no mirror, the document stays. The job's
+            // owner would not know the next helper, and so would not notice if that helper died.
             let must_stay =
                 self.is_mirroring() && !job.is_owner && !matches!(job.copy, CopyState::StoredAt(_));
             job.is_idle()
@@ -171,8 +182,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Stores the pending page. The last page is confirmed, which accepts the job, only when all
-    /// required copies exist.
+    /// Stores the pending page. Confirming the last page accepts the job, so that page is confirmed
+    /// only when all required copies exist.
     fn store_page(&mut self, id: JobId) {
         let Some(inbound) = self.inbound(id) else { return };
         inbound.stored = true;
@@ -219,6 +230,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.on_reception_dropped(id);
     }
 
+    /// Handles a dropped inbound call. Keeps the pages for the caller's retry only if all of them
+    /// are stored locally, and otherwise discards the job.
     pub(super) fn on_reception_dropped(&mut self, id: JobId) {
         self.cancel_inquiry(id);
         self.drop_copy(id);
@@ -254,8 +267,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Notifies the terminal (**e**), possibly again. A terminal that already has the image reports
-    /// so.
+    /// Notifies the terminal (**e**) if the document is ready, repeating an earlier notification if
+    /// the image is not known to be on its way. A terminal that already has the image replies that
+    /// it does.
     pub(super) fn notify_terminal(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let (is_ready, terminal) = (job.is_ready_for_retrieval(), job.terminal);
@@ -270,7 +284,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Answers a terminal's poll (**S**) with a notification (**e**) for each of its documents.
-    /// After a restart, omits jobs whose owner is still uncertain.
+    /// Omits suspended jobs, whose owner is still uncertain after a restart.
     pub(super) fn on_terminal_poll(&mut self, terminal: TerminalId) {
         let is_available = |job: &&Job| {
             job.terminal == terminal
@@ -285,9 +299,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles a terminal's request for its image (**f**). If a peer may have taken the job over,
-    /// from this server or from a dead one that has the document, also forwards the request to all
-    /// live peers (**g**).
+    /// Handles a terminal's request for its image (**f**). Also forwards the request to all live
+    /// peers (**g**) if another server may own the job now. That is the case if the job is unknown
+    /// here, is suspended or is only a second copy, or if its only copy is at a dead peer.
     pub(super) fn on_terminal_request(&mut self, terminal: TerminalId, id: JobId) {
         self.handle_image_request(id);
         let may_have_other_owner = |job: &mut Job| job.suspended || job.is_only_mirror();
@@ -308,7 +322,7 @@ impl<O: Outbox> StepContext<'_, O> {
         else {
             return;
         };
-        // After a disk failure, the peers are being asked which of them has the document.
+        // The local disk has lost the document, and the peers are being asked which of them has it.
         let is_missing = inbound.location == DocumentLocation::Local && !inbound.stored;
         if !(is_in_transition || is_missing) {
             self.deliver_image(id);
@@ -384,8 +398,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::deliver_image(terminal, id));
     }
 
-    /// Handles a failure of image processing during decoding. A peer may take over the work (patent
-    /// \[0015\]).
+    /// Handles a failure of image processing during decoding. A peer may take over the work
+    /// (paragraph \[0015\] of the patent).
     pub(super) fn on_decoding_failed(&mut self, id: JobId) {
         match self.inbound(id).filter(|inbound| inbound.retrieval == RetrievalState::Decoding) {
             Some(inbound) if inbound.location == DocumentLocation::Local => {
@@ -425,6 +439,7 @@ impl<O: Outbox> StepContext<'_, O> {
             RetrievalState::NotRequested
             | RetrievalState::Requested
             | RetrievalState::WaitingForImaging => true,
+            // The first expiry only notifies the terminal, in case it has the image.
             RetrievalState::Unconfirmed => was_expired,
             RetrievalState::Decoding | RetrievalState::Sent | RetrievalState::Done => false,
         };
@@ -435,8 +450,8 @@ impl<O: Outbox> StepContext<'_, O> {
             self.out.put(Output::Expired(id));
             self.withdraw_and_complete(id);
         } else {
-            // A terminal that has the image reports so. Otherwise it just acknowledges the
-            // notification.
+            // Find out whether the terminal has the image. If it does, it replies that it does.
+            // Otherwise it just acknowledges the notification.
             self.notify_terminal(id);
         }
     }

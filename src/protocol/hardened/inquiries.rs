@@ -1,6 +1,9 @@
-//! The requester's side of an inquiry, up to the choice of a helper: notifies the peers (18),
-//! collects their offers, selects one ([`crate::protocol::SelectionStrategy`]), and chooses
-//! between LAN and PSTN. A late offer still counts while the job waits for the next round.
+//! The requester's side of an *inquiry*: one round of asking the peers for help with a job, up to
+//! the choice of a *helper*, the peer that will process the job.
+//!
+//! The requester sends the peers a *notice* of the part that it lacks (reference numeral 18 in the
+//! patent), collects their offers, selects one ([`crate::protocol::SelectionStrategy`]), and
+//! chooses between LAN and PSTN. A late offer still counts while the job waits for the next round.
 
 use smallvec::SmallVec;
 
@@ -21,14 +24,15 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn request_help(&mut self, id: JobId, shortage: Part) {
         let peers = self.live_peers().collect();
         let Server { selection_state, .. } = &*self.server;
-        let (asked, unasked) =
+        let (ask_now, unasked) =
             selection_state.peers_to_ask(self.settings.choose, shortage, peers, self.out);
         self.cancel_inquiry(id);
-        if asked.is_empty() {
+        if ask_now.is_empty() {
             return self.on_no_helper(id, shortage);
         }
         if let Some(link) = self.job(id).and_then(|job| job.delegator) {
-            // This server cannot provide the resources that it reserved for its delegator.
+            // This server is itself a helper for the job, but cannot provide the resources that it
+            // reserved for the peer that delegated it.
             self.release_reservation(link.peer, id);
         }
         let round = self.next_round();
@@ -40,7 +44,7 @@ impl<O: Outbox> StepContext<'_, O> {
             id,
             PeerInquiry { unasked, ..PeerInquiry::new(round, shortage, Peers::new()) },
         );
-        self.send_notices(id, asked);
+        self.send_notices(id, ask_now);
     }
 
     /// Attaches `inquiry` to the job, replacing any earlier one.
@@ -61,6 +65,8 @@ impl<O: Outbox> StepContext<'_, O> {
         Some(inquiry.stage)
     }
 
+    /// Sends the inquiry's notice to `peers` and starts the answer timer. Peers that were still
+    /// awaited count as late from now on.
     fn send_notices(&mut self, id: JobId, peers: Peers) {
         let Some(job) = self.job(id) else { return };
         let size = job.size;
@@ -109,30 +115,31 @@ impl<O: Outbox> StepContext<'_, O> {
         self.job(id).and_then(|job| job.inquiry.as_deref_mut())
     }
 
-    /// Handles a peer's answer to a notice. Ignores answers from earlier rounds.
+    /// Handles a peer's answer to a notice, which is either an offer or a refusal. Ignores answers
+    /// from earlier rounds.
     pub(super) fn on_answer(
         &mut self,
-        helper: ServerId,
-        is_usable: bool,
+        responder: ServerId,
+        is_offer: bool,
         id: JobId,
         round: HandoverId,
         free: FreeCapacity,
     ) {
         let Some(job) = self.job(id) else { return };
-        let is_delegator = job.delegator.is_some_and(|link| link.peer == helper);
+        let is_delegator = job.delegator.is_some_and(|link| link.peer == responder);
         let Some(inquiry) = job.inquiry.as_deref_mut().filter(|it| it.round == round) else {
             return;
         };
-        let was_awaited = inquiry.awaited.contains(&helper);
-        if !was_awaited && !inquiry.late.contains(&helper) {
+        let was_awaited = inquiry.awaited.contains(&responder);
+        if !was_awaited && !inquiry.late.contains(&responder) {
             return;
         }
-        inquiry.awaited.retain(|peer| *peer != helper);
-        inquiry.late.retain(|peer| *peer != helper);
-        // A delegator that offers to help with its own job has forgotten the job, and is about to
-        // void the handover.
-        if is_usable && !is_delegator {
-            inquiry.offers.push(HelpOffer { confirmed_helper: helper, free, no_line: false });
+        inquiry.awaited.retain(|peer| *peer != responder);
+        inquiry.late.retain(|peer| *peer != responder);
+        // A peer that delegated this job and now offers to help with it has forgotten the job, and
+        // is about to void the handover. Ignore its offer.
+        if is_offer && !is_delegator {
+            inquiry.offers.push(HelpOffer { helper: responder, free, no_line: false });
         }
         let all_have_answered = was_awaited && inquiry.awaited.is_empty();
         let stage = inquiry.stage;
@@ -141,9 +148,10 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.out.put(Output::Disarm(Timer::Answers(id)));
                 self.on_answers_collected(id);
             }
-            // A late offer counts while the job waits for the next round.
+            // A late offer counts while the job waits for the next round, unless it offers a slot
+            // in the peer's queue (`places`).
             InquiryStage::NoHelper
-                if is_usable && free.places == 0 && self.can_use_late_offer(id) =>
+                if is_offer && free.places == 0 && self.can_use_late_offer(id) =>
             {
                 self.select_helper(id);
             }
@@ -170,8 +178,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Ranks the offers and proceeds with the best one. An outbound document is encoded first
-    /// (embodiment 2), unless image processing is the part that failed.
+    /// Ranks the offers and proceeds with the best one. An outbound document is encoded first, as
+    /// in the patent's second embodiment, unless image processing is the part that failed.
     pub(super) fn select_helper(&mut self, id: JobId) {
         self.filter_queue_offers(id);
         let Some(job) = self.job(id) else { return };
@@ -184,14 +192,14 @@ impl<O: Outbox> StepContext<'_, O> {
         let Server { jobs, selection_state, setup, .. } = &mut *self.server;
         let Some(job) = jobs.get_mut(id) else { return };
         let Some(inquiry) = &mut job.inquiry else { return };
-        let offer_key = |offer: &HelpOffer| (offer.confirmed_helper, offer.free);
-        let need = HelpRequest { shortage, size: job.size };
+        let peer_and_capacity = |offer: &HelpOffer| (offer.helper, offer.free);
+        let request = HelpRequest { shortage, size: job.size };
         selection_state.rank_offers(
             self.settings.choose,
             setup,
-            need,
+            request,
             &mut inquiry.offers,
-            offer_key,
+            peer_and_capacity,
             self.out,
         );
         match &mut job.task {
@@ -218,23 +226,20 @@ impl<O: Outbox> StepContext<'_, O> {
         inquiry.stage = InquiryStage::HandingOver;
         let (shortage, offers) = (inquiry.shortage, inquiry.offers.clone());
         let is_usable = |offer: &&HelpOffer| {
-            !self.is_dead(offer.confirmed_helper)
-                && (self.has_lan_to(offer.confirmed_helper) || !(needs_lan || offer.no_line))
+            !self.is_dead(offer.helper)
+                && (self.has_lan_to(offer.helper) || !(needs_lan || offer.no_line))
         };
         let prefers_pstn = !needs_lan
             && offers
                 .iter()
                 .filter(is_usable)
-                .any(|offer| self.image_medium(offer.confirmed_helper) == Medium::Pstn);
+                .any(|offer| self.preferred_medium(offer.helper) == Medium::Pstn);
         let has_pstn_route = |offer: &&HelpOffer| prefers_pstn && !offer.no_line;
         let pstn_offer = offers.iter().filter(is_usable).find(has_pstn_route);
         let chosen = pstn_offer.or_else(|| offers.iter().find(is_usable)).copied();
         let Some(offer) = chosen else { return self.on_no_helper(id, shortage) };
-        if !prefers_pstn
-            || offer.no_line
-            || self.image_medium(offer.confirmed_helper) == Medium::Lan
-        {
-            return self.hand_over(id, offer.confirmed_helper, Medium::Lan);
+        if !prefers_pstn || offer.no_line || self.preferred_medium(offer.helper) == Medium::Lan {
+            return self.hand_over(id, offer.helper, Medium::Lan);
         }
         if let Some(inquiry) = self.inquiry(id) {
             inquiry.stage = InquiryStage::DiagnosingLine;
@@ -243,7 +248,9 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::WayOf(id) });
     }
 
-    fn image_medium(&self, peer: ServerId) -> Medium {
+    /// Returns the medium over which to send a document to `peer`: the LAN, unless it is congested
+    /// or does not reach that peer.
+    fn preferred_medium(&self, peer: ServerId) -> Medium {
         if self.server.congested || !self.has_lan_to(peer) { Medium::Pstn } else { Medium::Lan }
     }
 
@@ -255,7 +262,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let round = inquiry.round;
         let offer = inquiry.offers.iter().find(|offer| !offer.no_line);
-        let Some(helper) = offer.filter(|_| is_usable).map(|offer| offer.confirmed_helper) else {
+        let Some(helper) = offer.filter(|_| is_usable).map(|offer| offer.helper) else {
             inquiry.offers.iter_mut().for_each(|offer| offer.no_line = true);
             return self.try_next_offer(id);
         };
@@ -297,7 +304,7 @@ impl<O: Outbox> StepContext<'_, O> {
     fn on_helper_line_unavailable(&mut self, id: JobId, helper: ServerId) {
         let Some(inquiry) = self.inquiry(id) else { return };
         inquiry.stage = InquiryStage::HandingOver;
-        for offer in inquiry.offers.iter_mut().filter(|offer| offer.confirmed_helper == helper) {
+        for offer in inquiry.offers.iter_mut().filter(|offer| offer.helper == helper) {
             offer.no_line = true;
         }
         self.try_next_offer(id);
@@ -307,6 +314,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// accepts late offers, and asks again later.
     pub(super) fn on_no_helper(&mut self, id: JobId, shortage: Part) {
         let Some(job) = self.job(id) else { return };
+        // If no peer was asked, a placeholder inquiry with round 0 records the failure.
         let empty_inquiry = || Box::new(PeerInquiry::new(0, shortage, SmallVec::new()));
         job.inquiry.get_or_insert_with(empty_inquiry).stage = InquiryStage::NoHelper;
         self.out.put(Output::Unhelped(id));
@@ -330,13 +338,13 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Removes a dead peer's offers and outstanding answers from the job's inquiry, and recovers
     /// the job if that peer was its helper.
-    pub(super) fn remove_dead_helper(&mut self, id: JobId, peer: ServerId) {
+    pub(super) fn remove_dead_peer_from_job(&mut self, id: JobId, peer: ServerId) {
         let Some(job) = self.job(id) else { return };
         let suspended = job.suspended;
         let is_helper = job.helper_link().is_some_and(|link| link.peer == peer);
         if let Some(inquiry) = &mut job.inquiry {
             let stage = inquiry.stage;
-            inquiry.offers.retain(|offer| offer.confirmed_helper != peer);
+            inquiry.offers.retain(|offer| offer.helper != peer);
             inquiry.unasked.retain(|other| *other != peer);
             inquiry.late.retain(|other| *other != peer);
             let awaited_before = inquiry.awaited.len();

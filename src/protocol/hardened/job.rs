@@ -1,5 +1,8 @@
-//! The state of a job: where its document is and what the job is waiting for. The transitions are
-//! in the sibling modules.
+//! The state of a job (one fax): where its document is and what the job is waiting for. The
+//! transitions are in the sibling modules.
+//!
+//! A *terminal* is a client PC. An *inquiry* is one round of asking the peers for help, and a
+//! *diagnosis* is a server's check of its own parts. Bold letters such as **d** name messages.
 
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -53,13 +56,15 @@ pub(super) struct Job {
     pub(super) id: JobId,
     /// The client that the job belongs to, whichever server processes it.
     pub(super) terminal: TerminalId,
-    pub(super) handling: JobOptions,
+    #[serde(rename = "handling")]
+    pub(super) options: JobOptions,
     /// The job expired during an operation that has to finish first.
     #[serde(rename = "overdue")]
     pub(super) expired: bool,
     /// This server deals with the client.
     pub(super) is_owner: bool,
-    /// The latest known ownership term. It names this server if `is_owner` is set.
+    /// The latest known term (ownership number; the highest wins). It names this server if
+    /// `is_owner` is set.
     pub(super) term: Term,
     /// The peer for which this server processes the job.
     pub(super) delegator: Option<HandoverLink>,
@@ -69,7 +74,8 @@ pub(super) struct Job {
     pub(super) accepted: bool,
     /// The dead former owner, while the peers are asked which of them is processing the job.
     pub(super) claimed_from: Option<ServerId>,
-    /// The job is on hold until the other side confirms that it may continue, as after a restart.
+    /// The job is on hold until the peer that it is shared with confirms that this server may
+    /// continue. This happens, for example, after a restart.
     #[serde(rename = "checking")]
     pub(super) suspended: bool,
     pub(super) task: Task,
@@ -77,6 +83,7 @@ pub(super) struct Job {
     pub(super) size: Octets,
     /// The current inquiry and its remaining offers. Boxed because it is large and rare.
     pub(super) inquiry: Option<Box<PeerInquiry>>,
+    /// The state of the second copy that this server keeps at a mirror.
     pub(super) copy: CopyState,
     /// A mirror that did not reply was replaced. That mirror may still have its copy and take the
     /// job over.
@@ -86,7 +93,8 @@ pub(super) struct Job {
     /// restart with that copy.
     #[serde(default)]
     pub(super) former_copy: Option<HandoverLink>,
-    /// Transfers of the second copy that were aborted as too slow since the last confirmed one.
+    /// The number of transfers of the second copy that were aborted as too slow since a copy was
+    /// last confirmed.
     #[serde(default)]
     pub(super) aborted_copies: u8,
     /// The delay of the retry timer, while that timer is armed.
@@ -117,11 +125,11 @@ pub(super) struct OutboundState {
     #[serde(default)]
     pub(super) calls: u32,
     pub(super) phase: SendPhase,
-    /// While the job is queued for a line: the number of inquiry intervals to skip before it asks
-    /// the peers again.
+    /// While the job is queued for a line: the number of `ask-again-after` intervals to skip before
+    /// it asks the peers again.
     #[serde(default)]
     #[serde(rename = "left_out")]
-    pub(super) skipped_rounds: u32,
+    pub(super) intervals_to_skip: u32,
     /// The job has queued for a line under the `shortest-queue` setting, which lets it choose a
     /// queue only once.
     #[serde(default)]
@@ -129,6 +137,7 @@ pub(super) struct OutboundState {
     pub(super) has_queued: bool,
 }
 
+/// What an outbound job is doing or waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum SendPhase {
     /// Waiting for the second copy, without which the job is not accepted.
@@ -156,9 +165,11 @@ pub(super) enum SendPhase {
     /// A helper has confirmed the document.
     #[serde(rename = "With")]
     AtHelper(HandoverLink),
-    /// Waiting for a local part, or for the next inquiry. [`Part::Unit`] marks a dial that the
-    /// driver returned without making a call. That dial is retried at once, unless a draining
-    /// helper has offered the fax back.
+    /// Waiting for this local part to become usable, or for the next inquiry.
+    ///
+    /// [`Part::Unit`] is a special case: the driver has handed back a delayed dial without making a
+    /// call. That dial is retried at once, unless this server is a draining helper that has offered
+    /// the fax back.
     #[serde(rename = "Waiting")]
     WaitingFor(Part),
     /// The job has ended, and its result is being reported.
@@ -214,6 +225,7 @@ pub(super) enum PageState {
     Relayed,
 }
 
+/// Where an inbound document is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum DocumentLocation {
     #[serde(rename = "Here")]
@@ -295,25 +307,27 @@ pub(super) struct PeerInquiry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct HelpOffer {
     #[serde(rename = "helper")]
-    pub(super) confirmed_helper: ServerId,
+    pub(super) helper: ServerId,
     pub(super) free: FreeCapacity,
     /// No line is available for a PSTN transfer to this helper.
     pub(super) no_line: bool,
 }
 
+/// The progress of an inquiry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum InquiryStage {
     /// Waiting for the peers' answers.
     #[serde(rename = "Collecting")]
     CollectingOffers,
-    /// A helper has been found, and the document is being encoded before the handover (embodiment
-    /// 2).
+    /// A helper has been found, and the document is being encoded before the handover, as in the
+    /// patent's second embodiment.
     #[serde(rename = "Coding")]
     Encoding,
     /// The local line and fax modem are being diagnosed for a call to the helper.
     #[serde(rename = "DiagnosingWay")]
     DiagnosingLine,
-    /// The helper has been asked for a line (**n** of embodiment 4).
+    /// This helper has been asked to provide a line for a transfer over the PSTN (message **n** in
+    /// the patent's fourth embodiment).
     #[serde(rename = "AskingLine")]
     RequestingLine(ServerId),
     /// The document is in transit. The other offers are kept in case the helper refuses.
@@ -368,11 +382,11 @@ impl JobEntry for Job {
 }
 
 impl Job {
-    fn new(id: JobId, terminal: TerminalId, handling: JobOptions, task: Task) -> Self {
+    fn new(id: JobId, terminal: TerminalId, options: JobOptions, task: Task) -> Self {
         Self {
             id,
             terminal,
-            handling,
+            options,
             expired: false,
             is_owner: false,
             term: Term::NONE,
@@ -395,12 +409,12 @@ impl Job {
     pub(super) fn outbound(
         id: JobId,
         terminal: TerminalId,
-        handling: JobOptions,
+        options: JobOptions,
         (to, encoded): (FacsimileId, bool),
         phase: SendPhase,
     ) -> Self {
         let failures = FailedAttempts::default();
-        let (calls, skipped_rounds, has_queued) = (0, 0, false);
+        let (calls, intervals_to_skip, has_queued) = (0, 0, false);
         let outbound = OutboundState {
             to,
             encoded,
@@ -408,16 +422,16 @@ impl Job {
             failures,
             calls,
             phase,
-            skipped_rounds,
+            intervals_to_skip,
             has_queued,
         };
-        Self::new(id, terminal, handling, Task::Send(outbound))
+        Self::new(id, terminal, options, Task::Send(outbound))
     }
 
     pub(super) fn inbound(
         id: JobId,
         terminal: TerminalId,
-        handling: JobOptions,
+        options: JobOptions,
         reception: ReceptionState,
     ) -> Self {
         let inbound = InboundState {
@@ -429,7 +443,7 @@ impl Job {
             notified: false,
             retrieval: RetrievalState::NotRequested,
         };
-        Self::new(id, terminal, handling, Task::Receive(inbound))
+        Self::new(id, terminal, options, Task::Receive(inbound))
     }
 
     /// Creates the receiver's job from a document message. Returns `None` for any other message.
@@ -459,8 +473,8 @@ impl Job {
         }
     }
 
-    /// Returns whether the document is complete, with no inbound call in progress or dropped. Its
-    /// submitter keeps a copy until the job is accepted.
+    /// Returns whether the whole document has arrived: it is outbound, or its inbound call has
+    /// completed.
     const fn is_complete(&self) -> bool {
         matches!(
             self.task,
@@ -499,9 +513,10 @@ impl Job {
         }
     }
 
-    /// Whether the job is deferred and its timer for `send-at` has not fired.
+    /// Returns whether the job has a `send-at` time and is waiting for the redial timer, which also
+    /// serves for that time.
     pub(super) const fn is_awaiting_send_time(&self) -> bool {
-        self.handling.deferred
+        self.options.deferred
             && matches!(self.task, Task::Send(OutboundState { phase: SendPhase::AwaitingDial, .. }))
     }
 
@@ -567,7 +582,7 @@ impl Job {
         round: HandoverId,
         purpose: HandoverPurpose,
     ) -> Message {
-        let Self { id, terminal, handling, term, .. } = *self;
+        let Self { id, terminal, options: handling, term, .. } = *self;
         let header = Header { terminal, round, purpose, handling, term };
         match &self.task {
             Task::Send(outbound) => {
@@ -638,8 +653,9 @@ impl Job {
     /// Returns whether this is an inbound document that a helper or mirror holds, so that it
     /// remains available if this server stops.
     pub(super) fn is_held_by_peer(&self) -> bool {
-        let is_copied = matches!(self.copy, CopyState::StoredAt(_)) && self.is_idle();
-        matches!(self.task, Task::Receive(_)) && (is_copied || self.confirmed_helper().is_some())
+        let is_idle_and_mirrored = matches!(self.copy, CopyState::StoredAt(_)) && self.is_idle();
+        matches!(self.task, Task::Receive(_))
+            && (is_idle_and_mirrored || self.confirmed_helper().is_some())
     }
 
     /// Returns whether an inquiry is still looking for a helper. In its later stages, an inquiry
@@ -650,7 +666,7 @@ impl Job {
         self.inquiry.as_ref().is_some_and(|inquiry| !is_passive(inquiry.stage))
     }
 
-    /// Returns whether the latest inquiry since the last full retry found no helper.
+    /// Returns whether the job's current inquiry found no helper.
     pub(super) fn has_failed_inquiry(&self) -> bool {
         self.inquiry.as_ref().is_some_and(|inquiry| inquiry.stage == InquiryStage::NoHelper)
     }
@@ -763,18 +779,20 @@ impl Job {
     ) -> Option<&'static str> {
         let InboundState { reception, page, stored, location, retrieval, .. } = *inbound;
         let is_complete = reception == ReceptionState::Complete;
-        let is_parked = location == DocumentLocation::Local
+        let is_stored_and_unrequested = location == DocumentLocation::Local
             && stored
             && retrieval == RetrievalState::NotRequested;
-        let is_inactive =
-            is_parked && page == PageState::None && self.copy == CopyState::None && stage.is_none();
+        let is_inactive = is_stored_and_unrequested
+            && page == PageState::None
+            && self.copy == CopyState::None
+            && stage.is_none();
         let is_owned = self.is_owner && self.delegator.or(self.replica_of).is_none();
         let is_requested =
             !matches!(retrieval, RetrievalState::NotRequested | RetrievalState::Unconfirmed);
         let is_in_transit = matches!(location, DocumentLocation::HandingOver(_));
         first_violation(&[
             (
-                !self.is_only_mirror() || is_complete && is_parked,
+                !self.is_only_mirror() || is_complete && is_stored_and_unrequested,
                 "a mirror is processing its second copy",
             ),
             (is_complete || is_owned && !self.suspended, "a non-owner is receiving a call"),

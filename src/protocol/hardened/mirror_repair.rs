@@ -1,7 +1,8 @@
-//! Maintains a job's second copy by replacing a mirror that is dead, slow or unresponsive.
+//! Maintains a job's second copy by replacing its mirror (the peer that holds the copy) if that
+//! peer is dead, slow or unresponsive.
 //!
-//! Only a job's owner makes copies. An owner that does not have the document lets its helper adopt
-//! the job.
+//! Only a job's owner, the server that deals with its client, makes copies. An owner that does not
+//! have the document passes ownership to its helper, the peer that is processing the job.
 
 use super::StepContext;
 use super::job::{CopyState, HandoverLink, Job, SendPhase, Task};
@@ -44,8 +45,8 @@ impl<O: Outbox> StepContext<'_, O> {
             CopyState::None => None,
         };
         if job.has_document() {
-            // Until another peer can take the copy, the dead mirror's copy counts, because that
-            // mirror may restart.
+            // A dead mirror may restart with its copy, so it is given up only when another peer can
+            // take a copy.
             let is_candidate = |peer: &PeerState| peer.is_on_lan() && Some(peer.id) != helper;
             (mirror.is_none() && self.server.peers.iter().any(is_candidate))
                 .then_some(CopyRepair::NewMirror)
@@ -99,8 +100,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.start_mirroring(id);
     }
 
-    /// Assigns the job to its former mirror, after the document was lost before a new mirror had
-    /// it. Returns whether a former mirror exists.
+    /// Makes a former mirror the job's helper. Called when the local document is lost before a new
+    /// mirror has stored it. Returns whether a former mirror exists.
     pub(super) fn try_assign_to_former_mirror(&mut self, id: JobId) -> bool {
         let Some(link) = self.job(id).and_then(|job| job.former_copy.take()) else { return false };
         self.cancel_inquiry(id);
@@ -115,33 +116,36 @@ impl<O: Outbox> StepContext<'_, O> {
         let (settings, has_document) = (self.settings, self.has_document(id));
         let Some(job) = self.job(id) else { return };
         let (suspended, helper) = (job.suspended, job.helper_link().map(|link| link.peer));
-        let (can_resend, aborted) = (has_document && !job.is_ended(), job.aborted_copies);
+        let (can_resend, aborted_count) = (has_document && !job.is_ended(), job.aborted_copies);
         let CopyState::Sending { link, next_position, transferred, timeouts } = &mut job.copy
         else {
             return;
         };
         let (link, next_position, transferred) = (*link, *next_position, *transferred);
-        // The first timeout may belong to an earlier wait.
+        // The retry timer may have been armed before this copy was sent, so the first timeout only
+        // leads to a query.
         let was_queried = *timeouts > 0;
-        // A slow mirror is indistinguishable from one that cannot hear this server, so transfers
-        // are aborted with exponential backoff. Other peers get another try, and a transfer still
-        // completes if all peers are slow.
-        let timeout = settings.check_after * if transferred { 1 } else { 1 << (aborted / 2) };
+        // A slow mirror is indistinguishable from one that cannot hear this server, so an overdue
+        // transfer is aborted and another peer gets a try. The time limit doubles after every
+        // second abort, so that a transfer still completes if all peers are slow.
+        let time_limit =
+            settings.check_after * if transferred { 1 } else { 1 << (aborted_count / 2) };
         let is_long_overdue =
-            was_queried && settings.confirm_after * u64::from(*timeouts) >= timeout;
+            was_queried && settings.confirm_after * u64::from(*timeouts) >= time_limit;
         *timeouts += u32::from(!is_long_overdue);
         if let Some(peer) = self.peer(link.peer) {
             peer.is_slow = true;
         }
-        let is_better = |peer: &&PeerState| match (transferred, peer.is_slow) {
+        let should_switch_to = |peer: &&PeerState| match (transferred, peer.is_slow) {
             (true, false) => was_queried,
             (true, true) => is_long_overdue,
-            (false, _) => is_long_overdue && aborted < MAX_ABORTED_COPIES,
+            (false, _) => is_long_overdue && aborted_count < MAX_ABORTED_COPIES,
         };
-        // After a restart only this mirror knows who owns the job.
+        // A job is suspended after a restart. Only the current mirror then knows who owns the job,
+        // so it is not replaced.
         let replacement = self
             .next_mirror(link.peer, helper)
-            .filter(is_better)
+            .filter(should_switch_to)
             .filter(|_| !suspended)
             .map(|peer| peer.id);
         if !can_resend || replacement.is_none() && !(transferred && is_long_overdue) {
@@ -166,14 +170,15 @@ impl<O: Outbox> StepContext<'_, O> {
             self.drop_copy(id);
             self.send_copy_to(id, peer, next_position);
         } else {
-            // Resend, because the copy may have been lost in a crash. Only a copy carries the term,
-            // without which two servers that took the job over from each other would deadlock.
+            // Resend, because the copy may have been lost in a crash. A status request would not be
+            // enough, because only a copy carries the term (the ownership number). Without the
+            // term, two servers that took the job over from each other would deadlock.
             self.send_copy_to(id, link.peer, next_position);
         }
     }
 
-    /// Returns the next peer after `mirror` that is reachable on the LAN, preferring peers that are
-    /// not slow.
+    /// Returns the next peer after `mirror` that is reachable on the LAN and is not the `helper`,
+    /// preferring peers that are not slow.
     fn next_mirror(&self, mirror: ServerId, helper: Option<ServerId>) -> Option<&PeerState> {
         let is_candidate =
             |peer: &&PeerState| peer.is_on_lan() && peer.id != mirror && Some(peer.id) != helper;

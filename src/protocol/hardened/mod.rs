@@ -1,9 +1,10 @@
 //! The `hardened` protocol: the patent's protocol with its gaps closed, so that a takeover cannot
 //! lose a fax.
 //!
-//! A job's *owner* is the server that deals with its client. A *helper* processes the job for
-//! another server, and a *mirror* holds its second copy. Bold letters such as **d** name the
-//! [messages](Message).
+//! A *job* is one fax. Its *owner* is the server that deals with its client. A *helper* processes
+//! the job for another server, its *delegator*. A *mirror* holds the job's second copy. A
+//! *diagnosis* is a server's check of its own parts, such as its disk and lines. Bold letters such
+//! as **d** name the [messages](Message).
 //!
 //! - A handover is identified by the sending server, the job and a round number that is never
 //!   reused. A helper accepts a document only against a reservation from that round, and only once,
@@ -12,11 +13,11 @@
 //!   handover: the requester keeps its copy until the helper confirms reception (**d**) or reports
 //!   the result (**m**).
 //! - If a reply is missing, either side of a handover may query its status
-//!   ([`Message::StatusRequest`]). The other side answers from its journal. All retry timeouts are
-//!   defined in `retry_delays`.
-//! - The journal is the state: each step is durable before its outputs are sent. A restart loses
-//!   calls, diagnoses, reservations and timers, and the server queries its peers before it resumes
-//!   a job.
+//!   ([`Message::StatusRequest`]). The other side answers from its durable state. All retry
+//!   timeouts are defined in `retry_delays`.
+//! - The state after each step is durable (journalled) before the step's outputs are sent. A
+//!   restart loses calls, diagnoses, reservations and timers, and the server queries its peers
+//!   before it resumes a job.
 //! - With two copies, a job is accepted once a mirror has stored it too. If the owner dies, the
 //!   mirror takes the job over, asks which peer is processing it, and notifies the former owner
 //!   when that server returns.
@@ -26,10 +27,10 @@
 //! The modules are:
 //!
 //! - `job`: the state of a job and its invariants.
-//! - `outbound` and `inbound`: the patent's main control (59). `dispatch`: its message reception
-//!   (19).
-//! - `inquiries`, then `handover`: a server with a shortage asks its peers for offers and hands the
-//!   job to one of them. `ask_in_turn` decides which queued job asks next, and `shortest_queue`
+//! - `outbound` and `inbound`: the patent's main control (reference numeral 59). `dispatch`: its
+//!   message reception (reference numeral 19).
+//! - `inquiries`, then `handover`: a server that lacks a part asks its peers for offers and hands
+//!   the job to one of them. `ask_in_turn` decides which queued job asks next, and `shortest_queue`
 //!   where a job waits if no server has an idle line.
 //! - `reservations`, then `peer_documents`: a peer reserves the resources it offers, and accepts
 //!   the document.
@@ -93,7 +94,7 @@ pub(crate) struct Server {
     setup: Arc<ServerSetup>,
     jobs: JobTable<Job>,
     waiting_for_line: LineQueue,
-    /// Whether the LAN interface (61) last measured congestion.
+    /// Whether the LAN interface currently reports congestion.
     congested: bool,
     /// The last round number issued for a handover, second copy or claim.
     #[serde(rename = "round")]
@@ -112,7 +113,8 @@ pub(crate) struct Server {
     takeover_notices: Vec<TakeoverNotice>,
 }
 
-/// A takeover, by this server or from it, that a former owner of the job does not know about yet.
+/// A pending notice to a former owner of a job that the job has been taken over. This server is
+/// either the new owner, or has itself lost the job to a later takeover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct TakeoverNotice {
     job: JobId,
@@ -145,6 +147,7 @@ impl Server {
     #[cfg(test)]
     pub(super) fn has_consistent_open_rounds(&self) -> bool {
         let inquiries = self.jobs.iter().filter_map(|job| job.inquiry.as_ref());
+        // Round 0 marks a placeholder inquiry in which no peer was asked.
         let rounds = inquiries.map(|inquiry| inquiry.round).filter(|&round| round > 0);
         let rounds: std::collections::BTreeSet<_> = rounds.collect();
         rounds.iter().eq(&self.open_rounds)
@@ -186,6 +189,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.server.last_round
     }
 
+    /// Sends `message` to `peer`. If `peer` is the `pstn_fallback_peer`, a control message (one
+    /// without a document header) that goes over the LAN is repeated over the PSTN.
     fn send(&mut self, peer: ServerId, message: Message) {
         let medium = self.medium_for(peer, &message);
         let to = Node::Server(peer);
@@ -215,10 +220,11 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.server.jobs.get(id) else { return };
         debug_assert_eq!(job.violated_invariant(), None, "{job:?}");
         let peers = &self.server.peers;
-        let joins_queue = settings.waits_at == WaitsAt::ShortestQueue && job.delegator.is_some();
+        let stays_in_this_queue =
+            settings.waits_at == WaitsAt::ShortestQueue && job.delegator.is_some();
         let context = retry_delays::RetryContext {
             should_evacuate: self.should_evacuate(job),
-            asks_while_queued: !peers.is_empty() && !joins_queue,
+            asks_while_queued: !peers.is_empty() && !stays_in_this_queue,
             needs_repair: self.copy_repair(job).is_some() || self.needs_adoption(job),
             polls_mirror: self.mirror_to_poll(job).is_some(),
         };
@@ -236,6 +242,8 @@ impl<O: Outbox> StepContext<'_, O> {
         });
     }
 
+    /// Under the gossip strategy, starts a report of this server's state to its peers and schedules
+    /// the next one.
     fn gossip_state(&mut self) {
         if let SelectionStrategy::Gossip(interval) = self.settings.choose {
             selection::start_state_report(interval, &self.server.setup, self.out);
@@ -253,14 +261,15 @@ impl<O: Outbox> StepContext<'_, O> {
         self.cancel_inquiry(id);
         self.leave_queue(id);
         self.cancel_postponed_takeover(id);
-        let extract = |job: &Job| (job.armed_retry, job.handling, job.delegator);
-        let Some((armed, handling, delegator)) = self.server.jobs.remove(id, extract) else {
+        let cleanup_fields = |job: &Job| (job.armed_retry, job.options, job.delegator);
+        let Some((armed_retry, options, delegator)) = self.server.jobs.remove(id, cleanup_fields)
+        else {
             return;
         };
-        if armed.is_some() {
+        if armed_retry.is_some() {
             self.out.put(Output::Disarm(Timer::Retry(id)));
         }
-        if handling.expires {
+        if options.expires {
             self.out.put(Output::Disarm(Timer::Expiry(id)));
         }
         if let Some(link) = delegator {
@@ -274,8 +283,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Discard(id));
     }
 
-    /// Ends this server's work on the job. Keeps the document only if it is also a peer's second
-    /// copy.
+    /// Ends this server's work on the job. If this server is also a peer's mirror for the job, it
+    /// keeps the document as that second copy.
     fn release_job(&mut self, id: JobId) {
         if self.job(id).is_some_and(|job| job.replica_of.is_some()) {
             self.demote_to_mirror(id);
@@ -294,7 +303,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Arms the expiry timer if the document has an expiry time.
     fn arm_expiry_timer(&mut self, id: JobId) {
-        if self.job(id).is_some_and(|job| job.handling.expires) {
+        if self.job(id).is_some_and(|job| job.options.expires) {
             self.out.put(Output::Await(Timer::Expiry(id)));
         }
     }

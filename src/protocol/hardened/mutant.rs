@@ -1,9 +1,9 @@
 //! Mutants of the `hardened` protocol: small, plausible bugs that can be injected to test that the
 //! checkers detect them.
 //!
-//! This file describes each bug. The protocol code injects it behind a one-line `has_mutant` check.
-//! The last three mutants are bugs in the volatile state that a station keeps outside its node
-//! ([`VolatileState`](crate::station::VolatileState)).
+//! This file only describes the bugs. The protocol code injects each one behind a one-line
+//! `has_mutant` check. The last three are injected outside the protocol's state machine, into the
+//! in-memory state of the server's resources ([`VolatileState`](crate::station::VolatileState)).
 
 use std::fmt;
 

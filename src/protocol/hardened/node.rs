@@ -1,4 +1,6 @@
-//! Implements [`Protocol`] for the `hardened` server, and dispatches each input to its handler.
+//! Implements [`Protocol`] for the `hardened` server: dispatches each input to its handler, and
+//! gives the simulator and the checkers access to the server's state. The trait documents each
+//! method.
 
 use super::job::CopyState;
 use super::peers::{self, Reachability};
@@ -37,6 +39,7 @@ impl Protocol for Server {
                     let Server { setup, waiting_for_line, .. } = &*step.server;
                     selection::broadcast_state(setup, waiting_for_line.len(), &findings, step.out);
                 }
+                // Only the `shared-queue` policy requests this diagnosis.
                 DiagnosisReason::Work => {}
             },
             Input::Coded(job) => step.on_image_processed(job),
@@ -81,6 +84,7 @@ impl Protocol for Server {
             view.helping += usize::from(job.delegator.is_some());
             view.asking += usize::from(job.is_asking_peers());
             view.mirrored += usize::from(job.is_only_mirror());
+            // Received faxes that remain available if this server stops.
             view.safe += usize::from(job.is_held_by_peer());
         }
         view
@@ -117,7 +121,10 @@ impl Protocol for Server {
 
     fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool {
         let Message::Heartbeat { open_from } = *heartbeat else { return false };
-        peers::reachability(&self.peers, peer).is_some_and(|reach| reach != Reachability::Lan)
+        // A heartbeat has an effect if the peer was not considered reachable on the LAN, or if it
+        // releases an offer made to that peer.
+        peers::reachability(&self.peers, peer)
+            .is_some_and(|reachability| reachability != Reachability::Lan)
             || self.reservations.iter().any(|reservation| reservation.is_obsolete(peer, open_from))
     }
 
@@ -155,6 +162,7 @@ impl Protocol for Server {
     }
 
     fn ignores_call_to(&self, id: ServerId) -> bool {
+        // The outcome of a probe call is ignored while the peer's heartbeats arrive.
         self.peers.iter().any(|peer| peer.id == id && peer.reachability == Reachability::Lan)
     }
 

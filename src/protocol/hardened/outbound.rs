@@ -1,5 +1,10 @@
-//! The patent's main control (59) for outbound faxes: encoding (62), calling (63), redialling,
-//! queueing and reporting the result (60).
+//! The life cycle of an outbound fax: submission, encoding, calling, redialling, queueing for a
+//! line and reporting the result. This is the outbound half of the patent's main control (reference
+//! numeral 59).
+//!
+//! A job's *owner* deals with the client's terminal. A *helper* processes the job for another
+//! server, its *delegator*, and a *mirror* holds the job's second copy. Bold letters name
+//! [messages](Message).
 
 use super::job::{
     CopyState, DocumentLocation, InquiryStage, Job, OutboundState, ReceptionState, SendPhase, Task,
@@ -16,6 +21,7 @@ impl<O: Outbox> StepContext<'_, O> {
         self.job(id).and_then(Job::as_outbound)
     }
 
+    /// Returns the job's outbound state if the job is in `phase` and not suspended.
     fn outbound_in_phase(&mut self, id: JobId, phase: SendPhase) -> Option<&mut OutboundState> {
         self.job(id)
             .filter(|job| !job.suspended)
@@ -28,9 +34,10 @@ impl<O: Outbox> StepContext<'_, O> {
         if let Some(job) = self.job(id) {
             let is_only_mirror = job.is_only_mirror();
             if !job.is_owner && !is_only_mirror && job.as_inbound().is_some() {
-                // The job's owner has already accepted the document from this client. An inbound
-                // job has no result that would tell the client so, and the owner cannot know that
-                // the client failed over to this server.
+                // The job's owner has already accepted the document from this client, so repeat the
+                // acceptance here. Otherwise the client would never learn of it: an inbound job has
+                // no result message, and the owner cannot know that the client failed over to this
+                // server.
                 return self.out.put(Output::Accept(id));
             }
             if job.is_owner && job.accepted {
@@ -60,29 +67,30 @@ impl<O: Outbox> StepContext<'_, O> {
                 return;
             }
         }
-        let Some(mut job) = Job::from_message(message, SendPhase::AwaitingAcceptance) else {
+        let Some(mut new_job) = Job::from_message(message, SendPhase::AwaitingAcceptance) else {
             return;
         };
         // If this server is a peer's mirror for the job, it keeps that role, because the peer may
         // have accepted the job already.
         let own_id = self.server.setup.id;
-        job.term = job.term.after(own_id);
+        new_job.term = new_job.term.after(own_id);
         if let Some(existing) = self.job(id) {
-            job.replica_of = existing.replica_of;
-            job.term = Term { server: own_id, ..existing.term };
+            new_job.replica_of = existing.replica_of;
+            new_job.term = Term { server: own_id, ..existing.term };
         }
         self.remove_job(id);
-        job.is_owner = true;
-        job.accepted = false;
-        self.server.jobs.insert(job);
+        new_job.is_owner = true;
+        new_job.accepted = false;
+        self.server.jobs.insert(new_job);
         self.arm_expiry_timer(id);
         if !self.start_mirroring(id) {
             self.accept(id);
         }
     }
 
-    /// Waits if the fax is deferred, and otherwise diagnoses the parts needed to send it. Skips the
-    /// diagnosis if no live peer could help.
+    /// Chooses the next step towards sending the fax: ends an expired job, moves the job off a
+    /// draining server, waits for a deferred send time, or diagnoses (checks) the parts needed to
+    /// send it. Skips the diagnosis if no live peer could help.
     pub(super) fn start_sending(&mut self, id: JobId) {
         let has_no_peers = self.live_peers().next().is_none();
         let should_evacuate = self.should_evacuate_by_id(id);
@@ -90,7 +98,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.job(id) else { return };
         let can_evacuate =
             should_evacuate && job.is_owner && job.is_movable() && !job.has_failed_inquiry();
-        let (deferred, expired) = (job.handling.deferred, job.expired);
+        let (deferred, expired) = (job.options.deferred, job.expired);
         let Some(outbound) = job.as_outbound() else { return };
         if expired {
             return self.end_outbound(id, CallResult::TimedOut);
@@ -117,6 +125,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
+    /// Handles the diagnosis of a job's parts. If one is unusable, asks the peers for help, unless
+    /// they have already been asked in vain.
     pub(super) fn on_job_diagnosed(&mut self, id: JobId, findings: DiagnosisResult) {
         let Some(job) = self.job(id).filter(|job| !job.suspended) else { return };
         job.size = findings.size;
@@ -150,7 +160,7 @@ impl<O: Outbox> StepContext<'_, O> {
             return self.end_outbound(id, CallResult::Broken);
         }
         let Some(job) = self.job(id) else { return };
-        if job.handling.deferred {
+        if job.options.deferred {
             return self.await_send_time(id);
         }
         let delegator = job.delegator;
@@ -203,14 +213,16 @@ impl<O: Outbox> StepContext<'_, O> {
         if end == CallEnd::NotDialled {
             outbound.calls = outbound.calls.saturating_sub(1);
         }
-        let drop_counts_as_sent = self.has_mutant(Mutant::BrokenCallCounts);
+        let dropped_call_counts_as_sent = self.has_mutant(Mutant::BrokenCallCounts);
         let has_no_peers = self.live_peers().next().is_none();
         let uses_shortest_queue = self.is_shortest_queue_enabled();
         let Some(job) = self.job(id) else { return };
         let must_queue_here = uses_shortest_queue && job.delegator.is_some();
         match end {
             CallEnd::Complete => self.end_outbound(id, CallResult::Sent),
-            CallEnd::Broken if drop_counts_as_sent => self.end_outbound(id, CallResult::Sent),
+            CallEnd::Broken if dropped_call_counts_as_sent => {
+                self.end_outbound(id, CallResult::Sent)
+            }
             _ if job.expired && end != CallEnd::Unconfirmed => {
                 self.end_outbound(id, CallResult::TimedOut);
             }
@@ -237,7 +249,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// job is still queued.
     fn wait_for_line(&mut self, id: JobId) {
         let Server { setup, waiting_for_line, .. } = &*self.server;
-        let skipped_rounds = self.rounds_to_skip();
+        let skipped_rounds = self.intervals_to_skip();
         let uses_shortest_queue = self.is_shortest_queue_enabled();
         let is_full =
             setup.waiting_room.is_some_and(|capacity| waiting_for_line.len() >= capacity as usize);
@@ -247,13 +259,13 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let Some(outbound) = job.as_outbound() else { return };
         outbound.phase = SendPhase::WaitingFor(Part::Line);
-        (outbound.skipped_rounds, outbound.has_queued) = (skipped_rounds, uses_shortest_queue);
-        let priority = job.handling.priority;
+        (outbound.intervals_to_skip, outbound.has_queued) = (skipped_rounds, uses_shortest_queue);
+        let priority = job.options.priority;
         self.server.waiting_for_line.insert(priority, id);
     }
 
     pub(super) fn leave_queue(&mut self, id: JobId) {
-        if let Some(priority) = self.job(id).map(|job| job.handling.priority) {
+        if let Some(priority) = self.job(id).map(|job| job.options.priority) {
             self.server.waiting_for_line.remove(priority, id);
         }
     }
@@ -283,8 +295,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles the redial timer, or a [dial that the driver
-    /// returns](crate::protocol::Assumptions::takes_back_dials).
+    /// Handles the redial timer, which also signals a deferred job's send time. If the job is in a
+    /// call, the input instead means that the driver has [returned the
+    /// dial](crate::protocol::Assumptions::takes_back_dials) without making a call.
     pub(super) fn on_redial_timer(&mut self, id: JobId) {
         if self.job(id).is_some_and(|job| job.is_only_mirror()) {
             self.on_copy_send_time(id);
@@ -293,12 +306,13 @@ impl<O: Outbox> StepContext<'_, O> {
             outbound.phase = SendPhase::WaitingFor(Part::Unit);
             let delegator = self.job(id).and_then(|job| job.delegator);
             if let Some(link) = delegator.filter(|_| self.server.draining) {
-                // A wait for the send window would block the drain.
+                // Dialling again could mean waiting for the fax's send window, which would block
+                // the drain. So ask the delegator to take the fax back.
                 self.offer_back(id, link);
             }
         } else if self.outbound_in_phase(id, SendPhase::AwaitingDial).is_some() {
             if let Some(job) = self.job(id) {
-                job.handling.deferred = false;
+                job.options.deferred = false;
             }
             self.retry_sending(id);
         }
@@ -308,10 +322,11 @@ impl<O: Outbox> StepContext<'_, O> {
     /// times out only if that attempt fails.
     pub(super) fn on_expired(&mut self, id: JobId) {
         let Some(job) = self.job(id).filter(|job| !job.is_only_mirror()) else { return };
-        let is_in_transition = job.suspended || job.claimed_from.is_some();
+        let is_suspended_or_claimed = job.suspended || job.claimed_from.is_some();
         if job.is_awaiting_acceptance() && job.delegator.is_none() {
-            // The terminal still has the document and detects the expiry itself. A job that was
-            // taken over may already be in a call.
+            // No result is sent, because the terminal still has the document and detects the expiry
+            // itself. Although the job is not accepted, it may already be in a call if it was taken
+            // over from a peer.
             self.cancel_call(id);
             self.out.put(Output::Expired(id));
             self.drop_copy(id);
@@ -323,7 +338,7 @@ impl<O: Outbox> StepContext<'_, O> {
             SendPhase::Calling | SendPhase::HandingOver(_) | SendPhase::AtHelper(_) => {
                 job.expired = true;
             }
-            _ if is_in_transition => job.expired = true,
+            _ if is_suspended_or_claimed => job.expired = true,
             _ => {
                 self.cancel_call(id);
                 self.end_outbound(id, CallResult::TimedOut);
@@ -341,7 +356,8 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn on_part_usable(&mut self, part: Part) {
         match part {
             Part::Storage => self.on_space_freed(),
-            // After a repair of the fax modem, the driver reports each idle line.
+            // A repair of the fax modem (`Part::Unit`) needs no action of its own, because the
+            // driver then reports each idle line.
             Part::Line => {
                 self.send_pending_probes();
                 if let Some(id) = self.server.waiting_for_line.pop() {
@@ -367,8 +383,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Ends an outbound job. The result (**m**) is resent until the client confirms it. A sent
-    /// document is deleted at once, any other after that confirmation.
+    /// Ends an outbound job. The result (**m**) is resent until the client confirms it. If the fax
+    /// was sent, its document is deleted at once, unless it is also a peer's second copy. Any other
+    /// document is kept until that confirmation.
     pub(super) fn end_outbound(&mut self, id: JobId, result: CallResult) {
         let own_id = self.server.setup.id;
         self.cancel_inquiry(id);
@@ -380,6 +397,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.job(id) else { return };
         job.claimed_from = None;
         if job.is_owner {
+            // The final term, which no takeover can supersede.
             job.term = Term::over(own_id);
         }
         let keeps_document = job.replica_of.is_some();
@@ -430,7 +448,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles the terminal's acknowledgement of the last message about the job (**e** or **m**).
+    /// Handles the terminal's acknowledgement of the last message about the job: the notification
+    /// of a received fax (**e**) or the result (**m**).
     pub(super) fn on_terminal_ack(&mut self, id: JobId) {
         let Some(job) = self.job(id).filter(|job| job.is_owner) else { return };
         if job.is_ended() {
@@ -453,8 +472,8 @@ impl<O: Outbox> StepContext<'_, O> {
         let own_id = self.server.setup.id;
         self.update_takeover_notices(id, Term::over(own_id));
         if self.unreported_result(id).is_some() {
-            // A peer whose copy is still in transit regards itself as the owner, and would send the
-            // fax again.
+            // A peer that is still sending a second copy here regards itself as the owner, and
+            // would send the fax again. So tell it that the job has finished.
             for peer in self.incoming_copy_senders(id) {
                 self.queue_takeover_notice(id, peer, Term::over(own_id));
             }
@@ -468,8 +487,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.send_takeover_notices(|it| it.job == id);
     }
 
-    /// Handles the loss of an outbound document from the local disk. A peer that has a copy sends
-    /// the fax.
+    /// Handles the loss of an outbound document from the local disk. A peer that may still have the
+    /// document gets to send the fax. If there is no such peer, the job fails.
     pub(super) fn on_outbound_lost(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let in_doubt = job.claimed_from.take().is_some();

@@ -1,5 +1,9 @@
 //! Handles documents that peers send for processing or as second copies: decides which to accept,
 //! and answers status requests about them.
+//!
+//! A job's *owner* deals with the client. A *helper* processes the job for another server, its
+//! *delegator*, and a *mirror* holds the job's second copy. A [`Term`] numbers the job's owners,
+//! and a *round* number identifies one transfer.
 
 use super::StepContext;
 use super::job::{
@@ -14,10 +18,11 @@ use crate::protocol::message::{HandoverPurpose, HandoverSide, Message, Term};
 enum CopyVerdict {
     /// The copy is already stored, and is confirmed again.
     Duplicate,
-    /// The job was taken over from the peer, which is told this term.
+    /// The job was taken over from the peer. The peer is told so, with this term of the current
+    /// owner.
     TakenOver(Term),
-    /// This server owns the job and remains its owner. The peer is told so, unless its copy is
-    /// still needed.
+    /// This server owns the job and remains its owner. The peer is told so, unless the job still
+    /// needs the document on the peer's disk, which the peer would delete in response.
     KeepOwnership,
     /// The peer has to find another mirror.
     Refused,
@@ -37,14 +42,17 @@ impl Job {
             Task::Receive(_) => self.is_idle(),
         };
         let may_yield = self.suspended || self.accepted && is_idle;
-        let is_later = self.term < term;
+        let peer_has_later_term = self.term < term;
         // A peer that has not confirmed a handover may have refused it, because the peer already
-        // had the document from the terminal. The copy then stems from that submission and does not
-        // imply a takeover.
+        // had the document from the terminal. The peer's copy then stems from that submission and
+        // does not imply a takeover. It does imply one if the peer was asked to adopt the job, or
+        // was the job's mirror.
         let implies_takeover =
             |it: Handover| it.purpose == HandoverPurpose::Adopt || it.reused_copy.is_some();
-        let peer_took_over = is_later || self.pending_handover().is_none_or(implies_takeover);
-        self.is_owner && (self.is_transferred_to(peer) && peer_took_over || is_later && may_yield)
+        let peer_took_over =
+            peer_has_later_term || self.pending_handover().is_none_or(implies_takeover);
+        self.is_owner
+            && (self.is_transferred_to(peer) && peer_took_over || peer_has_later_term && may_yield)
     }
 
     /// Returns whether the inbound call is still in progress.
@@ -66,14 +74,15 @@ impl<O: Outbox> StepContext<'_, O> {
         term: Term,
         was_in_transit: bool,
     ) -> CopyVerdict {
-        // A copy in transit was new when its transfer started, even if later rounds have been
-        // answered since.
+        // Copies from rounds up to `last_copy_round` are stale. The exception is a copy that was
+        // tracked in transit: it was new when its transfer started, even if that counter has passed
+        // its round since.
         let is_new = was_in_transit
             || self.peer(link.peer).is_some_and(|peer| peer.last_copy_round < link.round);
         let can_accept = is_new && !self.server.draining;
         let takeover_term =
             self.pending_takeover_term(id, link.peer).filter(|&later_term| later_term > term);
-        let is_unreachable = self.is_only_at_dead_peer(id);
+        let is_only_at_dead_peer = self.is_only_at_dead_peer(id);
         let Some(job) = self.job(id) else {
             return match takeover_term {
                 Some(later_term) => CopyVerdict::TakenOver(later_term),
@@ -81,12 +90,13 @@ impl<O: Outbox> StepContext<'_, O> {
                 None => CopyVerdict::Refused,
             };
         };
-        let should_yield = is_unreachable || job.should_yield_to(link.peer, term);
+        let should_yield = is_only_at_dead_peer || job.should_yield_to(link.peer, term);
         // If two servers send each other a copy at the same time, the later term wins.
         let is_peer_the_mirror = job.copy_link().is_some_and(|copy| copy.peer == link.peer);
-        let wins_race = job.is_owner && is_peer_the_mirror && job.term > term;
+        let own_term_wins = job.is_owner && is_peer_the_mirror && job.term > term;
         // A mirror holds a job for only one owner: the one with the later term.
-        let is_outdated = job.replica_of.is_some_and(|it| it.peer != link.peer) && job.term > term;
+        let mirrors_later_owner =
+            job.replica_of.is_some_and(|it| it.peer != link.peer) && job.term > term;
         if job.replica_of == Some(link) {
             CopyVerdict::Duplicate
         } else if job.is_owner && job.accepted && !should_yield {
@@ -95,18 +105,18 @@ impl<O: Outbox> StepContext<'_, O> {
             CopyVerdict::Refused
         } else if should_yield {
             CopyVerdict::SwapRoles
-        } else if can_accept && !wins_race && !is_outdated {
+        } else if can_accept && !own_term_wins && !mirrors_later_owner {
             CopyVerdict::Accepted
         } else {
             CopyVerdict::Refused
         }
     }
 
-    /// Handles a second copy of a peer's job. Copies from earlier rounds are stale.
+    /// Handles a second copy of a peer's job: evaluates it and acts on the [`CopyVerdict`].
     pub(super) fn on_copy_received(&mut self, id: JobId, link: HandoverLink, message: Message) {
         let was_in_transit = self.end_incoming_transfer(link.peer, id, link.round);
-        let Some(mut job) = Job::from_message(message, SendPhase::Standby) else { return };
-        let term = job.term;
+        let Some(mut incoming_job) = Job::from_message(message, SendPhase::Standby) else { return };
+        let term = incoming_job.term;
         let verdict = self.evaluate_copy(id, link, term, was_in_transit);
         match verdict {
             CopyVerdict::Duplicate => return self.answer_sender(id, link),
@@ -120,8 +130,8 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             CopyVerdict::SwapRoles | CopyVerdict::Accepted => {}
         }
-        // If the same terminal also submitted the job here, the peer's document and this copy
-        // together are enough to accept it.
+        // If the terminal also submitted the job here, the job is now on two disks, the peer's and
+        // this server's. So that submission can be accepted.
         self.accept_if_submitted(id);
         if let Some(displaced) =
             self.job(id).and_then(|job| job.replica_of).filter(|it| it.peer != link.peer)
@@ -130,13 +140,13 @@ impl<O: Outbox> StepContext<'_, O> {
             self.send_void(id, displaced, HandoverSide::Taker);
         }
         if verdict == CopyVerdict::SwapRoles {
-            let has_other_mirror = |job: &mut Job| {
+            let has_no_copy_at_peer = |job: &mut Job| {
                 !matches!(
                     job.copy,
                     CopyState::StoredAt(mirror) if mirror.peer == link.peer
                 )
             };
-            if self.job(id).is_some_and(has_other_mirror) {
+            if self.job(id).is_some_and(has_no_copy_at_peer) {
                 self.drop_copy(id);
             }
             if let Some(job) = self.job(id) {
@@ -146,23 +156,23 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             self.demote_to_mirror(id);
         }
-        // The peer owns the job now, so any takeover notice for it is obsolete.
+        // The peer owns the job now, so any takeover notice addressed to it is obsolete.
         self.clear_takeover_notice(id, link.peer);
         if let Some(peer) = self.peer(link.peer) {
             peer.last_copy_round = peer.last_copy_round.max(link.round);
         }
-        job.replica_of = Some(link);
+        incoming_job.replica_of = Some(link);
         if self.job(id).is_some_and(|job| job.is_owner) {
             // A submission here was never accepted, and the client has failed over to the peer.
             self.cancel_call(id);
             self.drop_copy(id);
             self.remove_job(id);
         }
-        if !self.server.jobs.insert(job)
+        if !self.server.jobs.insert(incoming_job)
             && let Some(job) = self.job(id)
         {
-            // This server is already processing the job, or holds it for a server that the terminal
-            // considered dead. The stored document also serves as the copy.
+            // The job already exists here: this server is processing it, or mirrors it for a server
+            // that the terminal considered dead. The stored document also serves as the new copy.
             job.replica_of = Some(link);
             job.term = job.term.max(term);
             job.mark_stored();
@@ -204,9 +214,9 @@ impl<O: Outbox> StepContext<'_, O> {
         self.close_inquiry(id);
         self.cancel_postponed_takeover(id);
         // If this server is the job's mirror, it keeps that role, using the same document.
-        let extract = |existing: &Job| (existing.replica_of, existing.armed_retry);
-        if let Some(existing) = self.server.jobs.remove(id, extract) {
-            (job.replica_of, job.armed_retry) = existing;
+        let fields_to_keep = |existing: &Job| (existing.replica_of, existing.armed_retry);
+        if let Some(kept_fields) = self.server.jobs.remove(id, fields_to_keep) {
+            (job.replica_of, job.armed_retry) = kept_fields;
         }
         job.delegator = Some(link);
         job.is_owner =
@@ -226,17 +236,18 @@ impl<O: Outbox> StepContext<'_, O> {
         job.accepted = true;
         let is_outbound = matches!(job.task, Task::Send(_));
         if job.is_owner {
-            let is_retrieved = job.is_ended();
+            // This server is adopting the job. The takeover notice serves as the confirmation.
+            let is_ended = job.is_ended();
             job.delegator = None;
             self.release_reservation(link.peer, id);
             self.adopt(id, link.peer);
-            if is_retrieved {
+            if is_ended {
                 return self.finish_job(id);
             }
         } else {
             self.send(link.peer, Message::ReceptionComplete { job: id, round: link.round });
         }
-        if is_outbound && self.job(id).is_some_and(|job| job.handling.deferred) {
+        if is_outbound && self.job(id).is_some_and(|job| job.options.deferred) {
             // Do not hold a line until `send-at`, which may be hours away.
             self.release_reservation(link.peer, id);
             self.start_sending(id);
@@ -246,13 +257,15 @@ impl<O: Outbox> StepContext<'_, O> {
             self.send_locally(id);
         } else {
             self.notify_or_deliver(id);
-            // Check proactively: if disk space is low here too, the document moves to another peer.
+            // Check the disk right away: if space is low here too, the document moves on to another
+            // peer.
             self.diagnose(id);
         }
     }
 
-    /// Answers a status request from the sender of a handover. If this server does not know the
-    /// handover, it becomes void, and the document is refused should it arrive later.
+    /// Tells the sender of a handover or second copy its status, in reply to a status request or a
+    /// duplicate document. If this server does not know the handover, it becomes void, and the
+    /// document is refused should it arrive later.
     pub(super) fn answer_sender(&mut self, id: JobId, link: HandoverLink) {
         let (round, side) = (link.round, HandoverSide::Taker);
         let wanted = Message::Wanted { job: id, round, side };
@@ -288,7 +301,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.send(link.peer, message);
     }
 
-    /// Replies **w** if the document is in transit to this server, and **x** otherwise.
+    /// Replies "wanted" (**w**) if the document is in transit to this server, and "void" (**x**)
+    /// otherwise.
     fn reply_wanted_or_void(&mut self, id: JobId, link: HandoverLink) {
         let (round, side) = (link.round, HandoverSide::Taker);
         let wanted = Message::Wanted { job: id, round, side };

@@ -23,11 +23,12 @@ pub(super) struct PeerState {
     /// The peer is to be probed as soon as a line is idle.
     #[serde(rename = "awaits_line")]
     pub(super) probe_pending: bool,
-    /// The round of the peer's latest known notice. Notices from earlier rounds are stale.
+    /// The round number of the peer's latest known request for help. Requests with earlier numbers
+    /// are stale.
     #[serde(rename = "heard")]
     pub(super) last_notice_round: HandoverId,
-    /// The round of the last second copy accepted from the peer. Copies from earlier rounds are
-    /// stale.
+    /// The highest round number of a second copy from the peer that was accepted or declared void.
+    /// Copies with this or an earlier number are stale.
     #[serde(rename = "mirrored")]
     pub(super) last_copy_round: HandoverId,
     /// A second copy to this peer has timed out, and none has been confirmed promptly since.
@@ -35,8 +36,10 @@ pub(super) struct PeerState {
     pub(super) is_slow: bool,
 }
 
+/// The failure detector's verdict on a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum Reachability {
+    /// The peer's heartbeats arrive.
     Lan,
     /// Heartbeats have stopped, and the peer is being probed. The number counts probes that could
     /// not be dialled.
@@ -64,8 +67,8 @@ impl PeerState {
     }
 }
 
-/// Returns the index of `id` in `peers`. In a full mesh, that is the server's own index or one
-/// less, so those are tried first.
+/// Returns the index of `id` in `peers`. In a full mesh, the list has every server except this one,
+/// so the index is `id.index()` or one less. Those two are tried first.
 fn peer_index(peers: &[PeerState], id: ServerId) -> Option<usize> {
     let is_match = |index: &usize| peers.get(*index).is_some_and(|peer| peer.id == id);
     let guesses = [id.index(), id.index().wrapping_sub(1)];
@@ -98,13 +101,14 @@ impl<O: Outbox> StepContext<'_, O> {
             .map(|peer| peer.id)
     }
 
-    /// Returns whether the peer is believed to be reachable on the LAN.
+    /// Returns whether to use the LAN for the peer. This holds unless the peer is known to be
+    /// reachable only over the PSTN.
     pub(super) fn has_lan_to(&self, id: ServerId) -> bool {
         reachability(&self.server.peers, id) != Some(Reachability::Pstn)
     }
 
     /// Chooses the medium for `message`. Uses the PSTN if the LAN path to `peer` is down, or if the
-    /// LAN is congested and the message is one of those listed in embodiment 4 and claim 5.
+    /// LAN is congested and the patent diverts this kind of message (embodiment 4 and claim 5).
     pub(super) fn medium_for(&self, peer: ServerId, message: &Message) -> Medium {
         let avoids_congestion = match message {
             Message::Image { .. } | Message::CodedData { .. } => true,
@@ -147,6 +151,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(peer) = self.peer(id) else { return };
         let previous = std::mem::replace(&mut peer.reachability, Reachability::Lan);
         peer.probe_pending = false;
+        // A peer that returns to the LAN no longer counts as slow.
         peer.is_slow &= previous == Reachability::Lan;
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
         if matches!(previous, Reachability::Pstn | Reachability::Dead) {
@@ -194,10 +199,13 @@ impl<O: Outbox> StepContext<'_, O> {
             peer.probe_pending = false;
         }
         let to = Node::Server(id);
+        // A heartbeat sent over the PSTN is a probe call. The peer's protocol never sees it.
         let message = Message::Heartbeat { open_from: 0 };
         self.out.put(Output::Send { to, message, way: Medium::Pstn });
     }
 
+    /// Updates the verdict on a peer after a probe call. `CallEnd::Complete` means that the peer
+    /// answered, and `CallEnd::Broken` that it is down.
     pub(super) fn on_probe_ended(&mut self, id: ServerId, end: CallEnd) {
         let (check_after, silence_timeout) =
             (self.settings.check_after, self.settings.silence_timeout());
@@ -212,13 +220,14 @@ impl<O: Outbox> StepContext<'_, O> {
             // A server whose lines are all busy is not dead.
             (_, CallEnd::Complete | CallEnd::Busy) => Reachability::Pstn,
             (_, CallEnd::Broken) | (Reachability::Dead, _) => Reachability::Dead,
-            (Reachability::Silent(failed_probes), _)
-                if silence_timeout * u64::from(failed_probes) < check_after =>
+            (Reachability::Silent(undialled_probes), _)
+                if silence_timeout * u64::from(undialled_probes) < check_after =>
             {
-                Reachability::Silent(failed_probes + 1)
+                Reachability::Silent(undialled_probes + 1)
             }
-            // No probe could be made for `check-after`, so the missing heartbeats decide. A server
-            // that hears no peer at all may itself be partitioned, and keeps probing.
+            // No probe could be dialled for the whole `check-after` interval, so the missing
+            // heartbeats alone mark the peer as dead. But a server that hears no peer at all may
+            // itself be partitioned, and keeps probing.
             (Reachability::Silent(_), _) if !is_isolated => Reachability::Dead,
             (Reachability::Silent(_) | Reachability::Pstn, _) => {
                 peer.probe_pending = true;
@@ -236,8 +245,8 @@ impl<O: Outbox> StepContext<'_, O> {
             self.out.put(Output::Reach { peer: id, way: medium });
         }
         match current {
-            // This also applies to a peer that was already dead: it may have been up in between and
-            // left jobs here.
+            // Run this even if the peer already counted as dead: it may have been up since the
+            // previous probe and left jobs here.
             Reachability::Dead => self.on_peer_dead(id),
             _ if previous == Reachability::Dead => self.on_peer_recovered(id),
             _ => self.on_lan_path_down(id),
@@ -265,7 +274,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// owner where possible.
     fn on_peer_dead(&mut self, peer: ServerId) {
         for id in self.job_ids() {
-            self.remove_dead_helper(id, peer);
+            self.remove_dead_peer_from_job(id, peer);
             self.on_mirror_dead(id, peer);
             self.on_owner_dead(id, peer);
         }
@@ -281,11 +290,11 @@ impl<O: Outbox> StepContext<'_, O> {
             let incoming_links =
                 [job.delegator, job.replica_of].into_iter().flatten().filter(is_to_peer);
             let copy_link = job.copy_link();
-            let is_helper = job.helper_link().as_ref().is_some_and(is_to_peer);
+            let is_peer_the_helper = job.helper_link().as_ref().is_some_and(is_to_peer);
             for link in incoming_links {
                 self.request_status(id, link, HandoverSide::Taker);
             }
-            if is_helper {
+            if is_peer_the_helper {
                 self.query_helper(id);
             } else if copy_link.as_ref().is_some_and(is_to_peer) && !self.is_mirroring() {
                 self.drop_copy(id);

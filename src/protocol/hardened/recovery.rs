@@ -1,4 +1,9 @@
-//! Recovery after a restart, a disk failure or a retry timeout.
+//! Recovery after a restart, a disk failure or a retry timeout. The *journal* is the server's state
+//! as saved after each step.
+//!
+//! A job's *owner* deals with the client. A *helper* processes the job for another server, its
+//! *delegator*, and a *mirror* holds the job's second copy. After a takeover, the new owner
+//! *claims* the job: it asks the peers which of them is processing it.
 
 use super::job::{
     CopyState, DocumentLocation, Job, PageState, ReceptionState, RetrievalState, SendPhase, Task,
@@ -28,8 +33,8 @@ impl Server {
 }
 
 impl<O: Outbox> StepContext<'_, O> {
-    /// Starts the server from its journal. A job resumes only after querying any peer that may have
-    /// made a decision about it during the downtime.
+    /// Starts the server from its journal. If a peer may have made a decision about a job during
+    /// the downtime, the job resumes only after that peer has been queried.
     pub(super) fn on_restarted(&mut self) {
         self.server.clear_volatile_state();
         self.start_failure_detector();
@@ -53,6 +58,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
+    /// Discards the job's progress that a restart has invalidated. Then resumes the job, or
+    /// suspends it and queries a peer.
     fn recover_job(&mut self, id: JobId) {
         let drops_copies = self.has_mutant(Mutant::CopiesDroppedAtRestart);
         let Some(job) = self.job(id) else { return };
@@ -63,11 +70,12 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.job(id) else { return };
         job.armed_retry = None;
         if let CopyState::Sending { transferred, timeouts, .. } = &mut job.copy {
+            // The restart has ended the transfer.
             (*transferred, *timeouts) = (true, 0);
         }
-        // The send time or expiry time may have passed during the downtime, so check the clock
-        // before resuming.
-        job.handling.deferred |= job.handling.expires;
+        // The send time or expiry time may have passed during the downtime. Treating a job that can
+        // expire as deferred makes it wait for a timer, which checks the clock before any call.
+        job.options.deferred |= job.options.expires;
         if job.is_ended() {
             // The restart aborted any resubmission by the terminal, which gets the result instead.
             job.accepted |= job.is_awaiting_acceptance();
@@ -77,6 +85,7 @@ impl<O: Outbox> StepContext<'_, O> {
             self.cancel_takeover(id);
             self.drop_copy(id);
             self.release_job(id);
+            // The job may remain as a peer's second copy, which has to be recovered too.
             return self.recover_job(id);
         }
         if let Task::Receive(inbound) = &mut job.task {
@@ -111,21 +120,22 @@ impl<O: Outbox> StepContext<'_, O> {
             return self.start_claim(id, former_owner);
         }
         if job.delegator.is_some() && !job.accepted {
-            // The adoption completes once a second copy exists.
+            // This server is adopting the job from a draining peer. The adoption completes once a
+            // second copy exists.
             return self.send_copy(id);
         }
         let forgets_call = self.has_mutant(Mutant::CallForgotten);
         let at_most_once =
             self.settings.delivery == Delivery::AtMostOnce && !self.has_mutant(Mutant::SentAgain);
         let Some(job) = self.job(id) else { return };
-        let helper = job.helper_link();
-        if helper.is_some_and(|link| self.is_dead(link.peer)) {
+        let helper_link = job.helper_link();
+        if helper_link.is_some_and(|link| self.is_dead(link.peer)) {
             self.on_helper_dead(id);
             return self.notify_or_deliver(id);
         }
         let Some(job) = self.job(id) else { return };
         let helps_or_owns = job.is_owner || job.delegator.is_some();
-        let has_offers = job.inquiry.is_some();
+        let has_inquiry = job.inquiry.is_some();
         match &mut job.task {
             Task::Send(outbound) => match outbound.phase {
                 SendPhase::HandingOver(_) | SendPhase::AtHelper(_) => {
@@ -145,7 +155,7 @@ impl<O: Outbox> StepContext<'_, O> {
                     }
                 }
                 SendPhase::Standby if !helps_or_owns => {}
-                SendPhase::AskingPeers if has_offers && outbound.stored => self.try_next_offer(id),
+                SendPhase::AskingPeers if has_inquiry && outbound.stored => self.try_next_offer(id),
                 _ => self.start_sending(id),
             },
             Task::Receive(inbound) => {
@@ -199,14 +209,14 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.job(id) else { return };
         let is_only_mirror = job.is_only_mirror();
         let sender_link = job.delegator.or(job.replica_of);
-        let helper = job.helper_link();
+        let helper_link = job.helper_link();
         let is_awaiting_send_time = job.is_awaiting_send_time();
         match &mut job.task {
             Task::Send(_) if is_awaiting_send_time => self.evacuate(id),
             Task::Send(outbound) => match outbound.phase {
                 SendPhase::HandingOver(_) | SendPhase::AtHelper(_) => {
                     let should_wait = should_await_dead_helper(outbound, settings);
-                    let Some(link) = helper else { return };
+                    let Some(link) = helper_link else { return };
                     if should_wait && self.is_dead(link.peer) {
                         return self.end_outbound(id, CallResult::Unknown);
                     }
@@ -219,8 +229,8 @@ impl<O: Outbox> StepContext<'_, O> {
             },
             Task::Receive(_) => self.on_inbound_retry_timeout(id),
         }
-        let is_finished = |job: &mut Job| job.is_ended() && !is_only_mirror;
-        let Some(link) = sender_link.filter(|_| !self.job(id).is_some_and(is_finished)) else {
+        let has_ended_here = |job: &mut Job| job.is_ended() && !is_only_mirror;
+        let Some(link) = sender_link.filter(|_| !self.job(id).is_some_and(has_ended_here)) else {
             return;
         };
         self.request_status(id, link, HandoverSide::Taker);
@@ -239,9 +249,10 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
+    /// The part of [`Self::on_retry_timeout`] that is specific to inbound faxes.
     fn on_inbound_retry_timeout(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let helper = job.helper_link();
+        let helper_link = job.helper_link();
         let delegator = job.delegator;
         let Some(inbound) = job.as_inbound() else { return };
         if inbound.reception == ReceptionState::Dropped {
@@ -250,7 +261,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if inbound.retrieval == RetrievalState::Sent {
             inbound.retrieval = RetrievalState::Unconfirmed;
         }
-        if helper.is_some() {
+        if helper_link.is_some() {
             self.poll_helper(id);
         } else if inbound.page == PageState::Pending {
             self.diagnose(id);
@@ -277,6 +288,7 @@ impl<O: Outbox> StepContext<'_, O> {
         self.rearm_retry_timers();
     }
 
+    /// Handles the loss of one job's document, in each role that this server has in the job.
     fn on_document_lost(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         if job.is_ended() && job.is_only_mirror() {
@@ -309,9 +321,9 @@ impl<O: Outbox> StepContext<'_, O> {
             self.cancel_takeover(id);
             return self.discard_job(id);
         }
-        let copy = job.copy_link();
+        let copy_link = job.copy_link();
         let accepted = job.accepted;
-        let pending = job.pending_handover();
+        let pending_handover = job.pending_handover();
         let is_claimed = job.claimed_from.is_some();
         match &mut job.task {
             Task::Send(outbound) => {
@@ -337,7 +349,7 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             Task::Receive(inbound) => {
                 inbound.stored = false;
-                if accepted && pending.is_some_and(|handover| !handover.transferred) {
+                if accepted && pending_handover.is_some_and(|handover| !handover.transferred) {
                     self.withdraw_handover(id);
                     if let Some(inbound) = self.inbound(id) {
                         inbound.location = DocumentLocation::Local;
@@ -347,7 +359,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 if accepted {
                     inbound.reception = ReceptionState::Complete;
                 }
-                match (inbound.location, inbound.reception, copy) {
+                match (inbound.location, inbound.reception, copy_link) {
                     (DocumentLocation::AtHelper(_), ..) => {}
                     // The claim may still find a helper that has the document.
                     (DocumentLocation::Local, ReceptionState::Complete, None) if is_claimed => {}
@@ -369,9 +381,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Cancels the takeover notices of a job whose document was lost here. A former owner that has
-    /// not learned of the takeover may still have the document, and continues when it restarts.
-    /// Returns whether any notice was pending.
+    /// Cancels the job's pending takeover notices, because this server gives the job up. A former
+    /// owner that has not learned of the takeover may still have the document, and continues the
+    /// job when it restarts. Returns whether any notice was pending.
     pub(super) fn cancel_takeover(&mut self, id: JobId) -> bool {
         let count_before = self.server.takeover_notices.len();
         self.server.takeover_notices.retain(|it| it.job != id);

@@ -1,14 +1,17 @@
-//! Visits every round number in a server's state, together with the server that issued it.
+//! Visits every round number in a server's state, together with the server that issued it. A round
+//! number identifies one request for help, handover or second copy.
 //!
 //! Servers only compare round numbers and increment their own counter, so the exhaustive search can
-//! renumber them to merge otherwise equal states. The protocol itself does not use this module.
+//! renumber the rounds to merge otherwise equal states. The protocol itself does not use this
+//! module.
 
 use super::Server;
 use super::job::{CopyState, DocumentLocation, Handover, Job, SendPhase, Task};
 use crate::ids::ServerId;
 use crate::protocol::message::HandoverId;
 
-/// Generates the same traversal for shared and for mutable references.
+/// Generates the same traversal for shared and for mutable references. The arguments are the names
+/// of the three generated functions, the method that iterates over the jobs, and `&` or `&mut`.
 macro_rules! define_round_visitors {
     ($visit_server:ident, $visit_handover:ident, $visit_job:ident, $iter:ident, $($reference:tt)+) => {
         impl Server {

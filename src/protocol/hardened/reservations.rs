@@ -1,5 +1,9 @@
-//! The helper's side of an inquiry: reserves resources for a peer under a lease. Each round has one
-//! reservation, which can be used once, so a late or duplicate document is refused.
+//! The helper's side of a request for help. A peer that has a *shortage* (an unusable part, such as
+//! a line or its disk) sends a notice with a new *round* number. This server diagnoses (checks) its
+//! own parts, and offers help by reserving them under a lease.
+//!
+//! Each round has one reservation, which can be used once, so a late or duplicate document is
+//! refused.
 
 use serde::{Deserialize, Serialize};
 
@@ -44,7 +48,8 @@ enum ReservationState {
     /// The document has arrived. A reserved line is held until the job dials.
     #[serde(rename = "Taken")]
     Received,
-    /// A second copy is in transit. No resources were reserved for it.
+    /// A second copy (a peer's replica) is in transit. No resources were reserved; the entry only
+    /// tracks the transfer.
     #[serde(rename = "Copy")]
     CopyArriving,
 }
@@ -102,8 +107,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Releases the offers for rounds before `open_from`, which the requester has closed. Documents
-    /// that are in transit or have arrived belong to open rounds.
+    /// Releases the unused offers for rounds before `open_from`, which the requester has closed. A
+    /// reservation whose document is in transit or has arrived is kept.
     pub(super) fn release_offers_before(&mut self, requester: ServerId, open_from: HandoverId) {
         let is_obsolete =
             |reservation: &&Reservation| reservation.is_obsolete(requester, open_from);
@@ -113,7 +118,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Handles a peer's notice of a shortage by diagnosing and reserving the resources that its job
-    /// needs. Ignores notices that are not newer than the peer's last known round.
+    /// needs. Ignores a notice unless its round is later than the peer's last known one.
     pub(super) fn on_shortage_notice(
         &mut self,
         requester: ServerId,
@@ -154,9 +159,10 @@ impl<O: Outbox> StepContext<'_, O> {
     /// and has enough copies without the helper's. The helper replies whether it has given the job
     /// back.
     ///
-    /// A helper that is draining, or whose fax modem has failed, must get rid of the job. If the
-    /// owner cannot take the job back, the helper becomes the owner. A server that only passed the
-    /// job on always takes it back, because the owner maintains the copies.
+    /// A helper that is draining, or whose fax modem has failed, reports a shortage of `Part::Unit`
+    /// and must get rid of the job. If this server owns the job and cannot take it back, the helper
+    /// is asked to become the owner. If this server merely passed the job on for another owner, it
+    /// always takes the job back, because keeping enough copies is the owner's task.
     fn reclaim_from_helper(&mut self, helper: ServerId, shortage: Part, id: JobId) {
         let lacks_copy = self.is_mirroring() && self.live_mirror(id).is_none();
         let Some(job) = self.job(id) else { return };
@@ -172,8 +178,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Returns whether this server may make an offer, provided that its parts are usable. Local
-    /// jobs queued for a line take precedence, except over a request for disk space.
+    /// Returns whether this server may make an offer, provided that its parts are usable. It makes
+    /// none while its own jobs are queued for a line, unless the requester only needs disk space.
     fn can_offer(&mut self, requester: ServerId, shortage: Part, job: JobId) -> bool {
         let has_queued_jobs = shortage != Part::Storage && !self.server.waiting_for_line.is_empty();
         !has_queued_jobs && self.can_help_with(requester, shortage, job)
@@ -194,13 +200,14 @@ impl<O: Outbox> StepContext<'_, O> {
             })
     }
 
-    /// Handles a peer's request for a line (**n** of embodiment 4), over which to transfer a
-    /// document that has a reservation here.
+    /// Handles a peer's request for a line (message **n** in the patent's embodiment 4). The peer
+    /// wants to transfer a document over the PSTN, which is granted only if the document has a
+    /// reservation here.
     pub(super) fn on_line_request(&mut self, requester: ServerId, job: JobId, round: HandoverId) {
-        let is_reserved = self
+        let has_reservation = self
             .find_reservation(requester, job)
             .is_some_and(|reservation| reservation.round == round);
-        if is_reserved {
+        if has_reservation {
             let topic = RequestTopic::LineUse;
             let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round };
             self.out.put(Output::Reserve {
@@ -213,8 +220,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Answers a peer after the parts that it needs have been diagnosed, and reserved if all are
-    /// usable.
+    /// Answers a peer's request once the parts that it needs have been diagnosed. If all are
+    /// usable, the driver has already reserved them, so they are freed again unless the request is
+    /// granted.
     pub(super) fn on_reservation_diagnosed(
         &mut self,
         requester: ServerId,
@@ -226,17 +234,17 @@ impl<O: Outbox> StepContext<'_, O> {
         let mut usable = findings.unusable.is_empty();
         match topic {
             RequestTopic::LineUse => {
-                let is_reserved =
+                let has_reservation =
                     self.find_reservation(requester, job).is_some_and(|it| it.round == round);
-                if usable && !is_reserved {
+                if usable && !has_reservation {
                     self.out.put(Output::Free { asker: requester, job });
                 }
-                let usable = usable && is_reserved;
+                let usable = usable && has_reservation;
                 self.send(requester, Message::LineUseAnswer { usable, job, round });
             }
             RequestTopic::Trouble(shortage) => {
-                let has_queue_slot = self.can_offer_queue_slot(requester, shortage, job);
-                if has_queue_slot && findings.unusable == Parts::of(&[Part::Line]) {
+                let can_offer_slot = self.can_offer_queue_slot(requester, shortage, job);
+                if can_offer_slot && findings.unusable == Parts::of(&[Part::Line]) {
                     // Offer a queue slot instead. Disk space is allocated when the document
                     // arrives.
                     let subject =
@@ -244,7 +252,7 @@ impl<O: Outbox> StepContext<'_, O> {
                     let (parts, space) = (parts_for_queueing(), Octets::ZERO);
                     return self.out.put(Output::Reserve { parts, subject, room: space });
                 }
-                let is_slot_offer = has_queue_slot && findings.free.lines == 0;
+                let is_slot_offer = can_offer_slot && findings.free.lines == 0;
                 if usable && !is_slot_offer && !self.can_offer(requester, shortage, job) {
                     self.out.put(Output::Free { asker: requester, job });
                     usable = false;
@@ -284,7 +292,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Free { asker: requester, job });
     }
 
-    /// Handles the start of a transfer from a peer.
+    /// Handles the start of a transfer from a peer. A matching offer no longer expires. A transfer
+    /// without a reservation is tracked as a second copy, unless its round is stale.
     pub(super) fn on_incoming_transfer_started(
         &mut self,
         requester: ServerId,

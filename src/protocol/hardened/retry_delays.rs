@@ -1,6 +1,9 @@
 //! Computes the delay of a job's retry timer. When that timer fires, the server repeats the request
-//! or attempt that the job is waiting for. The timer is updated after each step, so every wait has
-//! a timeout.
+//! or attempt that the job is waiting for. The timer is updated after each step, so no job waits
+//! forever.
+//!
+//! A *helper* processes a job for another server, its *delegator*, and a *mirror* holds the job's
+//! second copy.
 
 use super::Settings;
 use super::job::{
@@ -63,8 +66,8 @@ impl Job {
             {
                 Some(settings.ask_again_after)
             }
-            // The fax has been offered back. Delay the redial, because the fax cannot be withdrawn
-            // during a call.
+            // A draining helper has asked its delegator to take the fax back. Delay the redial,
+            // because the fax cannot be withdrawn during a call.
             Task::Send(OutboundState { phase: SendPhase::WaitingFor(Part::Unit), .. })
                 if should_evacuate && self.delegator.is_some() =>
             {
@@ -121,8 +124,9 @@ impl Job {
             {
                 Some(settings.confirm_after)
             }
-            // The terminal may have retrieved the image from a server that took the job over. Also,
-            // an image takes a long time on a congested LAN.
+            // Notify the terminal again from time to time, because it may have retrieved the image
+            // from a server that took the job over. The interval is long, because delivering an
+            // image is slow on a congested LAN.
             (ReceptionState::Complete, _, RetrievalState::NotRequested) if self.is_owner => {
                 Some(settings.check_after)
             }
@@ -144,11 +148,12 @@ fn outbound_retry_delay(
     is_dead: impl Fn(ServerId) -> bool,
 ) -> Option<Span> {
     match outbound.phase {
+        // The driver returned the dial without making a call, so dial again at once.
         SendPhase::WaitingFor(Part::Unit) => Some(Span::ZERO),
         // The driver reports each line that becomes idle.
         SendPhase::WaitingFor(Part::Line) if !asks_while_queued => None,
         SendPhase::WaitingFor(Part::Line) => {
-            Some(settings.ask_again_after * u64::from(1 + outbound.skipped_rounds))
+            Some(settings.ask_again_after * u64::from(1 + outbound.intervals_to_skip))
         }
         SendPhase::HandingOver(Handover { transferred: false, medium: Medium::Pstn, .. }) => None,
         SendPhase::HandingOver(Handover { link, .. }) | SendPhase::AtHelper(link)
@@ -164,7 +169,7 @@ fn outbound_retry_delay(
 }
 
 /// Returns whether to wait for a dead helper to restart and report, instead of sending the fax
-/// again.
+/// again. Resending is ruled out by at-most-once delivery, or by the loss of the local document.
 pub(super) fn should_await_dead_helper(outbound: &OutboundState, settings: &Settings) -> bool {
     settings.delivery == Delivery::AtMostOnce || !outbound.stored
 }

@@ -1,4 +1,7 @@
 //! Settings of the `hardened` policy. To add a setting, add a field to [`Settings`].
+//!
+//! The protocol runs on [`Settings`], which has every setting. The public types cannot gain fields:
+//! [`Section`] has all but the newest settings, and [`HardenedSettings`] has a smaller subset.
 
 use serde::{Deserialize, Serialize};
 
@@ -64,8 +67,8 @@ macro_rules! hardened_settings {
     };
 }
 
-// Downstream code constructs and destructures this type, so adding a field would be a breaking
-// change.
+// Downstream code constructs and destructures `Section`, so adding a field to it would be a
+// breaking change.
 hardened_settings! { pub struct Section {} }
 
 hardened_settings! {
@@ -77,7 +80,7 @@ hardened_settings! {
     }
 }
 
-/// Copies the fields of [`Section`] from one type to the other.
+/// Builds a `$target` from the fields of [`Section`] in `$value`, plus the fields given in braces.
 macro_rules! convert {
     ($value:ident: $source:ident => $target:ident { $($rest:tt)* }) => {{
         let $source {
@@ -119,12 +122,13 @@ pub struct HardenedSettings {
     pub answer_time: Span,
     /// Which traffic goes over the PSTN while the LAN is congested.
     pub when_congested: WhenCongested,
-    /// The strategy that selects a helper. It is part of the policy name.
+    /// The strategy that selects a helper (the peer that a job is handed over to). It is part of
+    /// the policy name.
     #[serde(skip)]
     pub choose: SelectionStrategy,
     /// How long an offer reserves its resources if the transfer of the document does not start.
     pub lease: Span,
-    /// Retry interval after a round in which no peer offered help.
+    /// Retry interval after a round of requests in which no peer offered help.
     pub ask_again_after: Span,
     /// How long to wait for a confirmation before querying the other side.
     pub confirm_after: Span,
@@ -135,7 +139,8 @@ pub struct HardenedSettings {
     /// Number of consecutive missed heartbeats after which the LAN path to a peer is considered
     /// down.
     pub misses: u32,
-    /// Number of disks that must hold a job before it is accepted: 1, or 2 with a mirror.
+    /// Number of disks that must hold a job before it is accepted: 1, or 2 for a replica on a peer
+    /// (the mirror).
     pub copies: u32,
     /// Delivery guarantee for a fax that the remote fax machine may or may not have received.
     pub delivery: Delivery,
@@ -150,8 +155,9 @@ pub struct HardenedSettings {
 }
 
 impl Default for HardenedSettings {
-    /// The answer timeout is that of the `patent` policy. The lease outlasts the answers, encoding
-    /// and a short call combined. A dead peer is detected after 15 s and one probe call.
+    /// The answer timeout is that of the `patent` policy. The lease is long enough to collect the
+    /// answers, encode the document and make a short call. A dead peer is detected after 15 s and
+    /// one probe call.
     fn default() -> Self {
         Settings::default().public_subset()
     }
@@ -176,10 +182,12 @@ impl Settings {
     }
 
     /// Returns these settings with all durations equal, so that states in an untimed search do not
-    /// differ in durations alone.
+    /// differ in durations alone. Also sets `misses` to 1 and turns `ask_in_turn` off, because both
+    /// only scale delays.
     ///
-    /// Equal durations also keep two counters small: the status queries during a stalled transfer,
-    /// and the probes of a peer that could not be dialled.
+    /// Two counters in a server's state are limited by a ratio of durations, so they stay small
+    /// too: the number of status queries during a stalled transfer, and the number of probes that
+    /// could not be dialled.
     pub(crate) const fn with_uniform_durations(self) -> Self {
         let span = Span::from_secs(30);
         Self {

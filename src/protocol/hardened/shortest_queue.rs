@@ -1,9 +1,9 @@
 //! Decides where a fax queues when no server has an idle line: at its own server, or at the server
 //! with the shortest queue.
 //!
-//! A peer that lacks only an idle line offers a slot in its queue. Such an offer reports zero lines
-//! and the number of free slots. A fax joins one queue and stays there, unless a line becomes idle
-//! elsewhere.
+//! A peer that lacks only an idle line offers a slot in its queue. Such an offer reports zero idle
+//! lines, and the number of free slots in `places`. A fax joins one queue and stays there, unless a
+//! line becomes idle elsewhere.
 
 use super::job::{HelpOffer, InquiryStage, Job, SendPhase};
 use super::{Server, StepContext};
@@ -69,8 +69,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Records the local resources diagnosed before the inquiry. A peer's queue has to be better
-    /// than these.
+    /// Records this server's free resources, as diagnosed before it asked the peers. The fax joins
+    /// a peer's queue only if the selection strategy rates that peer's offer higher than these
+    /// resources.
     pub(super) fn record_local_resources(&mut self, id: JobId, findings: &DiagnosisResult) {
         if self.is_shortest_queue_enabled()
             && let Some(inquiry) = self.inquiry(id)
@@ -87,7 +88,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let Server { jobs, selection_state, setup, waiting_for_line, .. } = &mut *self.server;
         let Some(job) = jobs.get_mut(id) else { return };
         let has_joined = job.has_joined_queue();
-        let need = HelpRequest { shortage: Part::Line, size: job.size };
+        let request = HelpRequest { shortage: Part::Line, size: job.size };
         let Some(inquiry) = &mut job.inquiry else { return };
         if !inquiry.offers.iter().any(HelpOffer::is_queue_slot) {
             return;
@@ -97,14 +98,14 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let local_free =
             FreeCapacity { waiting: waiting_for_line.len() as u32, ..inquiry.local_free };
-        let offer_key = |offer: &HelpOffer| (offer.confirmed_helper, offer.free);
+        let peer_and_capacity = |offer: &HelpOffer| (offer.helper, offer.free);
         let strategy = self.settings.choose;
         selection_state.rank_queue_offers(
             strategy,
             setup,
-            need,
+            request,
             &mut inquiry.offers,
-            offer_key,
+            peer_and_capacity,
             local_free,
             self.out,
         );

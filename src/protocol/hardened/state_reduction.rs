@@ -2,14 +2,16 @@
 //! effect (dead variables: Bozga, Fernandez and Ghirvu, SAS 1999). The protocol itself does not use
 //! this module.
 //!
-//! If one of these messages has no effect now, it never will:
+//! A *round* number identifies one request for help or one handover, and a *void* message cancels a
+//! handover. In the table, "sender" and "receiver" are the two sides of that handover. If one of
+//! these messages has no effect now, it never will:
 //!
 //! | Message | Reason |
 //! |---|---|
-//! | notice | The receiver has seen that round or a later one, and its last seen round only increases. |
-//! | answer to a notice or a line request | An answer counts once, in its own round, while that peer is awaited. No peer is asked twice in a round, and round numbers are never reused. |
-//! | void, from the receiver | The sender has no handover, copy or claim with that round and peer. A round number is issued once, and a helper is tried at most once per round. A link that inherits another link's round does so in the same step. |
-//! | void, from the sender | The receiver would reply that it does not know the round, and no document, **v** or **u** for that round is in transit to it. The sender aborts any transfer before it sends the void. |
+//! | notice (a request for help) | This server has seen that round or a later one, and its last seen round only increases. |
+//! | answer to a notice or a line request | An answer counts once, in its own round, and only while that peer's answer is awaited. No peer is asked twice in a round, and round numbers are never reused. |
+//! | void, from the receiver | The sender has no handover, copy or claim with that round and peer, and will never have one: a round number is issued once, and a peer is tried at most once per round. If a handover inherits another's round, it does so in the same step that ends the other. |
+//! | void, from the sender | The receiver would reply that it does not know the round, and no document, assignment (**v**) or claim (**u**) for that round is in transit to it. The sender aborts any transfer before it sends the void. |
 //! | wanted, from the receiver | This message is always ignored. |
 
 use super::{Server, Settings};
@@ -20,14 +22,14 @@ use crate::protocol::message::{HandoverSide, Message};
 
 impl Server {
     /// Returns whether a peer's `message` will never have an effect, given that it has none now.
-    /// For a void message, `is_referenced` says whether another message in transit to this server
-    /// refers to the same handover.
+    /// For a void message, `has_related_message_in_transit` says whether another message on its way
+    /// to this server refers to the same handover.
     pub(super) fn is_permanently_ignored(
         &self,
         settings: &Settings,
         from: ServerId,
         message: &Message,
-        is_referenced: bool,
+        has_related_message_in_transit: bool,
     ) -> bool {
         match *message {
             Message::Notice { .. }
@@ -36,11 +38,13 @@ impl Server {
             | Message::Wanted { side: HandoverSide::Taker, .. }
             | Message::Void { side: HandoverSide::Taker, .. } => true,
             Message::Void { job, round, side: HandoverSide::Giver } => {
+                // Ask a clone of this server for the handover's status. A void reply shows that the
+                // server does not know the round.
                 let status_request =
                     Message::StatusRequest { job, round, side: HandoverSide::Giver };
                 let void_reply = Message::Void { job, round, side: HandoverSide::Taker };
                 let mut outputs = Vec::new();
-                !is_referenced && {
+                !has_related_message_in_transit && {
                     let input =
                         Input::Received { from: Node::Server(from), message: status_request };
                     self.clone().step(settings, input, &mut DynOutbox(&mut outputs));

@@ -8,7 +8,8 @@ use super::job::{CopyState, DocumentLocation, InquiryStage, Job, SendPhase, Task
 use crate::ids::ServerId;
 
 impl Server {
-    /// Applies `map_id` to every server ID in the state, and takes the setup from `other`.
+    /// Applies `map_id` to every server ID in the state. Takes the setup from `other`, the server
+    /// whose ID this one assumes.
     pub(super) fn rename_servers(&mut self, other: &Self, map_id: &impl Fn(ServerId) -> ServerId) {
         let rename = |id: &mut ServerId| *id = map_id(*id);
         self.setup = Arc::clone(&other.setup);
@@ -54,6 +55,6 @@ fn rename_in_job(job: &mut Job, rename: &impl Fn(&mut ServerId)) {
             peers.iter_mut().for_each(rename);
             peers.sort_unstable();
         }
-        inquiry.offers.iter_mut().for_each(|offer| rename(&mut offer.confirmed_helper));
+        inquiry.offers.iter_mut().for_each(|offer| rename(&mut offer.helper));
     }
 }

@@ -1,5 +1,9 @@
 //! Ownership changes: this server takes over a job whose owner is dead or draining, or learns that
 //! a peer has taken over one of its jobs. The former owner is notified until it acknowledges.
+//!
+//! A job's *owner* deals with the client. A *helper* processes the job for another server, its
+//! *delegator*, and a *mirror* holds the job's second copy. Each takeover starts a new [`Term`]. To
+//! *claim* a job is to ask the peers which of them is processing it.
 
 use super::job::{
     CopyState, HandoverLink, InboundState, Job, OutboundState, PageState, ReceptionState,
@@ -40,21 +44,23 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Returns whether a takeover has to wait for the job's `send-at`. With at-most-once delivery,
-    /// a takeover abandons the fax, because the owner may have sent it. The owner cannot have done
-    /// so before `send-at`, so the mirror waits until then for it to restart.
+    /// Returns whether a takeover has to wait for the job's `send-at` (its earliest send time).
+    /// With at-most-once delivery, a takeover abandons the fax, because the owner may have sent it.
+    /// Before `send-at`, the owner cannot have done so. The mirror therefore gives the owner until
+    /// then to restart.
     fn should_postpone_takeover(&self, id: JobId) -> bool {
         let is_deferred_copy = |job: &Job| {
-            job.is_only_mirror() && job.handling.deferred && matches!(job.task, Task::Send(_))
+            job.is_only_mirror() && job.options.deferred && matches!(job.task, Task::Send(_))
         };
         self.settings.delivery == Delivery::AtMostOnce
             && self.server.jobs.get(id).is_some_and(|job| is_deferred_copy(job) && !job.is_ended())
     }
 
-    /// Handles the `send-at` of a second copy by starting any postponed takeover.
+    /// Handles the arrival of the `send-at` time for a job held only as a second copy. Starts any
+    /// postponed takeover.
     pub(super) fn on_copy_send_time(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        job.handling.deferred = false;
+        job.options.deferred = false;
         if let Some(link) = job.replica_of.filter(|link| self.is_dead(link.peer)) {
             self.on_owner_dead(id, link.peer);
         }
@@ -74,6 +80,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
+    /// Makes this server the owner in place of the dead `owner`, and starts a new second copy. A
+    /// former helper also continues its work on the job.
     fn take_over(&mut self, id: JobId, owner: ServerId) {
         if self.has_mutant(Mutant::DroppedWithTheDead) {
             return self.discard_job(id);
@@ -107,7 +115,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.mark_retrieval_unconfirmed(id);
     }
 
-    /// Makes this server the job's owner and notifies `former_owner`.
+    /// Completes the adoption of a job that `former_owner` has given up: starts a new term and
+    /// notifies that server.
     pub(super) fn adopt(&mut self, id: JobId, former_owner: ServerId) {
         self.start_new_term(id, former_owner);
         self.arm_expiry_timer(id);
@@ -136,8 +145,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.server.takeover_notices.retain(|it| (it.job, it.former_owner) != (job, former_owner));
     }
 
-    /// Raises the job's pending takeover notices to at least `term`, and drops any notice addressed
-    /// to the owner that it names.
+    /// Raises the terms of the job's pending takeover notices to at least `term`. Drops any notice
+    /// that is then addressed to the very server that it names as the owner.
     pub(super) fn update_takeover_notices(&mut self, job: JobId, term: Term) {
         let notices = &mut self.server.takeover_notices;
         for notice in notices.iter_mut().filter(|notice| notice.job == job) {
@@ -163,13 +172,13 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Defends the ownership of a job that the peer at `link` also claims, with `term`. Returns
-    /// whether the peer was sent a reply.
+    /// Defends the ownership of a job against the peer at `link`, which considers itself the owner
+    /// in `term`. Returns whether the peer was sent a reply.
     ///
-    /// If the peer's term is earlier, the peer is told so once its copy, which it deletes in
-    /// response, is no longer needed. The job's helper may already regard the peer as the owner, so
-    /// the job is claimed again. If the job has ended but its client lacks the result, the peer is
-    /// sent the result instead.
+    /// If the peer's term is earlier, the peer gets a takeover notice. It deletes its document in
+    /// response, so the notice waits until that document is no longer needed as a copy. The job's
+    /// helper may already regard the peer as the owner, so the job is claimed again. If the job has
+    /// ended but its client lacks the result, the peer is sent the result instead.
     pub(super) fn try_defend_ownership(
         &mut self,
         id: JobId,
@@ -182,7 +191,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let own_term = job.term;
         let is_peer_the_mirror = job.copy_link().is_some_and(|link| link.peer == peer);
         let is_ended = job.is_ended();
-        let helper = job.as_outbound().is_some().then(|| job.confirmed_helper()).flatten();
+        let outbound_helper = job.as_outbound().is_some().then(|| job.confirmed_helper()).flatten();
         if own_term < term {
             return false;
         }
@@ -195,7 +204,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let can_notify = is_ended || !is_peer_the_mirror && self.has_enough_copies(id);
         if can_notify {
             self.send(peer, Message::Adopted { job: id, term: own_term });
-            if helper.is_some_and(|link| !self.is_dead(link.peer)) {
+            if outbound_helper.is_some_and(|link| !self.is_dead(link.peer)) {
                 self.start_claim(id, peer);
             }
         }
@@ -205,11 +214,11 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles a takeover notice (**z**). This server gives the job up, unless it knows of a later
     /// term.
     pub(super) fn on_takeover_notice(&mut self, id: JobId, peer: ServerId, term: Term) {
-        let is_stale = |job: &mut Job| {
-            let is_later = job.term > term || job.term == term && job.is_owner;
-            is_later && !job.is_transferred_to(term.server)
+        let is_notice_stale = |job: &mut Job| {
+            let knows_later_term = job.term > term || job.term == term && job.is_owner;
+            knows_later_term && !job.is_transferred_to(term.server)
         };
-        if !self.job(id).is_some_and(is_stale) {
+        if !self.job(id).is_some_and(is_notice_stale) {
             self.relinquish(id, term);
         } else if self.job(id).is_some_and(|job| job.is_owner && job.accepted) {
             self.mark_retrieval_unconfirmed(id);
@@ -246,7 +255,7 @@ impl<O: Outbox> StepContext<'_, O> {
         } else {
             self.accept_if_submitted(id);
             let Some(job) = self.job(id) else { return };
-            let copy = job.copy_link().filter(|link| link.peer != new_owner);
+            let copy_link = job.copy_link().filter(|link| link.peer != new_owner);
             if let CopyState::Sending { link, .. } = job.copy {
                 self.out.put(Output::Abort { job: id, to: link.peer });
             }
@@ -254,7 +263,7 @@ impl<O: Outbox> StepContext<'_, O> {
             let delegator = job.delegator;
             job.replica_of = None;
             job.delegator = None;
-            if let Some(link) = copy {
+            if let Some(link) = copy_link {
                 self.send_void(id, link, HandoverSide::Giver);
             }
             self.stop_local_work(id);
@@ -275,8 +284,8 @@ impl<O: Outbox> StepContext<'_, O> {
         match &job.task {
             Task::Send(_) => self.cancel_call(id),
             Task::Receive(inbound) => match (inbound.reception, inbound.page) {
-                // A page that is still in transit belongs to a later call than the one that was
-                // taken over.
+                // The call is still delivering pages. It is therefore a later call than the one
+                // whose document the peer took over.
                 (ReceptionState::InProgress, _)
                 | (ReceptionState::LastPage, PageState::Relaying) => {
                     self.out.put(Output::HangUp(id));

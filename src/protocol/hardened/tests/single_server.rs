@@ -1,5 +1,27 @@
 //! Feeds scripted inputs to one server and checks its outputs. Each test covers a case that the
 //! patent leaves unspecified.
+//!
+//! A job's *owner* deals with the client. A *helper* processes the job for another server, its
+//! *delegator*, and a *mirror* holds the job's second copy. A *round* number identifies a handover,
+//! and a *term* numbers the job's owners. The tests compare sent messages by letter:
+//!
+//! | Letter | Message |
+//! |---|---|
+//! | `a`, `k` | document: unencoded, encoded |
+//! | `d` | document received |
+//! | `e` | a fax has been received (to the terminal) |
+//! | `g` | forwarded image request |
+//! | `i` | no line: a request for help, or a negative answer |
+//! | `j` | offer of a line |
+//! | `m` | result |
+//! | `n` | request for help, for a failed part or a drain |
+//! | `r` | status request |
+//! | `t` | heartbeat |
+//! | `u` | claim: which peer is processing this dead server's job? |
+//! | `v` | assignment of a new role to a mirror or helper |
+//! | `x` | the handover is void |
+//! | `y` | acknowledgement |
+//! | `z` | takeover notice |
 
 mod copies;
 mod peers;
@@ -12,7 +34,7 @@ use crate::units::{Octets, Span};
 const JOB: JobId = JobId(1);
 const TERMINAL: TerminalId = TerminalId(0);
 const TERMINAL_NODE: Node = Node::Terminal(TERMINAL);
-const FAX: FacsimileId = FacsimileId(0);
+const REMOTE_FAX: FacsimileId = FacsimileId(0);
 const PEER_1: ServerId = ServerId(1);
 const HEADER: Header = Header { round: 1, ..Header::of_client(TERMINAL) };
 const ONE_IDLE_LINE: FreeCapacity = FreeCapacity {
@@ -62,24 +84,27 @@ impl TestServer {
         outputs
     }
 
+    /// Delivers `message` from the server with the number `from`.
     fn receive(&mut self, from: u32, message: Message) -> Vec<Output> {
         self.step(Input::Received { from: Node::Server(ServerId(from)), message })
     }
 
+    /// Makes the terminal submit `JOB`, an outbound fax.
     fn submit(&mut self) -> Vec<Output> {
         let header = Header::of_client(TERMINAL);
-        let message = Message::Image { job: JOB, request: Request::Send(FAX), header };
+        let message = Message::Image { job: JOB, request: Request::Send(REMOTE_FAX), header };
         self.step(Input::Received { from: TERMINAL_NODE, message })
     }
 
+    /// Completes the check of the parts that `JOB` needs, reporting the `unusable` ones.
     fn finish_diagnosis(&mut self, unusable: &[Part]) -> Vec<Output> {
         let findings = DiagnosisResult { unusable: Parts::of(unusable), ..ALL_USABLE };
         self.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings })
     }
 
-    /// Delivers both peers' answers to the notice of a line shortage. Returns the outputs of the
-    /// second answer.
-    fn receive_answers(&mut self, first_offers: bool, second_offers: bool) -> Vec<Output> {
+    /// Delivers both peers' answers to the notice of a line shortage. Each flag says whether that
+    /// peer offers a line. Returns the outputs for the second answer.
+    fn receive_answers(&mut self, peer_1_offers: bool, peer_2_offers: bool) -> Vec<Output> {
         let answer = |usable| Message::Answer {
             trouble: Part::Line,
             usable,
@@ -87,8 +112,8 @@ impl TestServer {
             round: 1,
             free: ONE_IDLE_LINE,
         };
-        self.receive(1, answer(first_offers));
-        self.receive(2, answer(second_offers))
+        self.receive(1, answer(peer_1_offers));
+        self.receive(2, answer(peer_2_offers))
     }
 
     /// Submits a job while no line is idle, and hands it over to server 1, which confirms it.
@@ -113,7 +138,7 @@ impl TestServer {
         self.step(Input::PeerCalled { peer: PEER_1, end: CallEnd::Broken })
     }
 
-    /// Makes server 1 request help with its job, so that a line is reserved for it.
+    /// Makes server 1 request help with its job, so that the tested server reserves a line for it.
     fn reserve_line(&mut self, round: HandoverId) -> Vec<Output> {
         let (shortage, job, space) = (Part::Line, JOB, Octets::ZERO);
         self.receive(1, Message::Notice { trouble: shortage, job, round, room: space });
@@ -143,7 +168,7 @@ fn takeover_notice(server: u32, number: u32) -> Message {
     Message::Adopted { job: JOB, term: Term { number, server: ServerId(server) } }
 }
 
-const ENCODED_FAX: Message = Message::CodedData { job: JOB, to: FAX, header: HEADER };
+const ENCODED_FAX: Message = Message::CodedData { job: JOB, to: REMOTE_FAX, header: HEADER };
 
 #[test]
 fn document_is_accepted_once_and_only_with_reservation() {
@@ -152,7 +177,7 @@ fn document_is_accepted_once_and_only_with_reservation() {
     assert_eq!(sent_letters(&node.reserve_line(1)), "j");
     let outputs = node.receive(1, ENCODED_FAX);
     assert_eq!(sent_letters(&outputs), "d");
-    assert!(outputs.contains(&Output::Dial { job: JOB, to: FAX }));
+    assert!(outputs.contains(&Output::Dial { job: JOB, to: REMOTE_FAX }));
     assert_eq!(node.receive(1, ENCODED_FAX).len(), 1, "a duplicate is only confirmed again");
     node.step(Input::CallEnded { job: JOB, end: CallEnd::Complete });
     node.receive(1, Message::Acknowledged { job: JOB, round: 1 });
@@ -162,9 +187,9 @@ fn document_is_accepted_once_and_only_with_reservation() {
         "a duplicate after the job has ended is refused"
     );
     let (shortage, space) = (Part::Line, Octets::ZERO);
-    let late_outputs =
+    let after_stale_notice =
         node.receive(1, Message::Notice { trouble: shortage, job: JOB, round: 1, room: space });
-    assert_eq!(late_outputs, [], "a stale notice is ignored");
+    assert_eq!(after_stale_notice, [], "a stale notice is ignored");
 }
 
 #[test]
@@ -177,8 +202,8 @@ fn reservation_is_released_when_lease_expires() {
     assert_eq!(node.server.view(), NodeView::default());
 }
 
-/// Otherwise two servers that both reserve space for a third server's document run short of space,
-/// and pass the document back and forth.
+/// Without this release, two servers could both keep space reserved for a third server's document.
+/// Both would then run short of space, and pass the document back and forth.
 #[test]
 fn arriving_document_releases_other_reservations_for_its_job() {
     let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
@@ -205,9 +230,12 @@ fn refusal_tries_next_offer_then_starts_new_round() {
     let void = Message::Void { job: JOB, round: 1, side: HandoverSide::Taker };
     assert_eq!(sent_letters(&node.receive(1, void)), "k", "the fax goes to server 2");
     let outputs = node.receive(2, void);
-    assert!(outputs.contains(&Output::Dial { job: JOB, to: FAX }), "the server dials locally");
-    let queued = node.step(Input::CallEnded { job: JOB, end: CallEnd::NotDialled });
-    assert!(is_armed(&queued, Timer::Retry(JOB)), "a queued job has a retry timer");
+    assert!(
+        outputs.contains(&Output::Dial { job: JOB, to: REMOTE_FAX }),
+        "the server dials locally"
+    );
+    let after_queueing = node.step(Input::CallEnded { job: JOB, end: CallEnd::NotDialled });
+    assert!(is_armed(&after_queueing, Timer::Retry(JOB)), "a queued job has a retry timer");
     node.step(Input::Elapsed(Timer::Retry(JOB)));
     assert_eq!(sent_letters(&node.finish_diagnosis(&[Part::Line])), "ii");
 }
@@ -282,7 +310,7 @@ fn job_is_accepted_after_mirror_confirms() {
 fn mirror_takes_over_and_notifies_restarted_owner() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
     let header = Header { purpose: HandoverPurpose::Mirror, ..HEADER };
-    let copy = Message::Image { job: JOB, request: Request::Send(FAX), header };
+    let copy = Message::Image { job: JOB, request: Request::Send(REMOTE_FAX), header };
     assert_eq!(sent_letters(&node.receive(1, copy)), "d");
     let outputs = node.kill_peer_1();
     assert!(outputs.contains(&Output::TakenOver(JOB)));
@@ -296,8 +324,8 @@ fn mirror_takes_over_and_notifies_restarted_owner() {
         sent_letters(&node.receive(2, Message::ReceptionComplete { job: JOB, round: 1 })),
         "z"
     );
-    let status = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
-    assert_eq!(sent_letters(&node.receive(1, status)), "z");
+    let status_request = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
+    assert_eq!(sent_letters(&node.receive(1, status_request)), "z");
 }
 
 #[test]
@@ -319,16 +347,19 @@ fn draining_server_refuses_work_and_evacuates_jobs() {
     node.submit();
     let outputs = node.step(Input::Drain(true));
     assert_eq!(sent_letters(&outputs), "nn");
+    // The only output for an incoming call is to hang up.
     assert_eq!(node.step(Input::Ringing { job: JobId(9), terminal: TERMINAL }).len(), 1);
     let (shortage, job, space) = (Part::Line, JobId(8), Octets::ZERO);
-    let answer = node.receive(2, Message::Notice { trouble: shortage, job, round: 1, room: space });
-    assert_eq!(sent_letters(&answer), "i");
+    let after_notice =
+        node.receive(2, Message::Notice { trouble: shortage, job, round: 1, room: space });
+    assert_eq!(sent_letters(&after_notice), "i");
 }
 
 #[test]
 fn late_offer_from_previously_asked_peer_is_used() {
-    let choose = SelectionStrategy::Threshold(2);
-    let mut node = TestServer::new(HardenedSettings { choose, ..HardenedSettings::default() });
+    let strategy = SelectionStrategy::Threshold(2);
+    let mut node =
+        TestServer::new(HardenedSettings { choose: strategy, ..HardenedSettings::default() });
     node.submit();
     assert_eq!(sent_letters(&node.finish_diagnosis(&[Part::Line])), "i");
     assert_eq!(sent_letters(&node.step(Input::Elapsed(Timer::Answers(JOB)))), "i");
@@ -411,17 +442,22 @@ fn withdrawn_copy_cancels_earlier_takeover_by_mirror() {
     assert_eq!(sent_letters(&outputs), "xd", "server 2 has taken the job over");
     node.receive(2, Message::Void { job: JOB, round: 5, side: HandoverSide::Giver });
     assert_eq!(node.server.view().jobs, 0);
-    let status = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
-    assert_eq!(sent_letters(&node.receive(1, status)), "x", "server 1 gets no takeover notice");
+    let status_request = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
+    assert_eq!(
+        sent_letters(&node.receive(1, status_request)),
+        "x",
+        "server 1 gets no takeover notice"
+    );
 }
 
 #[test]
 fn assigned_mirror_becomes_owner_after_client_failover() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    node.receive(1, second_copy(Request::Send(FAX), 1));
+    node.receive(1, second_copy(Request::Send(REMOTE_FAX), 1));
     assert_eq!(sent_letters(&node.submit()), "a");
-    let (purpose, copy) = (HandoverPurpose::Help, 1);
-    let after_assignment = node.receive(1, Message::Assigned { job: JOB, copy, round: 2, purpose });
+    let (purpose, copy_round) = (HandoverPurpose::Help, 1);
+    let after_assignment =
+        node.receive(1, Message::Assigned { job: JOB, copy: copy_round, round: 2, purpose });
     assert_eq!(sent_letters(&after_assignment), "xa", "the second copy is sent again");
     assert!(after_assignment.contains(&Output::Accept(JOB)));
     let after_confirmation = node.receive(2, Message::ReceptionComplete { job: JOB, round: 2 });
@@ -437,8 +473,8 @@ fn partial_fax_retrieved_elsewhere_is_discarded_without_acceptance() {
     assert_eq!(node.step(Input::Shown(JOB)), [Output::Discard(JOB)]);
 }
 
-/// Another server may have taken the job over from the dead one, and can deliver the image or has
-/// already done so.
+/// The image is only at a dead server. Another server may have taken the job over from it, and can
+/// deliver the image or has already done so.
 #[test]
 fn request_for_image_at_dead_peer_goes_to_live_peers() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
@@ -465,10 +501,10 @@ fn helper_notifies_delegator_of_takeover_until_acknowledged() {
     node.receive(1, ENCODED_FAX);
     assert_eq!(sent_letters(&node.receive(2, takeover_notice(2, 2))), "zy");
     assert_eq!(node.server.view().jobs, 0);
-    let status = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
-    assert_eq!(sent_letters(&node.receive(1, status)), "z", "a lost notice is repeated");
+    let status_request = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
+    assert_eq!(sent_letters(&node.receive(1, status_request)), "z", "a lost notice is repeated");
     node.receive(1, Message::Acknowledged { job: JOB, round: 0 });
-    assert_eq!(sent_letters(&node.receive(1, status)), "x");
+    assert_eq!(sent_letters(&node.receive(1, status_request)), "x");
 }
 
 #[test]
@@ -477,7 +513,7 @@ fn latest_term_wins_ownership() {
     node.submit();
     node.receive(1, Message::ReceptionComplete { job: JOB, round: 1 });
     // Server 1 has taken the job over, and server 2 has taken it over from server 1.
-    let Message::Image { job, request, header } = second_copy(Request::Send(FAX), 1) else {
+    let Message::Image { job, request, header } = second_copy(Request::Send(REMOTE_FAX), 1) else {
         return;
     };
     let header = Header { term: Term { number: 3, server: ServerId(2) }, ..header };
@@ -490,7 +526,7 @@ fn latest_term_wins_ownership() {
 #[test]
 fn former_owner_is_notified_of_latest_owner() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    node.receive(1, second_copy(Request::Send(FAX), 1));
+    node.receive(1, second_copy(Request::Send(REMOTE_FAX), 1));
     node.kill_peer_1();
     node.receive(2, takeover_notice(2, 3));
     assert_eq!(node.server.view().jobs, 0);
@@ -522,32 +558,34 @@ fn server_with_open_claim(request: Request) -> TestServer {
 
 #[test]
 fn stale_copy_is_voided_only_after_replacement_is_confirmed() {
-    let mut node = server_with_open_claim(Request::Send(FAX));
+    let mut node = server_with_open_claim(Request::Send(REMOTE_FAX));
     let mirror = ServerId(2);
     let (side, is_complete) = (HandoverSide::Giver, true);
     node.step(Input::TransferEnded { peer: mirror, job: JOB, round: 1, side, whole: is_complete });
     node.step(Input::Elapsed(Timer::Silence(mirror)));
     node.step(Input::PeerCalled { peer: mirror, end: CallEnd::Broken });
     node.receive(2, Message::Heartbeat { open_from: 0 });
-    // Server 2 has an untracked copy. This server has the only other one, so it must not void that
-    // copy yet.
-    let status = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Taker };
-    let confirmed = |round| Message::ReceptionComplete { job: JOB, round };
-    assert_eq!(sent_letters(&node.receive(2, status)), "");
-    assert_eq!(sent_letters(&node.receive(2, confirmed(1))), "");
+    // Server 2 has a copy that this server no longer tracks. The only other copy is the local one,
+    // so this server must not void server 2's copy yet.
+    let status_request = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Taker };
+    let confirmation = |round| Message::ReceptionComplete { job: JOB, round };
+    assert_eq!(sent_letters(&node.receive(2, status_request)), "");
+    assert_eq!(sent_letters(&node.receive(2, confirmation(1))), "");
     assert!(sent_letters(&node.step(Input::Elapsed(Timer::Retry(JOB)))).contains('a'));
-    node.receive(2, confirmed(3));
-    assert_eq!(sent_letters(&node.receive(2, status)), "x");
+    node.receive(2, confirmation(3));
+    assert_eq!(sent_letters(&node.receive(2, status_request)), "x");
 }
 
 #[test]
 fn document_lost_during_claim_survives_if_helper_has_it() {
     let void = Message::Void { job: JOB, round: 2, side: HandoverSide::Taker };
-    for (answer, jobs) in [(Message::ReceptionComplete { job: JOB, round: 2 }, 1), (void, 0)] {
+    for (answer, expected_job_count) in
+        [(Message::ReceptionComplete { job: JOB, round: 2 }, 1), (void, 0)]
+    {
         let mut node = server_with_open_claim(Request::Keep(TERMINAL));
         node.step(Input::StorageFailed);
         node.receive(2, answer);
-        assert_eq!(node.server.view().jobs, jobs);
+        assert_eq!(node.server.view().jobs, expected_job_count);
     }
 }
 
@@ -598,7 +636,7 @@ fn job_is_not_reclaimed_from_helper_without_live_mirror() {
 #[test]
 fn copy_from_unconfirmed_helper_does_not_imply_takeover() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    node.receive(1, second_copy(Request::Send(FAX), 4));
+    node.receive(1, second_copy(Request::Send(REMOTE_FAX), 4));
     node.kill_peer_1();
     node.receive(2, Message::Void { job: JOB, round: 2, side: HandoverSide::Taker });
     node.finish_diagnosis(&[Part::Line]);
@@ -611,7 +649,7 @@ fn copy_from_unconfirmed_helper_does_not_imply_takeover() {
     // overtakes the refusal.
     let term = Term { number: 1, server: peer };
     let header = Header { purpose: HandoverPurpose::Mirror, term, ..HEADER };
-    let peer_copy = Message::Image { job, request: Request::Send(FAX), header };
+    let peer_copy = Message::Image { job, request: Request::Send(REMOTE_FAX), header };
     assert_eq!(sent_letters(&node.receive(2, peer_copy)), "x");
     assert_eq!(node.server.view().mirrored, 0, "this server remains the owner");
 }
@@ -619,10 +657,10 @@ fn copy_from_unconfirmed_helper_does_not_imply_takeover() {
 #[test]
 fn failed_over_job_survives_withdrawal_of_assignment() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    node.receive(1, second_copy(Request::Send(FAX), 1));
+    node.receive(1, second_copy(Request::Send(REMOTE_FAX), 1));
     node.submit();
-    let (purpose, copy) = (HandoverPurpose::Help, 1);
-    node.receive(1, Message::Assigned { job: JOB, copy, round: 2, purpose });
+    let (purpose, copy_round) = (HandoverPurpose::Help, 1);
+    node.receive(1, Message::Assigned { job: JOB, copy: copy_round, round: 2, purpose });
     let void = |round, side| Message::Void { job: JOB, round, side };
     assert_eq!(
         sent_letters(&node.receive(2, void(2, HandoverSide::Taker))),

@@ -24,13 +24,14 @@ fn peer_that_answers_probe_is_reached_over_pstn() {
             _ => None,
         })
         .collect();
+    // The request for help goes to server 1 over the PSTN, and to server 2 over the LAN.
     assert_eq!(media, [Medium::Pstn, Medium::Lan]);
     let outputs = node.receive(1, Message::Heartbeat { open_from: 0 });
     assert!(outputs.contains(&Output::Reach { peer: PEER_1, way: Some(Medium::Lan) }));
 }
 
-/// Otherwise a peer with a fast clock could keep the line busy with its own calls, and block the
-/// probe forever.
+/// If the probe were not retried at once, a peer with a fast clock could keep the line busy with
+/// its own calls, and block the probe forever.
 #[test]
 fn blocked_probe_is_retried_when_line_becomes_idle() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
@@ -44,6 +45,6 @@ fn blocked_probe_is_retried_when_line_becomes_idle() {
     node.step(probe_ended(CallEnd::NotDialled));
     assert_eq!(node.step(line_idle), [PROBE]);
     assert_eq!(node.step(line_idle), []);
-    let dead = Output::Reach { peer: PEER_1, way: None };
-    assert!(node.step(probe_ended(CallEnd::Broken)).contains(&dead));
+    let declared_dead = Output::Reach { peer: PEER_1, way: None };
+    assert!(node.step(probe_ended(CallEnd::Broken)).contains(&declared_dead));
 }

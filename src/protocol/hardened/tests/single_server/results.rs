@@ -1,4 +1,5 @@
-//! Tests that the result of an outbound fax survives until the client has it.
+//! Tests that the result of an outbound fax survives until the client has it. The parent module
+//! explains the roles and the message letters; `m` is the result.
 
 use super::*;
 
@@ -11,14 +12,14 @@ fn result_is_kept_until_acknowledged() {
     assert_eq!(sent_letters(&outputs), "m");
     assert_eq!(sent_letters(&node.step(Input::Elapsed(Timer::Retry(JOB)))), "m");
     node.step(Input::Restarted);
-    let status = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
-    assert_eq!(sent_letters(&node.receive(1, status)), "m");
+    let status_request = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
+    assert_eq!(sent_letters(&node.receive(1, status_request)), "m");
     node.receive(1, Message::Acknowledged { job: JOB, round: 1 });
     assert_eq!(node.server.view().jobs, 0);
 }
 
-/// Otherwise the mirror would leave the job to this server, which could die before the client has
-/// the result.
+/// Without the result, the mirror would leave the job to this server, which could die before the
+/// client has the result.
 #[test]
 fn helper_reports_result_to_mirror_of_dead_owner() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
@@ -37,7 +38,7 @@ fn helper_reports_result_to_mirror_of_dead_owner() {
     let (to, medium) = (Node::Server(ServerId(2)), Medium::Lan);
     assert_eq!(node.receive(2, claim), [Output::Send { to, message: result, way: medium }]);
     let header = Header { round: 8, purpose: HandoverPurpose::Mirror, ..HEADER };
-    let after_copy = node.receive(2, Message::CodedData { job: JOB, to: FAX, header });
+    let after_copy = node.receive(2, Message::CodedData { job: JOB, to: REMOTE_FAX, header });
     assert_eq!(sent_letters(&after_copy), "m", "a second copy is also answered with the result");
 }
 
@@ -46,7 +47,7 @@ fn helper_reports_result_to_mirror_of_dead_owner() {
 fn mirror_accepts_result_in_reply_to_second_copy() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
     let header = Header { purpose: HandoverPurpose::Mirror, ..HEADER };
-    node.receive(1, Message::CodedData { job: JOB, to: FAX, header });
+    node.receive(1, Message::CodedData { job: JOB, to: REMOTE_FAX, header });
     let outputs = node.kill_peer_1();
     let copy_round = outputs.iter().find_map(|output| match output {
         Output::Send { message: Message::CodedData { header, .. }, .. } => Some(header.round),
@@ -65,7 +66,7 @@ fn mirror_accepts_result_in_reply_to_second_copy() {
 #[test]
 fn ended_job_does_not_wait_for_aborted_resubmission() {
     for fault in [Input::StorageFailed, Input::Restarted] {
-        let mut node = server_with_open_claim(Request::Send(FAX));
+        let mut node = server_with_open_claim(Request::Send(REMOTE_FAX));
         node.receive(2, Message::Void { job: JOB, round: 2, side: HandoverSide::Taker });
         node.finish_diagnosis(&[]);
         node.step(Input::Coded(JOB));
@@ -73,7 +74,7 @@ fn ended_job_does_not_wait_for_aborted_resubmission() {
         assert!(sent_letters(&after_call).contains('m'));
         assert_eq!(node.submit(), [], "the terminal is about to get the result");
         node.step(fault);
-        let after_copy = node.receive(1, second_copy(Request::Send(FAX), 5));
+        let after_copy = node.receive(1, second_copy(Request::Send(REMOTE_FAX), 5));
         assert_eq!(sent_letters(&after_copy), "m", "the terminal has failed over to server 1");
         assert!(!after_copy.contains(&Output::Accept(JOB)));
     }
