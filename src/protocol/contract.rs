@@ -1,5 +1,9 @@
 //! The [`Protocol`] trait, through which every driver runs a protocol, and the assumptions that a
 //! protocol can declare.
+//!
+//! A *node* is the protocol state machine of one server. A *driver* feeds inputs to nodes and
+//! carries out their outputs: the simulator, the exhaustive search (a model checker) or the live
+//! server. A *job* is one fax, and a *round* is one numbered request to peers for help with a job.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -50,9 +54,9 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
 
     /// Returns the priority and ID of the job that is next in the queue for a line, if known.
     ///
-    /// When several servers share a trunk, the next free channel goes to the first job across all
-    /// their queues. Servers that return `None` take turns, unless their protocol [dials by
-    /// priority](Assumptions::dials_by_priority).
+    /// When several servers share a trunk, the next free channel goes to the job that ranks first
+    /// across all their queues. Servers that return `None` take turns, unless their protocol [dials
+    /// by priority](Assumptions::dials_by_priority).
     fn next_for_line(&self) -> Option<(u8, JobId)> {
         None
     }
@@ -82,12 +86,12 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         self.view()
     }
 
-    /// Warns the dispatcher that a part of a server is about to fail, or the whole server if the
-    /// part is `None`.
+    /// Gives the dispatcher advance warning that a part (a component such as the disk) of the given
+    /// server is about to fail. If the part is `None`, the whole server is about to fail.
     fn foresee(&mut self, _: ServerId, _: Option<Part>, _: &mut impl Outbox) {}
 
-    // Methods for protocols with heartbeats (`Assumptions::heartbeat`). The defaults give the same
-    // outcomes, but more slowly.
+    // Methods for protocols with heartbeats (`Assumptions::heartbeat`). These are optimisations:
+    // with the defaults, the outcomes are the same but runs take longer.
 
     /// Returns the heartbeat that the node would send now.
     ///
@@ -98,8 +102,9 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         None
     }
 
-    /// Whether the node needs to see this [heartbeat](Protocol::heartbeat), because handling it
-    /// would do more than restart the sender's silence timer.
+    /// Whether the node needs to see this [heartbeat](Protocol::heartbeat) from the given peer.
+    /// That is the case if handling it would do more than restart the timer that detects the peer's
+    /// silence.
     #[doc(alias = "needs_heartbeat")]
     fn heeds(&self, _: ServerId, _: &Message) -> bool {
         true
@@ -117,13 +122,14 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// Whether this node believes that it owns the job, and so deals with its client.
     ///
     /// With two [copies](Assumptions::copies), the search needs this and [`Protocol::counts_on`] to
-    /// detect when a lost copy has been replaced. Without them it may assume so too early.
+    /// detect when a lost copy has been replaced. With the default implementations, it may conclude
+    /// too early that the copy has been replaced.
     fn owns(&self, _: JobId) -> bool {
         true
     }
 
-    /// Whether a message that has no effect now can never have one later, so that the search may
-    /// drop it.
+    /// Whether the given message, if it has no effect on this node now, will also have none later.
+    /// The search may then drop the message.
     ///
     /// For a [`Message::Void`] from the sending side of a handover, the last argument says whether
     /// another message in flight to this node refers to the same handover.
@@ -147,8 +153,8 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     #[doc(alias = "clear_volatile_state")]
     fn forget(&mut self) {}
 
-    /// Returns the latest round seen from a peer, if the node keeps it only to detect stale
-    /// requests for help. Returns 0 if there is none.
+    /// Returns the latest round number seen from a peer, provided that the node keeps it only to
+    /// detect stale requests for help. Otherwise returns 0.
     #[doc(alias = "last_seen_round")]
     fn heard(&self, _peer: ServerId) -> HandoverId {
         0
@@ -158,7 +164,8 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// that round or an earlier one can still arrive.
     fn forget_heard(&mut self, _peer: ServerId) {}
 
-    /// Whether the result of a probe call to the peer would have no effect on this node.
+    /// Whether the result of a probe call to the peer would have no effect on this node. A probe
+    /// call checks by telephone whether a silent peer is still up.
     fn ignores_call_to(&self, _peer: ServerId) -> bool {
         false
     }
@@ -203,8 +210,8 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// `_rename`. Implement it together with [`Protocol::terms`].
     fn take_place_of(&mut self, _other: &Self, _rename: &impl Fn(ServerId) -> ServerId) {}
 
-    /// Visits the term of each job that this node knows. Between terms with the same number, the
-    /// server with the higher ID wins.
+    /// Visits the term (ownership number) of each job that this node knows. Between terms with the
+    /// same number, the server with the higher ID wins.
     fn terms(&self, _visit: &mut impl FnMut(Term)) {}
 }
 
@@ -221,8 +228,9 @@ pub struct NodeView {
     pub asking: usize,
     /// The number of jobs held as replicas for peers.
     pub mirrored: usize,
-    /// The number of received faxes that would stay available if this server stopped: they are
-    /// stored at a helper, or are replicated and not in use here.
+    /// The number of received faxes that would stay available if this server stopped. Each is
+    /// either stored at a helper (a peer that has taken it over), or replicated and not in use
+    /// here.
     pub safe: usize,
     /// The number of active reservations: offers to peers that still hold resources.
     #[doc(alias = "reserved")]
@@ -235,7 +243,7 @@ pub struct NodeView {
 pub struct ClusterLayout<'a> {
     /// The configuration of each server, in order.
     pub servers: &'a [ServerSetup],
-    /// The home server of each terminal, indexed by terminal. Empty if unknown.
+    /// The home server of each terminal (client PC), indexed by terminal. Empty if unknown.
     pub homes: &'a [ServerId],
     /// Always false.
     #[deprecated(note = "this setting applies only to the `hardened` policy")]
@@ -260,9 +268,10 @@ impl<'a> ClusterLayout<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Assumptions {
-    /// Sessions and calls report their outcome: a server learns that a transfer completed or was
-    /// interrupted, that a stopped peer refused it, or that a call dropped with the last page
-    /// unconfirmed. A document counts as stored only when complete, and servers keep journals.
+    /// Sessions and calls report their outcome. A server learns whether a transfer completed, was
+    /// interrupted, or was refused by a stopped peer. It also learns when a call dropped with the
+    /// last page unconfirmed. In addition, a document counts as stored only when complete, and
+    /// servers keep journals (durable records of their jobs).
     #[doc(alias = "session_feedback")]
     pub sessions_tell: bool,
     /// Clients track jobs by ID: a terminal keeps a document until it is accepted
@@ -283,14 +292,14 @@ pub struct Assumptions {
     pub knows_peers: bool,
     /// The peer relation is symmetric.
     pub peers_are_mutual: bool,
-    /// Every server receives periodic messages from all its peers, which is expensive in large
-    /// clusters.
+    /// Every server monitors all its peers by receiving periodic messages from them, which is
+    /// expensive in large clusters.
     pub watches_peers: bool,
     /// The [heartbeat](Message::Heartbeat) interval, and the number of consecutive misses after
     /// which a server is considered silent. A server sends the same heartbeat to all its peers.
     pub heartbeat: Option<(Span, u32)>,
     /// The protocol tolerates lost, duplicated and delayed messages between servers, and permanent
-    /// server failures. The fuzzer then injects all of these.
+    /// server failures. The fuzzer then injects all of these faults.
     pub expects_losses: bool,
     /// All servers work from a shared queue and document store, which is an extra node numbered
     /// after the last server.
@@ -306,17 +315,17 @@ pub struct Assumptions {
     /// it.
     pub waits_end: bool,
     /// Behaviour depends on server IDs, for example through the order of peers. If IDs only break
-    /// ties between terms with the same number, set this to `false` so that the search can use
-    /// symmetry reduction.
+    /// ties between terms (ownership numbers) that are otherwise equal, set this to `false` so that
+    /// the search can use symmetry reduction.
     pub names_matter: bool,
     /// An idle line goes to the most urgent waiting job, oldest first among equals, and the node
     /// acts on that job first after [`Input::Usable`]. Servers on a shared trunk then keep this
     /// order across all their queues, even without [`Protocol::next_for_line`].
     pub dials_by_priority: bool,
-    /// The driver may delay a [dial](super::Output::Dial) until the fax's send window opens or its
-    /// number is free.
+    /// The protocol can take back a [dial](super::Output::Dial) that the driver has delayed until
+    /// the fax's send window opens or its number is free.
     ///
-    /// If the server stops, is drained or loses the ability to call in the meantime, the driver
+    /// If the server stops, is drained or loses the ability to call during the delay, the driver
     /// returns the fax with `Elapsed(Timer::Redial)`, which then means that no call was made. After
     /// a crash, this input precedes [`Input::Restarted`]. Without this flag, such a fax ends like a
     /// dropped call.
@@ -337,12 +346,14 @@ pub struct Assumptions {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Guarantees {
-    /// No call is made before a fax's `send-at`, or outside its `hours`.
+    /// No call is made before a fax's `send-at` time, or outside the `hours` in which it may be
+    /// sent.
     pub send_times: bool,
-    /// A server calls at most `dials` times for a fax, however often it restarts. The count is
-    /// reset when it receives the fax again.
+    /// A server makes no more calls for a fax than its `dials` setting allows, however often it
+    /// restarts. The count is reset when the server receives the fax again.
     pub dial_limit: bool,
-    /// A drain ends while peers can take the work.
+    /// Draining a server (taking it out of service) finishes, provided that peers can take its
+    /// work.
     pub drains_end: bool,
     /// A lost copy is replaced once a healthy peer has space.
     pub restores_copies: bool,

@@ -1,5 +1,8 @@
-//! Custom selection policies: a scenario defines an expression, which is evaluated for each offer
-//! to find the best helper. Also defines the variables that such expressions can use.
+//! Custom policies for selecting a helper, the peer that takes over a fax from a server that lacks
+//! a resource.
+//!
+//! A scenario defines an expression, which is evaluated for each peer's offer to find the best one.
+//! This module also defines the variables that such expressions can use.
 
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
@@ -63,14 +66,14 @@ impl CustomPolicy {
 
     /// Whether the expression uses the queue length, `waiting`.
     pub(crate) fn compares_queues(self) -> bool {
-        let waiting = POLICY_VARIABLES.iter().position(|variable| variable.name == "waiting");
-        waiting.is_some_and(|variable| self.order().expression.uses_variable(variable))
+        let waiting_index = POLICY_VARIABLES.iter().position(|variable| variable.name == "waiting");
+        waiting_index.is_some_and(|index| self.order().expression.uses_variable(index))
     }
 
-    /// Returns the sort key of a peer's offer. The lowest key wins.
-    pub(super) fn rank(self, peer: &Candidate) -> i64 {
+    /// Returns the sort key of a candidate's offer. The lowest key wins.
+    pub(super) fn rank(self, candidate: &Candidate) -> i64 {
         let OfferRanking { expression, is_highest, .. } = self.order();
-        let value = expression.evaluate(|variable| (POLICY_VARIABLES[variable].value)(peer, self));
+        let value = expression.evaluate(|index| (POLICY_VARIABLES[index].value)(candidate, self));
         // Bitwise NOT reverses the order and, unlike negation, cannot overflow.
         if *is_highest { !value } else { value }
     }
@@ -93,35 +96,41 @@ pub(crate) fn intern<T: Ord + ?Sized>(
 /// The reason for a request for help.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct HelpRequest {
-    /// The unusable part.
+    /// The part (disk, line, fax modem or image processor) that the requester lacks.
     pub(super) shortage: Part,
     /// The size of the document so far.
     pub(super) size: Octets,
 }
 
-/// A peer that has offered to help, as seen by the requester. When queues are compared, the
-/// requester is a candidate too.
+/// A peer that has offered to help, as seen by the requester (the server that asked). When a policy
+/// compares queue lengths, the requester is a candidate too.
 pub(super) struct Candidate<'a> {
+    /// The requester's configuration.
     pub(super) setup: &'a ServerSetup,
     pub(super) request: HelpRequest,
+    /// The peer that the requester last chose as a helper.
     pub(super) last_helper: Option<ServerId>,
+    /// The candidate's ID.
     pub(super) id: ServerId,
+    /// The free capacity that the candidate reported.
     pub(super) free: FreeCapacity,
 }
 
 impl Candidate<'_> {
-    pub(super) fn is_near(&self) -> bool {
+    pub(super) fn is_on_same_lan(&self) -> bool {
         self.id == self.setup.id || self.setup.near.contains(&self.id)
     }
 
-    /// Returns the candidate's free amount of the requested part.
+    /// Returns the candidate's free disk space in bytes if the requester lacks disk space,
+    /// otherwise its idle lines.
     pub(super) fn available(&self) -> i64 {
         saturate_to_i64(self.free.available(self.request.shortage))
     }
 
-    /// Returns the candidate's utilisation of the requested part, in thousandths.
+    /// Returns the candidate's disk utilisation if the requester lacks disk space, otherwise its
+    /// line utilisation, in thousandths.
     pub(super) fn load(&self) -> i64 {
-        saturate_to_i64(self.free.load(self.request.shortage))
+        saturate_to_i64(self.free.utilisation_permille(self.request.shortage))
     }
 
     /// Returns the candidate's position in the peer list, starting at 1. The requester itself has
@@ -135,10 +144,10 @@ impl Candidate<'_> {
         position.map_or(0, |position| position as i64 + 1)
     }
 
-    /// Returns the candidate's position in the peer list, counted from the previous helper.
+    /// Returns the candidate's position in the peer list, counted cyclically so that the peer after
+    /// the last helper has position 1.
     pub(super) fn round_robin_position(&self) -> i64 {
-        let last_position =
-            self.last_helper.map_or(0, |last_position| self.position_of(last_position));
+        let last_position = self.last_helper.map_or(0, |helper| self.position_of(helper));
         let offset = self.position() - last_position;
         if offset > 0 { offset } else { offset + self.setup.peers.len() as i64 }
     }
@@ -153,11 +162,13 @@ fn saturate_to_i64(number: u64) -> i64 {
     number.try_into().unwrap_or(i64::MAX)
 }
 
-/// A variable that expressions can use: a property of the offering peer or of the document.
+/// A variable that expressions can use: a property of the offering peer, the document or the
+/// requester's shortage.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PolicyVariable {
     /// The identifier used in expressions.
     pub(crate) name: &'static str,
+    /// The unit shown in the documentation. "1" marks a plain number.
     pub(crate) unit: &'static str,
     pub(crate) description: &'static str,
     value: fn(&Candidate, CustomPolicy) -> i64,
@@ -174,7 +185,8 @@ macro_rules! variables {
     };
 }
 
-/// All variables that expressions can use.
+/// All variables that expressions can use, each as name, unit, description and a function of the
+/// candidate and the policy.
 pub(crate) const POLICY_VARIABLES: [PolicyVariable; 16] = variables![
     lines, "1", "number of working lines on the peer", |it, _| it.free.lines_in_all.into();
     idle_lines, "1", "lines that the peer can offer: idle, not reserved, and not held back for its own clients",
@@ -188,7 +200,7 @@ pub(crate) const POLICY_VARIABLES: [PolicyVariable; 16] = variables![
         let cost = policy.0.call_costs.get(it.id.index()).copied().unwrap_or_default();
         saturate_to_i64(cost.as_nanos() / 1_000_000_000)
     };
-    same_lan, "1", "1 if the peer is on the same LAN as the requesting server, otherwise 0", |it, _| it.is_near().into();
+    same_lan, "1", "1 if the peer is on the same LAN as the requesting server, otherwise 0", |it, _| it.is_on_same_lan().into();
     place, "1", "the peer's position in the requesting server's `peers` list, starting at 1", |it, _| it.position();
     turn, "1", "like `place`, but counted from after the peer that last took over a fax (round robin)", |it, _| it.round_robin_position();
     size, "B", "size of the fax, or of the part received so far", |it, _| saturate_to_i64(it.request.size.get());
@@ -232,24 +244,24 @@ mod tests {
             places: 0,
             waiting: 6,
         };
-        let values = |shortage, last_helper| {
+        let format_values = |shortage, last_helper| {
             let request = HelpRequest { shortage, size: Octets::new(8) };
             let peer = Candidate { setup: &setup, request, last_helper, id: ServerId(2), free };
-            let value = |variable: &PolicyVariable| {
+            let format_value = |variable: &PolicyVariable| {
                 format!("{} {}", variable.name, policy(variable.name).rank(&peer))
             };
-            POLICY_VARIABLES.iter().map(value).collect::<Vec<_>>().join(", ")
+            POLICY_VARIABLES.iter().map(format_value).collect::<Vec<_>>().join(", ")
         };
         assert_eq!(
-            values(Part::Line, None),
+            format_values(Part::Line, None),
             "lines 5, idle_lines 4, storage 100, free_storage 70, free 4, load 200, waiting 6, \
              call_cost 2, same_lan 1, place 3, turn 3, size 8, storage_trouble 0, line_trouble 1, \
              unit_trouble 0, imaging_trouble 0"
         );
-        let text = values(Part::Storage, Some(ServerId(1)));
+        let text = format_values(Part::Storage, Some(ServerId(1)));
         assert!(text.contains("free 70, load 300"), "{text}");
         assert!(text.contains("turn 1, size 8, storage_trouble 1, line_trouble 0"), "{text}");
-        assert!(values(Part::Unit, Some(ServerId(2))).contains("turn 3, size 8"));
+        assert!(format_values(Part::Unit, Some(ServerId(2))).contains("turn 3, size 8"));
     }
 
     #[test]

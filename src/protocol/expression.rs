@@ -1,7 +1,7 @@
 //! Parses and evaluates integer expressions such as `idle_lines * 1000 / lines`.
 //!
-//! An expression is compiled once to stack machine code. Evaluation never fails and takes one
-//! instruction per operator, variable or number. The caller defines the variables.
+//! An expression is compiled once to instructions for a stack machine, one per operator, variable
+//! or number. Evaluation never fails. The caller defines the variables.
 //!
 //! No library fits: `rhai`, even reduced to integer expressions, takes 40 s of CPU time to build
 //! plus 30 s for its dependencies, and the small crates use floating point.
@@ -115,11 +115,12 @@ impl Expression {
         match parser.token_text() {
             "" => {}
             ")" => return Err(parser.syntax_error("this `)` has no matching `(`; remove it")),
-            word => {
-                let missing = || format!("an operator such as + is missing before `{word}`");
+            token_text => {
+                let missing_operator_message =
+                    || format!("an operator such as + is missing before `{token_text}`");
                 return Err(parser
                     .unsupported_operator_error()
-                    .unwrap_or_else(|| parser.syntax_error(missing())));
+                    .unwrap_or_else(|| parser.syntax_error(missing_operator_message())));
             }
         }
         Ok(Self { text: text.to_owned(), instructions: parser.instructions })
@@ -162,7 +163,8 @@ impl fmt::Display for Expression {
 }
 
 impl Operator {
-    /// Applies the operator. Results saturate on overflow.
+    /// Applies the operator. Results saturate on overflow. Division by zero saturates according to
+    /// the sign of `left` (0 / 0 is 0), and the remainder of a division by zero is 0.
     fn apply(self, left: i64, right: i64) -> i64 {
         match self {
             Self::Or => i64::from(left != 0 || right != 0),
@@ -238,11 +240,11 @@ impl<'t> Parser<'t> {
         Ok(())
     }
 
-    /// Consumes the token `word`, or fails with an error that shows `example`.
-    fn expect_token(&mut self, word: &str, example: &str) -> Result<(), ExpressionError> {
-        if self.token_text() != word {
+    /// Consumes the token `expected`, or fails with an error that shows `example`.
+    fn expect_token(&mut self, expected: &str, example: &str) -> Result<(), ExpressionError> {
+        if self.token_text() != expected {
             return Err(self.unsupported_operator_error().unwrap_or_else(|| {
-                self.syntax_error(format!("`{word}` is missing here; write {example}"))
+                self.syntax_error(format!("`{expected}` is missing here; write {example}"))
             }));
         }
         self.advance();
@@ -296,11 +298,11 @@ impl<'t> Parser<'t> {
 
     fn parse_operand(&mut self) -> Result<(), ExpressionError> {
         const IF_SYNTAX: &str = "if ... then ... else ...";
-        let word = self.token_text();
-        if let Some(&(name, operator)) = FUNCTIONS.iter().find(|(name, _)| *name == word) {
+        let token_text = self.token_text();
+        if let Some(&(name, operator)) = FUNCTIONS.iter().find(|(name, _)| *name == token_text) {
             return self.parse_function(&format!("{name}(a, b)"), operator);
         }
-        match word {
+        match token_text {
             "-" => {
                 self.advance();
                 self.parse_expression(NEGATION_PRECEDENCE)?;
@@ -325,36 +327,36 @@ impl<'t> Parser<'t> {
                 self.parse_expression(0)?;
                 self.emit(Instruction::IfElse)
             }
-            _ if word.starts_with(|c: char| c.is_ascii_digit()) => {
-                let number = word.replace('_', "").parse().map_err(|_| {
-                    self.syntax_error(if word.bytes().all(|c| c.is_ascii_digit() || c == b'_') {
+            _ if token_text.starts_with(|c: char| c.is_ascii_digit()) => {
+                let number = token_text.replace('_', "").parse().map_err(|_| {
+                    self.syntax_error(if token_text.bytes().all(|c| c.is_ascii_digit() || c == b'_') {
                         format!("this number is too large; the maximum is {}", i64::MAX)
                     } else {
-                        format!("`{word}` is not a whole number; use digits only, without a unit")
+                        format!("`{token_text}` is not a whole number; use digits only, without a unit")
                     })
                 })?;
                 self.emit(Instruction::Number(number))?;
                 self.advance();
                 Ok(())
             }
-            _ if word.starts_with(|c: char| c.is_alphabetic() || c == '_')
-                && !is_reserved(word) =>
+            _ if token_text.starts_with(|c: char| c.is_alphabetic() || c == '_')
+                && !is_reserved(token_text) =>
             {
-                let name = (self.resolve)(word)
+                let index = (self.resolve)(token_text)
                     .ok_or(ExpressionError::UnknownVariable(self.token.clone()))?;
-                self.emit(Instruction::Variable(name))?;
+                self.emit(Instruction::Variable(index))?;
                 self.advance();
                 Ok(())
             }
             "" => Err(self.syntax_error("a name or a number is missing at the end")),
             _ => Err(self.unsupported_operator_error().unwrap_or_else(|| {
-                self.syntax_error(format!("a name or a number is missing before `{word}`"))
+                self.syntax_error(format!("a name or a number is missing before `{token_text}`"))
             })),
         }
     }
 }
 
-/// Whether `word` is a keyword or an infix operator, and so cannot be a variable.
+/// Whether `word` is `then`, `else` or an infix operator, none of which can be a variable.
 fn is_reserved(word: &str) -> bool {
     ["then", "else"].contains(&word) || INFIX_OPERATORS.iter().any(|it| it.0 == word)
 }

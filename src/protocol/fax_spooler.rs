@@ -14,7 +14,7 @@ use super::spooler::{
 };
 use crate::ids::{JobId, ServerId};
 
-/// Tolerates server crashes and clients that miss a reply.
+/// A spooler configuration that tolerates server crashes and clients that miss a reply.
 const CONFIG: SpoolerConfig = SpoolerConfig {
     sends_accept: true,
     precheck: PrecheckPolicy::Never,
@@ -25,9 +25,9 @@ const CONFIG: SpoolerConfig = SpoolerConfig {
 
 /// Handles the faxes of one server on behalf of a custom protocol.
 ///
-/// The spooler accepts faxes from terminals, fax machines and other servers. It encodes, dials,
-/// retries and notifies clients, and resumes after a crash. The protocol passes its inputs to
-/// [`step`](FaxSpooler::step) and implements only the cooperation between servers.
+/// The spooler accepts faxes from terminals (client PCs), fax machines and other servers. It
+/// encodes, dials, retries and notifies clients, and resumes after a crash. The protocol passes its
+/// inputs to [`step`](FaxSpooler::step) and implements only the cooperation between servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct FaxSpooler {
     retries: RetryPolicy,
@@ -35,8 +35,8 @@ pub struct FaxSpooler {
     spooler: Spooler<Delegator>,
 }
 
-/// The server that permanently handed a fax over to this one, if any. The receiving server then
-/// notifies the terminal itself.
+/// The server that permanently handed a fax over to this one, if any. This server then notifies the
+/// terminal itself, rather than through the delegator.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct Delegator(Option<ServerId>);
 
@@ -66,8 +66,8 @@ impl FaxSpooler {
             });
             return None;
         }
-        let (job, part) = context.handle_input(input)?;
-        match part {
+        let (job, missing_part) = context.handle_input(input)?;
+        match missing_part {
             Part::Line | Part::Unit => context.enter_phase(job, FaxPhase::WaitingForLine),
             Part::Imaging => context.fax(job)?.phase = FaxPhase::WaitingForImaging,
             Part::Storage => {}
@@ -96,6 +96,7 @@ impl FaxSpooler {
     /// [`take_back`](FaxSpooler::take_back) on failure.
     pub fn hand_over(&mut self, job: JobId, to: ServerId, out: &mut impl Outbox) {
         if let Some(fax) = self.spooler.faxes.get(job).filter(|_| self.waits_for_line(job)) {
+            // Round 0, because no request for help preceded this handover.
             let message = fax.to_message(0);
             out.put(Output::Gives { job, trouble: Some(Part::Line) });
             out.put(Output::Send { to: Node::Server(to), message, way: Medium::Lan });

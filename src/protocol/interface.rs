@@ -1,8 +1,11 @@
-//! The interface between a server's state machine and its driver: the events it handles ([`Input`])
-//! and the actions it requests ([`Output`]).
+//! The interface between a server's state machine and its driver (the simulator, a checker or the
+//! live server): the events that the state machine handles ([`Input`]) and the actions it requests
+//! ([`Output`]).
 //!
-//! Numbers such as "ref. 17" are the patent's reference numerals, and bold letters such as **m**
-//! identify [`Message`]s.
+//! A *part* is a component of a server that can be unusable, and a *diagnosis* checks parts. A
+//! *helper* is a peer that takes over work on a job, and a *round* number identifies one request
+//! for such help. Numbers such as "ref. 17" are the patent's reference numerals, and bold letters
+//! such as **m** identify [`Message`]s.
 
 use serde::{Deserialize, Serialize};
 
@@ -39,7 +42,7 @@ pub enum Medium {
 pub enum DiagnosisReason {
     /// One of the server's own jobs needs the parts.
     Job(JobId),
-    /// The server is choosing the medium over which to hand over this job.
+    /// The server is checking whether it can hand this job over by a PSTN call.
     #[doc(alias = "route")]
     WayOf(JobId),
     /// A peer has asked for help, or wants to call this server over the PSTN.
@@ -54,7 +57,8 @@ pub enum DiagnosisReason {
         /// The requester's round number.
         round: HandoverId,
     },
-    /// The server is checking how many jobs it can take from the shared queue.
+    /// Under the `shared-queue` policy: the server is checking how many jobs it can take from the
+    /// queue.
     Work,
     /// The server is about to report its state to its peers.
     State,
@@ -89,10 +93,8 @@ pub enum RequestTopic {
 }
 
 impl RequestTopic {
-    /// Returns the parts that a server needs in order to grant the request.
-    ///
-    /// With all three diagnoses combined (embodiment 5), the positive answers **j** and **p** mean
-    /// that both the modem and a line are usable.
+    /// If a server diagnoses all of its parts together (the patent's embodiment 5), the positive
+    /// answers **j** and **p** both mean that the modem and a line are usable.
     pub(super) fn required_parts(self) -> Parts {
         match self {
             Self::Trouble(Part::Storage) => Parts::of(&[Part::Storage]),
@@ -110,7 +112,8 @@ pub struct DiagnosisResult {
     /// The checked parts that are unusable: a disk that is low on space, no idle line, a failed
     /// modem or a failed image processor.
     pub unusable: Parts,
-    /// Whether the pending page fits on the disk; `true` if no page is pending.
+    /// Whether the pending page (received, but not stored yet) fits on the disk; `true` if no page
+    /// is pending.
     pub fits: bool,
     /// The free capacity, as reported in the positive answers **c**, **j** and **p**.
     pub free: FreeCapacity,
@@ -125,13 +128,13 @@ pub enum CallEnd {
     Complete,
     /// Outgoing only: no call was made, because no line was idle or the modem had failed.
     NotDialled,
-    /// The modem failed during the call.
+    /// The fax modem ([`Part::Unit`]) failed during the call.
     UnitFailed,
     /// Outgoing only: the number was busy.
     Busy,
     /// Outgoing only: there was no answer, or the number is not a fax machine.
     NoAnswer,
-    /// The call was dropped, or the sender timed out.
+    /// The call was dropped, or the calling side timed out.
     #[doc(alias = "dropped")]
     Broken,
     /// Outgoing only: the call was dropped after the last page was sent but before it was
@@ -168,7 +171,7 @@ pub enum Timer {
     Retry(JobId),
     /// The job's expiry time.
     Expiry(JobId),
-    /// Expiry of an offer made to a peer.
+    /// Expiry of an offer made to a peer, which ends the reservation of the offered resources.
     Lease {
         /// The requester, which received the offer.
         #[doc(alias = "requester")]
@@ -241,7 +244,7 @@ pub enum Input {
     /// The image processor (ref. 62) has encoded or decoded this job's document.
     #[doc(alias = "encoded")]
     Coded(JobId),
-    /// The image processor failed before it finished this job.
+    /// The image processor failed before it finished encoding or decoding this job's document.
     CodingFailed(JobId),
     /// The image of this job has been delivered to its terminal.
     #[doc(alias = "delivered")]
@@ -294,16 +297,17 @@ pub enum Input {
     /// Freed disk space is reported only while a page is pending, or after a
     /// [`DiagnosisReason::Work`] diagnosis found the disk short of space.
     Usable(Part),
-    /// The disk has failed and lost all data. Reported only if the node had documents on it or a
-    /// page is pending.
+    /// The disk has failed and lost all documents. Reported only if the server had documents on it
+    /// or a page is pending.
     StorageFailed,
     /// The LAN interface (ref. 61) has detected that congestion started (`true`) or ended
     /// (`false`).
     Congestion(bool),
     /// An armed timer has fired.
     Elapsed(Timer),
-    /// The server has started, for the first time or after a crash. The disk and journal are
-    /// intact, but all calls, transfers, diagnoses, reservations and timers are gone.
+    /// The server has started, for the first time or after a crash. The disk and the journal (the
+    /// state saved after each step) are intact, but all calls, transfers, diagnoses, reservations
+    /// and timers are gone.
     Restarted,
     /// The server crashed during the step that [accepted](Output::Accept) this job. The client may
     /// have missed the acceptance and failed over to another server. Precedes [`Input::Restarted`].
@@ -365,9 +369,9 @@ pub enum Output {
     /// Like [`Output::Diagnose`], but also reserve the usable resources (disk space, a line) for a
     /// peer's job.
     ///
-    /// The reservation lasts until [`Output::Free`], a crash, or its use. The incoming document
-    /// uses the space. The job's [`Output::Dial`] uses the line or, for [`RequestTopic::LineUse`],
-    /// the peer's call does.
+    /// The reservation lasts until [`Output::Free`], a crash, or its use. The space is used by the
+    /// incoming document. The line is used by the job's [`Output::Dial`] or, for
+    /// [`RequestTopic::LineUse`], by the peer's call.
     Reserve {
         /// The parts to check and reserve.
         parts: Parts,
@@ -377,10 +381,10 @@ pub enum Output {
         #[doc(alias = "space")]
         room: Octets,
     },
-    /// Release the unused part of the reservation for a peer's job.
+    /// Release whatever is still reserved for a peer's job.
     #[doc(alias = "release")]
     Free {
-        /// The requester, which holds the reservation.
+        /// The requester, for which the reservation was made.
         #[doc(alias = "requester")]
         asker: ServerId,
         /// The requester's job.
@@ -454,7 +458,8 @@ pub enum Output {
     Gives {
         /// The document's job.
         job: JobId,
-        /// The part that is unusable here, or `None` if the peer is merely cheaper.
+        /// The part that is unusable here, or `None` if the document is forwarded only because the
+        /// peer's calls are cheaper.
         trouble: Option<Part>,
     },
     /// Record that no peer offered to help, so the job waits for the server's own parts.
@@ -474,7 +479,7 @@ pub enum Output {
 }
 
 impl Output {
-    /// Sends `message` to a terminal. Terminals are always on a LAN.
+    /// Returns an output that sends `message` to a terminal. Terminals are always on a LAN.
     pub(crate) const fn notify(terminal: TerminalId, message: Message) -> Self {
         Self::Send { to: Node::Terminal(terminal), message, way: Medium::Lan }
     }
@@ -499,8 +504,8 @@ impl Output {
         Self::notify(terminal, Message::Image { job, request, header })
     }
 
-    /// Returns the part of this output that takes effect even if the server crashes before
-    /// executing it.
+    /// Returns what remains of this output if the server crashes before executing it, or `None` if
+    /// the output is lost.
     ///
     /// These effects are durable as soon as the step is journalled: a page is written to disk
     /// before the journal, deletions are completed on restart, and the other outputs listed only
@@ -584,7 +589,7 @@ impl Output {
 /// An action that a central dispatcher requests at one of its servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum DispatcherAction {
-    /// Execute an output at this node.
+    /// Execute an output at this server.
     At(ServerId, Output),
     /// Move the job's stored data, instantly and at no cost, to the first other server that is up
     /// and has enough space. [`Input::TransferEnded`] reports which server that was, or that there
@@ -606,7 +611,8 @@ pub trait Outbox {
     /// randomness of their own. A driver without randomness always returns 0.
     fn choose(&mut self, n: u32) -> u32;
 
-    /// Appends an action of a central dispatcher (see [`super::Assumptions::one_dispatcher`]).
+    /// Appends an action of a central dispatcher (see [`super::Assumptions::one_dispatcher`]). The
+    /// default implementation appends the action's output, and ignores [`DispatcherAction::Move`].
     fn act(&mut self, act: DispatcherAction) {
         if let DispatcherAction::At(_, output) = act {
             self.put(output);

@@ -11,13 +11,14 @@ pub(super) trait JobEntry {
     fn id(&self) -> JobId;
 }
 
-/// Returns the message of the first invariant whose condition is false.
+/// Given pairs of (whether an invariant holds, its message), returns the message of the first one
+/// that does not hold.
 pub(super) fn first_violation(invariants: &[(bool, &'static str)]) -> Option<&'static str> {
     invariants.iter().find(|(holds, _)| !holds).map(|&(_, message)| message)
 }
 
-/// A server's jobs, in a vector sorted by ID. Lookup is a binary search; appending and removal
-/// otherwise take amortised constant time.
+/// A server's jobs, in a vector sorted by ID. Lookup is a binary search. Apart from that search,
+/// appending and removal take amortised constant time.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct JobTable<J> {
     /// A removed job leaves a tombstone (`None`). The vector is compacted when more than half of
@@ -60,6 +61,8 @@ impl<J> JobTable<J> {
         self.slots.iter_mut().filter_map(|(_, job)| job.as_mut())
     }
 
+    /// Like a binary search: returns `Ok` with the index of the slot for `id`, which may be a
+    /// tombstone, or `Err` with the index at which to insert it.
     fn position(&self, id: JobId) -> Result<usize, usize> {
         if self.slots.get(self.cached_index).is_some_and(|&(cached_id, _)| cached_id == id) {
             return Ok(self.cached_index);
@@ -83,25 +86,25 @@ impl<J> JobTable<J> {
     /// Removes a job and returns the result of calling `extract` on it. Moving the whole job out
     /// would cost more than the rest of the removal.
     pub(super) fn remove<W>(&mut self, id: JobId, extract: impl FnOnce(&J) -> W) -> Option<W> {
-        let at = self.position(id).ok()?;
-        let extract = extract(self.slots[at].1.as_ref()?);
-        self.slots[at].1 = None;
+        let index = self.position(id).ok()?;
+        let extracted = extract(self.slots[index].1.as_ref()?);
+        self.slots[index].1 = None;
         self.tombstones += 1;
         if self.tombstones > self.slots.len() / 2 {
             self.slots.retain(|(_, job)| job.is_some());
             self.tombstones = 0;
         }
-        Some(extract)
+        Some(extracted)
     }
 
     /// Returns the first job ID after `last`, or the very first for `None`. Lets a step iterate
     /// over the table while modifying it.
     pub(super) fn next_id_after(&self, last: Option<JobId>) -> Option<JobId> {
-        let from = last.map_or(0, |id| match self.position(id) {
-            Ok(at) => at + 1,
-            Err(at) => at,
+        let start = last.map_or(0, |id| match self.position(id) {
+            Ok(index) => index + 1,
+            Err(index) => index,
         });
-        self.slots[from..].iter().find(|(_, job)| job.is_some()).map(|&(id, _)| id)
+        self.slots[start..].iter().find(|(_, job)| job.is_some()).map(|&(id, _)| id)
     }
 }
 
@@ -110,12 +113,12 @@ impl<J: JobEntry> JobTable<J> {
     pub(super) fn insert(&mut self, job: J) -> bool {
         let id = job.id();
         match self.position(id) {
-            Ok(at) if self.slots[at].1.is_some() => return false,
-            Ok(at) => {
-                self.slots[at].1 = Some(job);
+            Ok(index) if self.slots[index].1.is_some() => return false,
+            Ok(index) => {
+                self.slots[index].1 = Some(job);
                 self.tombstones -= 1;
             }
-            Err(at) => self.slots.insert(at, (id, Some(job))),
+            Err(index) => self.slots.insert(index, (id, Some(job))),
         }
         true
     }
@@ -165,12 +168,12 @@ mod tests {
                 prop_assert_eq!(table.next_id_after(Some(id)), next);
                 prop_assert!(table.slots.len() <= 2 * map.len(), "at most half the slots are tombstones");
             }
-            let mut other = JobTable::default();
+            let mut rebuilt = JobTable::default();
             for &job in map.values() {
-                prop_assert!(other.insert(job));
+                prop_assert!(rebuilt.insert(job));
             }
-            prop_assert_eq!(hash(&table), hash(&other));
-            prop_assert_eq!(table, other, "equality ignores tombstones");
+            prop_assert_eq!(hash(&table), hash(&rebuilt));
+            prop_assert_eq!(table, rebuilt, "equality ignores tombstones");
         }
     }
 }

@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::JobId;
 
-/// Jobs waiting for a line, ordered by priority value (lowest first) and then by age.
+/// Jobs waiting for a line, as (priority, job). They are ordered by priority value (lowest first)
+/// and then by job ID (oldest first).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct LineQueue(BTreeSet<(u8, JobId)>);
 
@@ -25,11 +26,12 @@ impl LineQueue {
         self.0.pop_first().map(|(_, job)| job)
     }
 
+    /// Returns the first job without removing it.
     pub(super) fn first(&self) -> Option<JobId> {
         self.0.first().map(|&(_, job)| job)
     }
 
-    /// Returns the first job together with its priority.
+    /// Like [`Self::first`], but returns (priority, job).
     pub(super) fn peek(&self) -> Option<(u8, JobId)> {
         self.0.first().copied()
     }

@@ -1,7 +1,11 @@
-//! The messages exchanged by servers, terminals and fax machines.
+//! The messages exchanged by servers, terminals (client PCs) and fax machines.
 //!
 //! Each message type has a letter, shown in bold, that identifies it in traces. The letters come
-//! from the patent unless noted otherwise.
+//! from the patent unless noted otherwise, and "embodiment" and bracketed paragraph numbers also
+//! refer to the patent.
+//!
+//! A job's *owner* is the server that deals with its client. In a *handover*, a server transfers
+//! the job's document to a *helper*, which does the work, or to a *mirror*, which keeps a replica.
 
 use std::fmt;
 
@@ -18,15 +22,18 @@ pub type HandoverId = u32;
 /// The former name of [`HandoverId`].
 pub type Round = HandoverId;
 
-/// The ownership epoch of a job. Each takeover increments the latest term that the new owner knew,
-/// and among several servers that claim a job, the one with the highest term owns it.
+/// The ownership epoch of a job. Each takeover increments the latest term that the new owner knew.
+/// Among several servers that claim a job, the one with the highest term owns it.
 ///
 /// Competing owners arise when a live server is presumed dead, or when the terminal has submitted
-/// the job to two servers. A server that learns of a higher term yields the job and reports that
-/// term to the server it got the job from, so no server is asked to delete a job that it has since
-/// taken back. A server that knows the job has finished outranks all others. A server yields to its
-/// own helper regardless of the helper's term, because the helper may have missed takeovers while
-/// working on the job.
+/// the job to two servers. These rules resolve the conflict:
+///
+/// - A server that learns of a higher term yields the job, and reports that term to the server from
+///   which it got the job. Because the report carries a term, a server that has since taken the job
+///   back can tell that the report is stale.
+/// - A server that knows that the job has finished outranks all others.
+/// - A server yields to its own helper regardless of the helper's term, because the helper may have
+///   missed takeovers while working on the job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Term {
     /// The number of takeovers. Accepting the job from the client counts as the first.
@@ -74,8 +81,8 @@ pub enum HandoverSide {
     Taker,
 }
 
-/// The scheduling options of a job. These are the only client services (patent \[0007\]) that a
-/// server has to know about.
+/// The scheduling options of a job. Of the client services that the patent lists (\[0007\]), these
+/// are the only ones that a server has to know about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct JobOptions {
     /// The priority in the queue for a line. Lower values go first, as in HylaFAX.
@@ -139,8 +146,8 @@ pub struct StateReport {
     pub call_cost: Span,
 }
 
-/// The free disk space and lines of a server, by which peers are compared. Part of the patent's
-/// "management information" (claim 1).
+/// The free disk space and lines of a server, by which peers are compared. Part of the "management
+/// information" in the patent's claim 1.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -287,11 +294,11 @@ pub enum Message {
         /// Success, or the reason for the failure.
         result: CallResult,
     },
-    /// **y**: acknowledges a [`Message::Result`] or [`Message::TransferComplete`], so that its
-    /// sender can forget it.
+    /// **y**: acknowledges a [`Message::Result`], [`Message::TransferComplete`] or
+    /// [`Message::Adopted`], so that its sender can forget it.
     ///
-    /// This message and those up to [`Message::Heartbeat`] were added for `hardened`. Their letters
-    /// are not from the patent.
+    /// This message and those up to [`Message::Heartbeat`] were added for the `hardened` protocol.
+    /// Their letters are not from the patent.
     Acknowledged {
         /// The job.
         job: JobId,
@@ -361,11 +368,13 @@ pub enum Message {
     },
     /// **t**: the sender is up.
     Heartbeat {
-        /// The sender's earliest open round. Offers for earlier rounds can be released.
+        /// The sender's earliest round of requests for help that is still open. Offers made to the
+        /// sender in earlier rounds can be released.
         open_from: HandoverId,
     },
-    /// **s**: the sender's state, broadcast to its peers without a request. Claim 1 lets a server
-    /// send its "management information" at any time, but the letter is not from the patent.
+    /// **s**: the sender's state, broadcast to its peers without a request. The patent's claim 1
+    /// lets a server send its "management information" at any time, but the letter is not from the
+    /// patent.
     State(StateReport),
     /// **l**: the number of documents that the sender can currently take from the shared queue.
     ///
@@ -374,7 +383,7 @@ pub enum Message {
     WorkWanted {
         /// The sender's idle lines, minus the documents it holds but has not yet dialled.
         lines: u32,
-        /// The latest handover from the queue that the sender had seen.
+        /// The ID of the latest handover from the shared queue that the sender had seen.
         taken: HandoverId,
     },
     /// **l**: like [`Message::WorkWanted`], but with a sequence number so that the receiver can
@@ -382,7 +391,7 @@ pub enum Message {
     CanTake {
         /// The sender's idle lines, minus the documents it holds but has not yet dialled.
         lines: u32,
-        /// The latest handover from the queue that the sender had seen.
+        /// The ID of the latest handover from the shared queue that the sender had seen.
         taken: HandoverId,
         /// A strictly increasing sequence number.
         number: HandoverId,
@@ -395,7 +404,8 @@ pub enum Message {
     /// in transit, whether stored locally or at a helper. Searching is a service of the patent
     /// (\[0007\]), but the letter is not from the patent.
     Search(TerminalId),
-    /// **R**: one terminal notifies another that a circulated document has been read or sent.
+    /// **R**: one terminal notifies another that a circulated document (one that is passed from
+    /// user to user) has been read or sent.
     ///
     /// Capital letters denote client services that the patent describes (\[0007\]) but gives no
     /// letter.
@@ -413,7 +423,8 @@ pub enum Message {
 }
 
 impl Message {
-    /// The handover IDs in this message: up to two assigned by the sender and one by the receiver.
+    /// Returns the handover IDs in this message: first up to two that its sender assigned, then one
+    /// that its receiver assigned.
     pub(crate) const fn rounds_mut(
         &mut self,
     ) -> ([Option<&mut HandoverId>; 2], Option<&mut HandoverId>) {
@@ -569,7 +580,7 @@ impl Message {
         }
     }
 
-    /// Returns the server IDs that the message contains.
+    /// Returns the server IDs that the message contains, of which there are at most two.
     pub(crate) const fn servers_mut(&mut self) -> [Option<&mut ServerId>; 2] {
         match self {
             Self::Image { header, .. } | Self::CodedData { header, .. } => {

@@ -4,17 +4,18 @@
 //! [`Server::step`] takes one [`Input`] and appends [`Output`]s to an [`Outbox`]. Every input is
 //! legal in every state; a stale input changes nothing. The *driver* (the simulator, the model
 //! checker or a live process) executes the outputs. A server has no clock (it arms [`Timer`]s with
-//! a duration) and no random number generator, and it learns the size of a document or the state of
-//! its own hardware only by requesting a diagnosis.
+//! a duration) and no random number generator. It learns the size of a document or the state of its
+//! own hardware only by asking the driver for a *diagnosis*.
 //!
 //! [`Server`] wraps two implementations. `patent` follows the patent's text literally and also
 //! models commercial products. `hardened` is the fault-tolerant version, which closes the gaps in
-//! the patent. The `spooler` module handles a server's own faxes, both for `patent` and for custom
-//! protocols built on [`FaxSpooler`].
+//! the patent. The `spooler` module does the work that needs no peers, both for `patent` and for
+//! custom protocols built on [`FaxSpooler`].
 //!
-//! Two more protocols have a central node:
+//! Two more protocols have a central component:
 //!
-//! - `shared_queue`: all servers work from one queue and document store, which is a separate node.
+//! - `shared_queue`: all servers work from one queue and document store, which runs separately from
+//!   them.
 //! - `ideal_pool`: a dispatcher observes all servers without delay. It is the idealised baseline
 //!   for the other protocols.
 //!
@@ -75,8 +76,8 @@ use crate::ids::{JobId, ServerId};
 
 /// The state machine of one fax server and its jobs.
 ///
-/// Each step is journalled before its outputs are executed, so this value is also the state that a
-/// restart recovers.
+/// The driver saves this value (journals it) after each step, before it executes the step's
+/// outputs. So this value is also the state that a restart recovers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Server(ServerKind);
 
@@ -110,7 +111,8 @@ impl Server {
         self.step_dyn(rules, input, &mut DynOutbox(out));
     }
 
-    /// Not generic, so that downstream code that wraps a server does not recompile the protocols.
+    /// The body of `step`. It is not generic, so that downstream code that wraps a server does not
+    /// recompile the protocols.
     fn step_dyn(&mut self, rules: &Rules, input: Input, out: &mut DynOutbox<'_>) {
         match (&mut self.0, rules.full_hardened_settings()) {
             (ServerKind::Patent(server), _) => server.step(rules, input, out),
@@ -150,6 +152,7 @@ impl Server {
 }
 
 /// Forwards every method, so that a protocol that wraps a `Server` behaves like the built-in one.
+/// The trait documents each method.
 #[warn(clippy::missing_trait_methods)]
 impl Protocol for Server {
     type Settings = Rules;

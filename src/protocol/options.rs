@@ -14,7 +14,8 @@ pub enum WaitsAt {
     #[default]
     Home,
     /// The server with the shortest queue, among the fax's own server and the peers asked. Under
-    /// `hardened`, a custom policy whose expression uses `waiting` decides instead.
+    /// `hardened`, if a custom selection strategy uses the variable `waiting` (the queue length),
+    /// that strategy ranks the servers instead.
     ShortestQueue,
 }
 
@@ -31,7 +32,8 @@ impl WaitsAt {
 pub enum WhenCongested {
     /// Only image data and encoded data (embodiment 4 of the patent).
     Image,
-    /// Diagnosis results and processing requests as well (claim 5 of the patent).
+    /// Control messages as well: requests for help, their answers and forwarded requests (claim 5
+    /// of the patent).
     Everything,
 }
 
@@ -42,8 +44,8 @@ impl WhenCongested {
     }
 }
 
-/// The delivery guarantee for a job whose outcome is unknown, because the sending server died after
-/// the fax machine confirmed the document but before reporting the result (message **m**).
+/// The delivery guarantee for a fax that may or may not have been delivered. For example, the
+/// sending server died during the call, or before it reported the result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Delivery {

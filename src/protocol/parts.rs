@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A server component that a diagnosis checks. Numbers are the patent's reference numerals.
+/// A server component that a diagnosis (a self-check) can find unusable. "Ref." numbers are the
+/// patent's reference numerals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Part {
     /// The disk (ref. 64).
@@ -47,11 +48,11 @@ impl Parts {
         if is_encoded { parts } else { parts.with(Part::Imaging) }
     }
 
-    /// Given the set of unusable parts, returns the one that a server with a fax to send reports to
-    /// its peers.
+    /// Treats this set as the unusable parts of a server that has a fax to send, and returns the
+    /// one part to name when asking the peers for help.
     ///
-    /// The image processor comes first because the helper must then encode the document. The modem
-    /// comes before the line because a failed modem makes the line useless.
+    /// The image processor comes first, because the peer that helps must then encode the document
+    /// too. The modem comes before the line, because a failed modem makes the line useless.
     pub(super) fn primary_shortage(self) -> Option<Part> {
         [Part::Imaging, Part::Unit, Part::Line].into_iter().find(|&part| self.has(part))
     }

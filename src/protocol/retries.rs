@@ -39,23 +39,25 @@ impl Default for RetryPolicy {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) struct FailedAttempts {
     /// All failed attempts.
-    dials: u32,
+    #[serde(rename = "dials")]
+    total: u32,
     /// Failed attempts that had connected.
-    tries: u32,
+    #[serde(rename = "tries")]
+    connected: u32,
 }
 
 impl FailedAttempts {
     /// Records a failed call. Returns the delay until the next attempt, or `None` if a limit has
     /// been reached.
-    pub(crate) fn record(&mut self, result: CallResult, retries: &RetryPolicy) -> Option<Span> {
+    pub(crate) fn record(&mut self, result: CallResult, policy: &RetryPolicy) -> Option<Span> {
         let delay = match result {
-            CallResult::Busy => retries.after_busy,
-            CallResult::NoAnswer => retries.after_no_answer,
-            _ => retries.after_broken,
+            CallResult::Busy => policy.after_busy,
+            CallResult::NoAnswer => policy.after_no_answer,
+            _ => policy.after_broken,
         };
-        self.dials += 1;
-        self.tries += u32::from(!matches!(result, CallResult::Busy | CallResult::NoAnswer));
-        (self.dials < retries.dials && self.tries < retries.tries).then_some(delay)
+        self.total += 1;
+        self.connected += u32::from(!matches!(result, CallResult::Busy | CallResult::NoAnswer));
+        (self.total < policy.dials && self.connected < policy.tries).then_some(delay)
     }
 }
 
@@ -65,9 +67,9 @@ mod tests {
 
     /// Returns the retry delay in seconds after each result, or 0 if there is no retry.
     fn retry_delays(results: &[CallResult]) -> Vec<u64> {
-        let retries = RetryPolicy { dials: 3, tries: 2, ..RetryPolicy::default() };
+        let policy = RetryPolicy { dials: 3, tries: 2, ..RetryPolicy::default() };
         let mut failures = FailedAttempts::default();
-        let mut record = |&result| failures.record(result, &retries).unwrap_or(Span::ZERO);
+        let mut record = |&result| failures.record(result, &policy).unwrap_or(Span::ZERO);
         results.iter().map(|result| record(result).as_nanos() / 1_000_000_000).collect()
     }
 

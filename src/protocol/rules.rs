@@ -16,7 +16,8 @@ use crate::units::Span;
 pub enum Rules {
     /// Standalone servers without peers (figures 6 and 7 of the patent).
     Conventional,
-    /// The `patent` policy: a literal implementation of embodiments 1 to 5 and all five claims.
+    /// The `patent` policy: a literal implementation of the patent's embodiments 1 to 5 and all
+    /// five of its claims. The name is unrelated to random seeds.
     #[doc(alias = "patent")]
     Seed(PatentSettings),
     /// The fault-tolerant version of the patent's protocol, in which a takeover cannot lose a fax.
@@ -28,7 +29,7 @@ pub enum Rules {
     /// Faxes go to the server with the lowest estimated cost, based on the peers' state reports.
     Ranked(RankedSettings),
     /// Like [`Rules::Hardened`], with additional settings that [`HardenedSettings`] cannot
-    /// represent.
+    /// represent. The settings are interned, hence the `'static` reference.
     HardenedWith(&'static hardened::AllSettings),
 }
 
@@ -89,18 +90,18 @@ impl From<hardened::Section> for Rules {
 impl Rules {
     /// Returns this policy with the selection strategy `choose`. Policies without a strategy are
     /// returned unchanged.
-    pub(crate) fn with_strategy(self, choose: SelectionStrategy) -> Self {
+    pub(crate) fn with_strategy(self, strategy: SelectionStrategy) -> Self {
         match self {
-            Self::Seed(settings) => Self::Seed(PatentSettings { choose, ..settings }),
+            Self::Seed(settings) => Self::Seed(PatentSettings { choose: strategy, ..settings }),
             _ => match self.full_hardened_settings() {
-                Some(settings) => hardened::Settings { choose, ..settings }.into(),
+                Some(settings) => hardened::Settings { choose: strategy, ..settings }.into(),
                 None => self,
             },
         }
     }
 
     /// Returns the public subset of the settings, if the policy is `hardened`.
-    pub(crate) const fn hardened(&self) -> Option<&HardenedSettings> {
+    pub(crate) const fn public_hardened_settings(&self) -> Option<&HardenedSettings> {
         match self {
             Self::Hardened(public) | Self::HardenedWith(hardened::AllSettings { public, .. }) => {
                 Some(public)
@@ -118,11 +119,15 @@ impl Rules {
         }
     }
 
-    /// Returns the policy's assumptions. The patent does not consider interrupted sessions,
-    /// terminals that keep unaccepted documents, or duplicate jobs.
+    /// Returns what the policy assumes about its environment, and what it guarantees.
+    ///
+    /// The patent does not consider interrupted sessions, terminals that keep unaccepted documents,
+    /// or duplicate jobs. So the assumptions about these are off for its two policies,
+    /// `conventional` and `patent`.
     pub const fn assumptions(&self) -> Assumptions {
         let is_from_patent = matches!(self, Self::Conventional | Self::Seed(_));
-        let (heartbeat, copies, at_most_once, names_matter) = match self {
+        // `heartbeat` is (interval, missed heartbeats until a timeout).
+        let (heartbeat, copies, at_most_once, server_ids_matter) = match self {
             Self::Hardened(settings)
             | Self::HardenedWith(hardened::AllSettings { public: settings, .. }) => {
                 let HardenedSettings { copies, delivery, choose, heartbeat, misses, .. } = settings;
@@ -147,7 +152,7 @@ impl Rules {
             copies,
             at_most_once,
             waits_end: is_hardened,
-            names_matter,
+            names_matter: server_ids_matter,
             dials_by_priority: true,
             takes_back_dials: is_hardened,
             refers_clients: is_hardened,
@@ -158,8 +163,8 @@ impl Rules {
         }
     }
 
-    /// Returns the settings if the policy is `patent`, the only one in that module that asks peers
-    /// for help.
+    /// Returns the settings if the policy is `patent`. Of the policies that the `patent` module
+    /// implements, only this one asks peers for help.
     pub(super) const fn patent_settings(&self) -> Option<&PatentSettings> {
         match self {
             Self::Seed(settings) => Some(settings),
@@ -176,8 +181,8 @@ impl Rules {
     /// Returns the interval between state reports to peers, if the policy sends them.
     pub(super) const fn state_report_interval(&self) -> Option<Span> {
         match self {
-            Self::Seed(PatentSettings { choose: SelectionStrategy::Gossip(span), .. })
-            | Self::Ranked(RankedSettings { tell_every: span, .. }) => Some(*span),
+            Self::Seed(PatentSettings { choose: SelectionStrategy::Gossip(interval), .. })
+            | Self::Ranked(RankedSettings { tell_every: interval, .. }) => Some(*interval),
             _ => None,
         }
     }

@@ -1,6 +1,8 @@
-//! Helper selection: which peers a server asks for help, and whose offer it accepts.
+//! Helper selection. A server that lacks a part for a fax, such as a line or disk space, hands the
+//! fax over to a peer, its helper. This module decides which peers the server asks, and whose offer
+//! it accepts.
 //!
-//! The patent leaves this open. A scenario names the strategy after the policy, as in
+//! The patent leaves this open. In a scenario, the strategy's name follows the policy's name, as in
 //! `hardened/most-free`. Shared by `patent` and `hardened`.
 
 use serde::{Deserialize, Serialize};
@@ -16,7 +18,7 @@ use crate::ordering::StableSort as _;
 use crate::units::Span;
 
 /// A strategy for selecting a helper. Strategies that compare free capacity break ties at random;
-/// the others take the first offer.
+/// the other built-in strategies break them in favour of the offer that arrived first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum SelectionStrategy {
     /// Ask all peers and take the first offer.
@@ -55,8 +57,8 @@ impl SelectionStrategy {
         }
     }
 
-    /// Returns the capacity to advertise in an offer. The queue length is included only if a custom
-    /// policy may use it.
+    /// Returns the capacity to advertise in an offer. The queue length `waiting` is included only
+    /// under a custom policy, which may rank offers by it.
     pub(super) const fn advertised_capacity(
         self,
         free: FreeCapacity,
@@ -79,7 +81,7 @@ impl FreeCapacity {
     }
 
     /// Returns the utilisation of `part` in thousandths, or 1000 if its total capacity is zero.
-    pub(super) fn load(&self, part: Part) -> u64 {
+    pub(super) fn utilisation_permille(&self, part: Part) -> u64 {
         let total = match part {
             Part::Storage => self.memory_in_all.get(),
             Part::Line | Part::Unit | Part::Imaging => u64::from(self.lines_in_all),
@@ -92,7 +94,7 @@ impl FreeCapacity {
 /// An ordered list of peers.
 pub(super) type Peers = SmallVec<[ServerId; 4]>;
 
-/// Selects helpers, using volatile state that is lost in a crash.
+/// Selects helpers. Its state is volatile, so it is lost in a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct HelperSelector {
     /// The previous helper, for round-robin selection.
@@ -181,7 +183,7 @@ impl HelperSelector {
         &self,
         strategy: SelectionStrategy,
         setup: &ServerSetup,
-        need: HelpRequest,
+        request: HelpRequest,
         offers: &mut SmallVec<[T; 4]>,
         details: impl Fn(&T) -> (ServerId, FreeCapacity),
         out: &mut impl Outbox,
@@ -191,13 +193,13 @@ impl HelperSelector {
         }
         offers.stable_sort_by_key(|offer| {
             let (id, free) = details(offer);
-            let peer = Candidate { setup, request: need, last_helper: self.last_helper, id, free };
+            let peer = Candidate { setup, request, last_helper: self.last_helper, id, free };
             match strategy {
                 SelectionStrategy::FirstOffer
                 | SelectionStrategy::Random
                 | SelectionStrategy::Threshold(_)
                 | SelectionStrategy::Gossip(_) => 0,
-                SelectionStrategy::Nearest => i64::from(!peer.is_near()),
+                SelectionStrategy::Nearest => i64::from(!peer.is_on_same_lan()),
                 SelectionStrategy::MostFree | SelectionStrategy::DPeers(_) => -peer.available(),
                 SelectionStrategy::LeastLoaded => peer.load(),
                 SelectionStrategy::RoundRobin => peer.round_robin_position(),
@@ -207,9 +209,9 @@ impl HelperSelector {
         });
     }
 
-    /// Like [`HelperSelector::rank_offers`], for offers of a queue slot. Ranks them by queue
-    /// length, or by the custom policy if it uses `waiting`, and drops those that are no better
-    /// than the local capacity, `home`.
+    /// Like [`HelperSelector::rank_offers`], for offers of a place in a peer's queue for a line.
+    /// Ranks them by queue length, or by the custom policy if that policy uses queue lengths. Drops
+    /// the offers that rank no better than this server itself, which has `local_capacity`.
     #[expect(
         clippy::too_many_arguments,
         reason = "the arguments of `rank_offers`, plus the local capacity"
@@ -218,19 +220,20 @@ impl HelperSelector {
         &self,
         strategy: SelectionStrategy,
         setup: &ServerSetup,
-        need: HelpRequest,
+        request: HelpRequest,
         offers: &mut SmallVec<[T; 4]>,
         details: impl Fn(&T) -> (ServerId, FreeCapacity),
-        home: FreeCapacity,
+        local_capacity: FreeCapacity,
         out: &mut impl Outbox,
     ) {
-        self.rank_offers(strategy, setup, need, offers, &details, out);
+        self.rank_offers(strategy, setup, request, offers, &details, out);
         let rank = |(id, free): (ServerId, FreeCapacity)| match strategy {
-            SelectionStrategy::Policy(policy) if policy.compares_queues() => policy
-                .rank(&Candidate { setup, request: need, last_helper: self.last_helper, id, free }),
+            SelectionStrategy::Policy(policy) if policy.compares_queues() => {
+                policy.rank(&Candidate { setup, request, last_helper: self.last_helper, id, free })
+            }
             _ => free.waiting.into(),
         };
-        let local_rank = rank((setup.id, home));
+        let local_rank = rank((setup.id, local_capacity));
         offers.retain(|offer| rank(details(offer)) < local_rank);
         offers.stable_sort_by_key(|offer| rank(details(offer)));
     }
@@ -248,7 +251,7 @@ fn sample(max_peers: u32, peers: &mut Peers, out: &mut impl Outbox) {
     peers.truncate(max_peers as usize);
 }
 
-/// Shuffles `items`. The order is unchanged if the driver always returns 0.
+/// Shuffles `items`. The order is unchanged if [`Outbox::choose`] always returns 0.
 fn shuffle<T>(items: &mut SmallVec<[T; 4]>, out: &mut impl Outbox) {
     partial_shuffle(items.len(), items, out);
 }
@@ -261,7 +264,8 @@ fn partial_shuffle<T>(count: usize, items: &mut SmallVec<[T; 4]>, out: &mut impl
     }
 }
 
-/// Starts the diagnosis for a state report, and schedules the next report after `interval`.
+/// Starts a diagnosis (a check of the server's own parts) for a state report to its peers, and
+/// schedules the next report after `interval`. Does nothing if there are no peers.
 pub(super) fn start_state_report(interval: Span, setup: &ServerSetup, out: &mut impl Outbox) {
     if !setup.peers.is_empty() {
         let parts = Parts::of(&[Part::Storage, Part::Line, Part::Unit, Part::Imaging]);
@@ -303,19 +307,28 @@ mod tests {
         }
     }
 
-    const fn free(memory: u64, lines: u32, lines_in_all: u32) -> FreeCapacity {
-        let (memory, memory_in_all) = (Octets::new(memory), Octets::new(100));
-        FreeCapacity { memory, memory_in_all, lines, lines_in_all, places: 0, waiting: 0 }
+    const fn free(free_space: u64, idle_lines: u32, total_lines: u32) -> FreeCapacity {
+        let (free_space, disk_size) = (Octets::new(free_space), Octets::new(100));
+        FreeCapacity {
+            memory: free_space,
+            memory_in_all: disk_size,
+            lines: idle_lines,
+            lines_in_all: total_lines,
+            places: 0,
+            waiting: 0,
+        }
     }
 
     const fn state(unusable: Parts, free: FreeCapacity) -> StateReport {
         StateReport { unusable, free, waiting: 0, call_cost: Span::ZERO }
     }
 
+    /// Ranks fixed offers from servers 1, 2 and 3, and returns the server IDs, best first. `draws`
+    /// are the scripted random choices.
     fn ranked_helpers(
         strategy: SelectionStrategy,
         shortage: Part,
-        last: Option<u32>,
+        last_helper: Option<u32>,
         draws: &[u32],
     ) -> Vec<u32> {
         let setup = ServerSetup {
@@ -327,7 +340,8 @@ mod tests {
             call_cost: Span::ZERO,
             retries: crate::protocol::RetryPolicy::default(),
         };
-        let selector = HelperSelector { last_helper: last.map(ServerId), states: Vec::new() };
+        let selector =
+            HelperSelector { last_helper: last_helper.map(ServerId), states: Vec::new() };
         // In order of arrival.
         let mut offers: SmallVec<[(ServerId, FreeCapacity); 4]> = SmallVec::from_slice(&[
             (ServerId(1), free(30, 2, 8)),
@@ -335,8 +349,8 @@ mod tests {
             (ServerId(3), free(20, 2, 4)),
         ]);
         let mut outbox = ScriptedOutbox(draws.to_vec());
-        let need = HelpRequest { shortage, size: Octets::ZERO };
-        selector.rank_offers(strategy, &setup, need, &mut offers, |&offer| offer, &mut outbox);
+        let request = HelpRequest { shortage, size: Octets::ZERO };
+        selector.rank_offers(strategy, &setup, request, &mut offers, |&offer| offer, &mut outbox);
         assert!(outbox.0.is_empty(), "{strategy:?} must consume all scripted draws");
         offers.iter().map(|(helper, _)| helper.0).collect()
     }
@@ -366,6 +380,8 @@ mod tests {
         );
     }
 
+    /// Returns which of servers 1 to 4 are asked immediately, and which are asked later, one at a
+    /// time.
     fn asked_peers(
         strategy: SelectionStrategy,
         selector: &HelperSelector,

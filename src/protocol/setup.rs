@@ -13,8 +13,8 @@ use crate::units::Span;
 pub struct ServerSetup {
     /// The server's own ID.
     pub id: ServerId,
-    /// The server's peers, in the order in which they are notified. The connections between servers
-    /// are established in advance (patent \[0022\]).
+    /// The server's peers, in the order in which it asks them for help. The connections between
+    /// servers are established in advance (patent \[0022\]).
     pub peers: Vec<ServerId>,
     /// The peers that are on the same LAN as this server.
     pub near: Vec<ServerId>,
@@ -24,7 +24,7 @@ pub struct ServerSetup {
     /// avoid it.
     pub call_cost: Span,
     /// The maximum number of faxes that may wait for a line, or `None` for no limit. A fax that
-    /// exceeds the limit is rejected, and its client is notified.
+    /// finds the queue full is rejected, and its client is notified.
     pub waiting_room: Option<u32>,
     /// The retry policy for failed calls.
     pub retries: RetryPolicy,

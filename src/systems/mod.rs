@@ -97,7 +97,7 @@ impl Rules {
     /// Returns the settings if this is the `hardened` policy.
     pub const fn hardened(&self) -> Option<&HardenedSettings> {
         match self {
-            Self::Servers(rules) => rules.hardened(),
+            Self::Servers(rules) => rules.public_hardened_settings(),
             _ => None,
         }
     }

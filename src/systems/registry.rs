@@ -221,7 +221,7 @@ impl Rules {
     pub const fn choose(&self) -> Option<SelectionStrategy> {
         match self {
             Self::Servers(ServerRules::Seed(settings)) => Some(settings.choose),
-            Self::Servers(rules) => match rules.hardened() {
+            Self::Servers(rules) => match rules.public_hardened_settings() {
                 Some(settings) => Some(settings.choose),
                 None => None,
             },

@@ -4,14 +4,15 @@ use proptest::prelude::*;
 
 use super::*;
 
-const NAMES: [&str; 3] = ["a", "b", "c"];
+const VARIABLE_NAMES: [&str; 3] = ["a", "b", "c"];
 
 fn parse(text: &str) -> Result<Expression, ExpressionError> {
-    Expression::parse(text, &|name| NAMES.iter().position(|known| *known == name))
+    Expression::parse(text, &|name| VARIABLE_NAMES.iter().position(|known| *known == name))
 }
 
+/// Evaluates `text` with `values` for the variables `a`, `b` and `c`.
 fn evaluate(text: &str, values: [i64; 3]) -> i64 {
-    parse(text).unwrap_or_else(|error| panic!("{text}: {error:?}")).evaluate(|name| values[name])
+    parse(text).unwrap_or_else(|error| panic!("{text}: {error:?}")).evaluate(|index| values[index])
 }
 
 #[test]
@@ -92,35 +93,37 @@ fn errors_report_message_and_position() {
 
 /// Generates an expression together with its independently computed value.
 fn expression_with_value() -> impl Strategy<Value = (String, i64)> {
-    let leaf = any::<i64>().prop_map(|number| match number {
+    let any_number = any::<i64>().prop_map(|number| match number {
         i64::MIN => ("(-9223372036854775807 - 1)".to_owned(), number),
         0.. => (number.to_string(), number),
         _ => (format!("({number})"), number),
     });
-    let small = (-3..4_i64).prop_map(|number| (format!("({number})"), number));
-    prop_oneof![leaf, small].prop_recursive(6, 60, 3, |inner| {
+    let small_number = (-3..4_i64).prop_map(|number| (format!("({number})"), number));
+    prop_oneof![any_number, small_number].prop_recursive(6, 60, 3, |inner| {
         let saturate = |number: i128| number.clamp(i64::MIN.into(), i64::MAX.into()) as i64;
         let binary = (inner.clone(), inner.clone(), 0..8_u32);
         let conditional = (inner.clone(), inner.clone(), inner);
         prop_oneof![
-            binary.prop_map(move |((left, a), (right, b), operator)| {
-                let (x, y) = (i128::from(a), i128::from(b));
-                let (symbol, result) = match operator {
-                    0 => ("+", saturate(x + y)),
-                    1 => ("-", saturate(x - y)),
-                    2 => ("*", saturate(x * y)),
-                    3 if y != 0 => ("/", saturate(x / y)),
-                    4 if y != 0 => ("%", saturate(x % y)),
-                    5 => ("<=", i64::from(a <= b)),
-                    6 => ("and", i64::from(a != 0 && b != 0)),
-                    _ => ("==", i64::from(a == b)),
+            binary.prop_map(move |((left, left_value), (right, right_value), operator_index)| {
+                let (wide_left, wide_right) = (i128::from(left_value), i128::from(right_value));
+                let (symbol, result) = match operator_index {
+                    0 => ("+", saturate(wide_left + wide_right)),
+                    1 => ("-", saturate(wide_left - wide_right)),
+                    2 => ("*", saturate(wide_left * wide_right)),
+                    3 if wide_right != 0 => ("/", saturate(wide_left / wide_right)),
+                    4 if wide_right != 0 => ("%", saturate(wide_left % wide_right)),
+                    5 => ("<=", i64::from(left_value <= right_value)),
+                    6 => ("and", i64::from(left_value != 0 && right_value != 0)),
+                    _ => ("==", i64::from(left_value == right_value)),
                 };
                 (format!("({left} {symbol} {right})"), result)
             }),
-            conditional.prop_map(|((condition, c), (then, a), (otherwise, b))| {
-                let text = format!("(if {condition} then {then} else {otherwise})");
-                (text, if c == 0 { b } else { a })
-            }),
+            conditional.prop_map(
+                |((condition, condition_value), (then, then_value), (otherwise, else_value))| {
+                    let text = format!("(if {condition} then {then} else {otherwise})");
+                    (text, if condition_value == 0 { else_value } else { then_value })
+                }
+            ),
         ]
     })
 }
@@ -138,7 +141,7 @@ proptest! {
     ) {
         match parse(&text) {
             Ok(expression) => {
-                expression.evaluate(|name| values[name]);
+                expression.evaluate(|index| values[index]);
             }
             Err(ExpressionError::UnknownVariable(range) | ExpressionError::Syntax(range, _)) => {
                 prop_assert!(text.get(range).is_some());

@@ -1,5 +1,5 @@
-//! Incoming faxes in the pool, which are stored on any disk with space and decoded by any
-//! processor.
+//! Incoming faxes in the `ideal-pool` policy, which runs all servers as one pool. A fax is stored
+//! on any disk with space and decoded by any image processor.
 
 use super::job::{ImageDelivery, InboundFax, InboundPhase, JobTask, PoolJob};
 use super::{DispatcherStep, Outbox};
@@ -17,30 +17,24 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     pub(super) fn on_ringing(&mut self, server_id: ServerId, id: JobId, terminal: TerminalId) {
         let phase = InboundPhase::Receiving(server_id);
         let task = JobTask::Receive(InboundFax { phase, delivery: ImageDelivery::NotRequested });
-        let handling = JobOptions::PLAIN;
+        let options = JobOptions::PLAIN;
         self.pool.jobs.insert(
             id,
-            PoolJob {
-                id,
-                terminal,
-                options: handling,
-                timer_server: None,
-                stored_at: server_id,
-                task,
-            },
+            PoolJob { id, terminal, options, timer_server: None, stored_at: server_id, task },
         );
         self.pool.receiving.insert(id, server_id);
         self.put(server_id, Output::Answer(id));
     }
 
-    /// Stores a page on the disk that has the earlier pages, or on one with space for all of them.
+    /// Asks the driver to store and confirm a page. The driver uses the disk that has the earlier
+    /// pages, or one with space for all of them.
     pub(super) fn on_page(&mut self, server_id: ServerId, id: JobId) {
         if self.inbound(id).is_some() {
             self.put(server_id, Output::Store { job: id, confirm: true });
         }
     }
 
-    /// Retries storing the pending pages after disk space has been freed.
+    /// Retries storing the pending pages, those that did not fit, after disk space has been freed.
     pub(super) fn retry_pending_pages(&mut self) {
         for (id, server) in self.pool.receiving.clone() {
             self.put(server, Output::Store { job: id, confirm: true });
@@ -65,12 +59,12 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     /// Notifies the terminal of a received fax (message **e**), through any server that is up.
     pub(super) fn notify_received(&mut self, id: JobId) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let (contact, terminal) = (self.pool.contact_server(job.terminal), job.terminal);
+        let (contact_server, terminal) = (self.pool.contact_server(job.terminal), job.terminal);
         if let Some(inbound) = self.inbound(id) {
-            inbound.phase = InboundPhase::Notifying(contact);
+            inbound.phase = InboundPhase::Notifying(contact_server);
             self.pool.receiving.remove(&id);
         }
-        if let Some(server) = contact {
+        if let Some(server) = contact_server {
             self.put(server, Output::notify_received(terminal, id));
         }
     }
@@ -89,7 +83,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Handles the terminal's acknowledgement of a result or of a received fax.
+    /// Handles the terminal's acknowledgement of a notification. A received fax then waits to be
+    /// retrieved, and an outgoing fax is deleted, because its result has arrived.
     pub(super) fn on_notification_acknowledged(&mut self, id: JobId) {
         match self.inbound(id) {
             Some(inbound) => inbound.phase = InboundPhase::Notified,

@@ -1,4 +1,5 @@
-//! The state of a job in the pool: where its document is stored and what it is waiting for.
+//! The state of a job under the `ideal-pool` policy, which runs all servers as one pool: where the
+//! job's document is stored and what the job is waiting for.
 
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{CallResult, FailedAttempts, JobOptions};
@@ -17,7 +18,8 @@ pub(super) struct PoolJob {
 }
 
 impl PoolJob {
-    /// Returns the job's sort key in the dispatcher's queues.
+    /// Returns the job's sort key in the dispatcher's queues: its priority (lowest value first),
+    /// then its ID (oldest first).
     pub(super) const fn queue_key(&self) -> (u8, JobId) {
         (self.options.priority, self.id)
     }
@@ -33,10 +35,11 @@ pub(super) enum JobTask {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct OutboundFax {
     pub(super) to: FacsimileId,
-    /// The failed calls, excluding those that the pool itself caused.
+    /// The failed calls that count towards the retry limits: busy and unanswered ones. Dropped
+    /// calls are attributed to the pool, and do not count.
     pub(super) failures: FailedAttempts,
-    /// Whether the fax expired during a call.
-    pub(super) overdue: bool,
+    /// Whether the fax expired during a call. It then times out if that call fails.
+    pub(super) expired_during_call: bool,
     pub(super) phase: OutboundPhase,
 }
 

@@ -2,9 +2,9 @@
 //! as one pool. It is the idealised baseline for the other policies.
 //!
 //! Any idle line or image processor serves any waiting document, by priority and then by age.
-//! Documents move between disks instantly and at no cost, even just before a fault, because the
-//! dispatcher is warned an instant in advance. The dispatcher itself never fails. Only the pool's
-//! total capacity of lines, processors and disk space limits it, along with dropped calls.
+//! Documents move between disks instantly and at no cost. They can even escape a fault, because the
+//! dispatcher is warned an instant in advance. The dispatcher itself never fails. The pool is
+//! limited only by dropped calls and by its total capacity of lines, processors and disk space.
 //!
 //! - `job`: the state of each document.
 //! - `sending` and `inbound`: outgoing and incoming faxes.
@@ -28,14 +28,15 @@ use job::{JobTask, OutboundPhase, PoolJob};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Dispatcher {
     servers: Vec<PoolServer>,
-    /// The home server of each terminal, which it uses while that server is up.
+    /// The home server of each terminal, indexed by terminal ID. A terminal uses its home server
+    /// while that server is up.
     homes: Vec<ServerId>,
     jobs: BTreeMap<JobId, PoolJob>,
     /// The faxes currently being received, each with the server that answered the call.
     receiving: BTreeMap<JobId, ServerId>,
-    /// Jobs waiting for an image processor, by priority.
+    /// Jobs waiting for an image processor to encode or decode them, as (priority, job).
     conversion_queue: BTreeSet<(u8, JobId)>,
-    /// Jobs waiting for a line, by priority. Non-empty only while all lines are busy.
+    /// Jobs waiting for a line, as (priority, job). Non-empty only while all lines are busy.
     line_queue: BTreeSet<(u8, JobId)>,
 }
 
@@ -57,7 +58,8 @@ struct PoolServer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum ProcessorHealth {
     Healthy,
-    /// The processor is slow, or has failed but has not been used since.
+    /// The dispatcher has been warned that the processor is about to slow down or fail, but no job
+    /// has failed on it since.
     Suspect,
     Failed,
 }
@@ -116,7 +118,7 @@ impl Protocol for Dispatcher {
 
 impl Dispatcher {
     fn new(setups: &[ServerSetup], homes: Vec<ServerId>) -> Self {
-        let server = |setup: &ServerSetup| PoolServer {
+        let new_server = |setup: &ServerSetup| PoolServer {
             retries: setup.retries,
             is_up: true,
             is_drained: false,
@@ -125,7 +127,7 @@ impl Dispatcher {
             converting: None,
         };
         Self {
-            servers: setups.iter().map(server).collect(),
+            servers: setups.iter().map(new_server).collect(),
             homes,
             jobs: BTreeMap::new(),
             receiving: BTreeMap::new(),
@@ -215,6 +217,7 @@ impl Dispatcher {
 }
 
 impl<O: Outbox> DispatcherStep<'_, O> {
+    /// Makes `server` execute `output`.
     fn put(&mut self, server: ServerId, output: Output) {
         self.out.act(DispatcherAction::At(server, output));
     }
@@ -279,16 +282,16 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         let health = [ProcessorHealth::Healthy, ProcessorHealth::Suspect]
             .into_iter()
             .find(|&health| any_with(health))?;
-        let idle = |server: &PoolServer| {
+        let is_candidate = |server: &PoolServer| {
             server.is_up && server.processor == health && server.converting.is_none()
         };
-        servers.iter().position(idle).map(ServerId::from)
+        servers.iter().position(is_candidate).map(ServerId::from)
     }
 
     fn on_converted(&mut self, server_id: ServerId, id: JobId) {
         self.pool.servers[server_id.index()].converting = None;
         match self.pool.jobs.get(&id).map(|job| &job.task) {
-            Some(JobTask::Send(sending)) if sending.phase == OutboundPhase::Encoding => {
+            Some(JobTask::Send(outbound)) if outbound.phase == OutboundPhase::Encoding => {
                 self.enqueue_for_line(id);
             }
             Some(JobTask::Receive(_)) => self.on_decoded(id),

@@ -1,5 +1,5 @@
-//! Server and disk failures in the pool: documents move to disks with space, and the remaining
-//! servers take over the failed server's work.
+//! Failures, repairs and drains under the `ideal-pool` policy, which runs all servers as one pool.
+//! Documents move to disks with space, and the remaining servers take over a failed server's work.
 
 use super::job::{
     ImageDelivery, InboundFax, InboundPhase, JobTask, OutboundFax, OutboundPhase, PoolJob,
@@ -9,13 +9,13 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallResult, Output, Part, Timer};
 
 impl<O: Outbox> DispatcherStep<'_, O> {
-    fn job_ids(&self, predicate: impl Fn(&PoolJob) -> bool) -> Vec<JobId> {
+    fn job_ids_where(&self, predicate: impl Fn(&PoolJob) -> bool) -> Vec<JobId> {
         self.pool.jobs.values().filter(|job| predicate(job)).map(|job| job.id).collect()
     }
 
     /// Moves all documents off the server `from`, as far as other disks have space.
     pub(super) fn evacuate(&mut self, from: ServerId) {
-        for job in self.job_ids(|job| job.stored_at == from) {
+        for job in self.job_ids_where(|job| job.stored_at == from) {
             self.out.act(DispatcherAction::Move { job, from });
         }
     }
@@ -33,7 +33,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
             }
             JobTask::Send(_) => false,
         };
-        for id in self.job_ids(is_being_delivered) {
+        for id in self.job_ids_where(is_being_delivered) {
             self.set_delivery(id, ImageDelivery::NotRequested);
         }
     }
@@ -52,11 +52,12 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Resumes a job whose document has moved or become accessible again.
+    /// Requeues a job that was waiting for an image processor or a line. Called when its document
+    /// has moved or become accessible again, or its conversion has failed.
     pub(super) fn resume(&mut self, id: JobId) {
         let is_converting = self.pool.servers.iter().any(|server| server.converting == Some(id));
         match self.pool.jobs.get(&id).map(|job| &job.task) {
-            Some(JobTask::Send(sending)) => match sending.phase {
+            Some(JobTask::Send(outbound)) => match outbound.phase {
                 OutboundPhase::Encoding if !is_converting => self.enqueue_conversion(id),
                 OutboundPhase::Ready => self.enqueue_for_line(id),
                 _ => {}
@@ -78,23 +79,23 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         if let Some(id) = server.converting.take() {
             self.enqueue_conversion(id);
         }
-        for id in self.job_ids(|_| true) {
+        for id in self.job_ids_where(|_| true) {
             self.fail_over(server_id, id);
         }
         self.assign_processors();
     }
 
     /// Reassigns the work that the server `server_id` was doing for a job. Calls need no handling
-    /// here, because they drop and report that themselves.
+    /// here, because the crash drops them and the driver reports that.
     fn fail_over(&mut self, server_id: ServerId, id: JobId) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
         if job.timer_server == Some(server_id) {
             self.arm_timers(id);
         }
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let contact = self.pool.contact_server(job.terminal);
+        let contact_server = self.pool.contact_server(job.terminal);
         match &job.task {
-            JobTask::Send(sending) => match sending.phase {
+            JobTask::Send(outbound) => match outbound.phase {
                 OutboundPhase::WaitingToRedial(worker) if worker == server_id => {
                     self.enqueue_for_line(id);
                 }
@@ -108,12 +109,14 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                 if phase == InboundPhase::Notifying(Some(server_id)) {
                     self.notify_received(id);
                 }
-                match (delivery, contact) {
-                    (ImageDelivery::Decoding(worker), Some(other)) if worker == server_id => {
-                        self.set_delivery(id, ImageDelivery::Decoding(other));
+                match (delivery, contact_server) {
+                    (ImageDelivery::Decoding(worker), Some(replacement)) if worker == server_id => {
+                        self.set_delivery(id, ImageDelivery::Decoding(replacement));
                     }
-                    (ImageDelivery::Transferring(worker), Some(other)) if worker == server_id => {
-                        self.deliver_image(id, other);
+                    (ImageDelivery::Transferring(worker), Some(replacement))
+                        if worker == server_id =>
+                    {
+                        self.deliver_image(id, replacement);
                     }
                     (ImageDelivery::Transferring(worker), None) if worker == server_id => {
                         self.set_delivery(id, ImageDelivery::NotRequested);
@@ -133,7 +136,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     /// Handles the restart of a server, whose stored documents become accessible again.
     pub(super) fn on_restarted(&mut self, server_id: ServerId) {
         self.pool.servers[server_id.index()].is_up = true;
-        for id in self.job_ids(|_| true) {
+        for id in self.job_ids_where(|_| true) {
             if self.pool.jobs[&id].timer_server.is_none() {
                 self.arm_timers(id);
             }
@@ -170,11 +173,11 @@ impl<O: Outbox> DispatcherStep<'_, O> {
             }
             Part::Storage => {
                 self.retry_pending_pages();
-                let drained = |(index, server): (usize, &super::PoolServer)| {
+                let id_if_drained = |(index, server): (usize, &super::PoolServer)| {
                     (server.is_up && server.is_drained).then(|| ServerId::from(index))
                 };
                 let servers = self.pool.servers.iter().enumerate();
-                for from in servers.filter_map(drained).collect::<Vec<_>>() {
+                for from in servers.filter_map(id_if_drained).collect::<Vec<_>>() {
                     self.evacuate(from);
                 }
             }
@@ -191,10 +194,10 @@ impl<O: Outbox> DispatcherStep<'_, O> {
 
     /// Handles a disk failure. The documents that could not be moved in time are lost.
     pub(super) fn on_storage_failed(&mut self, server_id: ServerId) {
-        for id in self.job_ids(|job| job.stored_at == server_id) {
+        for id in self.job_ids_where(|job| job.stored_at == server_id) {
             match &self.pool.jobs[&id].task {
-                JobTask::Send(sending) => {
-                    match sending.phase {
+                JobTask::Send(outbound) => {
+                    match outbound.phase {
                         OutboundPhase::Notifying(..) => continue,
                         OutboundPhase::Calling(worker) => self.put(worker, Output::HangUp(id)),
                         OutboundPhase::WaitingToRedial(worker) => {

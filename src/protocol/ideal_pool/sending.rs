@@ -1,5 +1,5 @@
-//! Submission of documents by terminals, and outgoing faxes in the pool, which are encoded by any
-//! processor and sent on any line.
+//! Submissions by terminals and outgoing faxes under the `ideal-pool` policy, which runs all
+//! servers as one pool. A fax is encoded by any image processor and sent on any line.
 
 use super::job::{
     ImageDelivery, InboundFax, InboundPhase, JobTask, OutboundFax, OutboundPhase, PoolJob,
@@ -9,9 +9,9 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, CallResult, FailedAttempts, Header, Output, Request, Timer};
 
 impl<O: Outbox> DispatcherStep<'_, O> {
-    pub(super) fn sending(&mut self, id: JobId) -> Option<&mut OutboundFax> {
+    pub(super) fn outbound(&mut self, id: JobId) -> Option<&mut OutboundFax> {
         match self.pool.jobs.get_mut(&id) {
-            Some(PoolJob { task: JobTask::Send(sending), .. }) => Some(sending),
+            Some(PoolJob { task: JobTask::Send(outbound), .. }) => Some(outbound),
             _ => None,
         }
     }
@@ -34,7 +34,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                 JobTask::Send(OutboundFax {
                     to,
                     failures: FailedAttempts::default(),
-                    overdue: false,
+                    expired_during_call: false,
                     phase,
                 })
             }
@@ -66,14 +66,13 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     /// Arms the job's send-time and expiry timers on a server that is up.
     pub(super) fn arm_timers(&mut self, id: JobId) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let (timer_server, on_expired) =
-            (self.pool.contact_server(job.terminal), job.options.expires);
+        let (timer_server, expires) = (self.pool.contact_server(job.terminal), job.options.expires);
         let is_deferred =
             matches!(&job.task, JobTask::Send(it) if it.phase == OutboundPhase::Deferred);
         if let Some(job) = self.pool.jobs.get_mut(&id) {
             job.timer_server = timer_server;
         }
-        if let (Some(server), true) = (timer_server, on_expired) {
+        if let (Some(server), true) = (timer_server, expires) {
             self.put(server, Output::Await(Timer::Expiry(id)));
         }
         if let (Some(server), true) = (timer_server, is_deferred) {
@@ -87,9 +86,9 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         let Some(job) = self.pool.jobs.get_mut(&id) else { return };
         let (stored_at, timer_server) = (job.stored_at, job.timer_server);
         match &mut job.task {
-            JobTask::Send(sending) => {
-                match sending.phase {
-                    OutboundPhase::Calling(_) => return sending.overdue = true,
+            JobTask::Send(outbound) => {
+                match outbound.phase {
+                    OutboundPhase::Calling(_) => return outbound.expired_during_call = true,
                     OutboundPhase::Notifying(..) => return,
                     OutboundPhase::WaitingToRedial(server) => {
                         self.put(server, Output::Disarm(Timer::Redial(id)));
@@ -113,8 +112,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
 
     /// Queues an encoded fax for the next line, for its first attempt or a retry.
     pub(super) fn enqueue_for_line(&mut self, id: JobId) {
-        let Some(sending) = self.sending(id) else { return };
-        sending.phase = OutboundPhase::Ready;
+        let Some(outbound) = self.outbound(id) else { return };
+        outbound.phase = OutboundPhase::Ready;
         let job = &self.pool.jobs[&id];
         if self.pool.is_accessible(job) {
             self.pool.line_queue.insert(job.queue_key());
@@ -146,18 +145,19 @@ impl<O: Outbox> DispatcherStep<'_, O> {
 
     fn dial(&mut self, server: ServerId, id: JobId) {
         self.dequeue(id);
-        let Some(sending) = self.sending(id) else { return };
-        sending.phase = OutboundPhase::Calling(server);
-        let to = sending.to;
+        let Some(outbound) = self.outbound(id) else { return };
+        outbound.phase = OutboundPhase::Calling(server);
+        let to = outbound.to;
         self.put(server, Output::Dial { job: id, to });
     }
 
     /// Gives a newly idle line to the first queued fax.
     pub(super) fn on_line_idle(&mut self, server: ServerId) {
-        let first = self.pool.line_queue.first().map(|&(_, id)| id);
+        let first_queued = self.pool.line_queue.first().map(|&(_, id)| id);
         let state = &mut self.pool.servers[server.index()];
-        state.may_have_line = first.is_none();
-        if let Some(id) = first
+        // If a fax is queued, it takes this line, so none remains idle.
+        state.may_have_line = first_queued.is_none();
+        if let Some(id) = first_queued
             && state.is_up
             && !state.is_drained
         {
@@ -165,19 +165,19 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Handles the end of an outgoing call. A dropped call is attributed to the pool's own parts,
-    /// so it does not count as an attempt. If the last page had been sent, the fax counts as
-    /// delivered.
+    /// Handles the end of an outgoing call. A dropped call is blamed on the pool's own equipment,
+    /// so it does not count as an attempt. If the call dropped after the last page was sent, the
+    /// fax counts as delivered.
     pub(super) fn on_outgoing_call_ended(&mut self, server_id: ServerId, id: JobId, end: CallEnd) {
         if end == CallEnd::NotDialled {
             self.pool.servers[server_id.index()].may_have_line = false;
         }
-        let Some(sending) =
-            self.sending(id).filter(|it| it.phase == OutboundPhase::Calling(server_id))
+        let Some(outbound) =
+            self.outbound(id).filter(|it| it.phase == OutboundPhase::Calling(server_id))
         else {
             return;
         };
-        let overdue = sending.overdue;
+        let overdue = outbound.expired_during_call;
         match end {
             CallEnd::Complete | CallEnd::Unconfirmed => self.finish(id, CallResult::Sent),
             _ if overdue => self.finish(id, CallResult::TimedOut),
@@ -194,17 +194,17 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         let terminal = self.pool.jobs[&id].terminal;
         let home = self.pool.homes.get(terminal.index()).copied().unwrap_or(server_id);
         let retries = self.pool.servers[home.index()].retries;
-        let Some(sending) = self.sending(id) else { return };
-        let Some(span) = sending.failures.record(result, &retries) else {
+        let Some(outbound) = self.outbound(id) else { return };
+        let Some(retry_delay) = outbound.failures.record(result, &retries) else {
             return self.finish(id, result);
         };
-        sending.phase = OutboundPhase::WaitingToRedial(server_id);
-        self.put(server_id, Output::Arm { timer: Timer::Redial(id), span });
+        outbound.phase = OutboundPhase::WaitingToRedial(server_id);
+        self.put(server_id, Output::Arm { timer: Timer::Redial(id), span: retry_delay });
         self.arm_timers(id);
     }
 
     pub(super) fn on_redial_timer(&mut self, id: JobId) {
-        match self.sending(id).map(|sending| &mut sending.phase) {
+        match self.outbound(id).map(|outbound| &mut outbound.phase) {
             Some(OutboundPhase::WaitingToRedial(_)) => self.enqueue_for_line(id),
             Some(phase) if *phase == OutboundPhase::Deferred => {
                 *phase = OutboundPhase::Encoding;
@@ -224,11 +224,11 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     /// Notifies the terminal of the result, through any server that is up.
     pub(super) fn notify_result(&mut self, id: JobId, result: CallResult) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let (contact, terminal) = (self.pool.contact_server(job.terminal), job.terminal);
-        if let Some(sending) = self.sending(id) {
-            sending.phase = OutboundPhase::Notifying(contact, result);
+        let (contact_server, terminal) = (self.pool.contact_server(job.terminal), job.terminal);
+        if let Some(outbound) = self.outbound(id) {
+            outbound.phase = OutboundPhase::Notifying(contact_server, result);
         }
-        if let Some(server) = contact {
+        if let Some(server) = contact_server {
             self.put(server, Output::notify_result(terminal, id, result));
         }
     }

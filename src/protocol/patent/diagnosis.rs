@@ -1,5 +1,6 @@
-//! Internal state diagnosis (patent ref. 17): selects the parts to check and handles the result.
-//! The driver performs the actual check.
+//! Diagnosis, a server's check of which of its parts (disk, lines, modem, image processor) are
+//! usable. This module selects the parts to check and handles the result; the driver performs the
+//! actual check. The patent calls this component "internal state diagnosis" (reference numeral 17).
 
 use super::PatentStep;
 use crate::ids::JobId;
@@ -9,9 +10,11 @@ use crate::protocol::selection::{self, SelectionStrategy};
 use crate::protocol::spooler::FaxPhase;
 
 impl<O: Outbox> PatentStep<'_, O> {
-    /// Starts a diagnosis of the parts that `reason` requires.
+    /// Starts a diagnosis for a PSTN transfer or for a peer's request. Does nothing for any other
+    /// `reason`.
     pub(super) fn diagnose(&mut self, reason: DiagnosisReason) {
         let parts = match reason {
+            // A handover over the PSTN needs a line and the modem.
             DiagnosisReason::WayOf(_) => Parts::of(&[Part::Line, Part::Unit]),
             DiagnosisReason::Peer { about: topic, .. } => topic.required_parts(),
             DiagnosisReason::Job(_) | DiagnosisReason::Work | DiagnosisReason::State => return,
@@ -19,7 +22,8 @@ impl<O: Outbox> PatentStep<'_, O> {
         self.out.put(Output::Diagnose { parts, subject: reason });
     }
 
-    /// Dispatches the result of a diagnosis according to its `reason`.
+    /// Dispatches the result of a diagnosis according to its `reason`. A diagnosis for one of this
+    /// server's faxes goes to [`Self::on_job_diagnosed`] instead.
     pub(super) fn on_diagnosed(&mut self, reason: DiagnosisReason, diagnosis: DiagnosisResult) {
         match reason {
             DiagnosisReason::WayOf(job) => {
@@ -44,6 +48,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     /// Passes the result of a diagnosis for a fax to the spooler, unless the fax is forwarded to a
     /// cheaper peer.
     pub(super) fn on_job_diagnosed(&mut self, id: JobId, diagnosis: DiagnosisResult) {
+        // Only a custom selection strategy can use the document's size.
         let needs_size = self
             .rules
             .patent_settings()

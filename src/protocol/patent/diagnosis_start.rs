@@ -1,5 +1,6 @@
-//! Diagnosis start (patent ref. 20): a peer's request makes this server diagnose its own parts. An
-//! answer to a request never starts a diagnosis.
+//! Handles a peer's request by starting a diagnosis, a check of this server's own parts. An answer
+//! to a request never starts one. The patent calls this component "diagnosis start" (reference
+//! numeral 20).
 
 use super::PatentStep;
 use crate::ids::{JobId, ServerId};
@@ -16,14 +17,16 @@ impl<O: Outbox> PatentStep<'_, O> {
         job: JobId,
         round: HandoverId,
     ) {
-        // A conventional server has no component that receives such requests (patent ref. 19).
+        // Only the `patent` policy answers. A conventional server has no component that receives
+        // such requests (reference numeral 19 in the patent).
         if self.rules.patent_settings().is_some() {
             let topic = RequestTopic::Trouble(shortage);
             self.diagnose(DiagnosisReason::Peer { asker: requester, about: topic, job, round });
         }
     }
 
-    /// Handles a peer's request to call this server over the PSTN (message **n** of embodiment 4).
+    /// Handles a peer's request to call this server over the PSTN (message **n** in the patent's
+    /// embodiment 4).
     pub(super) fn on_line_request(&mut self, requester: ServerId, job: JobId, round: HandoverId) {
         if self.rules.patent_settings().is_some() {
             self.diagnose(DiagnosisReason::Peer {

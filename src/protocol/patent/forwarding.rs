@@ -1,5 +1,5 @@
-//! Load sharing as in commercial products: a server that cannot send a fax forwards it to a peer
-//! without asking first.
+//! Load sharing as in commercial products: a server that cannot send a fax forwards it to a peer,
+//! the *helper*, without asking first.
 //!
 //! - `static-proxy` (like HylaFAX+ with a proxy) always forwards to the same peer.
 //! - `ordered-list` (like Zetafax with a server list) forwards to the first listed peer that
@@ -8,9 +8,9 @@
 //!   money, based on the peers' state reports. The server itself is a candidate as long as it can
 //!   send.
 //!
-//! The sender learns of a refusal if the peer is down, or has no idle line and a full queue. If the
-//! peer crashes while holding the fax, the sender waits for it to restart. A full disk never causes
-//! forwarding.
+//! Forwarding fails, and the sender learns of that, if the peer is down, or has no idle line and a
+//! full queue. If the peer crashes while holding the fax, the sender waits for it to restart. A
+//! full disk never causes forwarding.
 
 use super::PatentStep;
 use super::sharing::Fax;
@@ -28,8 +28,8 @@ impl<O: Outbox> PatentStep<'_, O> {
         self.rules.forward_without_asking()
     }
 
-    /// Forwards a fax that lacks the part `shortage`, if the policy has a peer for it. Returns
-    /// whether the fax was forwarded.
+    /// Forwards a fax for which the local part `shortage` is unusable, if the policy has a peer for
+    /// it. Returns whether the fax was forwarded.
     pub(super) fn try_forward(&mut self, id: JobId, shortage: Part) -> bool {
         let helper = match self.rules {
             Rules::StaticProxy => self.server.setup.proxy,
@@ -51,8 +51,8 @@ impl<O: Outbox> PatentStep<'_, O> {
     }
 
     /// Estimates the cost of sending from `peer`: the handover time, plus the wait for a line, plus
-    /// the call cost. Returns `None` if the peer has not reported its state, has no working line or
-    /// lacks one of `required_parts`.
+    /// the call cost, which is expressed as a delay. Returns `None` if the peer has not reported
+    /// its state, has no working line or lacks one of `required_parts`.
     fn estimate_cost(
         &self,
         settings: &RankedSettings,
@@ -67,9 +67,10 @@ impl<O: Outbox> PatentStep<'_, O> {
         can_send.then(|| settings.hand_over_time + wait + state.call_cost)
     }
 
-    /// Returns the lowest cost among the peers, and the first peer with that cost.
+    /// Returns the lowest cost among the peers, and the first peer with that cost. Returns `None`
+    /// if no peer can send the fax, or if the fax is not outgoing (it has no destination `to`).
     fn cheapest_peer(&mut self, settings: &RankedSettings, id: JobId) -> Option<(Span, ServerId)> {
-        let is_encoded = self.fax(id).filter(|fax| fax.to.is_some())?.encoded;
+        let is_encoded = self.fax(id).filter(|fax| fax.destination.is_some())?.encoded;
         // An idle line is not required, because the fax can queue for one.
         let required_parts = Parts::of(&[Part::Unit]);
         let required_parts =
@@ -80,11 +81,12 @@ impl<O: Outbox> PatentStep<'_, O> {
         costs.min_by_key(|&(cost, _)| cost)
     }
 
-    /// Forwards the document unchanged to `helper`. Returns `false` unless it is an outgoing fax of
-    /// one of this server's own clients.
+    /// Forwards the document unchanged to `helper`. Does nothing and returns `false` unless it is
+    /// an outgoing fax of one of this server's own clients. `shortage` is the unusable part, or
+    /// `None` if the helper is merely cheaper.
     fn forward_to(&mut self, id: JobId, helper: ServerId, shortage: Option<Part>) -> bool {
         let Some(fax) = self.server.spooler.faxes.get_mut(id) else { return false };
-        if fax.to.is_none() || fax.requester.is_some() {
+        if fax.destination.is_none() || fax.requester.is_some() {
             return false;
         }
         self.server.last_round += 1;
@@ -100,14 +102,14 @@ impl<O: Outbox> PatentStep<'_, O> {
     /// own parts.
     pub(super) fn on_forward_failed(&mut self, id: JobId, helper: ServerId) {
         let is_at_helper =
-            |fax: &&mut Fax| fax.to.is_some() && fax.location == FaxLocation::At(helper);
+            |fax: &&mut Fax| fax.destination.is_some() && fax.location == FaxLocation::At(helper);
         let Some(fax) = self.fax(id).filter(is_at_helper) else { return };
-        let (shortage, overdue, stored) = (fax.sharing.forwarded_for, fax.overdue, fax.stored);
+        let (shortage, is_expired, stored) = (fax.sharing.forwarded_for, fax.overdue, fax.stored);
         fax.location = FaxLocation::Local;
         if !stored {
             return self.spooler().finish(id, CallResult::StorageFailed);
         }
-        if overdue {
+        if is_expired {
             return self.spooler().finish(id, CallResult::TimedOut);
         }
         self.server.selector.clear_state(helper);

@@ -1,11 +1,12 @@
-//! LAN interface (patent ref. 61): diverts traffic to the PSTN while the LAN is congested.
+//! Diverts traffic to the PSTN while the LAN is congested. The patent calls this component the LAN
+//! interface (reference numeral 61).
 
 use super::PatentStep;
 use crate::protocol::interface::{Medium, Outbox};
 use crate::protocol::options::WhenCongested;
 
 impl<O: Outbox> PatentStep<'_, O> {
-    /// Returns the medium for control messages: diagnosis results and processing requests.
+    /// Returns the medium for control messages: requests to peers, and their answers.
     pub(super) fn control_medium(&self) -> Medium {
         match self.rules.patent_settings() {
             Some(settings) if settings.when_congested == WhenCongested::Everything => {

@@ -1,5 +1,10 @@
-//! Main control (patent ref. 59): passes inputs to the spooler, asks peers for help when the
-//! spooler lacks a part, and tracks the faxes that helpers hold.
+//! Passes inputs to the spooler, which does the local work on faxes, and asks the peers for help
+//! when the spooler reports a *shortage* (an unusable part). Also tracks the faxes held by
+//! *helpers*, the peers that took them over. The patent calls this component the main control
+//! (reference numeral 59).
+//!
+//! A fax is outgoing if it has a destination (`to`), and incoming otherwise. Bold letters name
+//! [messages](Message).
 
 use super::PatentStep;
 use super::sharing::InquiryStage;
@@ -14,18 +19,21 @@ impl<O: Outbox> PatentStep<'_, O> {
     /// Passes `input` to the spooler, and handles any shortage that it reports.
     pub(super) fn run_spooler(&mut self, input: Input) {
         let Some((id, shortage)) = self.spooler().handle_input(input) else { return };
-        let has_precheck = self.config.precheck != PrecheckPolicy::Never;
+        let diagnoses_before_sending = self.config.precheck != PrecheckPolicy::Never;
         let Some(fax) = self.fax(id) else { return };
         match shortage {
-            // The line was idle at the diagnosis but has since been taken. Start over, unless the
-            // peers have already been asked or have refused the fax; in that case queue it locally.
+            // A dial found no idle line, even if an earlier diagnosis did. Start over, so that the
+            // peers can be asked. Queue the fax locally instead if the policy makes no diagnosis,
+            // the fax came from a peer, or the peers have already been tried (its round number is
+            // not 0).
             Part::Line if fax.phase == FaxPhase::Calling => {
-                if has_precheck && fax.requester.is_none() && fax.sharing.round == 0 {
+                if diagnoses_before_sending && fax.requester.is_none() && fax.sharing.round == 0 {
                     self.spooler().start_sending(id);
                 } else {
                     self.queue_for_line(id);
                 }
             }
+            // The peers are already being asked for disk space.
             Part::Storage if fax.is_receiving() && fax.sharing.inquiry.is_some() => {}
             _ => self.on_shortage(id, shortage),
         }
@@ -41,12 +49,14 @@ impl<O: Outbox> PatentStep<'_, O> {
         }
     }
 
-    /// Continues without a helper: the fax waits for the local part `shortage`.
+    /// Continues without a helper although the local part `shortage` is unusable. The fax waits for
+    /// the image processor if that is the part. Otherwise it is sent, or announced to its terminal,
+    /// as usual.
     pub(super) fn continue_locally(&mut self, id: JobId, shortage: Part) {
         let Some(fax) = self.fax(id) else { return };
         if shortage == Part::Imaging {
             fax.phase = FaxPhase::WaitingForImaging;
-        } else if fax.to.is_some() {
+        } else if fax.destination.is_some() {
             // Encoding can proceed while the lines are busy, and a line may have become idle while
             // the peers were being asked. So the fax is queued only if dialling fails.
             self.spooler().send_locally(id);
@@ -73,7 +83,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     }
 
     /// Handles the repair of the image processor. Faxes that are still collecting offers because of
-    /// its failure cancel their requests and stay local.
+    /// its failure cancel their requests for help and stay local.
     pub(super) fn on_imaging_repaired(&mut self) {
         for fax in self.server.spooler.faxes.iter_mut() {
             let inquiry = fax.sharing.inquiry.as_ref();
@@ -88,8 +98,8 @@ impl<O: Outbox> PatentStep<'_, O> {
         self.run_spooler(Input::Usable(Part::Imaging));
     }
 
-    /// Recovers after a restart. The disk and the results in communication management (patent
-    /// ref. 60) survive, but open requests for help do not.
+    /// Recovers after a restart. The disk and the recorded results (the patent's "communication
+    /// management", reference numeral 60) survive, but open requests for help do not.
     pub(super) fn on_restarted(&mut self) {
         self.server.congested = false;
         self.server.selector = HelperSelector::default();
@@ -108,9 +118,13 @@ impl<O: Outbox> PatentStep<'_, O> {
             return;
         };
         fax.location = FaxLocation::At(helper);
-        let is_requested = fax.phase == FaxPhase::Converting;
+        let is_image_requested = fax.phase == FaxPhase::Converting;
         self.out.put(Output::Discard(id));
-        if is_requested { self.on_image_request(id) } else { self.spooler().notify_received(id) }
+        if is_image_requested {
+            self.on_image_request(id)
+        } else {
+            self.spooler().notify_received(id)
+        }
     }
 
     /// Handles an image request, sent by the terminal (message **f**) or forwarded by its server
@@ -119,7 +133,7 @@ impl<O: Outbox> PatentStep<'_, O> {
         let medium = self.control_medium();
         match self.fax(id) {
             Some(fax) if let FaxLocation::At(helper) = fax.location => {
-                if fax.to.is_none() && !fax.is_receiving() {
+                if fax.destination.is_none() && !fax.is_receiving() {
                     let message = Message::ForwardedRequest { job: id, terminal: fax.terminal };
                     self.out.put(Output::Send { to: Node::Server(helper), message, way: medium });
                 }
@@ -130,10 +144,9 @@ impl<O: Outbox> PatentStep<'_, O> {
 
     /// Removes a fax whose image the helper has delivered to the terminal (message **h**).
     pub(super) fn on_transfer_complete(&mut self, id: JobId) {
-        if self
-            .fax(id)
-            .is_some_and(|fax| fax.to.is_none() && matches!(fax.location, FaxLocation::At(_)))
-        {
+        if self.fax(id).is_some_and(|fax| {
+            fax.destination.is_none() && matches!(fax.location, FaxLocation::At(_))
+        }) {
             self.spooler().remove(id);
         }
     }
@@ -145,7 +158,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     pub(super) fn on_helper_result(&mut self, id: JobId, helper: ServerId, result: CallResult) {
         if self.forwards_without_asking() && result == CallResult::NoLine {
             self.on_forward_failed(id, helper);
-        } else if self.fax(id).is_some_and(|fax| fax.to.is_some()) {
+        } else if self.fax(id).is_some_and(|fax| fax.destination.is_some()) {
             self.spooler().finish(id, result);
         }
     }

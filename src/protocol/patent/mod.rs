@@ -1,11 +1,12 @@
-//! A literal implementation of the patent, including its gaps: the policies `conventional` (figures
-//! 6 and 7) and `patent` (embodiments 1 to 5, claims 1 to 5). `forwarding` adds the commercial
-//! products that forward faxes without asking.
+//! A literal implementation of the patent, including its gaps. It provides the policies
+//! `conventional` (the patent's figures 6 and 7) and `patent` (its embodiments 1 to 5 and claims 1
+//! to 5; [`Rules::Seed`] in code). `forwarding` adds the commercial products that forward faxes
+//! without asking.
 //!
-//! The [`spooler`] handles a server's own faxes. The submodules implement cooperation
-//! between servers and follow the patent's components, listed with their reference numerals:
-//! `diagnosis` (17), `notice` (18), `reception` (19), `diagnosis_start` (20), `main_control` (59)
-//! and `lan_interface` (61).
+//! The [`spooler`] does the work that needs no peers. The submodules implement cooperation between
+//! servers and follow the patent's components, listed with their reference numerals: `diagnosis`
+//! (17), `notice` (18), `reception` (19), `diagnosis_start` (20), `main_control` (59) and
+//! `lan_interface` (61).
 
 mod diagnosis;
 mod diagnosis_start;
@@ -40,9 +41,11 @@ pub(crate) struct PatentServer {
     spooler: Spooler<FaxSharing>,
     /// The latest congestion state reported by the LAN interface.
     congested: bool,
-    /// The last round number issued. Numbers are never reused.
+    /// The number of the latest round (a request for help, or a fax forwarded without asking).
+    /// Numbers are never reused.
     #[serde(rename = "round")]
     last_round: HandoverId,
+    /// The state of the strategy that selects a helper, the peer that takes a fax over.
     #[serde(rename = "memory")]
     selector: HelperSelector,
 }
@@ -153,7 +156,8 @@ impl Protocol for PatentServer {
 }
 
 /// Returns the spooler configuration for a policy. A `patent` server without peers skips the
-/// precheck, because it has nobody to ask.
+/// precheck (the diagnosis of its parts before it uses them), because it has nobody to ask for
+/// help.
 const fn spooler_config(rules: &Rules, has_peers: bool) -> &'static SpoolerConfig {
     const CONVENTIONAL: SpoolerConfig = SpoolerConfig {
         sends_accept: false,

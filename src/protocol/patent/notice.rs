@@ -1,5 +1,6 @@
-//! Internal information notice (patent ref. 18): asks the peers for help, collects their offers,
-//! and hands the document over to the selected helper.
+//! Asks the peers for help when a part of this server is unusable (a *shortage*), collects their
+//! offers, and hands the document over to the selected peer, the *helper*. One such request is a
+//! *round*. The patent calls this component "internal information notice" (reference numeral 18).
 //!
 //! The patent does not say which offer to accept. Here the requester waits until all peers have
 //! answered or the timeout fires, and takes the first positive answer to arrive, unless another
@@ -24,24 +25,25 @@ use crate::protocol::spooler::{FaxLocation, FaxPhase};
 use crate::units::Octets;
 
 impl<'a, O: Outbox> PatentStep<'a, O> {
-    /// Returns the settings for a request for help, or `None` if this job cannot make one. A
-    /// request requires the `patent` policy, at least one peer, and a job from one of the server's
-    /// own clients.
-    pub(super) fn request_settings(&mut self, id: JobId) -> Option<&'a PatentSettings> {
+    /// Returns the policy's settings if the peers may be asked for help with this job. That
+    /// requires the `patent` policy, at least one peer, and a job from one of the server's own
+    /// clients.
+    pub(super) fn settings_if_may_ask_peers(&mut self, id: JobId) -> Option<&'a PatentSettings> {
         let has_peers = !self.server.setup.peers.is_empty();
         let is_own_job = self.fax(id).is_some_and(|fax| fax.requester.is_none());
         let rules = self.rules;
         rules.patent_settings().filter(|_| has_peers && is_own_job)
     }
 
-    /// Handles a job that lacks the part `shortage`: asks the peers if possible, and otherwise
-    /// forwards the job or waits for the local part.
+    /// Handles a job for which the part `shortage` is unusable: asks the peers if possible, and
+    /// otherwise forwards the job or waits for the local part. A job that only lacks a line stays
+    /// local while the queue is shorter than `waiting_threshold`.
     pub(super) fn on_shortage(&mut self, id: JobId, shortage: Part) {
-        let Some(settings) = self.request_settings(id) else {
+        let Some(settings) = self.settings_if_may_ask_peers(id) else {
             return match shortage {
                 _ if self.try_forward(id, shortage) => {}
-                // No peer takes the fax. The diagnosis is fresh, so queue the fax without trying to
-                // dial.
+                // No peer takes the fax. The line or modem has only just been found unusable, so
+                // dialling would fail. Queue the fax at once.
                 Part::Line | Part::Unit
                     if self.forwards_without_asking()
                         && self.fax(id).is_some_and(|fax| fax.encoded) =>
@@ -52,7 +54,8 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
             };
         };
         if shortage == Part::Line && self.is_queue_shorter_than(settings.waiting_threshold) {
-            // The diagnosis is fresh, so queue an encoded fax without trying to dial.
+            // The lines have only just been found busy, so dialling would fail. Queue the fax at
+            // once if it is already encoded.
             return if self.fax(id).is_some_and(|fax| fax.encoded) {
                 self.queue_for_line(id);
             } else {
@@ -61,9 +64,10 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         }
         let peers = Peers::from_slice(&self.server.setup.peers);
         let PatentServer { selector, .. } = &*self.server;
-        let (asked, unasked) = selector.peers_to_ask(settings.choose, shortage, peers, self.out);
+        let (ask_now, unasked) = selector.peers_to_ask(settings.choose, shortage, peers, self.out);
         let Some(fax) = self.server.spooler.faxes.get_mut(id) else { return };
-        if fax.to.is_some() {
+        // Only an outgoing fax has a destination.
+        if fax.destination.is_some() {
             fax.phase = FaxPhase::Delegated;
         }
         self.server.last_round += 1;
@@ -73,7 +77,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         let queue_offers = SmallVec::new();
         let inquiry = Inquiry { shortage, stage, unasked, queue_offers, awaited, answered, offers };
         fax.sharing.inquiry = Some(Box::new(inquiry));
-        self.ask_peers(id, asked);
+        self.ask_peers(id, ask_now);
     }
 
     fn is_queue_shorter_than(&self, threshold: u32) -> bool {
@@ -99,7 +103,8 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         }
     }
 
-    /// Sends the result of this server's diagnosis to the requester, and to no other peer.
+    /// Sends the result of this server's diagnosis (the check of its own parts) to the requester,
+    /// and to no other peer.
     pub(super) fn send_answer(
         &mut self,
         requester: ServerId,
@@ -112,8 +117,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         let message = match topic {
             RequestTopic::Trouble(shortage) => {
                 let free = self.capacity_for_answer(diagnosis);
-                let usable =
-                    usable || shortage == Part::Line && self.has_slot_below_threshold(&free);
+                let usable = usable || shortage == Part::Line && self.can_queue_peer_fax(&free);
                 Message::Answer { trouble: shortage, usable, job, round, free }
             }
             RequestTopic::LineUse => Message::LineUseAnswer { usable, job, round },
@@ -127,9 +131,9 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
     fn capacity_for_answer(&self, diagnosis: DiagnosisResult) -> FreeCapacity {
         let super::PatentServer { setup, spooler, .. } = &*self.server;
         let waiting = spooler.waiting_for_line.len() as u32;
-        let choose = self.rules.patent_settings().map(|settings| settings.choose);
-        let mut free = choose.map_or(diagnosis.free, |choose| {
-            choose.advertised_capacity(diagnosis.free, waiting as usize)
+        let strategy = self.rules.patent_settings().map(|settings| settings.choose);
+        let mut free = strategy.map_or(diagnosis.free, |strategy| {
+            strategy.advertised_capacity(diagnosis.free, waiting as usize)
         });
         if diagnosis.unusable == Parts::of(&[Part::Line]) {
             free.places =
@@ -137,7 +141,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
             if self
                 .rules
                 .patent_settings()
-                .is_some_and(|inquiry| inquiry.waits_at == WaitsAt::ShortestQueue)
+                .is_some_and(|settings| settings.waits_at == WaitsAt::ShortestQueue)
             {
                 free.waiting = waiting;
             }
@@ -145,8 +149,9 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         free
     }
 
-    /// Whether the queue is short enough for this server to take a fax as if a line were idle.
-    fn has_slot_below_threshold(&self, free: &FreeCapacity) -> bool {
+    /// Whether this server takes a peer's fax although no line is idle: its queue has a free slot
+    /// (`places`), and is shorter than `waiting_threshold`.
+    fn can_queue_peer_fax(&self, free: &FreeCapacity) -> bool {
         let threshold =
             self.rules.patent_settings().map_or(0, |settings| settings.waiting_threshold);
         free.places > 0 && self.is_queue_shorter_than(threshold)
@@ -160,21 +165,29 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
     fn select_remote_queue(&mut self, id: JobId) -> Option<(ServerId, FreeCapacity)> {
         let settings = self.rules.patent_settings()?;
         let PatentServer { spooler, selector, setup, .. } = &mut *self.server;
-        let local_length = spooler.waiting_for_line.len() as u32;
+        let local_queue_length = spooler.waiting_for_line.len() as u32;
         let FaxSharing { inquiry: Some(inquiry), size, .. } =
             &mut spooler.faxes.get_mut(id)?.sharing
         else {
             return None;
         };
-        let is_full = setup.waiting_room.is_some_and(|capacity| local_length >= capacity);
+        let is_full = setup.waiting_room.is_some_and(|capacity| local_queue_length >= capacity);
         let prefers_shortest = settings.waits_at == WaitsAt::ShortestQueue;
         let queue_offers = &mut inquiry.queue_offers;
-        queue_offers.retain(|(_, free)| is_full || prefers_shortest && free.waiting < local_length);
+        queue_offers
+            .retain(|(_, free)| is_full || prefers_shortest && free.waiting < local_queue_length);
         if queue_offers.is_empty() || inquiry.shortage != Part::Line {
             return None;
         }
-        let need = HelpRequest { shortage: Part::Line, size: *size };
-        selector.rank_offers(settings.choose, setup, need, queue_offers, |&offer| offer, self.out);
+        let request = HelpRequest { shortage: Part::Line, size: *size };
+        selector.rank_offers(
+            settings.choose,
+            setup,
+            request,
+            queue_offers,
+            |&offer| offer,
+            self.out,
+        );
         if prefers_shortest {
             queue_offers.stable_sort_by_key(|(_, free)| free.waiting);
         }
@@ -185,7 +198,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
     /// another round, are ignored.
     pub(super) fn on_answer(
         &mut self,
-        helper: ServerId,
+        responder: ServerId,
         shortage: Part,
         usable: bool,
         id: JobId,
@@ -196,19 +209,19 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
             return;
         };
         let Some(inquiry) = &mut fax.sharing.inquiry else { return };
-        let is_stale = inquiry.shortage != shortage || inquiry.answered.contains(&helper);
+        let is_stale = inquiry.shortage != shortage || inquiry.answered.contains(&responder);
         if is_stale || inquiry.stage != InquiryStage::Collecting {
             return;
         }
-        inquiry.answered.push(helper);
+        inquiry.answered.push(responder);
         // A peer that was asked earlier may answer while another one is awaited.
-        let was_awaited = inquiry.awaited.contains(&helper);
-        inquiry.awaited.retain(|peer| *peer != helper);
+        let was_awaited = inquiry.awaited.contains(&responder);
+        inquiry.awaited.retain(|peer| *peer != responder);
         let all_have_answered = was_awaited && inquiry.awaited.is_empty();
         if usable {
-            inquiry.offers.push((helper, free));
+            inquiry.offers.push((responder, free));
         } else if shortage == Part::Line && free.places > 0 {
-            inquiry.queue_offers.push((helper, free));
+            inquiry.queue_offers.push((responder, free));
         }
         if all_have_answered {
             self.out.put(Output::Disarm(Timer::Answers(id)));
@@ -236,9 +249,9 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         }
     }
 
-    /// Ranks the offers and starts the handover, or continues locally if there are none. An
-    /// outgoing document is encoded first (embodiment 2), unless the image processor is the
-    /// unusable part.
+    /// Ranks the offers and starts the handover. If there are no offers, tries to queue the job at
+    /// a peer, and failing that continues locally. An outgoing document is encoded before the
+    /// handover (the patent's embodiment 2), unless the image processor is the unusable part.
     fn conclude_round(&mut self, id: JobId) {
         let has_no_offers = self.inquiry(id).is_some_and(|inquiry| inquiry.offers.is_empty());
         let remote_queue = if has_no_offers { self.select_remote_queue(id) } else { None };
@@ -255,20 +268,22 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
             return self.continue_locally(id, shortage);
         }
         if let Some(settings) = self.rules.patent_settings() {
-            let need = HelpRequest { shortage: inquiry.shortage, size: fax.sharing.size };
+            let request = HelpRequest { shortage: inquiry.shortage, size: fax.sharing.size };
             let offers = &mut inquiry.offers;
-            selector.rank_offers(settings.choose, setup, need, offers, |&offer| offer, self.out);
+            selector.rank_offers(settings.choose, setup, request, offers, |&offer| offer, self.out);
         }
-        if fax.to.is_some() && !fax.encoded && inquiry.shortage != Part::Imaging {
+        if fax.destination.is_some() && !fax.encoded && inquiry.shortage != Part::Imaging {
             inquiry.stage = InquiryStage::Encoding;
+            // This only encodes the document. The inquiry's stage then leads to the handover
+            // instead of a call.
             self.spooler().send_locally(id);
         } else {
             self.choose_medium(id);
         }
     }
 
-    /// Hands the document over on the LAN or, if the LAN is congested, first checks whether this
-    /// server has a line for a PSTN transfer.
+    /// Hands the document over to the best offer (index 0) on the LAN. If the LAN is congested,
+    /// first checks whether this server has a line for a PSTN transfer.
     pub(super) fn choose_medium(&mut self, id: JobId) {
         if self.document_medium() == Medium::Lan {
             return self.hand_over(id, 0, Medium::Lan);
@@ -289,16 +304,17 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         if usable { self.ask_for_line(id, 0) } else { self.hand_over(id, 0, Medium::Lan) }
     }
 
-    /// Asks the peer at index `offer` for a line. Falls back to the LAN when no offer is left.
-    fn ask_for_line(&mut self, id: JobId, offer: usize) {
+    /// Asks the peer at `offer_index` in the ranked offers for a line. When no offer is left, hands
+    /// the document over to the best one on the LAN.
+    fn ask_for_line(&mut self, id: JobId, offer_index: usize) {
         let Some(settings) = self.rules.patent_settings() else { return };
         let Some(fax) = self.server.spooler.faxes.get_mut(id) else { return };
         let round = fax.sharing.round;
         let Some(inquiry) = &mut fax.sharing.inquiry else { return };
-        let Some(&(helper, _)) = inquiry.offers.get(offer) else {
+        let Some(&(helper, _)) = inquiry.offers.get(offer_index) else {
             return self.hand_over(id, 0, Medium::Lan);
         };
-        inquiry.stage = InquiryStage::RequestingLine { offer };
+        inquiry.stage = InquiryStage::RequestingLine { offer_index };
         self.out.put(Output::Arm { timer: Timer::LineUse(id), span: settings.answer_time });
         let medium = self.control_medium();
         let message = Message::LineUse { job: id, round };
@@ -313,45 +329,53 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         id: JobId,
         round: HandoverId,
     ) {
-        let Some(offer) = self.pending_line_request(id) else { return };
+        let Some(offer_index) = self.pending_line_request(id) else { return };
         let Some(fax) = self.fax(id).filter(|fax| fax.sharing.round == round) else {
             return;
         };
-        if fax.sharing.inquiry.as_ref().is_none_or(|inquiry| inquiry.offers[offer].0 != helper) {
+        if fax
+            .sharing
+            .inquiry
+            .as_ref()
+            .is_none_or(|inquiry| inquiry.offers[offer_index].0 != helper)
+        {
             return;
         }
         self.out.put(Output::Disarm(Timer::LineUse(id)));
         if usable {
-            self.hand_over(id, offer, Medium::Pstn);
+            self.hand_over(id, offer_index, Medium::Pstn);
         } else {
-            self.ask_for_line(id, offer + 1);
+            self.ask_for_line(id, offer_index + 1);
         }
     }
 
     /// Tries the next offer after a request for a line has timed out.
     pub(super) fn on_line_request_timeout(&mut self, id: JobId) {
-        if let Some(offer) = self.pending_line_request(id) {
-            self.ask_for_line(id, offer + 1);
+        if let Some(offer_index) = self.pending_line_request(id) {
+            self.ask_for_line(id, offer_index + 1);
         }
     }
 
     /// Returns the index of the offer whose peer is being asked for a line, if any.
     fn pending_line_request(&mut self, id: JobId) -> Option<usize> {
         match self.inquiry(id)?.stage {
-            InquiryStage::RequestingLine { offer } => Some(offer),
+            InquiryStage::RequestingLine { offer_index } => Some(offer_index),
             _ => None,
         }
     }
 
-    /// Sends the document and its processing request to the peer at index `offer`.
-    fn hand_over(&mut self, id: JobId, offer: usize, medium: Medium) {
+    /// Sends the document to the peer at `offer_index` in the ranked offers, with the request to
+    /// send or to store it.
+    fn hand_over(&mut self, id: JobId, offer_index: usize, medium: Medium) {
         let Some(fax) = self.server.spooler.faxes.get_mut(id) else { return };
         let Some(inquiry) = fax.sharing.inquiry.take() else { return };
-        let (helper, _) = inquiry.offers[offer];
+        let (helper, _) = inquiry.offers[offer_index];
         if let Some(settings) = self.rules.patent_settings() {
             self.server.selector.record_helper(settings.choose, helper);
         }
-        if fax.to.is_some() {
+        // An outgoing fax counts as handed over at once. An incoming one is in transit until the
+        // helper confirms it.
+        if fax.destination.is_some() {
             (fax.phase, fax.location) = (FaxPhase::Delegated, FaxLocation::At(helper));
         } else {
             fax.location = FaxLocation::MovingTo(helper);

@@ -1,5 +1,5 @@
-//! Message reception (patent ref. 19, "other-terminal information reception"): dispatches each
-//! message from a peer or terminal to its handler.
+//! Dispatches each message from a peer or terminal to its handler. The patent calls this component
+//! "other-terminal information reception" (reference numeral 19).
 
 use super::PatentStep;
 use super::sharing::Fax;
@@ -22,11 +22,11 @@ impl<O: Outbox> PatentStep<'_, O> {
 
     fn on_peer_message(&mut self, peer: ServerId, message: Message) {
         match message {
-            Message::Notice { trouble, job, round, .. } => {
-                self.on_help_request(peer, trouble, job, round);
+            Message::Notice { trouble: shortage, job, round, .. } => {
+                self.on_help_request(peer, shortage, job, round);
             }
-            Message::Answer { trouble, usable, job, round, free } => {
-                self.on_answer(peer, trouble, usable, job, round, free);
+            Message::Answer { trouble: shortage, usable, job, round, free } => {
+                self.on_answer(peer, shortage, usable, job, round, free);
             }
             Message::State(state) => self.server.selector.record_state(peer, state),
             Message::LineUse { job, round } => self.on_line_request(peer, job, round),
@@ -42,6 +42,7 @@ impl<O: Outbox> PatentStep<'_, O> {
             Message::ForwardedRequest { job, .. } => self.on_image_request(job),
             Message::TransferComplete { job, .. } => self.on_transfer_complete(job),
             Message::Result { job, result, .. } => self.on_helper_result(job, peer, result),
+            // Messages that pass only between a server and a terminal.
             Message::ImageReceived(_)
             | Message::ImageRequest(_)
             | Message::Search(_)

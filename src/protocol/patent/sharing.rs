@@ -1,5 +1,5 @@
 //! The load-sharing state of one fax: which peers are being asked for help, and which have offered
-//! it.
+//! it. The peer that takes the fax over is its *helper*.
 
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -18,21 +18,23 @@ pub(super) type Fax = spooler::SpooledFax<FaxSharing>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct FaxSharing {
-    /// The number of the latest round of requests, or 0 before the first.
+    /// The number of the latest round of asking the peers or forwarding to one, or 0 before the
+    /// first.
     pub(super) round: HandoverId,
     /// The round in progress, if any.
     pub(super) inquiry: Option<Box<Inquiry>>,
     /// The part that was unusable when the fax was last forwarded without asking.
     #[serde(rename = "given_for")]
     pub(super) forwarded_for: Option<Part>,
-    /// The document's size at the last diagnosis. Recorded only for custom policies, whose
-    /// expressions may use it.
+    /// The document's size at the last diagnosis. Recorded only under a custom selection strategy,
+    /// whose expression may use it.
     pub(super) size: Octets,
 }
 
 /// One round of asking the peers for help.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct Inquiry {
+    /// The part that is unusable on this server.
     #[serde(rename = "trouble")]
     pub(super) shortage: Part,
     pub(super) stage: InquiryStage,
@@ -55,17 +57,20 @@ pub(super) struct Inquiry {
 pub(super) enum InquiryStage {
     /// Waiting for the peers' answers.
     Collecting,
-    /// A helper has been found, and the document is being encoded before the handover (embodiment
-    /// 2).
+    /// A helper has been found, and the document is being encoded before the handover (the patent's
+    /// embodiment 2).
     #[serde(rename = "Coding")]
     Encoding,
     /// The LAN is congested, so the server is checking its own line and modem for a PSTN transfer.
     #[serde(rename = "DiagnosingWay")]
     CheckingOwnLine,
-    /// The peer at index `offer` in `offers` has been asked for a line (message **n** of embodiment
-    /// 4).
+    /// The peer at index `offer_index` in `offers` has been asked for a line (message **n** in the
+    /// patent's embodiment 4).
     #[serde(rename = "AskingLine")]
-    RequestingLine { offer: usize },
+    RequestingLine {
+        #[serde(rename = "offer")]
+        offer_index: usize,
+    },
 }
 
 impl spooler::SharingState for FaxSharing {
@@ -87,10 +92,13 @@ impl Fax {
     ///
     /// - A fax received from a peer stays here, and no help is requested for it.
     /// - The document is stored locally unless a helper has it.
-    /// - No request is open for an outgoing fax that a helper has.
+    /// - No request for help is open for an outgoing fax (one with a destination `to`) that a
+    ///   helper has.
     /// - A fax is encoded before it is dialled or queued for a line.
-    /// - A fax is delegated only while a request is open or a helper has it.
-    /// - A page is pending only while the fax is local; otherwise it is relayed.
+    /// - A fax is in the `Delegated` phase only while a request for help is open or a helper has
+    ///   it.
+    /// - A received page waits to be stored only while the fax is local; otherwise it is relayed to
+    ///   the helper.
     pub(super) fn invariant_violation(&self) -> Option<&'static str> {
         let has_inquiry = self.sharing.inquiry.is_some();
         let is_handed_over = self.location != FaxLocation::Local;
@@ -101,7 +109,7 @@ impl Fax {
             (self.requester.is_none() || !involves_peer, "a peer's fax is handed over again"),
             (self.stored || is_handed_over, "no server has the document"),
             (
-                self.to.is_none() || !(is_handed_over && has_inquiry),
+                self.destination.is_none() || !(is_handed_over && has_inquiry),
                 "peers are asked although a helper has the fax",
             ),
             (self.encoded || !must_be_encoded, "the fax is dialled before it is encoded"),

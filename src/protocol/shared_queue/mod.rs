@@ -4,11 +4,12 @@
 //! - `server` uploads submitted and received faxes to the queue, and fetches as many outgoing faxes
 //!   as it has idle lines.
 //! - `queue` assigns waiting faxes to servers, by priority and then by age. It also notifies
-//!   terminals of results and received faxes, and delivers their images.
+//!   terminals (the client PCs) of results and received faxes, and delivers the images of received
+//!   faxes.
 //!
 //! The queue monitors the servers' heartbeats and reassigns the work of a silent server. The queue
-//! itself has no standby, so its jobs wait while it is down. Its node ID follows those of the
-//! servers.
+//! itself has no standby, so its jobs wait while it is down. Its node ID is one higher than the
+//! last server's.
 
 mod queue;
 mod server;
@@ -89,10 +90,12 @@ impl Protocol for SharedQueueNode {
         ASSUMPTIONS
     }
 
+    /// Returns `None`, because the servers have no queues of their own.
     fn waiting_for_line(&self) -> Option<usize> {
         None
     }
 
+    /// Normalises the settings for the exhaustive search, which has no clock.
     fn timeless(_: SharedQueueSettings) -> SharedQueueSettings {
         let span = Span::from_secs(30);
         SharedQueueSettings { heartbeat: span, misses: 1, retry_after: span }
@@ -102,6 +105,7 @@ impl Protocol for SharedQueueNode {
         matches!(self, Self::Server(_)).then_some(HEARTBEAT)
     }
 
+    /// Whether a heartbeat from `peer` would do more than restart its silence timer.
     fn heeds(&self, peer: ServerId, _: &Message) -> bool {
         match self {
             Self::Server(_) => false,
@@ -109,7 +113,8 @@ impl Protocol for SharedQueueNode {
         }
     }
 
-    /// Resets only servers, because the queue never fails permanently.
+    /// Resets a server to its initial state. The queue is never reset, because it never fails
+    /// permanently.
     fn begin_anew(&mut self) {
         if let Self::Server(server) = self {
             server.reset();

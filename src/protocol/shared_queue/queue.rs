@@ -1,7 +1,10 @@
 //! The node that holds the shared queue and the document store.
 //!
-//! It keeps each document until the terminal has acknowledged the result or fetched the image. All
-//! its state is journalled, so a crash loses nothing.
+//! It keeps each document until the terminal (the client PC) has acknowledged the result or fetched
+//! the image. All its state is journalled, so a crash loses nothing.
+//!
+//! Each assignment of a job to a server has a unique number, its round, by which stale replies are
+//! recognised. Bold letters, as in "message **m**", are the patent's names for messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
@@ -22,9 +25,10 @@ use crate::units::Span;
 pub(crate) struct QueueNode {
     servers: Vec<ServerRecord>,
     jobs: BTreeMap<JobId, QueuedJob>,
-    /// Jobs waiting to be assigned to a server, by priority.
+    /// The jobs that are waiting to be assigned to a server, as `(priority, job)`. The first is
+    /// assigned next.
     waiting: BTreeSet<(u8, JobId)>,
-    /// The last round number issued. Each assignment of a job to a server gets a new one.
+    /// The last round number issued.
     #[serde(rename = "round")]
     last_round: HandoverId,
     /// Whether the node has been started before.
@@ -41,7 +45,7 @@ struct ServerRecord {
     free_lines: u32,
     /// The sequence number of the server's latest capacity report.
     #[serde(rename = "said")]
-    last_report: HandoverId,
+    last_report_number: HandoverId,
     #[serde(rename = "hearing")]
     liveness: Liveness,
 }
@@ -53,6 +57,7 @@ enum Liveness {
     Unknown,
     #[serde(rename = "Lives")]
     Alive,
+    /// The server has missed too many heartbeats, and is presumed dead.
     Silent,
 }
 
@@ -91,9 +96,11 @@ enum SendPhase {
         to: ServerId,
         round: HandoverId,
         #[serde(rename = "whole")]
+        /// Whether the server has received the whole document.
         transferred: bool,
     },
-    /// Waiting for the earliest send time, or for a retry after the given delay.
+    /// Waiting for the earliest send time (with a zero delay), or for a retry after the given
+    /// delay.
     #[serde(rename = "Redialling")]
     WaitingToDial(Span),
     /// The terminal is being notified of the result.
@@ -105,6 +112,7 @@ enum SendPhase {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct InboundJob {
     terminal: TerminalId,
+    /// Whether the fax has an expiry time.
     expires: bool,
     /// Whether the terminal has acknowledged the notification.
     #[serde(rename = "told")]
@@ -126,7 +134,7 @@ impl QueueNode {
         let server = |setup: &ServerSetup| ServerRecord {
             retries: setup.retries,
             free_lines: 0,
-            last_report: 0,
+            last_report_number: 0,
             liveness: Liveness::Unknown,
         };
         Self {
@@ -160,7 +168,7 @@ impl QueueNode {
     ) {
         visit(own_id, &mut self.last_round);
         for (index, server) in self.servers.iter_mut().enumerate() {
-            visit(index.into(), &mut server.last_report);
+            visit(index.into(), &mut server.last_report_number);
         }
         for job in self.jobs.values_mut() {
             if let QueuedJob::Send(OutboundJob {
@@ -209,7 +217,7 @@ impl<O: Outbox> QueueStep<'_, O> {
 
     fn on_message(&mut self, from: ServerId, message: Message) {
         match message {
-            Message::Image { job, request, header } => self.store(from, job, request, header),
+            Message::Image { job, request, header } => self.on_uploaded(from, job, request, header),
             Message::ForwardedRequest { job, .. } => self.on_image_request(from, job),
             Message::Search(terminal) => self.on_search(terminal),
             Message::Result { job, round, result } => self.on_result(from, job, round, result),
@@ -228,8 +236,8 @@ impl<O: Outbox> QueueStep<'_, O> {
 
     /// Stores and acknowledges a document that a server has uploaded. A duplicate is only
     /// acknowledged.
-    fn store(&mut self, from: ServerId, id: JobId, request: Request, header: Header) {
-        let Header { terminal, handling, .. } = header;
+    fn on_uploaded(&mut self, from: ServerId, id: JobId, request: Request, header: Header) {
+        let Header { terminal, handling: options, .. } = header;
         let confirmation = Message::ReceptionComplete { job: id, round: header.round };
         self.send(from, confirmation);
         if self.queue.jobs.contains_key(&id) {
@@ -238,7 +246,7 @@ impl<O: Outbox> QueueStep<'_, O> {
         let job = match request {
             Request::Send(to) => QueuedJob::Send(OutboundJob {
                 terminal,
-                options: handling,
+                options,
                 to,
                 home: from,
                 failures: FailedAttempts::default(),
@@ -247,7 +255,7 @@ impl<O: Outbox> QueueStep<'_, O> {
                 phase: SendPhase::Waiting,
             }),
             Request::Keep(_) => {
-                let expires = handling.expires;
+                let expires = options.expires;
                 QueuedJob::Receive(InboundJob {
                     terminal,
                     expires,
@@ -259,7 +267,7 @@ impl<O: Outbox> QueueStep<'_, O> {
         self.queue.jobs.insert(id, job);
         self.arm_expiry_timer(id);
         match request {
-            Request::Send(_) if handling.deferred => self.defer(id),
+            Request::Send(_) if options.deferred => self.defer(id),
             Request::Send(_) => self.enqueue(id),
             Request::Keep(_) => self.out.put(Output::notify_received(terminal, id)),
         }
@@ -268,7 +276,7 @@ impl<O: Outbox> QueueStep<'_, O> {
     fn discard(&mut self, id: JobId) {
         self.dequeue(id);
         let expires = match self.queue.jobs.remove(&id) {
-            Some(QueuedJob::Send(sending)) => sending.options.expires,
+            Some(QueuedJob::Send(outbound)) => outbound.options.expires,
             Some(QueuedJob::Receive(inbound)) => inbound.expires,
             None => false,
         };
@@ -279,7 +287,8 @@ impl<O: Outbox> QueueStep<'_, O> {
     }
 
     fn dequeue(&mut self, id: JobId) {
-        if let Some(priority) = self.sending(id).map(|sending| sending.options.priority) {
+        if let Some(priority) = self.outbound_job_mut(id).map(|outbound| outbound.options.priority)
+        {
             self.queue.waiting.remove(&(priority, id));
         }
     }
@@ -287,7 +296,7 @@ impl<O: Outbox> QueueStep<'_, O> {
     /// Arms the expiry timer, if the job has an expiry time.
     fn arm_expiry_timer(&mut self, id: JobId) {
         let expires = match self.queue.jobs.get(&id) {
-            Some(QueuedJob::Send(sending)) => sending.options.expires,
+            Some(QueuedJob::Send(outbound)) => outbound.options.expires,
             Some(QueuedJob::Receive(inbound)) => inbound.expires,
             None => false,
         };
@@ -298,14 +307,15 @@ impl<O: Outbox> QueueStep<'_, O> {
 
     /// Holds a job until its earliest send time.
     fn defer(&mut self, id: JobId) {
-        if let Some(sending) = self.sending(id) {
-            sending.phase = SendPhase::WaitingToDial(Span::ZERO);
+        if let Some(outbound) = self.outbound_job_mut(id) {
+            outbound.phase = SendPhase::WaitingToDial(Span::ZERO);
             self.out.put(Output::Await(Timer::Redial(id)));
         }
     }
 
-    /// Handles the expiry of a job. If a server has the complete document, its call continues, and
-    /// the timer is rearmed if the job is returned. An image is kept while it is being delivered.
+    /// Handles the expiry of a job. A fax that a server already has in full is left to finish its
+    /// call; if the server returns it, the expiry timer is armed again. A received image is kept
+    /// while it is being delivered.
     fn on_expired(&mut self, id: JobId) {
         match self.queue.jobs.get(&id) {
             Some(QueuedJob::Send(OutboundJob {
@@ -331,9 +341,9 @@ impl<O: Outbox> QueueStep<'_, O> {
         }
     }
 
-    fn sending(&mut self, id: JobId) -> Option<&mut OutboundJob> {
+    fn outbound_job_mut(&mut self, id: JobId) -> Option<&mut OutboundJob> {
         match self.queue.jobs.get_mut(&id) {
-            Some(QueuedJob::Send(sending)) => Some(sending),
+            Some(QueuedJob::Send(outbound)) => Some(outbound),
             _ => None,
         }
     }
@@ -342,12 +352,12 @@ impl<O: Outbox> QueueStep<'_, O> {
 
     /// Queues a job for any server, including those that have failed to send it.
     fn enqueue(&mut self, id: JobId) {
-        let Some(sending) = self.sending(id) else { return };
-        if matches!(sending.phase, SendPhase::Waiting | SendPhase::WaitingToDial(_)) {
-            sending.phase = SendPhase::Waiting;
-            sending.options.deferred = false;
-            sending.failed_servers.clear();
-            let key = (sending.options.priority, id);
+        let Some(outbound) = self.outbound_job_mut(id) else { return };
+        if matches!(outbound.phase, SendPhase::Waiting | SendPhase::WaitingToDial(_)) {
+            outbound.phase = SendPhase::Waiting;
+            outbound.options.deferred = false;
+            outbound.failed_servers.clear();
+            let key = (outbound.options.priority, id);
             self.queue.waiting.insert(key);
             self.assign_waiting_jobs();
         }
@@ -369,8 +379,10 @@ impl<O: Outbox> QueueStep<'_, O> {
         }
     }
 
+    /// Returns the server with the most free lines among those that have not failed to send the
+    /// job. Ties go to the lowest ID.
     fn select_server(&mut self, id: JobId) -> Option<ServerId> {
-        let failed_servers = self.sending(id)?.failed_servers.clone();
+        let failed_servers = self.outbound_job_mut(id)?.failed_servers.clone();
         let servers = self.queue.servers.iter().enumerate();
         let candidates = servers.filter(|(index, server)| {
             server.free_lines > 0 && !failed_servers.contains(&ServerId::from(*index))
@@ -384,36 +396,37 @@ impl<O: Outbox> QueueStep<'_, O> {
         self.queue.servers[to.index()].free_lines -= 1;
         self.queue.last_round += 1;
         let round = self.queue.last_round;
-        let Some(sending) = self.sending(id) else { return };
-        sending.phase = SendPhase::Assigned { to, round, transferred: false };
-        let OutboundJob { terminal, options: handling, .. } = *sending;
-        let header = Header { round, handling, ..Header::of_client(terminal) };
-        let message = Message::Image { job: id, request: Request::Send(sending.to), header };
+        let Some(outbound) = self.outbound_job_mut(id) else { return };
+        outbound.phase = SendPhase::Assigned { to, round, transferred: false };
+        let OutboundJob { terminal, options, .. } = *outbound;
+        let header = Header { round, handling: options, ..Header::of_client(terminal) };
+        let message = Message::Image { job: id, request: Request::Send(outbound.to), header };
         self.out.put(Output::Disarm(Timer::Retry(id)));
         self.send(to, message);
     }
 
-    /// Handles a server's capacity report. The report does not account for assignments after
-    /// `taken`, which are still in transit. A report with an old sequence `number` is ignored.
+    /// Handles a server's report that it can take `lines` more faxes. The server had received the
+    /// assignments up to `last_received_round`, so later ones are still in transit and are
+    /// deducted. A report with an old `sequence_number` is ignored.
     fn on_capacity_report(
         &mut self,
         from: ServerId,
         lines: u32,
-        taken: HandoverId,
-        number: HandoverId,
+        last_received_round: HandoverId,
+        sequence_number: HandoverId,
     ) {
         if self.queue.servers[from.index()].liveness != Liveness::Alive {
             self.mark_alive(from);
         }
         let server = &mut self.queue.servers[from.index()];
-        if number <= server.last_report {
+        if sequence_number <= server.last_report_number {
             return;
         }
-        server.last_report = number;
+        server.last_report_number = sequence_number;
         let is_in_transit = |job: &&QueuedJob| match job {
             QueuedJob::Send(OutboundJob {
                 phase: SendPhase::Assigned { to, round, .. }, ..
-            }) => *to == from && *round > taken,
+            }) => *to == from && *round > last_received_round,
             _ => false,
         };
         let in_transit = self.queue.jobs.values().filter(is_in_transit).count() as u32;
@@ -434,34 +447,35 @@ impl<O: Outbox> QueueStep<'_, O> {
         if !is_complete {
             self.requeue(id, to);
         } else if let Some(OutboundJob { phase: SendPhase::Assigned { transferred, .. }, .. }) =
-            self.sending(id)
+            self.outbound_job_mut(id)
         {
             *transferred = true;
         }
     }
 
-    /// Requeues a job that the server `from` could not send. Other servers may try immediately, but
-    /// `from` only after the retry interval.
-    fn requeue(&mut self, id: JobId, from: ServerId) {
-        let span = self.settings.retry_after;
-        let Some(sending) = self.sending(id) else { return };
-        if !sending.is_stored {
+    /// Requeues a job that `failed_server` could not send. Other servers may try immediately, but
+    /// `failed_server` only after the retry interval. The job fails instead if the store has lost
+    /// its document.
+    fn requeue(&mut self, id: JobId, failed_server: ServerId) {
+        let retry_after = self.settings.retry_after;
+        let Some(outbound) = self.outbound_job_mut(id) else { return };
+        if !outbound.is_stored {
             return self.finish(id, CallResult::StorageFailed);
         }
-        sending.phase = SendPhase::Waiting;
-        sending.failed_servers.push(from);
-        let key = (sending.options.priority, id);
+        outbound.phase = SendPhase::Waiting;
+        outbound.failed_servers.push(failed_server);
+        let key = (outbound.options.priority, id);
         self.queue.waiting.insert(key);
-        self.out.put(Output::Arm { timer: Timer::Retry(id), span });
+        self.out.put(Output::Arm { timer: Timer::Retry(id), span: retry_after });
         self.arm_expiry_timer(id);
         self.assign_waiting_jobs();
     }
 
-    fn is_assigned_to(&mut self, id: JobId, from: ServerId, expected_round: HandoverId) -> bool {
-        let phase = self.sending(id).map(|sending| sending.phase);
+    fn is_assigned_to(&mut self, id: JobId, server: ServerId, expected_round: HandoverId) -> bool {
+        let phase = self.outbound_job_mut(id).map(|outbound| outbound.phase);
         matches!(
             phase,
-            Some(SendPhase::Assigned { to, round, .. }) if (to, round) == (from, expected_round)
+            Some(SendPhase::Assigned { to, round, .. }) if (to, round) == (server, expected_round)
         )
     }
 
@@ -479,8 +493,8 @@ impl<O: Outbox> QueueStep<'_, O> {
     fn on_result(&mut self, from: ServerId, id: JobId, round: HandoverId, result: CallResult) {
         self.send(from, Message::Acknowledged { job: id, round });
         let is_assignee = self.is_assigned_to(id, from, round);
-        let Some(sending) = self.sending(id) else { return };
-        let (phase, home) = (sending.phase, sending.home.index());
+        let Some(outbound) = self.outbound_job_mut(id) else { return };
+        let (phase, home) = (outbound.phase, outbound.home.index());
         if matches!(phase, SendPhase::Finished(_)) || !is_assignee && result != CallResult::Sent {
             return;
         }
@@ -493,11 +507,11 @@ impl<O: Outbox> QueueStep<'_, O> {
             return self.finish(id, result);
         }
         let retries = self.queue.servers[home].retries;
-        let Some(sending) = self.sending(id) else { return };
-        match sending.failures.record(result, &retries) {
+        let Some(outbound) = self.outbound_job_mut(id) else { return };
+        match outbound.failures.record(result, &retries) {
             None => self.finish(id, result),
-            Some(span) if sending.is_stored => {
-                sending.phase = SendPhase::WaitingToDial(span);
+            Some(span) if outbound.is_stored => {
+                outbound.phase = SendPhase::WaitingToDial(span);
                 self.out.put(Output::Arm { timer: Timer::Redial(id), span });
                 self.arm_expiry_timer(id);
             }
@@ -509,8 +523,8 @@ impl<O: Outbox> QueueStep<'_, O> {
     /// the terminal acknowledges.
     fn finish(&mut self, id: JobId, result: CallResult) {
         self.dequeue(id);
-        let Some(sending) = self.sending(id) else { return };
-        sending.phase = SendPhase::Finished(result);
+        let Some(outbound) = self.outbound_job_mut(id) else { return };
+        outbound.phase = SendPhase::Finished(result);
         for timer in [Timer::Redial(id), Timer::Retry(id)] {
             self.out.put(Output::Disarm(timer));
         }
@@ -592,8 +606,8 @@ impl<O: Outbox> QueueStep<'_, O> {
     // Failures of servers and of the queue itself.
 
     fn mark_alive(&mut self, from: ServerId) {
-        let span = self.settings.silence_timeout();
-        self.out.put(Output::Arm { timer: Timer::Silence(from), span });
+        let timeout = self.settings.silence_timeout();
+        self.out.put(Output::Arm { timer: Timer::Silence(from), span: timeout });
         let server = &mut self.queue.servers[from.index()];
         if std::mem::replace(&mut server.liveness, Liveness::Alive) == Liveness::Silent {
             self.out.put(Output::Reach { peer: from, way: Some(Medium::Lan) });
@@ -601,14 +615,14 @@ impl<O: Outbox> QueueStep<'_, O> {
         }
     }
 
-    /// Handles missed heartbeats by reassigning the server's jobs, although it may already have
-    /// sent some of them.
+    /// Handles missed heartbeats by reassigning the server's jobs, although the server may already
+    /// have sent some of them.
     fn on_silence_timeout(&mut self, id: ServerId) {
         let Some(server) = self.queue.servers.get_mut(id.index()) else { return };
         server.liveness = Liveness::Silent;
         server.free_lines = 0;
         self.out.put(Output::Reach { peer: id, way: None });
-        let assigned = |(&job, state): (&JobId, &QueuedJob)| match state {
+        let id_if_assigned = |(&job, state): (&JobId, &QueuedJob)| match state {
             QueuedJob::Send(OutboundJob { phase: SendPhase::Assigned { to, .. }, .. })
                 if *to == id =>
             {
@@ -616,7 +630,7 @@ impl<O: Outbox> QueueStep<'_, O> {
             }
             _ => None,
         };
-        for job in self.queue.jobs.iter().filter_map(assigned).collect::<Vec<_>>() {
+        for job in self.queue.jobs.iter().filter_map(id_if_assigned).collect::<Vec<_>>() {
             self.out.put(Output::Abort { job, to: id });
             self.out.put(Output::InDoubt(job));
             self.requeue(job, id);
@@ -628,8 +642,8 @@ impl<O: Outbox> QueueStep<'_, O> {
     fn on_storage_failed(&mut self) {
         for id in self.queue.jobs.keys().copied().collect::<Vec<_>>() {
             match self.queue.jobs.get_mut(&id) {
-                Some(QueuedJob::Send(sending)) => match sending.phase {
-                    SendPhase::Assigned { transferred: true, .. } => sending.is_stored = false,
+                Some(QueuedJob::Send(outbound)) => match outbound.phase {
+                    SendPhase::Assigned { transferred: true, .. } => outbound.is_stored = false,
                     SendPhase::Finished(_) => {}
                     _ => self.finish(id, CallResult::StorageFailed),
                 },
@@ -643,22 +657,22 @@ impl<O: Outbox> QueueStep<'_, O> {
         for id in self.queue.jobs.keys().copied().collect::<Vec<_>>() {
             self.arm_expiry_timer(id);
             match self.queue.jobs.get_mut(&id) {
-                Some(QueuedJob::Send(sending)) => match sending.phase {
+                Some(QueuedJob::Send(outbound)) => match outbound.phase {
                     SendPhase::Assigned { transferred: true, .. } => {}
                     SendPhase::Assigned { .. } | SendPhase::Waiting => {
-                        sending.phase = SendPhase::Waiting;
-                        sending.failed_servers.clear();
-                        self.queue.waiting.insert((sending.options.priority, id));
+                        outbound.phase = SendPhase::Waiting;
+                        outbound.failed_servers.clear();
+                        self.queue.waiting.insert((outbound.options.priority, id));
                     }
-                    SendPhase::WaitingToDial(_) if sending.options.deferred => self.defer(id),
+                    SendPhase::WaitingToDial(_) if outbound.options.deferred => self.defer(id),
                     SendPhase::WaitingToDial(span) => {
                         self.out.put(Output::Arm { timer: Timer::Redial(id), span });
                     }
                     SendPhase::Finished(_) => self.notify_terminal(id),
                 },
                 Some(QueuedJob::Receive(inbound)) => {
-                    // The terminal may have received the image that was in transit. If so, it
-                    // reports that when it is notified again.
+                    // If an image was being delivered, notify the terminal again. The terminal may
+                    // already have received the image, and if so it reports that in reply.
                     inbound.notified &= inbound.requested_via.take().is_none();
                     self.notify_terminal(id);
                 }
@@ -673,11 +687,11 @@ impl<O: Outbox> QueueStep<'_, O> {
     /// Discards the stale capacities and asks every server for a new report. Servers that are down
     /// do not answer.
     fn poll_servers(&mut self) {
-        let span = self.settings.silence_timeout();
+        let timeout = self.settings.silence_timeout();
         for index in 0..self.queue.servers.len() {
             self.queue.servers[index].free_lines = 0;
             let id = ServerId::from(index);
-            self.out.put(Output::Arm { timer: Timer::Silence(id), span });
+            self.out.put(Output::Arm { timer: Timer::Silence(id), span: timeout });
             self.send(id, Message::QueueRuns);
         }
     }

@@ -1,6 +1,9 @@
 //! A fax server that works from the shared queue. It uploads submitted and received faxes to the
 //! queue's store, and fetches outgoing faxes from there. It never communicates with other fax
 //! servers.
+//!
+//! A round is the number that identifies one transfer of a job: an upload, or an assignment by the
+//! queue. A diagnosis is a check of the server's own parts, such as its disk and lines.
 
 use std::collections::BTreeMap;
 
@@ -19,12 +22,14 @@ use crate::protocol::{
 pub(crate) struct WorkerNode {
     queue: ServerId,
     jobs: BTreeMap<JobId, WorkerJob>,
-    /// The last number issued for an upload or a capacity report.
+    /// The last number issued as the round of an upload, or as the sequence number of a capacity
+    /// report.
     #[serde(rename = "round")]
     last_round: HandoverId,
-    /// The handover ID of the latest job received from the queue.
+    /// The round of the latest assignment received from the queue.
     #[serde(rename = "taken")]
     last_assignment: HandoverId,
+    /// Whether the server is being drained, and so takes no new jobs from the queue.
     is_drained: bool,
     /// Whether a diagnosis for a capacity report is in progress.
     #[serde(rename = "looks")]
@@ -42,6 +47,7 @@ enum WorkerJob {
         terminal: TerminalId,
         #[serde(rename = "is_last")]
         has_last_page: bool,
+        /// Whether a page has arrived that is not stored yet.
         #[serde(rename = "page_waits")]
         page_pending: bool,
     },
@@ -60,8 +66,8 @@ enum WorkerJob {
     Encoding { to: FacsimileId, round: HandoverId },
     /// Being sent to the fax machine.
     Calling { round: HandoverId },
-    /// Resend the call result until the queue acknowledges it. A `result` of `None` returns the job
-    /// to the queue.
+    /// The call `result` is being resent until the queue acknowledges it. A `result` of `None`
+    /// returns the job to the queue unsent.
     #[serde(rename = "Telling")]
     Reporting { round: HandoverId, result: Option<CallResult> },
 }
@@ -71,7 +77,8 @@ enum WorkerJob {
 enum UploadProgress {
     #[serde(rename = "Moving")]
     InTransit,
-    /// The transfer is complete, but the queue's confirmation (message **d**) is outstanding.
+    /// The transfer is complete, but the queue's confirmation (the patent's message **d**) is
+    /// outstanding.
     #[serde(rename = "Across")]
     Unconfirmed,
     /// The transfer failed and will be retried.
@@ -92,8 +99,8 @@ struct UploadInfo {
 impl UploadInfo {
     /// Describes a fax received from a fax machine.
     fn received(terminal: TerminalId) -> Self {
-        let (handling, request) = (JobOptions::PLAIN, Request::Keep(terminal));
-        Self { terminal, options: handling, request, is_submitted: false }
+        let (options, request) = (JobOptions::PLAIN, Request::Keep(terminal));
+        Self { terminal, options, request, is_submitted: false }
     }
 }
 
@@ -203,7 +210,7 @@ impl WorkerNode {
 }
 
 impl<O: Outbox> WorkerStep<'_, O> {
-    fn send(&mut self, message: Message) {
+    fn send_to_queue(&mut self, message: Message) {
         let to = Node::Server(self.server.queue);
         self.out.put(Output::Send { to, message, way: Medium::Lan });
     }
@@ -232,22 +239,29 @@ impl<O: Outbox> WorkerStep<'_, O> {
     /// Reports to the queue how many faxes this server can take, if that has changed.
     fn on_capacity_diagnosed(&mut self, diagnosis: &DiagnosisResult) {
         self.server.is_diagnosing = false;
-        let waiting = self.server.jobs.values().filter(|job| job.needs_line()).count() as u32;
+        let jobs_needing_line =
+            self.server.jobs.values().filter(|job| job.needs_line()).count() as u32;
         let can_work = diagnosis.unusable.is_empty() && !self.server.is_drained;
-        let lines = if can_work { diagnosis.free.lines.saturating_sub(waiting) } else { 0 };
+        let lines =
+            if can_work { diagnosis.free.lines.saturating_sub(jobs_needing_line) } else { 0 };
         if self.server.reported_lines.replace(lines) != Some(lines) {
             self.server.last_round += 1;
-            let (taken, number) = (self.server.last_assignment, self.server.last_round);
-            self.send(Message::CanTake { lines, taken, number });
+            let (last_assignment, sequence_number) =
+                (self.server.last_assignment, self.server.last_round);
+            self.send_to_queue(Message::CanTake {
+                lines,
+                taken: last_assignment,
+                number: sequence_number,
+            });
         }
     }
 
     fn on_part_usable(&mut self, part: Part) {
-        let with_pending_page = |(&id, job): (&JobId, &WorkerJob)| {
+        let id_if_page_pending = |(&id, job): (&JobId, &WorkerJob)| {
             matches!(job, WorkerJob::Receiving { page_pending: true, .. }).then_some(id)
         };
         if part == Part::Storage {
-            for id in self.server.jobs.iter().filter_map(with_pending_page).collect::<Vec<_>>() {
+            for id in self.server.jobs.iter().filter_map(id_if_page_pending).collect::<Vec<_>>() {
                 self.diagnose_storage(id);
             }
         }
@@ -261,10 +275,9 @@ impl<O: Outbox> WorkerStep<'_, O> {
         match message {
             Message::Image { job, request, header } => match self.server.jobs.get(&job) {
                 Some(WorkerJob::Uploading { .. }) | None => {
-                    let Header { terminal, handling, .. } = header;
-                    let document =
-                        UploadInfo { terminal, options: handling, request, is_submitted: true };
-                    if handling.expires {
+                    let Header { terminal, handling: options, .. } = header;
+                    let document = UploadInfo { terminal, options, request, is_submitted: true };
+                    if options.expires {
                         self.out.put(Output::Await(Timer::Expiry(job)));
                     }
                     self.upload(job, document);
@@ -277,8 +290,10 @@ impl<O: Outbox> WorkerStep<'_, O> {
                     }
                 }
             },
-            Message::ImageRequest(job) => self.send(Message::ForwardedRequest { job, terminal }),
-            Message::Search(_) => self.send(Message::Search(terminal)),
+            Message::ImageRequest(job) => {
+                self.send_to_queue(Message::ForwardedRequest { job, terminal })
+            }
+            Message::Search(_) => self.send_to_queue(Message::Search(terminal)),
             _ => {}
         }
     }
@@ -290,11 +305,11 @@ impl<O: Outbox> WorkerStep<'_, O> {
         self.check_capacity();
     }
 
-    fn on_page(&mut self, id: JobId, last: bool) {
+    fn on_page(&mut self, id: JobId, is_last: bool) {
         if let Some(WorkerJob::Receiving { has_last_page, page_pending, .. }) =
             self.server.jobs.get_mut(&id)
         {
-            (*has_last_page, *page_pending) = (last, true);
+            (*has_last_page, *page_pending) = (is_last, true);
             self.diagnose_storage(id);
         }
     }
@@ -323,16 +338,17 @@ impl<O: Outbox> WorkerStep<'_, O> {
             .insert(id, WorkerJob::Uploading { document, progress: UploadProgress::InTransit });
         self.out.put(Output::Disarm(Timer::Retry(id)));
         self.server.last_round += 1;
-        let UploadInfo { terminal, options: handling, request, .. } = document;
+        let UploadInfo { terminal, options, request, .. } = document;
         let (round, purpose) = (self.server.last_round, HandoverPurpose::Help);
-        let header = Header { round, purpose, handling, ..Header::of_client(terminal) };
-        self.send(Message::Image { job: id, request, header });
+        let header = Header { round, purpose, handling: options, ..Header::of_client(terminal) };
+        self.send_to_queue(Message::Image { job: id, request, header });
     }
 
     fn on_transfer_ended(&mut self, id: JobId, side: HandoverSide, is_complete: bool) {
         match (side, self.server.jobs.get_mut(&id)) {
-            // The queue confirms a complete upload. If it crashes first, it announces its restart,
-            // which triggers a retry.
+            // The queue will confirm a complete upload, so only a failed one needs the retry timer.
+            // If the queue crashes before it confirms, it announces its restart, which triggers a
+            // retry.
             (HandoverSide::Giver, Some(WorkerJob::Uploading { progress, .. })) => {
                 *progress =
                     if is_complete { UploadProgress::Unconfirmed } else { UploadProgress::Failed };
@@ -353,8 +369,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
         self.out.put(Output::Arm { timer: Timer::Retry(id), span });
     }
 
-    /// Handles the expiry of a document that is still being uploaded. The queue handles the expiry
-    /// of stored documents.
+    /// Handles the expiry of a document that is still being uploaded. Once the queue has stored a
+    /// document, the queue handles its expiry.
     fn on_expired(&mut self, id: JobId) {
         let Some(WorkerJob::Uploading { document, .. }) = self.server.jobs.get(&id) else { return };
         let (to, terminal) = (self.server.queue, document.terminal);
@@ -377,7 +393,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     }
 
     /// Completes an upload that the queue has stored, and notifies the submitting terminal. If the
-    /// confirmation was late, aborts the retry that is already in transit.
+    /// confirmation came so late that the upload is being repeated, aborts the repeat.
     fn complete_upload(&mut self, id: JobId) {
         if let Some(&WorkerJob::Uploading { document, progress }) = self.server.jobs.get(&id) {
             if document.is_submitted {
@@ -413,12 +429,13 @@ impl<O: Outbox> WorkerStep<'_, O> {
             Message::Void { job, round, side: HandoverSide::Giver } => {
                 self.on_job_withdrawn(job, round);
             }
-            Message::QueueRuns => self.on_queue_restarted(),
+            Message::QueueRuns => self.on_queue_poll(),
             _ => {}
         }
     }
 
-    /// Handles the start of a download from the queue's store.
+    /// Handles the start of a download from the queue's store. The download also proves that any
+    /// upload of the same job has succeeded.
     fn on_download_started(&mut self, id: JobId, round: HandoverId) {
         self.complete_upload(id);
         self.server.last_assignment = round;
@@ -430,8 +447,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
         }
     }
 
-    /// Whether the server is already working on the job. The queue assigns a job twice if it missed
-    /// the server's heartbeats.
+    /// Whether the server is already working on the job. The queue may assign the same job again if
+    /// it has missed the server's heartbeats.
     fn is_working_on(&self, id: JobId) -> bool {
         matches!(
             self.server.jobs.get(&id),
@@ -463,9 +480,9 @@ impl<O: Outbox> WorkerStep<'_, O> {
         }
     }
 
-    /// Handles the queue's restart by resending the messages that it may have missed while it was
-    /// down.
-    fn on_queue_restarted(&mut self) {
+    /// Handles the queue's request for a new capacity report, which it sends after a restart, for
+    /// example. Also resends the messages that the queue may have missed.
+    fn on_queue_poll(&mut self) {
         self.server.reported_lines = None;
         self.check_capacity();
         for id in self.server.jobs.keys().copied().collect::<Vec<_>>() {
@@ -542,7 +559,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
 
     fn report_result(&mut self, id: JobId, round: HandoverId, result: Option<CallResult>) {
         self.server.jobs.insert(id, WorkerJob::Reporting { round, result });
-        self.send(match result {
+        self.send_to_queue(match result {
             Some(result) => Message::Result { job: id, round, result },
             None => Message::Void { job: id, round, side: HandoverSide::Taker },
         });
@@ -551,8 +568,9 @@ impl<O: Outbox> WorkerStep<'_, O> {
 
     // Failures.
 
-    /// Handles the loss of all local documents. Terminals resubmit theirs and the queue still has
-    /// the outgoing jobs, but faxes received from fax machines are lost.
+    /// Handles the loss of all local documents. Terminals resubmit the faxes that were not accepted
+    /// yet, and the queue still has the outgoing jobs. Received faxes that were not uploaded yet
+    /// are lost.
     fn on_storage_failed(&mut self) {
         for (id, job) in self.server.jobs.clone() {
             match job {
@@ -576,7 +594,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     }
 
     /// Recovers after a restart. Terminals resubmit the documents that were not accepted. Outgoing
-    /// jobs are returned to the queue, even if the fax machine may have received them.
+    /// jobs are returned to the queue, even if the remote fax machine may have received them.
     fn on_restarted(&mut self) {
         self.server.is_diagnosing = false;
         self.server.reported_lines = None;

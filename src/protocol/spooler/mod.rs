@@ -1,9 +1,10 @@
-//! The spooler, which handles a server's own faxes: it accepts, encodes, dials, retries and
-//! notifies the client; it receives, stores and delivers; and it recovers after a crash.
+//! The spooler, which handles a server's own faxes. It accepts outgoing faxes, encodes them, dials,
+//! retries and notifies the client. It receives, stores and delivers incoming faxes. It also
+//! recovers both kinds after a crash.
 //!
 //! The `patent` module and [`FaxSpooler`](super::FaxSpooler) are built on it. It does not depend on
-//! how servers cooperate: [`SpoolerStep::handle_input`] returns any job that lacks a part, and the
-//! protocol finds a helper.
+//! how servers cooperate: [`SpoolerStep::handle_input`] returns any job that lacks a part, such as
+//! a line or disk space. The protocol then finds a helper, a peer that takes over the job.
 //!
 //! - `sending` handles outgoing faxes, and `receiving` incoming faxes.
 //! - `outages` handles restarts, disk failures and expiry.
@@ -53,8 +54,8 @@ pub(super) struct SpoolerConfig {
     pub(super) tolerates_lost_replies: bool,
 }
 
-/// Determines when the server diagnoses its own parts in advance, so that it can find a helper in
-/// time.
+/// Determines when the server diagnoses (checks) its own parts before it needs them, so that it can
+/// find a helper in time.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum PrecheckPolicy {
     /// No precheck, because no peer would be asked. A missing line is detected when dialling.
@@ -73,9 +74,11 @@ pub(super) enum NotifyPolicy {
     /// Only the results of outgoing faxes. Clients of a conventional server poll for received faxes
     /// (patent \[0007\]).
     ResultsOnly,
-    /// Results and received faxes, sent once: the patent defines no acknowledgement for them.
+    /// Results and received faxes. Each notification is sent once, because the patent defines no
+    /// acknowledgement for it.
     Once,
-    /// Results and received faxes, resent until acknowledged. The fax is kept until then.
+    /// Results and received faxes. Each notification is resent until it is acknowledged, and the
+    /// fax is kept until then.
     UntilAcknowledged,
 }
 
@@ -86,7 +89,8 @@ pub(super) enum ExpiryPolicy {
     /// call is the last attempt.
     ArmOnce,
     /// The timer is rearmed on every phase change, so an overdue fax expires in its next
-    /// interruptible phase. Timers are not disarmed; stale ones fire without effect.
+    /// interruptible phase. When a fax is removed, its timers stay armed and later fire without
+    /// effect.
     RearmEachPhase,
 }
 
@@ -114,8 +118,10 @@ pub(super) trait SharingState: Default {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct SpooledFax<H> {
     pub(super) id: JobId,
-    /// The destination of an outgoing fax, or `None` if the fax is for `terminal`.
-    pub(super) to: Option<FacsimileId>,
+    /// The destination of an outgoing fax, or `None` for an incoming fax, which is addressed to
+    /// `terminal`.
+    #[serde(rename = "to")]
+    pub(super) destination: Option<FacsimileId>,
     /// The terminal that submitted the fax or, for an incoming fax, its recipient.
     pub(super) terminal: TerminalId,
     /// The peer that handed the fax over, if any. Notifications go to that peer instead of the
@@ -160,10 +166,10 @@ pub(super) enum FaxPhase {
     /// The call is in progress.
     #[serde(rename = "Coming")]
     Receiving {
-        /// Whether the last page has arrived. The call continues until the sender hangs up.
+        /// Whether the last page has arrived. The call continues until the caller hangs up.
         #[serde(rename = "is_last")]
         has_last_page: bool,
-        /// Whether a page has arrived that is neither stored nor relayed yet.
+        /// Whether a page has arrived that is neither stored nor relayed to a helper yet.
         #[serde(rename = "page_waits")]
         page_pending: bool,
     },
@@ -182,6 +188,7 @@ pub(super) enum FaxPhase {
     /// terminal.
     #[serde(rename = "Coding")]
     Converting,
+    /// Waiting for the image processor to be repaired.
     WaitingForImaging,
 }
 
@@ -192,6 +199,7 @@ pub(super) enum FaxLocation {
     Local,
     /// An incoming fax is in transit to this helper, which will confirm complete reception.
     MovingTo(ServerId),
+    /// The fax has been handed over to this helper.
     At(ServerId),
 }
 
@@ -208,10 +216,10 @@ impl<H> JobEntry for SpooledFax<H> {
 }
 
 impl<H: SharingState> SpooledFax<H> {
-    fn new(id: JobId, to: Option<FacsimileId>, header: Header, phase: FaxPhase) -> Self {
+    fn new(id: JobId, destination: Option<FacsimileId>, header: Header, phase: FaxPhase) -> Self {
         Self {
             id,
-            to,
+            destination,
             terminal: header.terminal,
             requester: None,
             options: header.handling,
@@ -240,7 +248,7 @@ impl<H: SharingState> SpooledFax<H> {
 
     /// Returns the message that transfers this fax to a peer.
     pub(super) fn to_message(&self, round: HandoverId) -> Message {
-        let request = self.to.map_or(Request::Keep(self.terminal), Request::Send);
+        let request = self.destination.map_or(Request::Keep(self.terminal), Request::Send);
         let header = Header { round, handling: self.options, ..Header::of_client(self.terminal) };
         Message::document(self.id, request, self.encoded, header)
     }
@@ -253,9 +261,12 @@ impl<H: SharingState> SpooledFax<H> {
     /// Whether this is a completely received fax for one of the server's own terminals, with no
     /// handover in progress.
     fn is_ready_for_pickup(&self) -> bool {
-        let may_move =
+        let is_handover_pending =
             matches!(self.location, FaxLocation::MovingTo(_)) || self.sharing.has_open_request();
-        self.to.is_none() && self.requester.is_none() && !self.is_receiving() && !may_move
+        self.destination.is_none()
+            && self.requester.is_none()
+            && !self.is_receiving()
+            && !is_handover_pending
     }
 
     pub(super) const fn is_receiving(&self) -> bool {
@@ -333,8 +344,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         }
     }
 
-    /// Moves each fax to the phase that `next_phase` returns for it, if any. Usually no fax
-    /// matches, even when many are stored.
+    /// Moves each fax to the phase that `next_phase` returns for it, if any. The transitions are
+    /// collected first, which is cheap because usually no fax matches.
     fn transition_matching(&mut self, next_phase: impl Fn(&SpooledFax<H>) -> Option<FaxPhase>) {
         let transitions =
             self.spooler.faxes.iter().filter_map(|fax| Some((fax.id, next_phase(fax)?)));
@@ -345,7 +356,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
 
     /// Admits a complete fax that arrived in a message.
     pub(super) fn admit(&mut self, fax: SpooledFax<H>) {
-        let SpooledFax { id, to, requester, options, encoded, .. } = fax;
+        let SpooledFax { id, destination, requester, options, encoded, .. } = fax;
         if !self.insert(fax) {
             return;
         }
@@ -356,7 +367,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
             self.out.put(Output::Await(Timer::Expiry(id)));
         }
         match requester {
-            _ if to.is_some() => self.start_sending(id),
+            _ if destination.is_some() => self.start_sending(id),
             Some(peer) => {
                 let message = Message::ReceptionComplete { job: id, round: 0 };
                 self.send(Node::Server(peer), message);
@@ -366,8 +377,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         }
     }
 
-    /// Adds a fax. A fax with the same ID is replaced if lost replies are tolerated; otherwise it
-    /// is kept and the result is `false`.
+    /// Adds a fax, and returns whether it was added. An existing fax with the same ID is replaced
+    /// if lost replies are tolerated, and kept otherwise.
     fn insert(&mut self, fax: SpooledFax<H>) -> bool {
         if self.config.tolerates_lost_replies {
             self.remove(fax.id);
@@ -402,14 +413,15 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// Moves a fax to `phase` and performs that phase's entry action.
     pub(super) fn enter_phase(&mut self, id: JobId, phase: FaxPhase) {
         let Some(fax) = self.spooler.faxes.get_mut(id) else { return };
-        let (to, terminal, location, options) = (fax.to, fax.terminal, fax.location, fax.options);
+        let (destination, terminal, location, options) =
+            (fax.destination, fax.terminal, fax.location, fax.options);
         if mem::replace(&mut fax.phase, phase) == FaxPhase::WaitingForLine {
             self.spooler.waiting_for_line.remove(options.priority, id);
         }
         if options.expires && self.config.expiry == ExpiryPolicy::RearmEachPhase {
             self.out.put(Output::Await(Timer::Expiry(id)));
         }
-        match (phase, to) {
+        match (phase, destination) {
             (FaxPhase::Diagnosing, _) => self.diagnose(id),
             (FaxPhase::Receiving { page_pending: true, .. }, _)
                 if location == FaxLocation::Local =>
@@ -437,7 +449,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// Starts a diagnosis of the parts that the fax needs.
     fn diagnose(&mut self, id: JobId) {
         let Some(fax) = self.fax(id) else { return };
-        let parts = match fax.to {
+        let parts = match fax.destination {
             Some(_) => Parts::needed_to_send(fax.encoded),
             None => Parts::of(&[Part::Storage]),
         };
@@ -481,7 +493,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// image processor.
     fn on_part_usable(&mut self, part: Part) {
         match part {
-            // After a modem repair, the driver reports each idle line separately.
+            // The fax unit (the modem) needs no action: after its repair, the driver reports each
+            // idle line separately.
             Part::Unit => {}
             Part::Line => {
                 if let Some(id) = self.spooler.waiting_for_line.first() {
@@ -489,10 +502,10 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
                 }
             }
             Part::Storage => self.transition_matching(|fax| match fax.phase {
-                page @ FaxPhase::Receiving { page_pending: true, .. }
+                phase @ FaxPhase::Receiving { page_pending: true, .. }
                     if fax.location == FaxLocation::Local =>
                 {
-                    Some(page)
+                    Some(phase)
                 }
                 _ => None,
             }),

@@ -6,21 +6,22 @@ use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::CallResult;
 
 impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
-    /// Handles the expiry of a fax. A call in progress, a helper's work on the fax and a delivery
-    /// that the terminal has requested all continue. A helper deletes a stored fax when its own
-    /// timer fires.
+    /// Handles the expiry of a fax. The expiry does not interrupt a call in progress, a delivery
+    /// that the terminal has requested, or the work of a helper (a peer that has taken over the
+    /// fax). If a helper stores an incoming fax, only the local entry is removed; the helper
+    /// deletes the document when its own timer fires.
     pub(super) fn on_expired(&mut self, id: JobId) {
         let rearms_timer = self.config.expiry == ExpiryPolicy::RearmEachPhase;
         let Some(fax) = self.fax(id) else { return };
-        let is_outgoing = fax.to.is_some();
-        let keeps_running = match fax.phase {
+        let is_outgoing = fax.destination.is_some();
+        let is_uninterruptible = match fax.phase {
             FaxPhase::Calling | FaxPhase::Delivering | FaxPhase::Ended(_) => true,
             FaxPhase::Delegated => rearms_timer || fax.location != FaxLocation::Local,
             FaxPhase::Converting => rearms_timer || !is_outgoing,
             FaxPhase::WaitingForImaging => rearms_timer,
             _ => false,
         };
-        if keeps_running {
+        if is_uninterruptible {
             fax.overdue = is_outgoing && !rearms_timer;
         } else if is_outgoing {
             self.finish(id, CallResult::TimedOut);
@@ -40,7 +41,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         }
     }
 
-    /// Deletes an incoming fax.
+    /// Deletes an incoming fax, and aborts its transfer to a helper, if any.
     pub(super) fn discard_incoming(&mut self, id: JobId) {
         self.abort_transfer(id);
         self.discard(id);
@@ -50,7 +51,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// receiving or sending it.
     pub(super) fn on_document_lost(&mut self, id: JobId) {
         let Some(fax) = self.fax(id) else { return };
-        let is_outgoing = fax.to.is_some();
+        let is_outgoing = fax.destination.is_some();
         match (fax.phase, fax.location) {
             (FaxPhase::Ended(_), _) => return,
             (_, FaxLocation::At(_)) => {
@@ -73,16 +74,17 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     pub(super) fn recover(&mut self, id: JobId) {
         let config = self.config;
         let Some(fax) = self.fax(id) else { return };
-        let (phase, is_outgoing) = (fax.phase, fax.to.is_some());
+        let (phase, is_outgoing) = (fax.phase, fax.destination.is_some());
         if fax.options.expires && config.expiry == ExpiryPolicy::ArmOnce {
-            // The fax may have expired during the outage. Defer it, so that the timers are checked
-            // before it proceeds.
+            // The fax may have expired during the outage. Marking it as deferred makes it wait for
+            // its send timer, which gives the expiry timer a chance to fire before the fax is
+            // dialled.
             fax.options.deferred = true;
             self.out.put(Output::Await(Timer::Expiry(id)));
         }
         let Some(fax) = self.fax(id) else { return };
         match fax.location {
-            // Only the helper has the document.
+            // Only the helper has the document, so this server cannot send the fax itself.
             FaxLocation::At(_) if is_outgoing && !fax.stored => return,
             FaxLocation::At(_) if !is_outgoing => {
                 if !fax.is_receiving() {

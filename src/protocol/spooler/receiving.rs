@@ -1,5 +1,6 @@
-//! Incoming faxes: stores them page by page, notifies the terminal, and delivers the image on
-//! request.
+//! Handles incoming faxes: stores them page by page, notifies the terminal (the client PC), and
+//! delivers the image on request. Bold letters, as in "message **e**", are the patent's names for
+//! messages.
 
 use super::{FaxLocation, FaxPhase, NotifyPolicy, SharingState, SpooledFax, SpoolerStep};
 use crate::ids::{JobId, TerminalId};
@@ -16,8 +17,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         }
     }
 
-    /// Handles a received page: checks for disk space, or relays the page to the helper that has
-    /// the earlier pages.
+    /// Handles a received page. Checks for disk space or, if a helper (a peer that has taken over
+    /// the fax) has the earlier pages, relays the page to that helper.
     pub(super) fn on_page(&mut self, id: JobId, is_last: bool) {
         if self.fax(id).is_some_and(|fax| fax.is_receiving()) {
             self.enter_phase(
@@ -38,9 +39,9 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         }
     }
 
-    /// Handles the result of a diagnosis for a fax. A pending page is stored if it fits; otherwise
-    /// it stays pending, which stalls the caller. Returns the fax and the part that it lacks, if
-    /// any.
+    /// Handles the result of a diagnosis, the check of the parts that a fax needs. A pending page
+    /// is stored if it fits; otherwise it stays pending, which stalls the caller. If the fax lacks
+    /// a part, returns the fax and that part.
     pub(super) fn on_diagnosed(
         &mut self,
         id: JobId,
@@ -60,7 +61,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
                 *page_pending = false;
                 self.out.put(Output::Store { job: id, confirm: true });
             }
-        } else if fax.to.is_some() || resends_notifications {
+        } else if fax.destination.is_some() || resends_notifications {
             return None;
         } else if has_space {
             self.notify_received(id);
@@ -68,6 +69,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         (!has_space).then_some((id, Part::Storage))
     }
 
+    /// Handles the end of a call in either direction. If an outgoing call failed for lack of a
+    /// part, returns the fax and that part.
     pub(super) fn on_call_ended(&mut self, id: JobId, end: CallEnd) -> Option<(JobId, Part)> {
         let keeps_complete_fax = self.config.tolerates_lost_replies;
         let fax = self.fax(id)?;
@@ -126,7 +129,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         let Some(fax) = self.fax(id).filter(|fax| fax.phase == FaxPhase::Converting) else {
             return;
         };
-        if fax.to.is_some() {
+        if fax.destination.is_some() {
             fax.encoded = true;
             self.send_locally(id);
         } else {
@@ -134,11 +137,11 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         }
     }
 
-    /// Handles the delivery of an image to its terminal: notifies the requesting peer, if any
-    /// (message **h**), and deletes the fax.
+    /// Handles the delivery of an image to its terminal, and deletes the fax. If a peer handed the
+    /// fax over, notifies that peer (message **h**).
     pub(super) fn on_delivered(&mut self, id: JobId) {
         let accepts_late_confirmation = self.config.tolerates_lost_replies;
-        let Some(fax) = self.fax(id).filter(|fax| fax.to.is_none()) else { return };
+        let Some(fax) = self.fax(id).filter(|fax| fax.destination.is_none()) else { return };
         if fax.phase == FaxPhase::Delivering || accepts_late_confirmation && !fax.is_receiving() {
             let (client, requester) = (fax.client(), fax.requester);
             self.remove(id);

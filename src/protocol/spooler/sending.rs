@@ -1,4 +1,5 @@
-//! Outgoing faxes: encodes, dials, retries and reports the result (patent refs. 62, 63 and 60).
+//! Handles outgoing faxes: encodes, dials, retries and reports the result (reference numerals 62,
+//! 63 and 60 in the patent).
 
 use super::{FaxPhase, NotifyPolicy, PrecheckPolicy, SharingState, SpoolerStep};
 use crate::ids::JobId;
@@ -7,8 +8,9 @@ use crate::protocol::message::{CallResult, Message};
 use crate::protocol::parts::Part;
 
 impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
-    /// Starts an attempt to send a fax. A deferred fax waits for its send time; any other is
-    /// dialled, after a diagnosis if the precheck policy requires one.
+    /// Starts an attempt to send a fax. An overdue fax fails, and a deferred fax waits for its send
+    /// time. Any other fax is sent, after a diagnosis (a check of the server's parts) if the
+    /// precheck policy requires one.
     pub(in crate::protocol) fn start_sending(&mut self, id: JobId) {
         let has_precheck = self.config.precheck != PrecheckPolicy::Never;
         let Some(fax) = self.fax(id) else { return };
@@ -30,6 +32,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         self.enter_phase(id, if is_encoded { FaxPhase::Calling } else { FaxPhase::Converting });
     }
 
+    /// Sends the fax if the diagnosis found all its parts usable. Otherwise returns the fax and the
+    /// part that it lacks.
     pub(super) fn on_outgoing_diagnosed(
         &mut self,
         id: JobId,
@@ -68,8 +72,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
                 self.out.put(Output::InDoubt(id));
             }
             match retry_delay {
-                Some(span) => {
-                    self.out.put(Output::Arm { timer: Timer::Redial(id), span });
+                Some(delay) => {
+                    self.out.put(Output::Arm { timer: Timer::Redial(id), span: delay });
                     self.enter_phase(id, FaxPhase::WaitingToDial);
                 }
                 None => self.finish(id, result),
@@ -85,8 +89,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         }
     }
 
-    /// Reports `result` to the client (message **m**) and deletes the fax, after the
-    /// acknowledgement if the notify policy requires one.
+    /// Reports `result` to the client (the patent's message **m**) and deletes the fax. If the
+    /// notify policy requires an acknowledgement, the fax is deleted only when that arrives.
     pub(in crate::protocol) fn finish(&mut self, id: JobId, result: CallResult) {
         if self.config.notify == NotifyPolicy::UntilAcknowledged {
             return self.enter_phase(id, FaxPhase::Ended(result));

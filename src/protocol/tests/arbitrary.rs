@@ -40,13 +40,20 @@ fn term() -> impl Strategy<Value = Term> {
     (0..3_u32, 0..3_u32).prop_map(|(number, server)| Term { number, server: ServerId(server) })
 }
 
-fn free() -> FreeCapacity {
-    let (memory, memory_in_all) = (Octets::new(7), Octets::new(9));
-    FreeCapacity { memory, memory_in_all, lines: 0, lines_in_all: 1, places: 0, waiting: 0 }
+fn free_capacity() -> FreeCapacity {
+    let (free_space, disk_size) = (Octets::new(7), Octets::new(9));
+    FreeCapacity {
+        memory: free_space,
+        memory_in_all: disk_size,
+        lines: 0,
+        lines_in_all: 1,
+        places: 0,
+        waiting: 0,
+    }
 }
 
 fn message() -> impl Strategy<Value = Message> {
-    let (free, room) = (free(), Octets::ZERO);
+    let (free, space) = (free_capacity(), Octets::ZERO);
     let to = FacsimileId(0);
     let terminal = TerminalId(0);
     let purpose = prop::sample::select(vec![
@@ -54,23 +61,22 @@ fn message() -> impl Strategy<Value = Message> {
         HandoverPurpose::Mirror,
         HandoverPurpose::Adopt,
     ]);
-    let handling = (0..3_u8, any::<bool>(), any::<bool>())
+    let options = (0..3_u8, any::<bool>(), any::<bool>())
         .prop_map(|(priority, deferred, expires)| JobOptions { priority, deferred, expires });
-    let header =
-        (0..3_u32, purpose.clone(), handling).prop_map(move |(round, purpose, handling)| {
-            let term = Term { number: round, server: ServerId(1) };
-            Header { terminal, round, purpose, handling, term }
-        });
+    let header = (0..3_u32, purpose.clone(), options).prop_map(move |(round, purpose, options)| {
+        let term = Term { number: round, server: ServerId(1) };
+        Header { terminal, round, purpose, handling: options, term }
+    });
     let result = prop::sample::select(vec![CallResult::Sent, CallResult::Busy]);
     prop_oneof![
         6 => (job(), request(), header.clone())
             .prop_map(|(job, request, header)| Message::Image { job, request, header }),
         3 => (job(), header).prop_map(move |(job, header)| Message::CodedData { job, to, header }),
         3 => (part(), job(), 0..3_u32)
-            .prop_map(move |(trouble, job, round)| Message::Notice { trouble, job, round, room }),
+            .prop_map(move |(shortage, job, round)| Message::Notice { trouble: shortage, job, round, room: space }),
         3 => (part(), any::<bool>(), job(), 0..3_u32).prop_map(
-            move |(trouble, usable, job, round)| Message::Answer {
-                trouble, usable, job, round, free
+            move |(shortage, usable, job, round)| Message::Answer {
+                trouble: shortage, usable, job, round, free
             }
         ),
         1 => (job(), 0..3_u32).prop_map(|(job, round)| Message::LineUse { job, round }),
@@ -94,7 +100,7 @@ fn message() -> impl Strategy<Value = Message> {
             Message::Assigned { job, copy, round, purpose }
         }),
         1 => (job(), 0..3_u32, 0..3_u32, term())
-            .prop_map(|(job, round, of, term)| Message::Claim { job, of: ServerId(of), round, term }),
+            .prop_map(|(job, round, owner, term)| Message::Claim { job, of: ServerId(owner), round, term }),
         1 => (job(), term()).prop_map(|(job, term)| Message::Adopted { job, term }),
         1 => (0..3_u32).prop_map(|open_from| Message::Heartbeat { open_from }),
         1 => parts().prop_map(move |unusable| {
@@ -115,11 +121,11 @@ fn diagnosis_reason() -> impl Strategy<Value = DiagnosisReason> {
     prop_oneof![
         4 => job().prop_map(DiagnosisReason::Job),
         2 => job().prop_map(DiagnosisReason::WayOf),
-        2 => (server(), part(), job(), 0..3_u32).prop_map(|(asker, part, job, round)| {
-            DiagnosisReason::Peer { asker, about: RequestTopic::Trouble(part), job, round }
+        2 => (server(), part(), job(), 0..3_u32).prop_map(|(requester, part, job, round)| {
+            DiagnosisReason::Peer { asker: requester, about: RequestTopic::Trouble(part), job, round }
         }),
-        1 => (server(), job(), 0..3_u32).prop_map(|(asker, job, round)| DiagnosisReason::Peer {
-            asker, about: RequestTopic::LineUse, job, round
+        1 => (server(), job(), 0..3_u32).prop_map(|(requester, job, round)| DiagnosisReason::Peer {
+            asker: requester, about: RequestTopic::LineUse, job, round
         }),
         1 => Just(DiagnosisReason::Work),
         1 => Just(DiagnosisReason::State),
@@ -139,12 +145,12 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
     prop_oneof![
         8 => (node(), message()).prop_map(|(from, message)| Input::Received { from, message }),
         2 => job().prop_map(|job| Input::Ringing { job, terminal: TerminalId(0) }),
-        3 => (job(), any::<bool>()).prop_map(|(job, last)| Input::Page { job, last }),
+        3 => (job(), any::<bool>()).prop_map(|(job, is_last)| Input::Page { job, last: is_last }),
         3 => (job(), end).prop_map(|(job, end)| Input::CallEnded { job, end }),
-        6 => (diagnosis_reason(), parts(), any::<bool>()).prop_map(move |(subject, unusable, fits)| {
-            let (free, size) = (free(), Octets::new(7));
-            let findings = DiagnosisResult { unusable, fits, free, size };
-            Input::Diagnosed { subject, findings }
+        6 => (diagnosis_reason(), parts(), any::<bool>()).prop_map(move |(reason, unusable, fits)| {
+            let (free, size) = (free_capacity(), Octets::new(7));
+            let diagnosis = DiagnosisResult { unusable, fits, free, size };
+            Input::Diagnosed { subject: reason, findings: diagnosis }
         }),
         3 => job().prop_map(Input::Coded),
         1 => job().prop_map(Input::CodingFailed),
@@ -158,7 +164,7 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
         1 => job().prop_map(|job| Input::Elapsed(Timer::Retry(job))),
         2 => job().prop_map(|job| Input::Elapsed(Timer::Expiry(job))),
         1 => (server(), job())
-            .prop_map(|(asker, job)| Input::Elapsed(Timer::Lease { asker, job })),
+            .prop_map(|(requester, job)| Input::Elapsed(Timer::Lease { asker: requester, job })),
         1 => server().prop_map(|peer| Input::Elapsed(Timer::Silence(peer))),
         1 => Just(Input::Elapsed(Timer::State)),
         1 => job().prop_map(Input::Told),
@@ -166,8 +172,8 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
         1 => (server(), job(), 0..3_u32)
             .prop_map(|(from, job, round)| Input::Arriving { from, job, round }),
         2 => (server(), job(), 0..3_u32, side(), any::<bool>()).prop_map(
-            |(peer, job, round, side, whole)| {
-                Input::TransferEnded { peer, job, round, side, whole }
+            |(peer, job, round, side, is_complete)| {
+                Input::TransferEnded { peer, job, round, side, whole: is_complete }
             }
         ),
         1 => peer_called.prop_map(|(peer, end)| Input::PeerCalled { peer, end }),

@@ -5,14 +5,15 @@ use crate::protocol::*;
 
 const JOB: JobId = JobId(1);
 
+/// Handles `input`, asserts that no fax is left without a line, and returns the outputs.
 fn step(spooler: &mut FaxSpooler, input: Input) -> Vec<Output> {
     let mut outputs = Vec::new();
     assert_eq!(spooler.step(input, &mut outputs), None);
     outputs
 }
 
-/// `Usable(Imaging)` follows a mere slowdown as well as a repair, so it must not always restart
-/// encoding.
+/// `Usable(Imaging)` is reported at the end of a slowdown as well as after a repair. It must
+/// restart encoding only if the encoding had failed.
 #[test]
 fn fax_is_encoded_again_only_after_a_failure() {
     let mut spooler = FaxSpooler::new(RetryPolicy::default());

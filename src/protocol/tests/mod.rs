@@ -1,4 +1,5 @@
-//! Black-box tests of the step function, with arbitrary inputs under each decentralised policy.
+//! Black-box tests of the step functions of `FaxSpooler` and of the decentralised policies, mostly
+//! with arbitrary inputs.
 
 mod arbitrary;
 mod fax_spooler;

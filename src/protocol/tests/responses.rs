@@ -1,11 +1,11 @@
 //! Generates possible responses to a server's outputs, including ones that no correct peer would
-//! send. They take a test deeper into an exchange than arbitrary inputs do.
+//! send. Such responses take a test deeper into a message exchange than arbitrary inputs do.
 
 use crate::ids::{FacsimileId, TerminalId};
 use crate::protocol::*;
 use crate::units::Octets;
 
-const FREE: FreeCapacity = FreeCapacity {
+const FREE_CAPACITY: FreeCapacity = FreeCapacity {
     memory: Octets::ZERO,
     memory_in_all: Octets::ZERO,
     lines: 1,
@@ -22,7 +22,13 @@ pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
             inputs.extend(peer_replies(message, peer).into_iter().map(received));
             if let (Some(job), Some(Header { round, .. })) = (message.job(), message.header()) {
                 let side = HandoverSide::Giver;
-                let ended = |whole| Input::TransferEnded { peer, job, round, side, whole };
+                let ended = |is_complete| Input::TransferEnded {
+                    peer,
+                    job,
+                    round,
+                    side,
+                    whole: is_complete,
+                };
                 inputs.extend([true, true, false].map(ended));
             }
         }
@@ -33,12 +39,14 @@ pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
                 inputs.extend([Input::Told(job), Input::Shown(job), request]);
             }
         }
-        Output::Diagnose { parts, subject } | Output::Reserve { parts, subject, .. } => {
+        Output::Diagnose { parts, subject: reason }
+        | Output::Reserve { parts, subject: reason, .. } => {
             let (line, storage) = (Parts::of(&[Part::Line]), Parts::of(&[Part::Storage]));
             inputs.extend([Parts::NONE, line, storage, parts].map(|unusable| {
                 let fits = unusable != parts;
-                let findings = DiagnosisResult { unusable, fits, free: FREE, size: Octets::ZERO };
-                Input::Diagnosed { subject, findings }
+                let diagnosis =
+                    DiagnosisResult { unusable, fits, free: FREE_CAPACITY, size: Octets::ZERO };
+                Input::Diagnosed { subject: reason, findings: diagnosis }
             }));
         }
         Output::Arm { timer, .. } | Output::Await(timer) => inputs.push(Input::Elapsed(timer)),
@@ -50,7 +58,7 @@ pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
             inputs.extend(ends.map(|end| Input::CallEnded { job, end }));
         }
         Output::Answer(job) | Output::Confirm(job) | Output::Store { job, .. } => {
-            inputs.extend([true, false].map(|last| Input::Page { job, last }));
+            inputs.extend([true, false].map(|is_last| Input::Page { job, last: is_last }));
             let ends = [CallEnd::Complete, CallEnd::Broken];
             inputs.extend(ends.map(|end| Input::CallEnded { job, end }));
         }
@@ -62,22 +70,28 @@ pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
 fn peer_replies(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
     let term = Term { number: 3, server: peer };
     match message {
-        Message::Notice { trouble, job, round, .. } => {
-            let answer = |usable| Message::Answer { trouble, usable, job, round, free: FREE };
+        Message::Notice { trouble: shortage, job, round, .. } => {
+            let answer = |usable| Message::Answer {
+                trouble: shortage,
+                usable,
+                job,
+                round,
+                free: FREE_CAPACITY,
+            };
             [true, false].map(answer).to_vec()
         }
         Message::LineUse { job, round } => {
             [true, false].map(|usable| Message::LineUseAnswer { usable, job, round }).to_vec()
         }
-        // The peer accepts the offer and sends a document.
+        // The server has offered to help. The peer accepts the offer and sends a document.
         Message::Answer { job, round, usable: true, .. } => {
             let header =
                 |purpose| Header { round, purpose, term, ..Header::of_client(TerminalId(0)) };
             let (to, terminal) = (FacsimileId(0), TerminalId(0));
             let documents = |purpose| {
                 let header = header(purpose);
-                let keep = Message::Image { job, request: Request::Keep(terminal), header };
-                [Message::CodedData { job, to, header }, keep]
+                let incoming_fax = Message::Image { job, request: Request::Keep(terminal), header };
+                [Message::CodedData { job, to, header }, incoming_fax]
             };
             [HandoverPurpose::Help, HandoverPurpose::Adopt]
                 .into_iter()
@@ -90,8 +104,8 @@ fn peer_replies(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
         | Message::Assigned { job, round, .. }
         | Message::Claim { job, round, .. }
         | Message::ReceptionComplete { job, round } => {
-            let (next, purpose) = (round + 1, HandoverPurpose::Help);
-            let (trouble, room, result) = (Part::Line, Octets::ZERO, CallResult::Sent);
+            let (next_round, purpose) = (round + 1, HandoverPurpose::Help);
+            let (shortage, space, result) = (Part::Line, Octets::ZERO, CallResult::Sent);
             let status_messages = |side| {
                 let void = Message::Void { job, round, side };
                 [
@@ -106,9 +120,9 @@ fn peer_replies(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
                 Message::Result { job, round, result },
                 Message::Acknowledged { job, round },
                 Message::Adopted { job, term },
-                Message::Assigned { job, copy: round, round: next, purpose },
-                Message::Claim { job, of: peer, round: next, term },
-                Message::Notice { trouble, job, round: next, room },
+                Message::Assigned { job, copy: round, round: next_round, purpose },
+                Message::Claim { job, of: peer, round: next_round, term },
+                Message::Notice { trouble: shortage, job, round: next_round, room: space },
             ];
             [HandoverSide::Giver, HandoverSide::Taker]
                 .into_iter()

@@ -11,7 +11,8 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::*;
 use crate::units::Span;
 
-/// Returns a custom policy that uses every variable and overflows.
+/// Returns a custom selection policy whose expression uses every variable, with factors large
+/// enough to overflow.
 fn overflowing_policy() -> CustomPolicy {
     let text = POLICY_VARIABLES
         .iter()
@@ -35,6 +36,7 @@ fn selection_strategy() -> impl Strategy<Value = SelectionStrategy> {
     ])
 }
 
+/// Generates a decentralised policy. `Rules::Seed` is the patent's.
 fn rules() -> impl Strategy<Value = Rules> {
     prop_oneof![
         1 => Just(Rules::Conventional),
@@ -126,17 +128,17 @@ proptest! {
         inputs in prop::collection::vec(input(), 1..40),
     ) {
         let (mut original, mut restored) = (new_server(&rules), new_server(&rules));
-        let (mut first, mut second) = (Vec::new(), Vec::new());
-        for (number, input) in inputs.iter().enumerate() {
-            original.step(&rules, *input, &mut first);
-            if number % 16 == 15 {
+        let (mut original_outputs, mut restored_outputs) = (Vec::new(), Vec::new());
+        for (index, input) in inputs.iter().enumerate() {
+            original.step(&rules, *input, &mut original_outputs);
+            if index % 16 == 15 {
                 restored = json_round_trip(&restored);
             }
-            restored.step(&rules, *input, &mut second);
+            restored.step(&rules, *input, &mut restored_outputs);
             prop_assert_eq!(&original, &restored);
         }
         prop_assert_eq!(&inputs, &json_round_trip(&inputs));
-        prop_assert_eq!(&first, &json_round_trip(&second));
+        prop_assert_eq!(&original_outputs, &json_round_trip(&restored_outputs));
     }
 
     #[test]
@@ -169,8 +171,10 @@ proptest! {
         let mut server = new_server(&rules);
         let (mut responses, mut outputs) = (Vec::new(), Vec::new());
         for (input, choice) in inputs {
-            let latest = responses.iter().rev().take(40).nth(usize::from(choice % 50));
-            server.step(&rules, latest.copied().unwrap_or(input), &mut outputs);
+            // Pick one of the 40 latest responses. A choice beyond them selects the arbitrary
+            // input.
+            let recent_response = responses.iter().rev().take(40).nth(usize::from(choice % 50));
+            server.step(&rules, recent_response.copied().unwrap_or(input), &mut outputs);
             outputs
                 .drain(..)
                 .for_each(|output| super::responses::push_responses(&output, &mut responses));

@@ -1,4 +1,5 @@
-//! Tests that feed short input sequences to one server and check its outputs.
+//! Tests that feed short input sequences to one server and check its outputs. A *round* is one
+//! numbered request for help, and a *helper* is a peer that takes the fax over.
 
 use super::super::PatentServer;
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
@@ -13,9 +14,9 @@ const PATENT: Rules = Rules::Seed(PatentSettings {
     waiting_threshold: 0,
 });
 const JOB: JobId = JobId(1);
-const PC: Node = Node::Terminal(TerminalId(0));
-const FAX: FacsimileId = FacsimileId(0);
-const FREE: FreeCapacity = FreeCapacity {
+const TERMINAL_NODE: Node = Node::Terminal(TerminalId(0));
+const REMOTE_FAX: FacsimileId = FacsimileId(0);
+const ONE_IDLE_LINE: FreeCapacity = FreeCapacity {
     memory: Octets::ZERO,
     memory_in_all: Octets::ZERO,
     lines: 1,
@@ -24,7 +25,7 @@ const FREE: FreeCapacity = FreeCapacity {
     waiting: 0,
 };
 const ALL_USABLE: DiagnosisResult =
-    DiagnosisResult { unusable: Parts::NONE, fits: true, free: FREE, size: Octets::ZERO };
+    DiagnosisResult { unusable: Parts::NONE, fits: true, free: ONE_IDLE_LINE, size: Octets::ZERO };
 const HEADER: Header = Header::of_client(TerminalId(0));
 const HANDOVER_HEADER: Header = Header { round: 1, ..HEADER };
 
@@ -66,19 +67,27 @@ impl Harness {
 
     /// Submits a fax from a terminal while no line is idle.
     fn submit_with_lines_busy(&mut self) -> Vec<Output> {
-        self.receive(PC, Message::Image { job: JOB, request: Request::Send(FAX), header: HEADER });
+        self.receive(
+            TERMINAL_NODE,
+            Message::Image { job: JOB, request: Request::Send(REMOTE_FAX), header: HEADER },
+        );
         let findings = DiagnosisResult { unusable: Parts::of(&[Part::Line]), ..ALL_USABLE };
         self.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings })
     }
 
-    fn answer(&mut self, from: u32, usable: bool, round: HandoverId) -> Vec<Output> {
-        let trouble = Part::Line;
-        let message = Message::Answer { trouble, usable, job: JOB, round, free: FREE };
+    /// Delivers peer `from`'s answer to the request for a line. `usable` says whether the peer
+    /// offers one.
+    fn receive_answer(&mut self, from: u32, usable: bool, round: HandoverId) -> Vec<Output> {
+        let shortage = Part::Line;
+        let message =
+            Message::Answer { trouble: shortage, usable, job: JOB, round, free: ONE_IDLE_LINE };
         self.receive(peer(from), message)
     }
 }
 
-/// Returns the letters of the messages sent in `outputs` (see [`Message::letter`]).
+/// Returns the letters of the messages sent in `outputs` (see [`Message::letter`]). Here `i` asks
+/// for help because no line is idle, `p` offers a working modem, and `n` asks to call the peer over
+/// the PSTN.
 fn sent_letters(outputs: &[Output]) -> String {
     let letter = |output: &Output| match output {
         Output::Send { message, .. } => Some(message.letter()),
@@ -99,22 +108,27 @@ fn busy_line_sends_request_to_all_peers_and_arms_timer() {
 #[test]
 fn conventional_server_asks_no_peers() {
     let mut harness = Harness::new(Rules::Conventional);
-    let outputs = harness
-        .receive(PC, Message::Image { job: JOB, request: Request::Send(FAX), header: HEADER });
+    let outputs = harness.receive(
+        TERMINAL_NODE,
+        Message::Image { job: JOB, request: Request::Send(REMOTE_FAX), header: HEADER },
+    );
     assert_eq!(outputs, [Output::Code(JOB)]);
-    assert_eq!(harness.step(Input::Coded(JOB)), [Output::Dial { job: JOB, to: FAX }]);
+    assert_eq!(harness.step(Input::Coded(JOB)), [Output::Dial { job: JOB, to: REMOTE_FAX }]);
     assert_eq!(harness.step(Input::CallEnded { job: JOB, end: CallEnd::NotDialled }), []);
-    assert_eq!(harness.step(Input::Usable(Part::Line)), [Output::Dial { job: JOB, to: FAX }]);
+    assert_eq!(
+        harness.step(Input::Usable(Part::Line)),
+        [Output::Dial { job: JOB, to: REMOTE_FAX }]
+    );
 }
 
 #[test]
 fn first_positive_answer_to_arrive_wins() {
     let mut harness = Harness::new(PATENT);
     harness.submit_with_lines_busy();
-    harness.answer(2, true, 1);
-    harness.answer(1, true, 1);
+    harness.receive_answer(2, true, 1);
+    harness.receive_answer(1, true, 1);
     let outputs = harness.step(Input::Coded(JOB));
-    let message = Message::CodedData { job: JOB, to: FAX, header: HANDOVER_HEADER };
+    let message = Message::CodedData { job: JOB, to: REMOTE_FAX, header: HANDOVER_HEADER };
     assert_eq!(outputs, [Output::Send { to: peer(2), message, way: Medium::Lan }]);
 }
 
@@ -122,8 +136,8 @@ fn first_positive_answer_to_arrive_wins() {
 fn requester_waits_for_all_answers() {
     let mut harness = Harness::new(PATENT);
     harness.submit_with_lines_busy();
-    assert_eq!(harness.answer(1, true, 1), []);
-    let outputs = harness.answer(2, false, 1);
+    assert_eq!(harness.receive_answer(1, true, 1), []);
+    let outputs = harness.receive_answer(2, false, 1);
     assert_eq!(outputs, [Output::Disarm(Timer::Answers(JOB)), Output::Code(JOB)]);
 }
 
@@ -131,17 +145,17 @@ fn requester_waits_for_all_answers() {
 fn timeout_concludes_round_with_answers_received() {
     let mut harness = Harness::new(PATENT);
     harness.submit_with_lines_busy();
-    harness.answer(1, true, 1);
+    harness.receive_answer(1, true, 1);
     assert_eq!(harness.step(Input::Elapsed(Timer::Answers(JOB))), [Output::Code(JOB)]);
-    assert_eq!(harness.answer(2, true, 1), [], "a late answer is ignored");
+    assert_eq!(harness.receive_answer(2, true, 1), [], "a late answer is ignored");
 }
 
 #[test]
 fn answer_for_another_round_is_ignored() {
     let mut harness = Harness::new(PATENT);
     harness.submit_with_lines_busy();
-    harness.answer(1, true, 2);
-    harness.answer(2, true, 0);
+    harness.receive_answer(1, true, 2);
+    harness.receive_answer(2, true, 0);
     let outputs = harness.step(Input::Elapsed(Timer::Answers(JOB)));
     assert_eq!(outputs, [Output::Unhelped(JOB), Output::Code(JOB)]);
 }
@@ -149,26 +163,29 @@ fn answer_for_another_round_is_ignored() {
 #[test]
 fn request_starts_diagnosis_but_answer_does_not() {
     let mut harness = Harness::new(PATENT);
-    let (trouble, job, round) = (Part::Unit, JobId(9), 1);
-    let outputs =
-        harness.receive(peer(1), Message::Notice { trouble, job, round, room: Octets::ZERO });
+    let (shortage, job, round) = (Part::Unit, JobId(9), 1);
+    let outputs = harness
+        .receive(peer(1), Message::Notice { trouble: shortage, job, round, room: Octets::ZERO });
     let subject = DiagnosisReason::Peer {
         asker: ServerId(1),
-        about: RequestTopic::Trouble(trouble),
+        about: RequestTopic::Trouble(shortage),
         job,
         round,
     };
     let parts = Parts::of(&[Part::Line, Part::Unit]);
     assert_eq!(outputs, [Output::Diagnose { parts, subject }]);
-    let answer = harness.step(Input::Diagnosed { subject, findings: ALL_USABLE });
-    assert_eq!(sent_letters(&answer), "p");
-    assert_eq!(harness.answer(1, false, 1), []);
+    let after_diagnosis = harness.step(Input::Diagnosed { subject, findings: ALL_USABLE });
+    assert_eq!(sent_letters(&after_diagnosis), "p");
+    assert_eq!(harness.receive_answer(1, false, 1), []);
 }
 
 #[test]
 fn client_is_notified_after_last_attempt() {
     let mut harness = Harness::new(PATENT);
-    harness.receive(PC, Message::Image { job: JOB, request: Request::Send(FAX), header: HEADER });
+    harness.receive(
+        TERMINAL_NODE,
+        Message::Image { job: JOB, request: Request::Send(REMOTE_FAX), header: HEADER },
+    );
     harness.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings: ALL_USABLE });
     harness.step(Input::Coded(JOB));
     let busy = Input::CallEnded { job: JOB, end: CallEnd::Busy };
@@ -177,7 +194,7 @@ fn client_is_notified_after_last_attempt() {
     harness.step(Input::Elapsed(Timer::Redial(JOB)));
     harness.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings: ALL_USABLE });
     let message = Message::Result { job: JOB, round: 0, result: CallResult::Busy };
-    let notification = Output::Send { to: PC, message, way: Medium::Lan };
+    let notification = Output::Send { to: TERMINAL_NODE, message, way: Medium::Lan };
     assert_eq!(harness.step(busy), [notification, Output::Discard(JOB)]);
     assert_eq!(harness.server.view(), NodeView::default());
 }
@@ -187,20 +204,20 @@ fn refused_line_request_tries_next_helper_then_lan() {
     let mut harness = Harness::new(PATENT);
     harness.step(Input::Congestion(true));
     harness.submit_with_lines_busy();
-    harness.answer(1, true, 1);
-    harness.answer(2, true, 1);
+    harness.receive_answer(1, true, 1);
+    harness.receive_answer(2, true, 1);
     let outputs = harness.step(Input::Coded(JOB));
     let subject = DiagnosisReason::WayOf(JOB);
     let parts = Parts::of(&[Part::Line, Part::Unit]);
     assert_eq!(outputs, [Output::Diagnose { parts, subject }]);
-    let request = harness.step(Input::Diagnosed { subject, findings: ALL_USABLE });
-    assert_eq!(sent_letters(&request), "n");
-    let refused = Message::LineUseAnswer { usable: false, job: JOB, round: 1 };
-    assert_eq!(sent_letters(&harness.receive(peer(1), refused)), "n", "the next helper is asked");
-    let outputs = harness.receive(peer(2), refused);
-    let message = Message::CodedData { job: JOB, to: FAX, header: HANDOVER_HEADER };
-    let to_first = Output::Send { to: peer(1), message, way: Medium::Lan };
-    assert_eq!(outputs, [Output::Disarm(Timer::LineUse(JOB)), to_first]);
+    let after_diagnosis = harness.step(Input::Diagnosed { subject, findings: ALL_USABLE });
+    assert_eq!(sent_letters(&after_diagnosis), "n");
+    let refusal = Message::LineUseAnswer { usable: false, job: JOB, round: 1 };
+    assert_eq!(sent_letters(&harness.receive(peer(1), refusal)), "n", "the next helper is asked");
+    let outputs = harness.receive(peer(2), refusal);
+    let message = Message::CodedData { job: JOB, to: REMOTE_FAX, header: HANDOVER_HEADER };
+    let send_to_first_helper = Output::Send { to: peer(1), message, way: Medium::Lan };
+    assert_eq!(outputs, [Output::Disarm(Timer::LineUse(JOB)), send_to_first_helper]);
 }
 
 #[test]
@@ -208,9 +225,10 @@ fn pending_page_is_retried_when_space_is_freed() {
     let mut harness = Harness::new(Rules::Conventional);
     harness.step(Input::Ringing { job: JOB, terminal: TerminalId(0) });
     harness.step(Input::Page { job: JOB, last: true });
-    let full = DiagnosisResult { unusable: Parts::of(&[Part::Storage]), fits: false, ..ALL_USABLE };
+    let disk_full =
+        DiagnosisResult { unusable: Parts::of(&[Part::Storage]), fits: false, ..ALL_USABLE };
     let subject = DiagnosisReason::Job(JOB);
-    assert_eq!(harness.step(Input::Diagnosed { subject, findings: full }), []);
+    assert_eq!(harness.step(Input::Diagnosed { subject, findings: disk_full }), []);
     let parts = Parts::of(&[Part::Storage]);
     assert_eq!(harness.step(Input::Usable(Part::Storage)), [Output::Diagnose { parts, subject }]);
     let outputs = harness.step(Input::Diagnosed { subject, findings: ALL_USABLE });
@@ -221,8 +239,8 @@ fn pending_page_is_retried_when_space_is_freed() {
 fn outgoing_fax_starts_over_after_restart() {
     let mut harness = Harness::new(PATENT);
     harness.submit_with_lines_busy();
-    harness.answer(1, true, 1);
-    harness.answer(2, true, 1);
+    harness.receive_answer(1, true, 1);
+    harness.receive_answer(2, true, 1);
     harness.step(Input::Coded(JOB));
     let outputs = harness.step(Input::Restarted);
     let parts = Parts::of(&[Part::Line, Part::Unit]);
@@ -236,8 +254,12 @@ fn late_answer_does_not_end_wait_for_next_peer() {
         ..PatentSettings::default()
     }));
     assert_eq!(sent_letters(&harness.submit_with_lines_busy()), "i");
-    let second = harness.step(Input::Elapsed(Timer::Answers(JOB)));
-    assert_eq!(sent_letters(&second), "i", "the second peer is asked after the first times out");
-    assert!(harness.answer(1, false, 1).is_empty(), "the second peer is still awaited");
-    assert!(harness.answer(2, true, 1).contains(&Output::Code(JOB)));
+    let after_timeout = harness.step(Input::Elapsed(Timer::Answers(JOB)));
+    assert_eq!(
+        sent_letters(&after_timeout),
+        "i",
+        "the second peer is asked after the first times out"
+    );
+    assert!(harness.receive_answer(1, false, 1).is_empty(), "the second peer is still awaited");
+    assert!(harness.receive_answer(2, true, 1).contains(&Output::Code(JOB)));
 }
