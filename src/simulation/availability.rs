@@ -9,8 +9,8 @@ use crate::units::Time;
 pub(super) struct Availability {
     server_count: u64,
     servers_up: TimeWeighted,
-    /// For each of the counts 0, 1 and `server_count`, an indicator that is 1 while exactly that
-    /// many servers are up.
+    /// Pairs of a server count (0, 1 or `server_count`) and an indicator that is 1 while exactly
+    /// that many servers are up.
     indicators: [(u64, TimeWeighted); 3],
     /// The first time that all servers were down, since the last reset.
     pub(super) first_total_outage: Option<Time>,
@@ -27,25 +27,25 @@ impl Availability {
             indicators,
             first_total_outage: None,
         };
-        availability.set(Time::ZERO, server_count);
+        availability.set_servers_up(Time::ZERO, server_count);
         availability
     }
 
-    fn set(&mut self, now: Time, up: u64) {
-        self.servers_up.set(now, up);
+    fn set_servers_up(&mut self, now: Time, up_count: u64) {
+        self.servers_up.set(now, up_count);
         for (count, indicator) in &mut self.indicators {
-            indicator.set(now, (up == *count).into());
+            indicator.set(now, (up_count == *count).into());
         }
-        if up == 0 {
+        if up_count == 0 {
             self.first_total_outage.get_or_insert(now);
         }
     }
 
     /// Records that `server` went down (`delta` is -1) or up (+1). Ignores the shared queue, which
-    /// is not a server.
+    /// has the ID after the last server but does not count as one.
     pub(super) fn record_change(&mut self, now: Time, server: ServerId, delta: i64) {
         if u64::from(server.0) < self.server_count {
-            self.set(now, self.servers_up.level().wrapping_add_signed(delta));
+            self.set_servers_up(now, self.servers_up.level().wrapping_add_signed(delta));
         }
     }
 

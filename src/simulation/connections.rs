@@ -94,17 +94,19 @@ impl<T: Connection> ConnectionTable<T> {
         self.slab.iter().map(|(_, connection)| connection)
     }
 
-    /// Iterates over the connections of `server`, in unspecified order.
+    /// Iterates over the connections of `server` with their IDs, in unspecified order. A connection
+    /// appears twice if both of its ends are at `server`.
     pub(super) fn of_server(&self, server: ServerId) -> impl Iterator<Item = (u32, &T)> {
-        let link = |link: u32| (link != NONE).then_some(link);
-        let links = std::iter::successors(link(self.heads[server.index()]), move |&last| {
-            link(self.links[last as usize].next)
-        });
+        let unless_none = |link: u32| (link != NONE).then_some(link);
+        let links =
+            std::iter::successors(unless_none(self.heads[server.index()]), move |&current| {
+                unless_none(self.links[current as usize].next)
+            });
         links.map(|link| (link / 2, &self.slab[link as usize / 2]))
     }
 
     /// Returns the IDs of the connections of `server` that match `predicate`, in ascending order.
-    pub(super) fn server_ids_where(
+    pub(super) fn ids_of_server_where(
         &self,
         server: ServerId,
         predicate: impl Fn(&T) -> bool,
@@ -152,8 +154,9 @@ mod tests {
         ) {
             let mut table: ConnectionTable<Ends> = ConnectionTable::new(5);
             let mut expected: Vec<(u32, Ends)> = Vec::new();
-            for (from, to, kind) in steps {
-                if kind == 0 && !expected.is_empty() {
+            for (from, to, operation) in steps {
+                // One step in three removes a connection; the others add one.
+                if operation == 0 && !expected.is_empty() {
                     let (id, ends) = expected.swap_remove((from * to) as usize % expected.len());
                     prop_assert_eq!(table.remove(id), ends);
                 } else {
@@ -164,11 +167,11 @@ mod tests {
                     expected.push((id, ends));
                 }
                 for server in (0..5).map(ServerId) {
-                    let expected_ids =
+                    let matching =
                         expected.iter().filter(|(_, ends)| ends.contains(&Some(server)));
-                    let mut expected_ids: Vec<u32> = expected_ids.map(|&(id, _)| id).collect();
+                    let mut expected_ids: Vec<u32> = matching.map(|&(id, _)| id).collect();
                     expected_ids.sort_unstable();
-                    prop_assert_eq!(table.server_ids_where(server, |_| true), expected_ids);
+                    prop_assert_eq!(table.ids_of_server_where(server, |_| true), expected_ids);
                 }
             }
         }

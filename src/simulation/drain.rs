@@ -1,5 +1,6 @@
 //! Planned maintenance. A draining server accepts no new jobs from clients or callers, and is
-//! stopped once it is empty. Moving its jobs elsewhere is up to the protocol.
+//! stopped once it is empty. Moving its jobs elsewhere is up to its node (the server's protocol
+//! logic).
 
 use super::observer::{Observer, TraceEvent};
 use super::{SimEvent, Simulation};
@@ -23,8 +24,8 @@ pub(super) enum DrainStage {
 /// The time between checks of whether a draining server is empty.
 const CHECK_INTERVAL: Span = Span::from_secs(1);
 
-/// At this interval, faxes that wait for their send window are returned to the node, which retries
-/// moving them to a peer.
+/// Once in this many checks, the faxes that wait for their send window are returned to the node,
+/// which tries again to move them to a peer.
 const CHECKS_PER_RETRY: u64 = 60;
 
 impl<O: Observer> Simulation<'_, O> {
@@ -60,8 +61,8 @@ impl<O: Observer> Simulation<'_, O> {
                 self.switch_off(part);
             }
             DrainStage::Check => {
-                let checks = self.now.since(drain.at).as_nanos() / CHECK_INTERVAL.as_nanos();
-                if checks.is_multiple_of(CHECKS_PER_RETRY) {
+                let check_count = self.now.since(drain.at).as_nanos() / CHECK_INTERVAL.as_nanos();
+                if check_count.is_multiple_of(CHECKS_PER_RETRY) {
                     self.return_postponed_dials(server);
                 }
                 self.schedule_drain_check(index, ends_at);
@@ -69,11 +70,11 @@ impl<O: Observer> Simulation<'_, O> {
             DrainStage::End => {
                 let site = &mut self.sites[server.index()];
                 site.active_drains -= 1;
-                let is_last = site.active_drains == 0;
-                if is_last && !*self.faults.stopped_by_drain_mut(index) {
+                let is_last_drain = site.active_drains == 0;
+                if is_last_drain && !*self.faults.stopped_by_drain_mut(index) {
                     self.observer.see(self.now, &TraceEvent::DrainEnds(server));
                 }
-                if is_last && self.sites[server.index()].is_up() {
+                if is_last_drain && self.sites[server.index()].is_up() {
                     self.enqueue_input(server, Input::Drain(false));
                     self.offer_lines_to_dispatcher(server);
                     self.notify_space_freed(server);
@@ -93,13 +94,14 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Whether `server` is responsive and has no work left, apart from second copies of its peers'
-    /// jobs.
+    /// Whether `server` is responsive and has no work left. Second copies of its peers' jobs do not
+    /// count as work, nor do received faxes that stay available when the server stops.
     fn is_server_empty(&self, server: ServerId) -> bool {
         let site = &self.sites[server.index()];
         let view = self.node(server).view_of(server);
         site.is_responsive()
             && view.jobs == view.mirrored + view.safe
+            // `promised` counts the reservations that the server holds for its peers.
             && view.promised == 0
             && site.lines.busy() == 0
             && !self.lans.sessions().has_job_transfers(server)

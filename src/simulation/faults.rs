@@ -1,4 +1,9 @@
 //! Fault injection: failures and repairs of parts, and background traffic on the LANs.
+//!
+//! A part is any component that can fail, such as a server, one of its disks or lines, a LAN or a
+//! trunk. A fault is an entry of the scenario that makes a part fail, and is identified by its
+//! index. A server can also crash in the middle of a step, in which its node (its protocol logic)
+//! handles one input and outputs actions.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -20,8 +25,8 @@ use crate::units::{Span, Time};
 pub(super) struct Faults {
     /// One entry for each fault of the scenario.
     states: Vec<FaultState>,
-    /// The number of unrepaired failures of each part.
-    open_failures: BTreeMap<scenario::Part, u32>,
+    /// For each part, the number of unrepaired failures and drains that keep it switched off.
+    switch_off_counts: BTreeMap<scenario::Part, u32>,
     /// For each drain, whether it has stopped its server.
     stopped_by_drain: Vec<bool>,
     /// The pending mid-step crashes of each server.
@@ -41,7 +46,7 @@ impl Faults {
             .map(|fault| FaultState { stream: stream(&fault.name), failed_lines: VecDeque::new() });
         Self {
             states: states.collect(),
-            open_failures: BTreeMap::new(),
+            switch_off_counts: BTreeMap::new(),
             stopped_by_drain: vec![false; scenario.drains.len()],
             crash_points: BTreeMap::new(),
             mid_step_crashes: 0,
@@ -82,14 +87,14 @@ impl Faults {
 /// The run-time state of one of the scenario's faults.
 struct FaultState {
     stream: RandomStream,
-    /// The lines taken out by each occurrence of the fault, in repair order.
+    /// The lines taken out by each unrepaired occurrence of the fault, oldest first.
     failed_lines: VecDeque<Vec<u32>>,
 }
 
 /// The outputs before which a server is scheduled to crash.
 #[derive(Default)]
 struct CrashPoints {
-    /// The number of outputs that the server has executed, excluding heartbeat actions.
+    /// The number of outputs that the server has executed, excluding those related to heartbeats.
     outputs_done: u64,
     /// Pairs of a one-based output number and the index of the fault that crashes the server before
     /// that output.
@@ -97,10 +102,11 @@ struct CrashPoints {
 }
 
 impl CrashPoints {
-    /// Counts the `acts` of a step. If a crash point falls among them, returns the number of
-    /// actions executed before the crash and the index of the fault.
-    fn find_crash(&mut self, acts: &[DispatcherAction]) -> Option<(usize, u32)> {
-        for (position, _) in acts.iter().enumerate().filter(|(_, act)| is_crash_point(act)) {
+    /// Adds the `actions` of a step to the count of outputs. If a crash point falls among them,
+    /// stops there and returns the number of actions before the crash and the index of the fault.
+    fn find_crash(&mut self, actions: &[DispatcherAction]) -> Option<(usize, u32)> {
+        for (position, _) in actions.iter().enumerate().filter(|(_, action)| is_crash_point(action))
+        {
             let next = self.pending.first().copied();
             if let Some((_, fault)) =
                 next.filter(|(number, _)| u64::from(*number) <= self.outputs_done + 1)
@@ -118,7 +124,7 @@ impl CrashPoints {
 struct RepairCrews {
     /// The number of parts under repair, which equals the number of busy crews.
     under_repair: TimeWeighted,
-    /// Faults waiting for a crew, each with its repair time.
+    /// The faults that wait for a crew, as pairs of a fault index and a repair time.
     waiting: VecDeque<(u32, Span)>,
 }
 
@@ -148,6 +154,7 @@ impl<O: Observer> Simulation<'_, O> {
                 }
                 FaultSchedule::Random { .. } => self.schedule_next_failure(index),
                 FaultSchedule::Outputs { numbers, .. } => {
+                    // A central dispatcher never fails, so it has no crash points.
                     if let (scenario::Part::Server(server), false) =
                         (fault.part, self.assumptions.one_dispatcher)
                     {
@@ -170,19 +177,22 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Fails the part of fault `index` and schedules its repair.
+    /// Fails the part of fault `index` and schedules its repair, unless the failure is permanent. A
+    /// hook fault (a line stuck off-hook) is only noted here; it takes effect when a call next
+    /// ends.
     pub(super) fn on_fault(&mut self, index: u32) {
         let fault = &self.scenario.faults[index as usize];
         if let scenario::Part::Hook(server) = fault.part {
             return self.sites[server.index()].pending_stuck_lines.push_back(index);
         }
         let repair_after = self.sample_repair_time(index);
-        // The ideal pool's dispatcher cannot be paused, so there a pause is treated as a stop.
-        if let (Some(server), Some(span), false) =
+        // The central dispatcher of the `ideal-pool` policy cannot be paused. Under that policy, a
+        // fault that would pause a server stops it instead.
+        if let (Some(server), Some(duration), false) =
             (fault.paused_server(), repair_after, self.assumptions.one_dispatcher)
         {
-            self.queue.push(self.now + span, SimEvent::PauseEnd { fault: index });
-            return self.pause_server(server, self.now + span);
+            self.queue.push(self.now + duration, SimEvent::PauseEnd { fault: index });
+            return self.pause_server(server, self.now + duration);
         }
         match (fault.part, fault.slows_to) {
             (scenario::Part::Line(server), _) => {
@@ -205,7 +215,7 @@ impl<O: Observer> Simulation<'_, O> {
             (part, _) => self.fail_part(part),
         }
         match (repair_after, fault.part) {
-            (Some(span), _) => self.request_repair(index, span),
+            (Some(repair_time), _) => self.request_repair(index, repair_time),
             (None, scenario::Part::Server(server)) => {
                 self.sites[server.index()].is_permanently_down = true;
                 self.unpin_journal_jobs(server);
@@ -249,8 +259,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// Completes the repair of fault `index` and gives the crew the next queued repair.
     pub(super) fn on_repair_done(&mut self, index: u32) {
         self.faults.crews.under_repair.set(self.now, self.faults.crews.under_repair.level() - 1);
-        if let Some((next, span)) = self.faults.crews.waiting.pop_front() {
-            self.request_repair(next, span);
+        if let Some((next_fault, repair_time)) = self.faults.crews.waiting.pop_front() {
+            self.request_repair(next_fault, repair_time);
         }
         let fault = &self.scenario.faults[index as usize];
         match (fault.part, fault.slows_to) {
@@ -276,32 +286,33 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Executes the actions of a step, up to a crash point if there is one.
     ///
-    /// A step interrupted by a crash is already in the server's journal, so the server completes
-    /// its remaining storage operations on restart. All other remaining actions are lost.
+    /// A step interrupted by a crash is already in the server's journal, the durable log that it
+    /// replays on restart. The step's remaining storage operations would be completed then, so they
+    /// are executed here. All other remaining actions are lost.
     pub(super) fn execute_step(
         &mut self,
         server: ServerId,
         input: &Input,
-        acts: &mut Vec<DispatcherAction>,
+        actions: &mut Vec<DispatcherAction>,
     ) {
         let crash_points = self.faults.crash_points.get_mut(&server);
-        let crash = crash_points.and_then(|crash_points| crash_points.find_crash(acts));
+        let crash = crash_points.and_then(|crash_points| crash_points.find_crash(actions));
         if let Some(choices) = self.step_state.take_choices() {
-            let executed = crash.map_or(acts.len(), |(executed, _)| executed);
-            self.emit_step(server, input, &choices, acts, executed);
+            let executed = crash.map_or(actions.len(), |(executed, _)| executed);
+            self.emit_step(server, input, &choices, actions, executed);
         }
-        let Some((executed, fault)) = crash else { return self.execute_actions(acts) };
+        let Some((executed, fault)) = crash else { return self.execute_actions(actions) };
         // Once the remaining actions are dropped, the journal may hold the only reference to a job.
         self.pin_journal_jobs(server);
-        let accepted = acts.iter().filter_map(|act| match act {
+        let accepted_jobs = actions.iter().filter_map(|action| match action {
             DispatcherAction::At(_, output) => output.accepted_job(),
             DispatcherAction::Move { .. } => None,
         });
-        for job in accepted {
+        for job in accepted_jobs {
             self.dispatch_event(server, station::Event::AcceptInterrupted(job));
         }
-        for (position, act) in acts.drain(..).enumerate() {
-            match act {
+        for (position, action) in actions.drain(..).enumerate() {
+            match action {
                 DispatcherAction::At(server, output) if position < executed => {
                     self.execute_output(server, output);
                 }
@@ -317,22 +328,33 @@ impl<O: Observer> Simulation<'_, O> {
         self.follow_ups.push_front(FollowUp::Crash(fault));
     }
 
+    /// Reports a step to the observer. `choices` are the node's random choices, and `executed` is
+    /// the number of actions that precede a crash, or all of them.
     fn emit_step(
         &mut self,
         server: ServerId,
         input: &Input,
         choices: &[u32],
-        acts: &[DispatcherAction],
+        actions: &[DispatcherAction],
         executed: usize,
     ) {
         let job =
             input.job().filter(|&job| self.faxes.is_alive(job)).map(|job| self.faxes.get(job));
-        let kinds = job.map_or((0, &[][..]), |job| (job.document, &job.pages[..]));
+        let document_and_page_types =
+            job.map_or((0, &[][..]), |job| (job.document, &job.pages[..]));
         let call = job.and_then(|job| job.call).map(|call| &self.telephony[call]);
         let (page, coding) =
             call.map_or((0, Coding::Mh), |call| (call.pages_confirmed, call.encoding));
-        let step =
-            Step { server, input, drawn: choices, acts, done: executed, kinds, page, coding };
+        let step = Step {
+            server,
+            input,
+            drawn: choices,
+            acts: actions,
+            done: executed,
+            kinds: document_and_page_types,
+            page,
+            coding,
+        };
         self.observer.step(self.now, &step);
     }
 
@@ -344,6 +366,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.observer.see(self.now, &TraceEvent::Repaired { part, line });
     }
 
+    /// Schedules the next occurrence of fault `index` if it is a random fault.
     fn schedule_next_failure(&mut self, index: u32) {
         let fault = &self.scenario.faults[index as usize];
         if let FaultSchedule::Random { mean_time_to_failure, .. } = fault.when {
@@ -356,7 +379,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Fails `part` and records the outage. Failures nest: a part that failed twice needs two
     /// repairs.
     pub(super) fn fail_part(&mut self, part: scenario::Part) {
-        if self.faults.open_failures.get(&part).is_none_or(|&count| count == 0) {
+        if self.faults.switch_off_counts.get(&part).is_none_or(|&count| count == 0) {
             self.anticipate_fault(part);
         }
         self.start_outage(part, PartState::Down, &mut |sim| sim.switch_off(part));
@@ -373,7 +396,7 @@ impl<O: Observer> Simulation<'_, O> {
         if let scenario::Part::Server(server) = part {
             self.convert_pause_to_crash(server);
         }
-        let count = self.faults.open_failures.entry(part).or_default();
+        let count = self.faults.switch_off_counts.entry(part).or_default();
         *count += 1;
         if *count == 1 {
             self.emit_fault(part, None);
@@ -383,7 +406,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Undoes one call of [`Self::switch_off`].
     pub(super) fn switch_on(&mut self, part: scenario::Part) {
-        let count = self.faults.open_failures.entry(part).or_default();
+        let count = self.faults.switch_off_counts.entry(part).or_default();
         *count -= 1;
         if *count == 0 {
             self.emit_repair(part, None);
@@ -391,7 +414,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Fails up to `count` working lines of `server` and returns their numbers.
+    /// Fails up to `count` working lines of `server` and returns their numbers. If `hangs` is set,
+    /// the lines let incoming calls ring unanswered.
     fn fail_lines(&mut self, server: ServerId, count: u32, hangs: bool) -> Vec<u32> {
         let mut failed = Vec::new();
         while failed.len() < count as usize
@@ -428,8 +452,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.emit_fault(scenario::Part::Hook(server), Some(line));
         self.start_outage(scenario::Part::Hook(server), PartState::Down, &mut |_| {});
         self.faults.states[index as usize].failed_lines.push_back(vec![line]);
-        if let Some(span) = self.sample_repair_time(index) {
-            self.request_repair(index, span);
+        if let Some(repair_time) = self.sample_repair_time(index) {
+            self.request_repair(index, repair_time);
         }
         true
     }
@@ -439,8 +463,8 @@ impl<O: Observer> Simulation<'_, O> {
         let site = &mut self.sites[server.index()];
         let faults = &self.scenario.faults;
         let factors = site.slowed_by.iter().filter_map(|&fault| faults[fault as usize].slows_to);
-        if let Some(end) = site.imaging.slow_to(self.now, factors.fold(1.0, f64::min)) {
-            let event = self.queue.push_cancellable(end, SimEvent::ImagingDone { server });
+        if let Some(done_at) = site.imaging.slow_to(self.now, factors.fold(1.0, f64::min)) {
+            let event = self.queue.push_cancellable(done_at, SimEvent::ImagingDone { server });
             if let Some(previous) = site.imaging_event.replace(event) {
                 self.queue.cancel(previous);
             }
@@ -503,10 +527,10 @@ impl<O: Observer> Simulation<'_, O> {
                 self.dispatch_event(server, station::Event::StorageRepaired);
             }
             scenario::Part::Imaging(server) => {
-                // Nothing has been queued since the failure, because the node is notified of it
-                // immediately.
-                let next = self.sites[server.index()].imaging.repair(self.now);
-                assert!(next.is_none(), "a failed image processor accepts no documents");
+                // No document can start here. The node was notified of the failure immediately, so
+                // it has queued none since.
+                let next_done_at = self.sites[server.index()].imaging.repair(self.now);
+                assert!(next_done_at.is_none(), "a failed image processor accepts no documents");
                 self.notify_if_imaging_healthy(server);
             }
             scenario::Part::Server(server) => self.start_server(server),
@@ -534,9 +558,9 @@ impl<O: Observer> Simulation<'_, O> {
     /// Notifies the node that its disk has failed. The lost jobs are released only after that step,
     /// because the node may still report on them.
     pub(super) fn notify_storage_failure(&mut self, server: ServerId) {
-        let documents = std::mem::take(&mut self.sites[server.index()].lost_documents);
+        let lost_jobs = std::mem::take(&mut self.sites[server.index()].lost_documents);
         self.step_node(server, Input::StorageFailed);
-        for job in documents {
+        for job in lost_jobs {
             self.fail_submission(server, job.id());
             self.on_copy_removed(server, job.id());
         }
@@ -554,7 +578,8 @@ impl<O: Observer> Simulation<'_, O> {
         let imaging_had_failed = site.imaging.is_failed();
         self.stop_imaging(server);
         if !imaging_had_failed {
-            // Image processing has not failed; only its queue is lost.
+            // `stop_imaging` marked image processing as failed only to empty its queue, so undo
+            // that.
             self.sites[server.index()].imaging.repair(self.now);
         }
         self.dispatch_event(server, station::Event::Stopped);
@@ -572,25 +597,28 @@ impl<O: Observer> Simulation<'_, O> {
     /// Keeps alive all jobs that the journal of `server` may mention, until the server has replayed
     /// it.
     pub(super) fn pin_journal_jobs(&mut self, server: ServerId) {
-        if self.has_session_feedback() && self.sites[server.index()].journal.is_none() {
-            self.sites[server.index()].journal = Some(self.faxes.pin_for_journal());
+        if self.has_session_feedback() && self.sites[server.index()].journal_pin.is_none() {
+            self.sites[server.index()].journal_pin = Some(self.faxes.pin_for_journal());
         }
     }
 
     pub(super) fn unpin_journal_jobs(&mut self, server: ServerId) {
-        let Some(journal) = self.sites[server.index()].journal.take() else { return };
-        for job in self.faxes.release_journal_pin(journal) {
+        let Some(pin) = self.sites[server.index()].journal_pin.take() else { return };
+        for job in self.faxes.release_journal_pin(pin) {
             self.remove_job(job);
         }
     }
 
     fn start_server(&mut self, server: ServerId) {
-        // Sessions reconnect, so anything that peers sent while the server was down is lost.
+        // The restarted server opens new sessions, so anything that peers sent while it was down is
+        // lost.
         self.break_sessions(server);
         self.record_availability(server, true);
-        if let Some(at) = self.sites[server.index()].stopped_at.take() {
-            self.observer
-                .see(self.now, &TraceEvent::RunsAgain { server, after: self.now.since(at) });
+        if let Some(stopped_at) = self.sites[server.index()].stopped_at.take() {
+            self.observer.see(
+                self.now,
+                &TraceEvent::RunsAgain { server, after: self.now.since(stopped_at) },
+            );
         }
         let site = &mut self.sites[server.index()];
         let draining = site.active_drains > 0;

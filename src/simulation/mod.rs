@@ -1,9 +1,11 @@
-//! One simulation run: connects the protocol nodes, the network models and the event engine.
+//! One simulation run: connects the protocol nodes (the state machine on each server), the network
+//! models and the event engine.
 //!
 //! A [`Simulation`] has four subsystems that own their state: `telephony` (the PSTN and its calls),
 //! `lans` (LAN transfers), `faxes` (jobs and their outcomes) and `faults`. The `servers` connect
-//! them: each server is a [`station`], whose effects update the subsystems. The cost of handling an
-//! event does not depend on the size of the rest of the network.
+//! them: each server is a [`station`] (a node plus its resources), whose effects update the
+//! subsystems. The cost of handling an event does not depend on the size of the rest of the
+//! network.
 //!
 //! The simulation owns the event queue and does no I/O. Work that an event triggers at the same
 //! instant is queued as `FollowUp`s and run in order, so that node steps never nest.
@@ -84,7 +86,7 @@ enum SimEvent {
     ConfirmationTimeout { call: u32 },
     /// Image processing finishes a document.
     ImagingDone { server: ServerId },
-    /// A diagnosis finishes.
+    /// A diagnosis, in which a server checks the state of its own resources, finishes.
     DiagnosisDone { server: ServerId, diagnosis: u32 },
     /// A server's timer expires.
     Timer { server: ServerId, timer: Timer },
@@ -116,7 +118,7 @@ enum SimEvent {
     TransferWritten { transfer: u32 },
     /// A delayed or duplicated message arrives outside its session.
     DelayedMessage { message: u32 },
-    /// A part fails.
+    /// A part (a component such as a server, a disk or a LAN) fails.
     Fault { fault: u32 },
     /// A part is repaired.
     Repair { fault: u32 },
@@ -143,7 +145,8 @@ enum FollowUp {
     SpaceFreed(ServerId),
     /// A terminal submits a document again.
     Resubmit(JobId),
-    /// A restarted or resumed server has caught up with its journal.
+    /// A restarted or resumed server has caught up with its journal (its durable log), so the jobs
+    /// that the journal may mention no longer need to be kept alive.
     JournalReplayed(ServerId),
     /// A server may dial the next fax queued for a destination.
     DestinationFree(ServerId, FacsimileId),
@@ -167,8 +170,8 @@ pub struct Simulation<'s, O> {
     sites: Vec<Site>,
     peers: PeerTopology<'s>,
     step_state: StepState,
-    /// Diagnoses in progress, each with its server's incarnation and a reference that keeps its job
-    /// alive.
+    /// Diagnoses in progress. Each has the incarnation (the number of stops so far) of its server,
+    /// and a reference that keeps its job alive.
     diagnoses: Slab<(DiagnosisRequest, u32, Option<JobRef>)>,
     pool_bounds: servers::ideal_pool::PoolSpaceBounds,
     lans: Lans,
@@ -194,7 +197,7 @@ pub struct FinishedRun<O> {
     pub digest: Digest,
     /// The number of events handled, excluding those that only send heartbeats.
     pub events: u64,
-    /// Measurements of the network's components.
+    /// The utilisation and availability of the servers, LANs, bridges and trunks.
     pub parts: metrics::ResourceMetrics,
 }
 
@@ -240,8 +243,9 @@ impl<'s, O: Observer> Simulation<'s, O> {
         let setups = servers::site::node_setups(scenario, &rules, &peers);
         let nodes = build_nodes(scenario, &rules, &setups);
         // Heartbeats can be batched only if every node declares the heartbeat it would send.
-        let are_predictable = nodes.iter().all(|node| node.heartbeat().is_some());
-        let period = rules.assumptions().heartbeat.filter(|_| are_predictable);
+        let are_heartbeats_predictable = nodes.iter().all(|node| node.heartbeat().is_some());
+        let batched_heartbeat =
+            rules.assumptions().heartbeat.filter(|_| are_heartbeats_predictable);
         let mut nodes = nodes.into_iter();
         let mut sites: Vec<_> =
             specs.iter().map(|spec| Site::new(spec, nodes.next(), rules.mutant())).collect();
@@ -251,8 +255,11 @@ impl<'s, O: Observer> Simulation<'s, O> {
                 site.max_peer_capacity = capacities.max().unwrap_or_default();
             }
         }
-        let heartbeats =
-            HeartbeatScheduler::new(scenario, period, setups.iter().map(|it| &*it.peers));
+        let heartbeats = HeartbeatScheduler::new(
+            scenario,
+            batched_heartbeat,
+            setups.iter().map(|it| &*it.peers),
+        );
         let mut simulation = Self {
             scenario,
             assumptions: rules.assumptions(),
@@ -295,7 +302,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
     }
 
     /// Whether nodes are told how their transfers and calls ended; see
-    /// [`Assumptions::sessions_tell`]. If not, a partly received document counts as stored.
+    /// [`Assumptions::sessions_tell`]. Without this feedback, a partly received document counts as
+    /// stored.
     const fn has_session_feedback(&self) -> bool {
         self.assumptions.sessions_tell
     }
@@ -313,11 +321,11 @@ impl<'s, O: Observer> Simulation<'s, O> {
     }
 
     /// Splits the measurement period into `count` equal intervals and returns the time at which
-    /// `number` of them have elapsed.
-    fn end_of_interval(&self, number: usize, count: usize) -> Time {
+    /// `elapsed_count` of them have elapsed.
+    fn end_of_interval(&self, elapsed_count: usize, count: usize) -> Time {
         let Scenario { warm_up, length, .. } = self.scenario;
         let measured_nanos = u128::from(length.as_nanos() - warm_up.as_nanos());
-        let elapsed_nanos = measured_nanos * number as u128 / count as u128;
+        let elapsed_nanos = measured_nanos * elapsed_count as u128 / count as u128;
         Time::ZERO + *warm_up + Span::from_nanos(elapsed_nanos as u64)
     }
 
@@ -355,7 +363,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
         let Some((now, event)) = self.queue.pop_until(end) else { return false };
         self.now = now;
         // The number of heartbeat events depends on the observer, so they are neither counted nor
-        // hashed.
+        // included in the digest.
         if !matches!(event, SimEvent::HeartbeatsDue) {
             self.digest.fold(DigestLevel::Timing, now.as_nanos());
             self.event_count += 1;
@@ -476,6 +484,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
         self.lans.reset_metrics(self.now);
     }
 
+    /// Ends the run: reports the jobs still in flight to the observer, completes the digest and
+    /// reads the resource metrics.
     fn finish(mut self) -> FinishedRun<O> {
         self.settle_lost_jobs();
         let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none());
@@ -513,13 +523,13 @@ impl<'s, O: Observer> Simulation<'s, O> {
         {
             stream.fold_into(&mut self.digest);
         }
-        let parts = metrics::ResourceMetrics::read(&self);
+        let resources = metrics::ResourceMetrics::read(&self);
         FinishedRun {
             observer: self.observer,
             ledger: *self.faxes.stats().ledger(),
             digest: self.digest,
             events: self.event_count,
-            parts,
+            parts: resources,
         }
     }
 }

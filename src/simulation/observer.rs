@@ -13,7 +13,7 @@ pub use crate::record::events::{
 };
 use crate::units::Time;
 
-/// One step of a protocol node: an input and the actions it caused.
+/// One step of a protocol node (a server's state machine): an input and the actions it caused.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Step<'a> {
@@ -41,17 +41,18 @@ pub struct Step<'a> {
 }
 
 impl Step<'_> {
-    /// Returns the number of actions that count as crash points for
-    /// [`FaultSchedule::Outputs`](crate::scenario::FaultSchedule): all except heartbeat actions.
+    /// Returns the number of crash points in this step: the actions just before which a
+    /// [`FaultSchedule::Outputs`](crate::scenario::FaultSchedule) fault can crash the server. All
+    /// actions count except those for heartbeats.
     pub fn numbered(&self) -> usize {
-        self.acts.iter().filter(|act| is_crash_point(act)).count()
+        self.acts.iter().filter(|action| is_crash_point(action)).count()
     }
 }
 
-/// Whether a fault can crash a server just before `act`. Heartbeat actions do not count, because
+/// Whether a fault can crash a server just before `action`. Heartbeat actions do not count, because
 /// the simulator skips them during idle periods.
-pub(super) fn is_crash_point(act: &DispatcherAction) -> bool {
-    !matches!(act, DispatcherAction::At(_, output) if output.is_heartbeat_related())
+pub(super) fn is_crash_point(action: &DispatcherAction) -> bool {
+    !matches!(action, DispatcherAction::At(_, output) if output.is_heartbeat_related())
 }
 
 /// Receives the events of a run.

@@ -1,4 +1,5 @@
-//! Tracks which parts are impaired, and the downtime of each.
+//! Tracks which parts (components such as servers, disks and LANs) are impaired, and the downtime
+//! of each. A part is impaired while it is down, paused, drained or slow.
 
 use std::collections::BTreeMap;
 
@@ -20,11 +21,14 @@ pub(crate) struct Outages {
 
 #[derive(Debug)]
 struct OutageHistory {
+    /// The kind of impairment. Becomes `Down` if the part has had separate outages of different
+    /// kinds, or went down during a pause.
     state: PartState,
     /// The number of overlapping causes that currently impair the part.
     active_causes: u32,
     latest_start: Time,
     first_start: Time,
+    /// The number of outages. Overlapping causes count as one outage.
     count: u64,
     /// The total duration of the outages that have ended.
     past_downtime: Span,
@@ -80,7 +84,8 @@ impl Outages {
         }
     }
 
-    /// Returns a part that has been down at some time since `from`, if there is one.
+    /// Returns a part that is down now, or else the part whose outage ended last, if it ended at or
+    /// after `from`.
     pub(crate) fn any_down_since(&self, from: Time) -> Option<Part> {
         let repaired = self.last_repair.filter(|&(_, at)| at >= from).map(|(part, _)| part);
         self.down.first().copied().or(repaired)
@@ -98,8 +103,8 @@ impl Outages {
         self.history.get(&part).is_some_and(|history| history.state == PartState::Slow)
     }
 
-    /// Returns the total downtime of `part` and the duration of its latest outage. Both are zero
-    /// for a part that has only been slow.
+    /// Returns `[total downtime, duration of the latest outage]` for `part`. Both are zero for a
+    /// part that has only been slow.
     pub(crate) fn downtime(&self, part: Part, now: Time) -> [Span; 2] {
         match self.history.get(&part).filter(|_| !self.was_only_slow(part)) {
             Some(it) if it.active_causes > 0 => {
@@ -136,9 +141,9 @@ impl Outages {
                 past_downtime,
                 ..
             } = *history;
-            let is_open = active_causes > 0;
+            let is_ongoing = active_causes > 0;
             let seconds =
-                (if is_open { past_downtime + now.since(latest_start) } else { past_downtime })
+                (if is_ongoing { past_downtime + now.since(latest_start) } else { past_downtime })
                     .as_secs_f64();
             (
                 part,
@@ -147,7 +152,7 @@ impl Outages {
                     count,
                     first_start: first_start.as_secs_f64(),
                     seconds,
-                    is_ongoing: is_open,
+                    is_ongoing,
                 },
             )
         };

@@ -42,7 +42,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Handles a pause that overlaps a crash. The server has lost its memory, so it restarts once
-    /// both are over.
+    /// the pause has ended and the crash has been repaired.
     fn keep_down_until(&mut self, server: ServerId, until: Time) {
         let previous = self.sites[server.index()].stays_down_until;
         self.sites[server.index()].stays_down_until = previous.max(Some(until));
@@ -58,11 +58,12 @@ impl<O: Observer> Simulation<'_, O> {
         self.keep_down_until(server, pause.until);
     }
 
-    /// Defers `input` if `server` is paused. Returns `false` if the node must handle it now: a disk
-    /// failure is delivered even during a pause, so that the node never acts on lost documents.
+    /// Defers `input` if `server` is paused. Returns `false` if the server must handle it now,
+    /// either because it is not paused or because the input is a disk failure. A disk failure is
+    /// delivered even during a pause, so that the server never acts on lost documents.
     #[cold]
     pub(super) fn defer_input_if_paused(&mut self, server: ServerId, input: Input) -> bool {
-        let job = input
+        let job_ref = input
             .job()
             .filter(|&job| self.faxes.is_alive(job))
             .map(|job| self.faxes.reference(job));
@@ -71,7 +72,7 @@ impl<O: Observer> Simulation<'_, O> {
             Input::StorageFailed => return false,
             // Drop this input: the pause broke the call, so its result says nothing about the peer.
             Input::PeerCalled { .. } => {}
-            _ => pause.deferred_inputs.push((input, job)),
+            _ => pause.deferred_inputs.push((input, job_ref)),
         }
         true
     }

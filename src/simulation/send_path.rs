@@ -1,9 +1,9 @@
 //! The normal path of an outgoing fax, in order: submission, encoding, dialling, delivery and
 //! result.
 //!
-//! Between these stages, the [`station`] decides what happens next
-//! ([`effects`](super::servers::effects)), and messages and documents cross the LANs
-//! ([`messages`](super::lans::messages)). Incoming faxes share the call handling. Failures are
+//! Between these stages, the [`station`] (a server's protocol node plus its resources) decides what
+//! happens next; see [`effects`](super::servers::effects). Messages and documents cross the LANs in
+//! [`messages`](super::lans::messages). Incoming faxes use the same call handling. Failures are
 //! handled in `submissions`, `calls`, `handover` and `faults`.
 
 use super::faxes::causes::failure_reason_for;
@@ -57,7 +57,7 @@ impl<O: Observer> Simulation<'_, O> {
             Direction::Internal => Request::Keep(job.terminal),
             Direction::Outgoing | Direction::Incoming => Request::Send(job.facsimile),
         };
-        let (terminal, sender, handling) = (job.terminal, job.sender, job.handling);
+        let (terminal, sender, handling) = (job.terminal, job.sender, job.options);
         let octets = job.raw_size(&self.scenario.documents);
         if octets > self.max_document_size(server) {
             self.set_failure_reason(id, FailureReason::TooLarge);
@@ -75,17 +75,17 @@ impl<O: Observer> Simulation<'_, O> {
         );
     }
 
-    /// Handles a completed upload from a terminal. Unless clients track jobs, this also accepts the
-    /// job.
+    /// Handles a completed upload from a terminal. If clients do not track jobs by ID, the upload
+    /// also counts as the acceptance of the job.
     pub(super) fn on_submission_received(&mut self, server: ServerId, id: JobId) {
         self.record_complete_copy(server, id);
         self.dispatch_event(
             server,
             station::Event::TransferComplete { document: (id, None), is_encoded: false },
         );
-        let client_retains = self.clients_know_jobs();
+        let client_keeps_document = self.clients_know_jobs();
         let job = self.faxes.get_mut(id);
-        if !client_retains {
+        if !client_keeps_document {
             let is_internal = job.direction == Direction::Internal;
             self.mark_accepted(server, id);
             if is_internal {
@@ -111,8 +111,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Whether a peer of `server` holds a second copy. An unaccepted upload on a stopped peer does
-    /// not count, because the peer discards it on restart.
+    /// Whether a peer of `server` holds a second copy. A peer that is down counts only if it is the
+    /// job's mirror (the peer chosen to hold that copy). Any other stopped peer has only an
+    /// unaccepted upload, which it discards on restart.
     fn has_second_copy(&self, server: ServerId, id: JobId) -> bool {
         let mirror = self.node(server).counts_on(id);
         let mut peers = self.faxes.get(id).holders.iter().filter(|&&holder| holder != server);
@@ -122,15 +123,16 @@ impl<O: Observer> Simulation<'_, O> {
     /// Records that the servers have taken responsibility for job `id`.
     pub(super) fn mark_accepted(&mut self, server: ServerId, id: JobId) {
         let job = self.faxes.get_mut(id);
-        let is_new = !std::mem::replace(&mut job.accepted, true);
+        let is_newly_accepted = !std::mem::replace(&mut job.accepted, true);
         let counted = job.counted;
         let may_lack_copy = self.assumptions.accepts_one_copy && self.assumptions.copies > 1;
-        if is_new && may_lack_copy && !self.has_second_copy(server, id) {
+        if is_newly_accepted && may_lack_copy && !self.has_second_copy(server, id) {
             self.annotate(id, AnnotationKind::OneCopy);
         }
         let job = self.faxes.get_mut(id);
-        // Only plain outgoing faxes cancel the client's expiry event; for other jobs, the client
-        // still has work to do on expiry.
+        // Acceptance cancels the client's expiry event only for an outgoing fax that does not
+        // circulate from one recipient to the next. For other jobs, the client still has work to do
+        // on expiry.
         let is_plain_outgoing =
             job.direction == Direction::Outgoing && job.circulation == Circulation::Inactive;
         self.emit_if_counted(counted, TraceEvent::Accepted { server, job: id });
@@ -140,8 +142,9 @@ impl<O: Observer> Simulation<'_, O> {
     }
 }
 
-/// Encoding: image processing (62 in the patent) converts the bitmap.
+/// Encoding: image processing (reference numeral 62 in the patent) converts the bitmap.
 impl<O: Observer> Simulation<'_, O> {
+    /// Passes a node's request to encode `job` to the station of `server`.
     pub(super) fn request_encoding(&mut self, server: ServerId, job: JobId) {
         self.set_time_cause_at(server, job, Cause::Coding);
         if !self.sites[server.index()].slowed_by.is_empty() {
@@ -155,9 +158,10 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    /// Submits `job` to the image processor of `server`.
     pub(super) fn start_encoding(&mut self, server: ServerId, job: JobId) {
         let octets = self.faxes.get(job).imaging_work(self.scenario);
-        let priority = self.faxes.get(job).handling.priority;
+        let priority = self.faxes.get(job).options.priority;
         let site = &mut self.sites[server.index()];
         let token = site.imaging_jobs.insert(self.faxes.reference(job)) as u32;
         if let Some(end) = site.imaging.submit_with_priority(self.now, token, octets, priority) {
@@ -169,11 +173,11 @@ impl<O: Observer> Simulation<'_, O> {
     pub(super) fn on_imaging_done(&mut self, server: ServerId) {
         let now = self.now;
         let site = &mut self.sites[server.index()];
-        let (token, next) = site.imaging.finish(now);
-        site.imaging_event =
-            next.map(|end| self.queue.push_cancellable(end, SimEvent::ImagingDone { server }));
-        let job = site.imaging_jobs.remove(token as usize);
-        let id = job.id();
+        let (token, next_done_at) = site.imaging.finish(now);
+        site.imaging_event = next_done_at
+            .map(|end| self.queue.push_cancellable(end, SimEvent::ImagingDone { server }));
+        let job_ref = site.imaging_jobs.remove(token as usize);
+        let id = job_ref.id();
         if self.faxes.get(id).direction == Direction::Outgoing {
             self.replace_bitmap_with_encoded(server, id);
         }
@@ -196,6 +200,7 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get_mut(id);
         job.ready_at = match (job.ready_at, job.fetched_at.take()) {
             (None, _) => Some(now),
+            // The time that a server took to fetch and encode the job does not count as waiting.
             (Some(ready), Some(fetched)) => Some(ready + now.since(fetched)),
             (Some(_), None) => return,
         };
@@ -206,8 +211,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// queue, or the job ends without a call.
     pub(super) fn end_dial_wait(&mut self, id: JobId) {
         let job = self.faxes.get(id);
-        let start_dial_wait = job.ready_at.is_some() && job.fetched_at.is_none();
-        if start_dial_wait && job.dials == 0 && job.outcome.is_none() {
+        let is_waiting = job.ready_at.is_some() && job.fetched_at.is_none();
+        if is_waiting && job.dials == 0 && job.outcome.is_none() {
             self.faxes.update_waiting(self.now, false);
         }
     }
@@ -245,9 +250,9 @@ impl<O: Observer> Simulation<'_, O> {
         self.update_backlog_on_dial(server, job);
         let fax = self.faxes.get_mut(job);
         if fax.dials == 0
-            && let Some(encoded_at) = fax.ready_at
+            && let Some(ready_at) = fax.ready_at
         {
-            let (counted, flow, waited) = (fax.counted, fax.flow, now.since(encoded_at));
+            let (counted, flow, waited) = (fax.counted, fax.flow, now.since(ready_at));
             self.emit_if_counted(counted, TraceEvent::FirstDialled { flow, waited });
         }
         let fax = self.faxes.get_mut(job);
@@ -297,12 +302,12 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Marks the call as answered and starts T.30 phases A and B.
     pub(super) fn start_negotiation(&mut self, call_id: u32) {
-        let failure = self.sample_drop_point(call_id);
+        let drop_point = self.sample_drop_point(call_id);
         let call = &mut self.telephony[call_id];
         call.answered_at = Some(self.now);
-        call.drop_point = failure;
-        let pages = call.try_job().map_or(0, |job| self.faxes.get(job).page_count());
-        let (span, drops) = call.negotiation_time(pages);
+        call.drop_point = drop_point;
+        let page_count = call.try_job().map_or(0, |job| self.faxes.get(job).page_count());
+        let (span, drops) = call.negotiation_time(page_count);
         call.stage = if drops { CallStage::Dropping } else { CallStage::Negotiating };
         self.schedule_call_step(call_id, span);
     }
@@ -332,19 +337,19 @@ impl<O: Observer> Simulation<'_, O> {
     /// Describes the fax in a call between a server and a facsimile as a message departure.
     pub(super) fn fax_departure(&self, call: &Call) -> Departure {
         let (job, server) = (call.job(), Node::Server(call.server));
-        let (terminal, remote) = (self.faxes.get(job).terminal, self.faxes.get(job).facsimile);
+        let (terminal, facsimile) = (self.faxes.get(job).terminal, self.faxes.get(job).facsimile);
         let header = Header::of_client(terminal);
         let (from, to, message) = if call.kind == CallKind::Incoming {
             let request = Request::Keep(terminal);
-            (Node::Facsimile(remote), server, Message::Image { job, request, header })
+            (Node::Facsimile(facsimile), server, Message::Image { job, request, header })
         } else {
-            (server, Node::Facsimile(remote), Message::CodedData { job, to: remote, header })
+            (server, Node::Facsimile(facsimile), Message::CodedData { job, to: facsimile, header })
         };
         Departure { from, to, way: Medium::Pstn, message, header_only: false }
     }
 
-    /// Starts the next page after `delay`. A handover call waits instead if its sender has not yet
-    /// received that page.
+    /// Starts the next page after `delay`. A handover call, which transfers a fax between servers,
+    /// waits instead if the sending server has not yet received that page.
     pub(super) fn start_page_if_available(&mut self, call_id: u32, delay: Span) {
         let call = &self.telephony[call_id];
         let job = self.faxes.get(call.job());
@@ -358,6 +363,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.transmit_page(call_id, delay);
     }
 
+    /// Starts the next page after `delay`, without checking that the sender has it.
     pub(super) fn transmit_page(&mut self, call_id: u32, delay: Span) {
         let call = &self.telephony[call_id];
         let (span, drops) = call.page_time(call.times.page(self.page_size(call)));
@@ -403,7 +409,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.end_confirmation_wait(call_id);
         let call = &mut self.telephony[call_id];
         call.pages_confirmed += 1;
-        let (confirmation, disconnect) = (call.times.confirmation(), call.times.disconnect());
+        let (confirmation_time, disconnect_time) =
+            (call.times.confirmation(), call.times.disconnect());
         let (kind, server, page, job) = (call.kind, call.server, call.pages_confirmed, call.job());
         let fax = self.faxes.get_mut(job);
         let is_last = page == fax.page_count();
@@ -419,14 +426,14 @@ impl<O: Observer> Simulation<'_, O> {
             CallKind::Control(_) | CallKind::Heartbeat => {}
         }
         if !is_last {
-            return self.start_page_if_available(call_id, confirmation);
+            return self.start_page_if_available(call_id, confirmation_time);
         }
         if kind == CallKind::Incoming {
             self.mark_accepted(server, job);
         }
         self.telephony[call_id].stage =
-            CallStage::Closing { confirmed_at: self.now + confirmation };
-        self.schedule_call_step(call_id, confirmation + disconnect);
+            CallStage::Closing { confirmed_at: self.now + confirmation_time };
+        self.schedule_call_step(call_id, confirmation_time + disconnect_time);
     }
 }
 
@@ -458,9 +465,9 @@ impl<O: Observer> Simulation<'_, O> {
                 if end == CallEnd::Complete {
                     self.emit_call_complete(server, job);
                 } else {
-                    let pauses = &self.scenario.servers[server.index()].pauses;
+                    let retry_intervals = &self.scenario.servers[server.index()].pauses;
                     let fax = self.faxes.get_mut(job);
-                    fax.retry_interval = pauses.after(end, fax.dials);
+                    fax.retry_interval = retry_intervals.after(end, fax.dials);
                     fax.partial_send =
                         Some((server, call.pages_known_delivered(self.now, fax.page_count())));
                     self.emit_for_job(job, TraceEvent::CallBroken { server, job, end });
@@ -496,8 +503,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.emit_if_counted(job.counted, TraceEvent::CallComplete { server, direction, pages });
     }
 
-    /// Handles the arrival of a send result (**m**) at the terminal. A client that tracks jobs
-    /// ignores a repeat of the same result, from any server.
+    /// Handles the arrival of a send result (message **m** in the patent) at the terminal. A client
+    /// that tracks jobs ignores a repeat of the same result, from any server.
     pub(super) fn on_result_reported(&mut self, id: JobId, result: CallResult) {
         let deduplicates = self.clients_know_jobs();
         let job = self.faxes.get_mut(id);
@@ -526,7 +533,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Records that the client has learned the result of its job, or of the arrival of a fax.
+    /// Records that the client has been notified, either of the result of its outgoing fax or of
+    /// the arrival of a fax for it.
     pub(super) fn mark_client_notified(&mut self, id: JobId) {
         let now = self.now;
         let job = self.faxes.get_mut(id);

@@ -168,8 +168,8 @@ impl SiteLog {
         writer.key("other-call-time", format_seconds(mean.max(1.0)));
     }
 
-    /// Estimates the retry limit: the smallest number of failed calls matching `is_tracked` after
-    /// which more faxes were abandoned than retried.
+    /// Estimates the retry limit: the smallest number of failed calls matching `makes_servers_wait`
+    /// after which more faxes were abandoned than retried.
     fn failure_limit(&self, is_counted: impl Fn(&Call) -> bool) -> Option<usize> {
         // Faxes in the last three hours may have been retried after the log ends.
         let cutoff = self.start + HOUR * self.hours.saturating_sub(3);

@@ -1,4 +1,5 @@
-//! Records the failed or saturated parts that affected a fax, for root cause analysis.
+//! Records the failed or saturated parts (components such as servers, disks, lines and trunks) that
+//! affected a fax, for root cause analysis.
 
 use crate::ids::{Part, ServerId};
 
@@ -9,19 +10,20 @@ pub(crate) struct Attribution {
     pub(crate) server: ServerId,
     /// The failed part that ended the fax's last call or destroyed its last copy.
     pub(crate) failed: Option<Part>,
-    /// The lines or trunk that were working but full at the fax's last call.
-    pub(crate) full: Option<Part>,
+    /// The lines or trunk that were working but saturated at the fax's last call.
+    pub(crate) saturated: Option<Part>,
     /// The impaired part that most recently delayed or diverted the fax.
     pub(crate) affected_by: Option<Part>,
 }
 
 impl Attribution {
     pub(crate) const fn new(server: ServerId) -> Self {
-        Self { server, failed: None, full: None, affected_by: None }
+        Self { server, failed: None, saturated: None, affected_by: None }
     }
 
-    /// Records the part that made a call fail, or that the call found full.
-    pub(crate) fn record_call(&mut self, failed: Option<Part>, full: Option<Part>) {
-        (self.failed, self.full, self.affected_by) = (failed, full, failed.or(self.affected_by));
+    /// Records the part that made a call fail, or that the call found saturated.
+    pub(crate) fn record_call(&mut self, failed: Option<Part>, saturated: Option<Part>) {
+        (self.failed, self.saturated, self.affected_by) =
+            (failed, saturated, failed.or(self.affected_by));
     }
 }

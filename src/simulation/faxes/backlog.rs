@@ -1,10 +1,11 @@
-//! Estimates the queueing delay that an outage adds at a working server.
+//! Estimates a working server's backlog: the queueing delay that the outage of a part (a component
+//! such as a server, line or trunk) adds there.
 //!
 //! In a FIFO queue, an outage delays a fax by the extra work that it puts ahead of the fax. Each
-//! call for a postponed or diverted fax adds its duration, divided by the number of busy lines, to
-//! the server's backlog. While some capacity is lost and the rest is saturated, any other call adds
-//! the lost fraction of that amount. The backlog is capped at the work that the failed part could
-//! have done during the outage.
+//! call for a postponed or diverted fax therefore adds its duration, divided by the number of busy
+//! lines, to the backlog. Other calls add to it only while some capacity is lost and the rest is
+//! saturated. They add the same amount, multiplied by the fraction of the capacity that is lost.
+//! The backlog is capped at the work that the failed part could have done during the outage.
 //!
 //! A fax's queueing time is attributed to the outage only up to this backlog, so a site that is
 //! overloaded anyway still reports a lack of lines as the cause.
@@ -30,41 +31,44 @@ impl<O: Observer> Simulation<'_, O> {
     /// `holding_time`.
     pub(crate) fn add_to_backlog(&mut self, server: ServerId, id: JobId, holding_time: Span) {
         let job = self.faxes.get(id);
-        let displaced = job.attribution.affected_by.map(|part| (part, 1.0));
-        let Some((part, fraction)) = displaced.or_else(|| self.largest_capacity_loss(server))
+        let displacing_part = job.attribution.affected_by.map(|part| (part, 1.0));
+        let Some((part, fraction)) = displacing_part.or_else(|| self.largest_capacity_loss(server))
         else {
             return;
         };
         let (spent, outage) = job.time_account.totals_at(self.now);
-        let postponed =
+        let postponed_for =
             spent.on(Cause::Down).saturating_sub(outage.map_or(Span::ZERO, |it| it.in_backlog));
         let site = &self.sites[server.index()];
         let is_saturated = site.lines.spare() == 0 || self.telephony.trunks_are_full(server, 1);
-        if !is_saturated && postponed < MIN_NOTICEABLE_DELAY {
+        if !is_saturated && postponed_for < MIN_NOTICEABLE_DELAY {
             return;
         }
         let [downtime, latest_downtime] = self.outages.downtime(part, self.now);
-        let same_part = site.backlog.filter(|backlog| backlog.part == part);
-        let earlier_downtime =
-            same_part.map_or(downtime.saturating_sub(latest_downtime), |it| it.earlier_downtime);
-        let lost_work = downtime.saturating_sub(earlier_downtime).as_secs_f64()
+        let backlog_of_same_part = site.backlog.filter(|backlog| backlog.part == part);
+        let earlier_downtime = backlog_of_same_part
+            .map_or(downtime.saturating_sub(latest_downtime), |it| it.earlier_downtime);
+        let lost_work_seconds = downtime.saturating_sub(earlier_downtime).as_secs_f64()
             * self.relative_capacity(part, server);
-        let added = holding_time.as_secs_f64() * fraction / f64::from(site.lines.busy().max(1));
+        let added_seconds =
+            holding_time.as_secs_f64() * fraction / f64::from(site.lines.busy().max(1));
         let old_delay = site.backlog.map_or(Span::ZERO, |backlog| backlog.delay);
-        let max_delay = Span::from_secs_f64(lost_work).max(postponed).max(old_delay);
-        let delay = (old_delay + Span::from_secs_f64(added)).min(max_delay);
+        let max_delay = Span::from_secs_f64(lost_work_seconds).max(postponed_for).max(old_delay);
+        let delay = (old_delay + Span::from_secs_f64(added_seconds)).min(max_delay);
         self.sites[server.index()].backlog = Some(Backlog { part, delay, earlier_downtime });
     }
 
     /// Returns an upper bound on the seconds that `server` must work to make up for one second of
     /// downtime of `part`.
     fn relative_capacity(&self, part: Part, server: ServerId) -> f64 {
-        let lines = |it: ServerId| {
+        let line_count = |it: ServerId| {
             f64::from(self.scenario.servers.get(it.index()).map_or(1, |it| it.lines.max(1)))
         };
         match part {
-            Part::Server(owner) | Part::Unit(owner) | Part::Line(owner) => {
-                (lines(owner) / lines(server)).max(1.0)
+            Part::Server(affected_server)
+            | Part::Unit(affected_server)
+            | Part::Line(affected_server) => {
+                (line_count(affected_server) / line_count(server)).max(1.0)
             }
             _ => 1.0,
         }
@@ -92,7 +96,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// Attributes a fax's queueing time to the outage that caused its server's backlog.
     pub(crate) fn charge_backlog(&mut self, id: JobId) {
         let job = self.faxes.get_mut(id);
-        // The shared queue has no lines of its own.
+        // The shared queue has no lines and so no backlog. For a fax in it, use the fax's home
+        // server.
         let server =
             Some(job.attribution.server).filter(|it| it.index() < self.scenario.servers.len());
         if let Some(Backlog { part, delay, .. }) =
@@ -113,41 +118,50 @@ impl<O: Observer> Simulation<'_, O> {
         fractions.filter(|(_, fraction)| *fraction > 0.0).max_by(|a, b| a.1.total_cmp(&b.1))
     }
 
+    /// Returns the fraction of the line or channel capacity available to `server` that the failure
+    /// of `part` removes.
     fn lost_capacity_fraction(&self, part: Part, server: ServerId) -> f64 {
-        let lines = |it: ServerId| self.scenario.servers.get(it.index()).map_or(0, |it| it.lines);
-        let working = |it: ServerId| {
+        let line_count =
+            |it: ServerId| self.scenario.servers.get(it.index()).map_or(0, |it| it.lines);
+        let working_lines = |it: ServerId| {
             let group = &self.sites[it.index()].lines;
             group.in_service().min(group.idle() + group.busy())
         };
-        let (owner, lost) = match part {
+        let (affected_server, lost_lines) = match part {
             Part::Trunk(trunk) => return self.telephony.trunks().channel_fraction(trunk, server),
-            Part::Line(owner) | Part::Hook(owner) => (owner, lines(owner) - working(owner)),
-            Part::Server(owner) | Part::Unit(owner) => (owner, lines(owner)),
+            Part::Line(affected_server) | Part::Hook(affected_server) => {
+                (affected_server, line_count(affected_server) - working_lines(affected_server))
+            }
+            Part::Server(affected_server) | Part::Unit(affected_server) => {
+                (affected_server, line_count(affected_server))
+            }
             _ => return 0.0,
         };
-        let is_shared = self.assumptions.knows_peers
+        let servers_share_load = self.assumptions.knows_peers
             || self.assumptions.has_queue
             || self.assumptions.one_dispatcher;
-        let total_lines = if owner == server {
-            lines(server)
-        } else if is_shared {
-            lines(server) * self.scenario.servers.len() as u32
+        let total_lines = if affected_server == server {
+            line_count(server)
+        } else if servers_share_load {
+            line_count(server) * self.scenario.servers.len() as u32
         } else {
             return 0.0;
         };
-        (f64::from(lost) / f64::from(total_lines.max(1))).min(1.0)
+        (f64::from(lost_lines) / f64::from(total_lines.max(1))).min(1.0)
     }
 
-    /// Returns the failed part to blame for a working server's lack of lines: one of its own lines
-    /// or trunks, or a part whose outage accounts for at least half of its current calls.
-    pub(crate) fn cause_of_shortage(&self, server: ServerId) -> Option<Part> {
+    /// Returns the failed part to blame for a working server's lack of lines. A failure of its own
+    /// lines or trunks comes first. Otherwise it is a part whose outage has diverted or delayed the
+    /// faxes of its current calls: at least half of them, or any of them while the part is still
+    /// down.
+    pub(crate) fn part_causing_line_shortage(&self, server: ServerId) -> Option<Part> {
         let local_failure = self.failed_lines(server);
         let local_failure =
             local_failure.or_else(|| self.telephony.trunks().first_down(server).map(Part::Trunk));
         if local_failure.is_some() || self.outages.any_down_since(Time::ZERO).is_none() {
             return local_failure;
         }
-        let (mut calls, mut displaced, mut part) = (0, 0, None);
+        let (mut call_count, mut displaced_count, mut first_cause) = (0, 0, None);
         for job in self.telephony.jobs_in_calls(server).map(|id| self.faxes.get(id)) {
             let (spent, outage) = job.time_account.totals_at(self.now);
             let is_delayed =
@@ -161,12 +175,13 @@ impl<O: Observer> Simulation<'_, O> {
                 job.direction != Direction::Incoming
                     || self.outages.was_down_since(part, job.arrived)
             });
-            calls += 1;
-            displaced += u32::from(cause.is_some());
-            part = part.or(cause);
+            call_count += 1;
+            displaced_count += u32::from(cause.is_some());
+            first_cause = first_cause.or(cause);
         }
         // While the part is still down, one diverted call is enough, since that call takes a line
         // from other faxes.
-        part.filter(|&part| 2 * displaced >= calls || self.part_if_down(part).is_some())
+        first_cause
+            .filter(|&part| 2 * displaced_count >= call_count || self.part_if_down(part).is_some())
     }
 }

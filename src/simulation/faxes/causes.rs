@@ -9,17 +9,19 @@ use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Attributes the job's time from now on to `cause`, or to the failed part that blocks the job.
+    /// Attributes the job's time from now on to `cause`, or to the failed part (a component such as
+    /// a server, disk or line) that blocks the job.
     pub(crate) fn set_time_cause(&mut self, id: JobId, cause: Cause) {
         let job = self.faxes.get(id);
         if job.outcome.is_some() {
             return;
         }
-        let is_healthy = self.outages.down().is_empty() && job.attribution.failed.is_none();
-        let blocker = if is_healthy { None } else { self.blocking_part(job, cause) };
+        let nothing_has_failed = self.outages.down().is_empty() && job.attribution.failed.is_none();
+        let blocker = if nothing_has_failed { None } else { self.blocking_part(job, cause) };
         let job = self.faxes.get_mut(id);
-        // For a second copy, or a fax that is not due yet, it is only known at the end of the wait
-        // whether an outage caused a delay.
+        // An outage does not necessarily delay a fax that is not due yet or that waits for its
+        // second copy. Such a fax counts as affected only once it has been blocked for a noticeable
+        // time.
         let immediate_blocker =
             blocker.filter(|_| cause != Cause::SecondCopy && job.due <= self.now);
         if let Some(part) =
@@ -40,10 +42,10 @@ impl<O: Observer> Simulation<'_, O> {
     /// shared queue, the client's server determines which of the two is lacking.
     pub(crate) fn record_line_wait(&mut self, server: ServerId, id: JobId) {
         let job = self.faxes.get(id);
-        let caller = if self.is_shared_queue(server) { job.home } else { server };
+        let calling_server = if self.is_shared_queue(server) { job.home } else { server };
         let channels = self.scenario.traffic[job.flow as usize].channels;
-        let lacks_channel = self.sites[caller.index()].lines.spare() > 0
-            && self.telephony.trunks_are_full(caller, channels);
+        let lacks_channel = self.sites[calling_server.index()].lines.spare() > 0
+            && self.telephony.trunks_are_full(calling_server, channels);
         self.set_time_cause_at(
             server,
             id,
@@ -77,14 +79,15 @@ impl<O: Observer> Simulation<'_, O> {
     /// Sets the cause for a document that is in transit or waiting for admission to a server. Does
     /// nothing for a second copy, or while the fax's call is in progress.
     pub(crate) fn set_transfer_cause(&mut self, id: JobId, message: &Message, cause: Cause) {
-        let is_copy = message.header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror);
-        if !is_copy && self.faxes.get(id).call.is_none() {
+        let is_second_copy =
+            message.header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror);
+        if !is_second_copy && self.faxes.get(id).call.is_none() {
             self.set_time_cause(id, cause);
         }
     }
 
-    /// Records that a transfer between two servers was aborted. The fax is no longer on the LAN,
-    /// and waits for the protocol's next step.
+    /// Records that a handover, the transfer of a fax between two servers, was aborted. The fax is
+    /// no longer on the LAN, and waits for the protocol's next step.
     pub(crate) fn record_handover_failure(&mut self, id: JobId, from: ServerId, to: ServerId) {
         let job = self.faxes.get(id);
         if job.outcome.is_some()
@@ -118,7 +121,8 @@ pub(crate) const fn failure_reason_for(result: CallResult) -> FailureReason {
     }
 }
 
-/// Returns the initial [`Cause`] for a fax that has just arrived or been forwarded.
+/// Returns the initial [`Cause`] for a fax that has just been generated, or forwarded by its
+/// previous recipient.
 pub(crate) const fn initial_cause(direction: Direction) -> Cause {
     match direction {
         Direction::Incoming => Cause::Caller,

@@ -1,8 +1,10 @@
-//! The true state of each job, independent of what the servers believe.
+//! The true state of each job (one fax), independent of what the servers believe.
 //!
-//! Jobs are numbered in order of arrival and looked up by ID without hashing. A job is removed once
-//! nothing refers to it, so memory use is proportional to the number of live jobs, plus four bytes
-//! for each job newer than the oldest live one.
+//! Jobs are numbered in order of creation and looked up by ID without hashing. A job is removed
+//! once nothing refers to it, so memory use is proportional to the number of live jobs, plus four
+//! bytes for each job newer than the oldest live one.
+//!
+//! Bold letters such as **m** are the short names of protocol messages; see [`Message`].
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -31,12 +33,14 @@ pub(crate) struct Job {
     pub(crate) direction: Direction,
     /// The client: the sender of an outgoing fax, otherwise the recipient.
     pub(crate) terminal: TerminalId,
+    /// The remote fax machine. Unused for internal faxes, which go from one terminal to another.
     pub(crate) facsimile: FacsimileId,
     /// The terminal that submits the job. Unused for incoming faxes.
     pub(crate) sender: TerminalId,
-    /// The terminal whose servers receive the submission.
+    /// The terminal whose servers receive the submission. This is `terminal`, except that a
+    /// document for a bulletin board goes to the sender's servers.
     pub(crate) submitted_for: TerminalId,
-    pub(crate) handling: JobOptions,
+    pub(crate) options: JobOptions,
     /// The earliest time at which the fax may be sent.
     pub(crate) due: Time,
     /// The time at which the job expires, if any.
@@ -63,6 +67,7 @@ pub(crate) struct Job {
     pub(crate) partial_send: Option<(ServerId, u32)>,
     /// The encoding of the pages.
     pub(crate) coding: Coding,
+    /// The number of retries that the calling facsimile has left.
     pub(crate) redials_left: u32,
     /// The number of dial attempts so far, by any server or caller.
     pub(crate) dials: u32,
@@ -75,6 +80,7 @@ pub(crate) struct Job {
     /// When a server fetched the job from the shared queue. Cleared once the document is encoded.
     pub(crate) fetched_at: Option<Time>,
 
+    /// When the fax entered the system.
     pub(crate) arrived: Time,
     /// Whether the job arrived after the warm-up, and so counts in the metrics.
     pub(crate) counted: bool,
@@ -89,11 +95,12 @@ pub(crate) struct Job {
     pub(crate) attribution: Attribution,
     /// The reason to report if the job ends undelivered.
     pub(crate) failure_reason: Option<FailureReason>,
+    /// The number of times that the fax has been delivered. More than one means duplicates.
     pub(crate) deliveries: u32,
     /// The results reported to the client (message **m**), except repeats that the client ignores.
     pub(crate) reports: SmallVec<[CallResult; 1]>,
-    /// Whether the client has been notified of the result (message **m**) or of the document's
-    /// arrival.
+    /// Whether the client has been notified of the result of an outgoing fax (message **m**), or
+    /// that a fax has been received for it.
     pub(crate) has_result: bool,
     /// The number of pages received from the facsimile and confirmed.
     pub(crate) pages_received: u32,
@@ -106,11 +113,13 @@ pub(crate) struct Job {
     /// When a server came to hold a complete copy. Once the job is accepted, this is the first such
     /// time.
     pub(crate) stored_at: Option<Time>,
-    /// The transfers in progress to a helper or mirror.
+    /// The transfers in progress to a helper (a peer that takes over the fax) or to a mirror (a
+    /// peer that keeps the second copy).
     handovers: SmallVec<[Handover; 1]>,
-    /// The current call between a facsimile and a server for this job.
+    /// The ID of the current call between a facsimile and a server for this job.
     pub(crate) call: Option<u32>,
-    /// When the job's server started looking for a helper, and which part it lacked, if any.
+    /// When the job's server started looking for a helper, and which of its parts (storage, a line,
+    /// the fax unit or image processing) it lacked, if any.
     pub(crate) help_request: Option<(Time, Option<Part>)>,
     pub(crate) read_state: ReadState,
     /// Whether the client or caller found its server down while another server was up.
@@ -118,7 +127,7 @@ pub(crate) struct Job {
     /// Whether the client is being referred to a peer with free space, where the job skips the
     /// admission queue.
     pub(crate) is_referred: bool,
-    /// The server that last notified the terminal of the document's arrival (message **e**).
+    /// The server that last notified the terminal of the received document (message **e**).
     pub(crate) notified_by: Option<ServerId>,
 }
 
@@ -156,8 +165,8 @@ impl ImageGroup {
 pub(crate) enum Circulation {
     /// The document does not circulate, or has already been forwarded.
     Inactive,
-    /// Once this job's recipient has the document, `originator` is notified and job `next` is
-    /// submitted.
+    /// Once this job's recipient has the document, `originator`, its first sender, is notified. Job
+    /// `next`, for the following recipient if there is one, is then submitted.
     Forward { next: Option<JobId>, originator: TerminalId },
 }
 
@@ -168,7 +177,7 @@ pub(crate) struct Handover {
     pub(crate) to: ServerId,
     /// The message that carries the document (**a** or **k** in the patent).
     pub(crate) message: Message,
-    /// The call that carries the document, or `None` if it goes over the LANs.
+    /// The ID of the call that carries the document, or `None` if it goes over the LANs.
     pub(crate) call: Option<u32>,
     /// Whether the receiver has started to receive the document.
     pub(crate) arriving: bool,
@@ -206,7 +215,7 @@ pub(crate) struct NewJob {
     pub(crate) terminal: TerminalId,
     pub(crate) facsimile: FacsimileId,
     pub(crate) sender: TerminalId,
-    pub(crate) handling: JobOptions,
+    pub(crate) options: JobOptions,
     pub(crate) due: Time,
     pub(crate) expires: Option<Time>,
     pub(crate) home: ServerId,
@@ -223,17 +232,17 @@ impl Job {
         self.accepted && self.holders.is_empty() && self.handovers.is_empty()
     }
 
-    /// Returns the impaired part responsible for the longest delay in `spent`. `delayed_by` is the
-    /// part responsible for the time spent on [`Cause::Down`].
-    pub(crate) fn cause_of_delay(
+    /// Returns the impaired part responsible for the longest delay in `spent`, if any.
+    /// `outage_part` is the part responsible for the time spent on [`Cause::Down`].
+    pub(crate) fn part_causing_delay(
         &self,
         spent: &TimeByCause,
-        delayed_by: Option<ids::Part>,
+        outage_part: Option<ids::Part>,
     ) -> Option<ids::Part> {
-        let is_slow_imaging = |part: &ids::Part| matches!(part, ids::Part::Imaging(_));
+        let is_imaging = |part: &ids::Part| matches!(part, ids::Part::Imaging(_));
         match spent.main_delay()? {
-            Cause::Down => delayed_by,
-            Cause::Coding | Cause::Storage => self.attribution.affected_by.filter(is_slow_imaging),
+            Cause::Down => outage_part,
+            Cause::Coding | Cause::Storage => self.attribution.affected_by.filter(is_imaging),
             _ => None,
         }
     }
@@ -269,8 +278,8 @@ impl Job {
     }
 
     pub(crate) fn page_sizes(&self, documents: &[Named<DocumentSpec>], page: u32) -> PageSizes {
-        let kind = self.pages[page as usize];
-        documents[self.document as usize].pages[kind as usize]
+        let page_type = self.pages[page as usize];
+        documents[self.document as usize].pages[page_type as usize]
     }
 
     /// Returns the size of the uncompressed bitmap.
@@ -291,16 +300,17 @@ impl Job {
         (0..self.page_count()).map(scaled).sum()
     }
 
-    /// Returns the number of bitmap octets that image processing (62 in the patent) must process.
+    /// Returns the number of bitmap octets that image processing (reference numeral 62 in the
+    /// patent) must process.
     ///
     /// An outgoing document is encoded in full. A document for a terminal is decoded and scaled in
-    /// one pass, whose duration depends on the larger of the two bitmaps. The patent says only that
-    /// the unit scales.
+    /// one pass, whose duration depends on the larger of the two bitmaps. This is an assumption:
+    /// the patent says only that image processing scales the image.
     pub(crate) fn imaging_work(&self, scenario: &Scenario) -> Octets {
-        let received = self.raw_size(&scenario.documents);
+        let raw_size = self.raw_size(&scenario.documents);
         match self.direction {
-            Direction::Outgoing => received,
-            Direction::Incoming | Direction::Internal => received.max(self.image_size(scenario)),
+            Direction::Outgoing => raw_size,
+            Direction::Incoming | Direction::Internal => raw_size.max(self.image_size(scenario)),
         }
     }
 
@@ -319,12 +329,13 @@ pub(crate) struct JobTable {
     slots: Slab<Job>,
     /// The slot of each job from ID `id_offset + 1` on, or `REMOVED`.
     slot_by_id: VecDeque<u32>,
+    /// The number of oldest jobs that have been removed and dropped from `slot_by_id`.
     id_offset: u32,
     /// Jobs with a handover in progress, listed under both the sender and the receiver.
     in_handover: BTreeSet<(ServerId, JobId)>,
     /// Jobs that a server has fully received from a terminal but not yet accepted.
     unaccepted: BTreeSet<(ServerId, JobId)>,
-    /// One pin for the journal of each stopped server.
+    /// One pin for each stopped server that has a journal to replay.
     journal_pins: Vec<JournalPin>,
     /// Unreferenced jobs that only a journal pin keeps alive.
     only_pinned: BTreeSet<JobId>,
@@ -332,11 +343,13 @@ pub(crate) struct JobTable {
     references: JobRefCounts,
 }
 
-/// Keeps jobs alive until a stopped server has replayed its journal, which may mention any job that
-/// existed when the server stopped. Holds the highest job ID at that time.
+/// Keeps jobs alive until a stopped server has replayed its journal, the durable log from which it
+/// restores its state. The journal may mention any job that existed when the server stopped, so the
+/// pin holds the highest job ID at that time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct JournalPin(u32);
 
+/// Stands for the slot of a removed job.
 const REMOVED: u32 = u32::MAX;
 
 impl JobTable {
@@ -351,7 +364,7 @@ impl JobTable {
             facsimile: new.facsimile,
             sender: new.sender,
             submitted_for: new.terminal,
-            handling: new.handling,
+            options: new.options,
             due: new.due,
             expires: new.expires,
             image_group: ImageGroup { first: id, count: 1 },
@@ -450,7 +463,7 @@ impl JobTable {
     /// Returns whether a stopped server's journal may mention the job. A pin does not restore jobs
     /// that were already removed.
     fn is_pinned(&self, id: JobId) -> bool {
-        self.journal_pins.iter().any(|&JournalPin(last)| id.0 <= last)
+        self.journal_pins.iter().any(|&JournalPin(highest_id)| id.0 <= highest_id)
     }
 
     /// Pins all live jobs when a server stops, because its journal may mention any of them.
@@ -465,9 +478,10 @@ impl JobTable {
     pub(crate) fn release_journal_pin(&mut self, pin: JournalPin) -> Vec<JobId> {
         let index = self.journal_pins.iter().position(|&other| other == pin);
         self.journal_pins.swap_remove(index.expect("a journal pin is released only once"));
-        let pinned = std::mem::take(&mut self.only_pinned);
-        let (pinned, unpinned) = pinned.into_iter().partition(|&id| self.is_pinned(id));
-        self.only_pinned = pinned;
+        let previously_pinned = std::mem::take(&mut self.only_pinned);
+        let (still_pinned, unpinned) =
+            previously_pinned.into_iter().partition(|&id| self.is_pinned(id));
+        self.only_pinned = still_pinned;
         // A job may have gained new references while it was pinned.
         let unpinned: BTreeSet<JobId> = unpinned;
         let is_referenced =
@@ -570,7 +584,7 @@ mod tests {
             terminal,
             facsimile,
             sender: terminal,
-            handling: JobOptions::PLAIN,
+            options: JobOptions::PLAIN,
             due: Time::ZERO,
             expires: None,
             home: SERVER_A,
@@ -590,9 +604,9 @@ mod tests {
     fn job_is_removable_once_unreferenced_and_unpinned() {
         let mut jobs = JobTable::default();
         let [first, second] = [0; 2].map(|_| add_job(&mut jobs));
-        let early = jobs.pin_for_journal();
+        let early_pin = jobs.pin_for_journal();
         let third = add_job(&mut jobs);
-        let late = jobs.pin_for_journal();
+        let late_pin = jobs.pin_for_journal();
         let fourth = add_job(&mut jobs);
         // Drops the originator's reference and returns whether the job is then removable.
         let release_origin = |jobs: &mut JobTable, id| {
@@ -602,10 +616,10 @@ mod tests {
         assert!(release_origin(&mut jobs, fourth), "a job added after both pins is not pinned");
         deliver_and_remove(&mut jobs, fourth);
         assert!(![third, second, first].map(|id| release_origin(&mut jobs, id)).contains(&true));
-        assert_eq!(jobs.release_journal_pin(late), [third]);
+        assert_eq!(jobs.release_journal_pin(late_pin), [third]);
         deliver_and_remove(&mut jobs, third);
         let new_reference = jobs.reference(first);
-        assert_eq!(jobs.release_journal_pin(early), [second]);
+        assert_eq!(jobs.release_journal_pin(early_pin), [second]);
         deliver_and_remove(&mut jobs, second);
         drop(new_reference);
         assert_eq!(jobs.pop_unreferenced(), Some(first));
@@ -622,12 +636,13 @@ mod tests {
             to: FacsimileId(0),
             header: Header::of_client(TerminalId(0)),
         };
-        let to = |to| Handover { from: SERVER_A, to, message, call: None, arriving: false };
+        let handover_to =
+            |to| Handover { from: SERVER_A, to, message, call: None, arriving: false };
         for id in [second, first] {
-            jobs.start_handover(id, to(SERVER_B));
+            jobs.start_handover(id, handover_to(SERVER_B));
             jobs.set_submission(id, SubmissionState::ReceivedBy(SERVER_B));
         }
-        jobs.start_handover(first, to(ServerId(2)));
+        jobs.start_handover(first, handover_to(ServerId(2)));
         assert_eq!(
             (jobs.in_handover_at(SERVER_A), jobs.in_handover_at(SERVER_B)),
             (vec![first, second], vec![first, second])

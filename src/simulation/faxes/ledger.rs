@@ -1,5 +1,6 @@
 //! Records the true outcome of each job, independently of the servers: delivered, refused,
-//! abandoned, lost, or still in flight. Deliveries and reports after the first count as duplicates.
+//! abandoned or lost. A job is settled once it has an outcome, and in flight until then. Deliveries
+//! and result reports after the first count as duplicates.
 
 use super::causes::initial_cause;
 use super::jobs::{Direction, Job, Outcome};
@@ -16,7 +17,7 @@ use crate::units::{Span, Time};
 /// Job counts by outcome, for the jobs that arrived after the warm-up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Ledger {
-    /// Jobs that have arrived.
+    /// Jobs that have entered the system.
     pub offered: u64,
     /// Jobs that have an outcome, indexed by [`Outcome`].
     pub settled: [u64; 4],
@@ -65,9 +66,9 @@ impl JobStats {
     /// Records a job's outcome, or its arrival if `outcome` is `None`.
     fn record(&mut self, now: Time, counted: bool, outcome: Option<Outcome>) {
         let before = self.in_system.level();
-        let jobs = if outcome.is_none() { before + 1 } else { before - 1 };
-        self.in_system.set(now, jobs);
-        self.idle.set(now, u64::from(jobs == 0));
+        let job_count = if outcome.is_none() { before + 1 } else { before - 1 };
+        self.in_system.set(now, job_count);
+        self.idle.set(now, u64::from(job_count == 0));
         match outcome {
             _ if !counted => {}
             None => {
@@ -89,16 +90,17 @@ impl JobStats {
 
     /// Returns the time integrals of `in_system`, `idle` and `waiting`, in that order.
     pub(crate) fn integrals(&self, now: Time) -> [u128; 3] {
-        [&self.in_system, &self.idle, &self.waiting].map(|level| level.integral(now))
+        [&self.in_system, &self.idle, &self.waiting].map(|gauge| gauge.integral(now))
     }
 
     pub(crate) fn reset_metrics(&mut self, now: Time) {
-        for level in [&mut self.in_system, &mut self.idle, &mut self.waiting] {
-            level.reset(now);
+        for gauge in [&mut self.in_system, &mut self.idle, &mut self.waiting] {
+            gauge.reset(now);
         }
     }
 }
 
+/// Summarizes a job for observers. The job need not be settled yet.
 pub(crate) fn settlement(job: &Job) -> Settlement {
     Settlement {
         job: job.id,
@@ -119,30 +121,43 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
     }
 }
 
-/// Breaks down the job's time up to `now` by cause, and names the part behind its failure or
-/// longest delay.
+/// Breaks down the job's time up to `now` by cause. Also names the part (a component such as a
+/// server or line) that made the job fail, or else caused its longest delay. A job counts as late
+/// if it takes longer than `late_after` from when it is due.
 pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> LatencyBreakdown {
     let has_not_failed = job.outcome.is_none_or(|outcome| outcome == Outcome::Delivered);
     let (spent, outage) = job.time_account.totals_at(now);
     assert_eq!(spent.total(), now.since(job.arrived), "every moment has one cause");
-    let until_arrival = match job.direction {
+    let spent_until_destination = match job.direction {
         Direction::Outgoing => (job.outcome == Some(Outcome::Delivered)).then_some(spent),
         Direction::Incoming | Direction::Internal => job.stored_at.map(|_| job.spent_until_stored),
     };
-    let (failed_part, full_part) = if has_not_failed {
+    let (failed_part, saturated_part) = if has_not_failed {
         let delays = || {
-            until_arrival.unwrap_or(spent).lateness_causes(job.due.since(job.arrived) + late_after)
+            spent_until_destination
+                .unwrap_or(spent)
+                .lateness_causes(job.due.since(job.arrived) + late_after)
         };
         let is_affected = outage.is_some() || job.attribution.affected_by.is_some();
         (
-            is_affected.then(|| job.cause_of_delay(&delays(), outage.map(|it| it.part))).flatten(),
+            is_affected
+                .then(|| job.part_causing_delay(&delays(), outage.map(|it| it.part)))
+                .flatten(),
             None,
         )
     } else {
-        (job.attribution.failed, job.attribution.full)
+        (job.attribution.failed, job.attribution.saturated)
     };
-    let end = job.failure_reason.filter(|_| !has_not_failed);
-    LatencyBreakdown { spent, end, until_arrival, due: job.due, failed_part, full_part, outage }
+    let failure_reason = job.failure_reason.filter(|_| !has_not_failed);
+    LatencyBreakdown {
+        spent,
+        end: failure_reason,
+        until_arrival: spent_until_destination,
+        due: job.due,
+        failed_part,
+        full_part: saturated_part,
+        outage,
+    }
 }
 
 impl<O: Observer> Simulation<'_, O> {
@@ -182,23 +197,29 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Records a duplicate delivery, or a duplicate result report if `is_result` is set.
-    pub(crate) fn record_duplicate(&mut self, id: JobId, is_result: bool) {
+    /// Records a duplicate delivery. If `is_result_only` is set, only the report of the result to
+    /// the client was duplicated.
+    pub(crate) fn record_duplicate(&mut self, id: JobId, is_result_only: bool) {
+        // 0xff takes the place of the outcome that `settle` adds to the digest.
         self.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | 0xff);
         self.emit_for_job(id, TraceEvent::Doubled(id));
         let job = self.faxes.get(id);
-        let (direction, during) = (job.direction, self.suspected_part(job));
-        self.annotate(id, AnnotationKind::Duplicate { direction, is_result, failed_part: during });
+        let (direction, failed_part) = (job.direction, self.suspected_part(job));
+        self.annotate(
+            id,
+            AnnotationKind::Duplicate { direction, is_result: is_result_only, failed_part },
+        );
     }
 
-    /// Sends `detail` to the observer if job `id` arrived after the warm-up.
-    pub(crate) fn annotate(&mut self, id: JobId, detail: AnnotationKind) {
+    /// Sends an annotation of `kind` to the observer if job `id` arrived after the warm-up.
+    pub(crate) fn annotate(&mut self, id: JobId, kind: AnnotationKind) {
         if self.faxes.get(id).counted {
-            self.observer.annotate(self.now, &Annotation(detail));
+            self.observer.annotate(self.now, &Annotation(kind));
         }
     }
 
-    /// Settles a job that the servers never accepted.
+    /// Settles a job that the servers never accepted. If its document circulates among several
+    /// recipients, it moves on to the next.
     pub(crate) fn settle_as_refused(&mut self, id: JobId) {
         self.settle(id, Outcome::Refused);
         let sender = self.faxes.get(id).sender;
@@ -256,8 +277,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// Counts a job that has just arrived, and starts accounting for its time.
     pub(crate) fn record_arrival(&mut self, id: JobId) {
         let job = self.faxes.get_mut(id);
-        // Reset the account: a circulating document only arrives when it is forwarded, later than
-        // its job was created.
+        // Restart the time account. The jobs of a circulating document are all created at once, but
+        // each enters the system only when the document is forwarded to its recipient.
         job.time_account = CauseTracker::new(job.arrived, job.due, initial_cause(job.direction));
         let &mut Job { counted, direction, flow: source, .. } = job;
         self.faxes.stats.record(self.now, counted, None);

@@ -1,4 +1,5 @@
-//! The ground truth about the faxes of a run, independent of what the servers believe.
+//! The ground truth about the faxes of a run, independent of what the servers believe. Each fax is
+//! a job.
 //!
 //! - `traffic` and `multi_recipient` generate jobs.
 //! - `jobs` holds the state of each job, and `references` decides when a job can be removed.
@@ -34,7 +35,7 @@ use traffic::FlowState;
 pub(crate) struct Faxes {
     jobs: JobTable,
     stats: JobStats,
-    /// One entry per traffic source of the scenario.
+    /// One entry per flow (traffic source) of the scenario.
     flows: Vec<FlowState>,
     job_streams: JobStreams,
 }
@@ -42,7 +43,9 @@ pub(crate) struct Faxes {
 /// Random streams keyed by job, so that a job gets the same samples whatever the servers do with
 /// it.
 pub(crate) struct JobStreams {
+    /// Samples the page count and the pages.
     document: KeyedStreams,
+    /// Samples the time until the recipient requests the image.
     reading: KeyedStreams,
     redial: KeyedStreams,
     pub(crate) far_end_busy: KeyedStreams,

@@ -18,7 +18,8 @@ use crate::units::Time;
 
 impl<O: Observer> Simulation<'_, O> {
     /// Creates a job for each of `recipients`. Submits all of them, or only the first for a
-    /// circulation.
+    /// circulation. `flow` is the index of the traffic source, and `document` that of the document
+    /// type.
     pub(crate) fn submit_to_recipients(
         &mut self,
         flow: u32,
@@ -43,7 +44,8 @@ impl<O: Observer> Simulation<'_, O> {
             if service == Service::Circulation {
                 let next = jobs.get(index + 1).copied();
                 job.circulation = Circulation::Forward { next, originator: sender };
-                // Later jobs count as offered when the document is forwarded to them.
+                // The other jobs enter the metrics only when the document is forwarded to their
+                // recipients.
                 job.counted &= index == 0;
             } else {
                 job.image_group = ImageGroup { first, count: jobs.len() as u32 };
@@ -59,8 +61,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Forwards a circulating document from terminal `holder` to the next recipient, once job `id`
-    /// has been delivered or has failed. Also notifies the originator if `was_delivered`.
+    /// If the document of job `id` circulates, forwards it from terminal `holder` to the next
+    /// recipient. Called once the job has been delivered or has failed. If `was_delivered`, also
+    /// notifies the originator, the document's first sender.
     pub(crate) fn advance_circulation(
         &mut self,
         id: JobId,
@@ -81,7 +84,7 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get_mut(next);
         job.sender = holder;
         (job.arrived, job.counted, job.due) = (now, counted, due);
-        job.handling.deferred = due > now;
+        job.options.deferred = due > now;
         job.expires = expires;
         if job.direction == Direction::Outgoing {
             (job.terminal, job.submitted_for) = (holder, holder);
@@ -90,9 +93,10 @@ impl<O: Observer> Simulation<'_, O> {
         self.start_submission(next);
     }
 
-    /// Handles a job's expiry on the client side. The sender abandons the job if no server has
-    /// accepted it, and forwards the document if it circulates. The recipient of an internal fax
-    /// will not request the image if it has not done so yet.
+    /// Handles a job's expiry on the client side. The sender withdraws the job if no server has
+    /// received it in full, and the job is then settled as refused. A circulating document moves on
+    /// to the next recipient. The recipient of an internal fax will not request the image if it has
+    /// not done so yet.
     pub(crate) fn on_client_expiry(&mut self, id: JobId) {
         let job = self.faxes.get_mut(id);
         job.expiry_event = None;
@@ -101,10 +105,13 @@ impl<O: Observer> Simulation<'_, O> {
             !job.accepted && !matches!(job.submission(), SubmissionState::ReceivedBy(_));
         if is_unreceived && job.outcome.is_none() {
             let from = Node::Terminal(sender);
-            let uploads =
-                self.lans.sessions().documents(id).filter(|(_, transfer)| transfer.from == from);
-            let uploads = uploads.map(|(token, _)| token).collect();
-            self.drop_transfers(uploads);
+            let upload_transfers = self
+                .lans
+                .sessions()
+                .document_transfers(id)
+                .filter(|(_, transfer)| transfer.from == from);
+            let upload_tokens = upload_transfers.map(|(token, _)| token).collect();
+            self.drop_transfers(upload_tokens);
             self.set_failure_reason(id, FailureReason::Expired);
             self.settle_as_refused(id);
             self.release_client_copy(id);
@@ -113,7 +120,7 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get_mut(id);
         let is_unrequested = match job.read_state {
             ReadState::Unaware => true,
-            ReadState::Requesting { first_request: first_asked, .. } => first_asked.is_none(),
+            ReadState::Requesting { first_request, .. } => first_request.is_none(),
             ReadState::Expired | ReadState::Done => false,
         };
         if job.direction == Direction::Internal && is_unrequested {
@@ -121,8 +128,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Handles a job's expiry on the server side: `server` has deleted the document, or what it
-    /// believed to be the document.
+    /// Handles a job's expiry on the server side: `server` has deleted the document. The server may
+    /// be mistaken about holding it, so the job counts as lost if no copy exists on a server that
+    /// is up or will restart.
     pub(crate) fn on_server_expiry(&mut self, server: ServerId, id: JobId) {
         self.emit_for_job(id, TraceEvent::Expired { server, job: id });
         let is_permanently_down =
@@ -141,8 +149,9 @@ impl<O: Observer> Simulation<'_, O> {
         send_at.map_or(self.now, |moment| moment.next(self.scenario.start, self.now))
     }
 
-    /// Returns the first time from `earliest` on at which a job of `flow` may be sent, and the time
-    /// at which the job expires.
+    /// Returns the first time from `earliest` on at which a job of traffic source `flow` may be
+    /// sent, and the time at which the job expires. If the source has a send window, only the time
+    /// inside it counts towards the expiry.
     pub(crate) fn due_and_expiry(
         &self,
         flow: u32,

@@ -1,5 +1,7 @@
-//! Models how a terminal fetches a received document: it is notified or polls its servers, and
-//! requests the image after a delay.
+//! Models how a terminal (a client PC) fetches a received document: it is notified or polls its
+//! servers, and requests the image after a delay.
+//!
+//! Bold letters such as **e** are the short names of protocol messages; see [`Message`].
 
 use super::jobs::ReadState;
 use crate::ids::{JobId, ServerId, TerminalId};
@@ -19,8 +21,9 @@ impl<O: Observer> Simulation<'_, O> {
     /// immediately.
     pub(crate) fn on_document_received(&mut self, id: JobId) {
         let terminal = self.faxes.get(id).terminal;
-        let polls = self.scenario.terminals[terminal.index()].search_every.is_some();
-        match (self.assumptions.clients_look, polls) {
+        let terminal_polls = self.scenario.terminals[terminal.index()].search_every.is_some();
+        // `clients_look` means that the protocol does not notify clients.
+        match (self.assumptions.clients_look, terminal_polls) {
             (true, false) => self.notify_terminal(id, None),
             (true, true) => self.set_time_cause(id, Cause::Reader),
             (false, _) => {}
@@ -59,8 +62,8 @@ impl<O: Observer> Simulation<'_, O> {
         let has_server_changed = self.retrieval_server(id) != previous_server;
         match &self.faxes.get(id).read_state {
             ReadState::Unaware => {}
-            // The unanswered request went to a server that does not have the document, so retry
-            // immediately.
+            // The terminal's unanswered request went to a different server than the one that now
+            // offers the document, so repeat it immediately.
             ReadState::Requesting { event: (event, _), first_request: Some(_) }
                 if has_server_changed =>
             {
@@ -75,8 +78,8 @@ impl<O: Observer> Simulation<'_, O> {
         let mut stream = self.faxes.job_streams.reading.at(u64::from(id.0), 0);
         let at = self.now + Span::from_secs_f64(read_delay.sample(&mut stream));
         stream.fold_into(&mut self.digest);
-        let event = self.queue.push_cancellable(at, SimEvent::Read { job: id });
-        let event = (event, self.faxes.reference(id));
+        let event_key = self.queue.push_cancellable(at, SimEvent::Read { job: id });
+        let event = (event_key, self.faxes.reference(id));
         self.faxes.get_mut(id).read_state = ReadState::Requesting { event, first_request: None };
     }
 

@@ -15,7 +15,7 @@ use crate::ids::JobId;
 #[must_use]
 pub(crate) struct JobRef(Arc<JobSlot>);
 
-/// The shared state behind the references to one job. Reused for another job after that job is
+/// The shared state behind the references to one job. Reused for a new job once the previous one is
 /// removed.
 #[derive(Debug)]
 struct JobSlot {
@@ -38,7 +38,8 @@ impl JobRef {
 
 impl Drop for JobRef {
     fn drop(&mut self) {
-        // This is the last reference: the only other `Arc` belongs to `JobRefCounts`.
+        // A count of 2 means that this is the last reference: the other `Arc` belongs to
+        // `JobRefCounts`.
         if Arc::strong_count(&self.0) == 2 {
             let UnreferencedJobs { has_jobs, jobs } = &*self.0.unreferenced;
             jobs.lock().unwrap_or_else(PoisonError::into_inner).push_back(self.id());

@@ -35,8 +35,8 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn refer_clients(&mut self, server: ServerId) {
         self.sites[server.index()].is_referral_scheduled = false;
         let mut peers = self.peers.peers_of(server);
-        // Skip peers that cannot make calls: they would fill up with faxes that they must hand
-        // over, crowding out second copies.
+        // Also skip peers that cannot make calls. They would fill up with faxes that they must hand
+        // over again, leaving no space for second copies.
         peers.retain(|&peer| {
             self.is_peer_available(server, peer)
                 && self.has_space(peer, Octets::ZERO)
@@ -60,17 +60,19 @@ impl<O: Observer> Simulation<'_, O> {
     /// Redirects a fax's client to the peer with the most free space, if any has enough.
     fn refer_to_peer(&mut self, server: ServerId, job: JobId, peers: &[ServerId]) {
         let octets = self.faxes.get(job).raw_size(&self.scenario.documents);
-        let has_capacity = |&peer: &ServerId| {
+        let can_store_fax = |&peer: &ServerId| {
             self.has_space(peer, octets) && octets <= self.max_document_size(peer)
         };
         let best = peers
             .iter()
             .copied()
-            .filter(has_capacity)
+            .filter(can_store_fax)
             .min_by_key(|&peer| Reverse(self.storage(peer).free()));
         let Some(peer) = best else { return };
         let is_waiting = |(_, it): &(u32, &Transfer)| it.is_submission() && !it.is_admitted();
-        let Some((token, _)) = self.lans.sessions().documents(job).find(is_waiting) else { return };
+        let Some((token, _)) = self.lans.sessions().document_transfers(job).find(is_waiting) else {
+            return;
+        };
         self.withdraw_submission(token);
         self.annotate(job, AnnotationKind::Referred);
         self.faxes.get_mut(job).is_referred = true;
@@ -80,7 +82,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.notify_space_freed(server);
     }
 
-    /// Returns whether `server` can store `octets` more without using its reserve.
+    /// Returns whether the disk of `server` is up and can store `octets` more while staying above
+    /// its low-water mark.
     fn has_space(&self, server: ServerId, octets: Octets) -> bool {
         self.storage(server).is_up()
             && self.storage(server).space_level_after(octets) == SpaceLevel::Plenty
@@ -93,6 +96,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns `server`, or a peer with a large enough disk if the fax can never fit on `server`.
+    /// Peers that accept jobs are preferred.
     pub(crate) fn server_with_capacity(&self, server: ServerId, job: JobId) -> ServerId {
         if !self.assumptions.refers_clients {
             return server;

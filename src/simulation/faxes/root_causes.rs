@@ -1,10 +1,13 @@
-//! Finds the failed part responsible for a fax's delay, failure or loss, from the state of the
-//! network.
+//! Finds the failed part (a component such as a server, disk, line or LAN) responsible for a fax's
+//! delay, failure or loss, from the state of the network.
 //!
 //! A wait is examined when it starts and whenever a part fails. The part stays responsible until
 //! the fax makes progress, so a retry interval that outlasts the repair still counts towards the
-//! outage. Only waits in queues stop counting at the repair; the `backlog` module accounts for the
-//! delay that the outage adds to those.
+//! outage. Waits in queues are the exception: they stop counting at the repair, and the `backlog`
+//! module accounts for the delay that the outage adds to them.
+//!
+//! Each `failure_to_*` function returns the failed part that prevents the action in its name, if
+//! there is one.
 
 use super::attribution::Attribution;
 use super::jobs::{Direction, Job, Outcome, ReadState};
@@ -37,8 +40,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// Records that `part` works again, and stops blaming it for waits in queues.
     pub(crate) fn end_outage(&mut self, part: Part, state: PartState) {
         self.outages.end(self.now, part, state);
-        let is_released = |job: &Job| {
-            let is_retry = matches!(
+        let is_no_longer_blocked = |job: &Job| {
+            let outlasts_repair = matches!(
                 job.time_account.cause(),
                 Cause::Call
                     | Cause::Pause
@@ -47,13 +50,14 @@ impl<O: Observer> Simulation<'_, O> {
                     | Cause::Peers
                     | Cause::SecondCopy
             );
-            job.time_account.blocked_by() == Some(part) && !is_retry
+            job.time_account.blocked_by() == Some(part) && !outlasts_repair
         };
         if !matches!(part, Part::Facsimile(_)) {
-            self.reattribute_waits(&is_released);
+            self.reattribute_waits(&is_no_longer_blocked);
         }
     }
 
+    /// Determines again which part, if any, blocks each unsettled job that matches `filter`.
     fn reattribute_waits(&mut self, filter: &dyn Fn(&Job) -> bool) {
         let jobs = self.faxes.iter().filter(|job| job.outcome.is_none() && filter(job));
         for (id, cause) in jobs.map(|job| (job.id, job.time_account.cause())).collect::<Vec<_>>() {
@@ -61,7 +65,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Returns the failed part, if any, that keeps `job` waiting for `cause`.
+    /// Returns the failed part, if any, that prolongs a wait of `job` whose immediate reason is
+    /// `cause`.
     #[cold]
     pub(super) fn blocking_part(&self, job: &Job, cause: Cause) -> Option<Part> {
         let Attribution { server, failed, .. } = job.attribution;
@@ -99,14 +104,15 @@ impl<O: Observer> Simulation<'_, O> {
         self.outages.down().contains(&part).then_some(part)
     }
 
-    /// Returns the unresponsive server that the fax is stuck on: a holder if all holders are down,
-    /// otherwise the server responsible for the next step if that one is down.
+    /// Returns the unresponsive server that the fax is stuck on. If all servers that hold a copy
+    /// are unresponsive, this is the first of them. Otherwise it is the server responsible for the
+    /// next step, if that one is unresponsive.
     fn unresponsive_holder(&self, job: &Job) -> Option<Part> {
-        let is_down = |server: &ServerId| !self.sites[server.index()].is_responsive();
-        let down_holder = job.holders.first().filter(|_| job.holders.iter().all(is_down));
-        let down_owner = Some(&job.attribution.server)
-            .filter(|it| !self.assumptions.one_dispatcher && is_down(it));
-        down_holder.or(down_owner).map(|&server| Part::Server(server))
+        let is_unresponsive = |server: &ServerId| !self.sites[server.index()].is_responsive();
+        let down_holder = job.holders.first().filter(|_| job.holders.iter().all(is_unresponsive));
+        let down_responsible_server = Some(&job.attribution.server)
+            .filter(|it| !self.assumptions.one_dispatcher && is_unresponsive(it));
+        down_holder.or(down_responsible_server).map(|&server| Part::Server(server))
     }
 
     /// Returns the failed part that prevents `server` from making or receiving any call.
@@ -123,7 +129,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Returns the line or hook fault of `server`, if some of its lines have failed or are stuck.
+    /// Returns the part that stands for the failed lines of `server`, or else for its lines that
+    /// are stuck off-hook, if it has any.
     pub(crate) fn failed_lines(&self, server: ServerId) -> Option<Part> {
         self.part_if_down(Part::Line(server)).or_else(|| self.part_if_down(Part::Hook(server)))
     }
@@ -149,7 +156,7 @@ impl<O: Observer> Simulation<'_, O> {
         let server = job.attribution.server;
         let is_uploading = job.direction != Direction::Incoming && job.holders.is_empty();
         let client = if is_uploading { job.sender } else { job.terminal };
-        let client = self.scenario.terminals[client.index()].lan.id();
+        let client_lan = self.scenario.terminals[client.index()].lan.id();
         let down_server = || self.part_if_down(Part::Server(server)).filter(|_| is_uploading);
         let queue = self.assumptions.has_queue.then(|| self.scenario.queue_id());
         self.unresponsive_holder(job)
@@ -158,11 +165,14 @@ impl<O: Observer> Simulation<'_, O> {
             .or_else(|| self.failure_to_hand_over(job))
             .or_else(|| self.failure_to_reach(server, queue?))
             .or_else(|| {
-                let is_for_client = job.handovers().is_empty() && job.call.is_none();
-                self.failed_hop(client, self.sites[server.index()].lan).filter(|_| is_for_client)
+                let involves_client = job.handovers().is_empty() && job.call.is_none();
+                self.failed_hop(client_lan, self.sites[server.index()].lan)
+                    .filter(|_| involves_client)
             })
     }
 
+    /// Returns the failed part that blocks one of the job's transfers to a peer over the LANs. Once
+    /// the job is accepted, it no longer waits for its second copy, so that transfer is ignored.
     fn failure_to_hand_over(&self, job: &Job) -> Option<Part> {
         let is_awaited = |purpose| purpose != HandoverPurpose::Mirror || !job.accepted;
         let awaited = job.handovers().iter().filter(|it| is_awaited(it.header().purpose));
@@ -177,10 +187,12 @@ impl<O: Observer> Simulation<'_, O> {
             .or_else(|| self.failed_link(from, to))
     }
 
+    /// Returns the failed LAN or bridge between two servers, if any.
     pub(crate) fn failed_link(&self, from: ServerId, to: ServerId) -> Option<Part> {
         self.failed_hop(self.sites[from.index()].lan, self.sites[to.index()].lan)
     }
 
+    /// Returns the failed LAN or bridge on the path between two LANs, if any.
     fn failed_hop(&self, from: LanId, to: LanId) -> Option<Part> {
         self.lans.model().failed_hop(from, to)
     }
@@ -213,6 +225,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.failure_to_copy(server)
             .or_else(|| self.failure_to_dial(server))
             .or_else(|| self.part_if_down(Part::Imaging(server)))
+            // A path from the LAN to itself fails only if that LAN is down.
             .or_else(|| self.failed_hop(lan, lan))
     }
 
@@ -227,8 +240,8 @@ impl<O: Observer> Simulation<'_, O> {
     pub(super) fn attribute_failure(&mut self, id: JobId, outcome: Outcome) {
         self.charge_backlog(id);
         let job = self.faxes.get(id);
-        let Attribution { server, failed, full, .. } = job.attribution;
-        let delaying_part = self.cause_of_delay(job);
+        let Attribution { server, failed, saturated, .. } = job.attribution;
+        let delaying_part = self.part_causing_delay(job);
         let (reason, failed) = match (outcome, job.failure_reason) {
             (Outcome::Lost, _) => match (job.holders.first(), failed) {
                 (Some(&holder), _) => (Some(FailureReason::ServerDown), Some(Part::Server(holder))),
@@ -240,13 +253,14 @@ impl<O: Observer> Simulation<'_, O> {
                 reason
                 @ Some(FailureReason::Busy | FailureReason::NoAnswer | FailureReason::Broken),
             ) => match failed.or(delaying_part) {
-                None if full.is_some() => (Some(FailureReason::TrunkFull), None),
+                None if saturated.is_some() => (Some(FailureReason::TrunkFull), None),
                 part @ (None | Some(Part::Facsimile(_))) => (reason, part),
                 part => (Some(FailureReason::Outage), part),
             },
-            (_, reason @ Some(FailureReason::NoLine)) => {
-                (reason, job.time_account.blocked_by().or_else(|| self.cause_of_shortage(server)))
-            }
+            (_, reason @ Some(FailureReason::NoLine)) => (
+                reason,
+                job.time_account.blocked_by().or_else(|| self.part_causing_line_shortage(server)),
+            ),
             (_, reason @ Some(FailureReason::StorageFailed | FailureReason::Unknown)) => {
                 (reason, failed.or_else(|| self.suspected_part(job)))
             }
@@ -258,8 +272,8 @@ impl<O: Observer> Simulation<'_, O> {
         (job.failure_reason, job.attribution.failed) = (reason, failed);
     }
 
-    fn cause_of_delay(&self, job: &Job) -> Option<Part> {
+    fn part_causing_delay(&self, job: &Job) -> Option<Part> {
         let (spent, outage) = job.time_account.totals_at(self.now);
-        job.cause_of_delay(&spent, outage.map(|outage| outage.part))
+        job.part_causing_delay(&spent, outage.map(|outage| outage.part))
     }
 }

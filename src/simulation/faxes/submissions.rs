@@ -1,5 +1,6 @@
-//! Models how terminals resubmit documents. If clients track job IDs, a terminal holds a document
-//! until a server accepts it, and resubmits it if that server stops first.
+//! Models how terminals (client PCs) resubmit documents. If clients track job IDs, a terminal holds
+//! a document until a server accepts it. It resubmits the document if the server refuses it, loses
+//! it or stops first.
 
 use super::jobs::SubmissionState;
 use crate::ids::{JobId, ServerId};
@@ -34,14 +35,14 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Aborts the terminal's upload of the document, if one is in progress or waiting for space.
     pub(crate) fn abort_upload(&mut self, id: JobId) {
-        let upload = self.lans.sessions().documents(id).find(|(_, it)| it.is_submission());
+        let upload = self.lans.sessions().document_transfers(id).find(|(_, it)| it.is_submission());
         let Some((token, &Transfer { to: Node::Server(server), .. })) = upload else { return };
         self.drop_transfers(vec![token]);
         // Other submissions may have been queued behind this one.
         self.notify_space_freed(server);
     }
 
-    /// Makes the terminal resubmit a document that `server` lost, or stopped with, before accepting
+    /// Makes the terminal resubmit a document because `server` lost it or stopped before accepting
     /// it.
     pub(crate) fn fail_submission(&mut self, server: ServerId, id: JobId) {
         self.return_to_client(server, id, SubmissionState::Failed);

@@ -1,5 +1,5 @@
-//! Generates jobs from the scenario's traffic sources, and schedules the redials of calling
-//! facsimiles.
+//! Generates jobs from the scenario's traffic sources, called flows here, and schedules the redials
+//! of calling facsimiles (remote fax machines).
 
 use super::jobs::{Direction, NewJob};
 use crate::engine::{Distribution, RandomStream, choose_weighted};
@@ -16,14 +16,14 @@ use crate::units::{Span, Time};
 pub(crate) struct FlowState {
     pub(crate) stream: RandomStream,
     /// The number of arrival events so far. Each generates a batch of documents.
-    arrivals: usize,
+    arrival_count: usize,
     /// The number of documents generated so far.
-    documents: u64,
+    document_count: u64,
 }
 
 impl FlowState {
     pub(crate) const fn new(stream: RandomStream) -> Self {
-        Self { stream, arrivals: 0, documents: 0 }
+        Self { stream, arrival_count: 0, document_count: 0 }
     }
 }
 
@@ -38,10 +38,11 @@ enum JobEndpoints<'a> {
 /// The default lifetime of an outgoing fax, as in HylaFAX.
 const DEFAULT_EXPIRY: Span = Span::from_secs(3 * 3_600);
 
-/// Samples the next arrival after `from` of a Poisson process with piecewise constant rates, given
-/// by `stages` and multiplied by `load`.
+/// Samples the next arrival after `from` of a Poisson process with piecewise constant rates. The
+/// rates are those of `stages`, multiplied by `load`, and repeat with `period` if it is given.
 ///
-/// Samples a unit exponential hazard and consumes it stage by stage.
+/// Samples the cumulative hazard until the arrival, which is exponential with mean 1, and subtracts
+/// each stage's hazard until none is left.
 pub(crate) fn next_poisson_arrival(
     from: Time,
     load: f64,
@@ -55,15 +56,15 @@ pub(crate) fn next_poisson_arrival(
     }
     let mut at = from;
     loop {
-        let offset = period.map_or(at.as_nanos(), |period| at.as_nanos() % period.as_nanos());
-        let stage = stages.partition_point(|stage| stage.at.as_nanos() <= offset) - 1;
-        let rate = stages[stage].rate.per_second() * load;
-        let end = match (stages.get(stage + 1), period) {
+        let offset_nanos = period.map_or(at.as_nanos(), |period| at.as_nanos() % period.as_nanos());
+        let stage_index = stages.partition_point(|stage| stage.at.as_nanos() <= offset_nanos) - 1;
+        let rate = stages[stage_index].rate.per_second() * load;
+        let stage_end_nanos = match (stages.get(stage_index + 1), period) {
             (Some(next), _) => Some(next.at.as_nanos()),
             (None, Some(period)) => Some(period.as_nanos()),
             (None, None) => None,
         };
-        let remaining = end.map(|end| Span::from_nanos(end - offset));
+        let remaining = stage_end_nanos.map(|end| Span::from_nanos(end - offset_nanos));
         let stage_hazard =
             remaining.map_or(f64::INFINITY, |remaining| rate * remaining.as_secs_f64());
         match remaining {
@@ -122,8 +123,8 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn schedule_arrival(&mut self, flow_index: u32) {
         let flow = &mut self.faxes.flows[flow_index as usize];
         let at = match &self.scenario.traffic[flow_index as usize].arrivals {
-            Arrivals::At { instants, .. } => instants.get(flow.arrivals).copied(),
-            Arrivals::Log(replay) => replay.rows.get(flow.arrivals).map(|row| row.at),
+            Arrivals::At { instants, .. } => instants.get(flow.arrival_count).copied(),
+            Arrivals::Log(replay) => replay.rows.get(flow.arrival_count).map(|row| row.at),
             Arrivals::Poisson { stages, period, .. } => next_poisson_arrival(
                 self.now,
                 self.scenario.load,
@@ -134,8 +135,8 @@ impl<O: Observer> Simulation<'_, O> {
             Arrivals::Renewal { interval, .. } => {
                 Some(self.now + Span::from_secs_f64(interval.sample(&mut flow.stream)))
             }
-            // Closed population: `schedule_after_think_time` schedules each arrival once the
-            // sender's previous job is settled.
+            // The population of senders is finite, so `schedule_after_think_time` schedules each
+            // arrival once the sender's previous job is settled.
             Arrivals::Sources { .. } => None,
         };
         if let Some(at) = at {
@@ -179,13 +180,13 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn on_flow_arrival(&mut self, flow_index: u32) {
         let spec = &self.scenario.traffic[flow_index as usize];
         let flow = &mut self.faxes.flows[flow_index as usize];
-        let remaining = spec.at_most.map_or(u64::MAX, |limit| limit - flow.documents);
-        let batch = spec.batch.sample(&mut flow.stream).round().max(1.0) as u64;
-        let batch = batch.min(remaining);
-        flow.documents += batch;
-        (0..batch).for_each(|_| self.generate_document(flow_index));
-        self.faxes.flows[flow_index as usize].arrivals += 1;
-        if batch < remaining {
+        let remaining = spec.at_most.map_or(u64::MAX, |limit| limit - flow.document_count);
+        let sampled_size = spec.batch.sample(&mut flow.stream).round().max(1.0) as u64;
+        let batch_size = sampled_size.min(remaining);
+        flow.document_count += batch_size;
+        (0..batch_size).for_each(|_| self.generate_document(flow_index));
+        self.faxes.flows[flow_index as usize].arrival_count += 1;
+        if batch_size < remaining {
             self.schedule_arrival(flow_index);
         }
     }
@@ -193,7 +194,8 @@ impl<O: Observer> Simulation<'_, O> {
     fn generate_document(&mut self, flow_index: u32) {
         let flow = &mut self.faxes.flows[flow_index as usize];
         let scenario = self.scenario;
-        let (endpoints, document, (pages, call_time)) = match &scenario.traffic[flow_index as usize]
+        let (endpoints, document, (page_count, call_time)) = match &scenario.traffic
+            [flow_index as usize]
             .arrivals
         {
             Arrivals::At { mix, .. }
@@ -205,7 +207,7 @@ impl<O: Observer> Simulation<'_, O> {
             }
             Arrivals::Log(replay) => {
                 let LogRow { direction, terminal, facsimile, document, pages, call_time, .. } =
-                    replay.rows[flow.arrivals];
+                    replay.rows[flow.arrival_count];
                 let endpoints = match direction {
                     scenario::Direction::Outgoing => JobEndpoints::Outgoing(terminal, facsimile),
                     scenario::Direction::Incoming => JobEndpoints::Incoming(facsimile, terminal),
@@ -217,20 +219,20 @@ impl<O: Observer> Simulation<'_, O> {
             JobEndpoints::Outgoing(from, to) => {
                 let job = self.new_outgoing_job(flow_index, from, to, document);
                 self.faxes.get_mut(job).call_time = call_time;
-                self.offer_job(job, document, pages);
+                self.offer_job(job, document, page_count);
                 self.start_submission(job);
             }
             JobEndpoints::Incoming(from, to) => {
                 let job = self.new_incoming_job(flow_index, from, to, document);
-                // A server's log times a call from the answer, so add the setup time.
+                // A server's log measures an incoming call from the answer, so add the setup time.
                 let setup_time = self.scenario.setup_time;
                 self.faxes.get_mut(job).call_time = call_time.map(|it| it + setup_time);
-                self.offer_job(job, document, pages);
+                self.offer_job(job, document, page_count);
                 self.dial_from_facsimile(job);
             }
             JobEndpoints::Internal(from, to) => {
                 let job = self.new_internal_job(flow_index, from, to, document);
-                self.offer_job(job, document, pages);
+                self.offer_job(job, document, page_count);
                 self.start_submission(job);
             }
             JobEndpoints::MultiRecipient(service, from, to) => {
@@ -240,8 +242,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Samples a new job's pages and records its arrival.
-    fn offer_job(&mut self, id: JobId, document: usize, pages: Option<u32>) {
-        self.sample_pages(id, document, pages);
+    fn offer_job(&mut self, id: JobId, document: usize, page_count: Option<u32>) {
+        self.sample_pages(id, document, page_count);
         self.record_arrival(id);
     }
 
@@ -288,13 +290,13 @@ impl<O: Observer> Simulation<'_, O> {
         document: usize,
     ) -> JobId {
         let spec = &self.scenario.traffic[flow as usize];
-        let due = if direction == Direction::Outgoing {
+        let earliest = if direction == Direction::Outgoing {
             self.requested_send_time(flow)
         } else {
             self.now
         };
-        let (due, expires) = self.due_and_expiry(flow, direction, due);
-        let handling = JobOptions {
+        let (due, expires) = self.due_and_expiry(flow, direction, earliest);
+        let options = JobOptions {
             priority: spec.priority,
             deferred: due > self.now,
             expires: expires.is_some(),
@@ -306,7 +308,7 @@ impl<O: Observer> Simulation<'_, O> {
             terminal,
             facsimile,
             sender,
-            handling,
+            options,
             due,
             expires,
             home,
@@ -321,38 +323,42 @@ impl<O: Observer> Simulation<'_, O> {
         self.now >= Time::ZERO + self.scenario.warm_up
     }
 
-    /// Samples a job's pages. Also samples the page count, unless `known_count` is given.
+    /// Samples a job's pages from those of its document type. The page count is `known_count`, or
+    /// else sampled. If the document type has no distribution for it either, the job has each of
+    /// its pages once.
     pub(crate) fn sample_pages(&mut self, id: JobId, document: usize, known_count: Option<u32>) {
         let spec = &self.scenario.documents[document];
-        let kinds = spec.pages.len() as u32;
+        let page_type_count = spec.pages.len() as u32;
         let mut stream = self.faxes.job_streams.document.at(u64::from(id.0), 0);
         let job = self.faxes.get_mut(id);
         // A document has at least one page, and no more than a day of calls could carry.
         let count = match (known_count, &spec.count) {
             (Some(known_count), _) => known_count.clamp(1, 10_000) as usize,
-            (None, Some(count)) => count.sample(&mut stream).round().clamp(1.0, 10_000.0) as usize,
+            (None, Some(distribution)) => {
+                distribution.sample(&mut stream).round().clamp(1.0, 10_000.0) as usize
+            }
             (None, None) => {
-                job.pages.extend(0..kinds as u16);
+                job.pages.extend(0..page_type_count as u16);
                 return;
             }
         };
-        job.pages.extend((0..count).map(|_| stream.below(kinds) as u16));
+        job.pages.extend((0..count).map(|_| stream.below(page_type_count) as u16));
         stream.fold_into(&mut self.digest);
     }
 
     /// Handles a facsimile's failed call: schedules a redial, or settles the job as refused if the
     /// caller gives up.
     pub(crate) fn redial_or_refuse(&mut self, id: JobId) {
-        let resumes = self.caller_can_resume(id);
+        let can_resume = self.caller_can_resume(id);
         let job = self.faxes.get_mut(id);
-        if !resumes {
+        if !can_resume {
             job.pages_received = 0;
         }
         if job.redials_left > 0 {
             job.redials_left -= 1;
-            let (flow, dial) = (job.flow as usize, job.dials);
+            let (flow, dial_count) = (job.flow as usize, job.dials);
             let spec = &self.scenario.traffic[flow];
-            let mut stream = self.faxes.job_streams.redial.at(u64::from(id.0), dial);
+            let mut stream = self.faxes.job_streams.redial.at(u64::from(id.0), dial_count);
             if spec.redial_chance < 1.0 && stream.unit_open() >= spec.redial_chance {
                 self.faxes.get_mut(id).redials_left = 0;
                 return self.redial_or_refuse(id);
@@ -366,9 +372,11 @@ impl<O: Observer> Simulation<'_, O> {
             self.settle_as_refused(id);
             let job = self.faxes.get(id);
             let partial_holder = job.receiver.filter(|server| !job.holders.contains(server));
-            if let Some(server) = partial_holder.filter(|_| resumes && !self.has_session_feedback())
+            if let Some(server) =
+                partial_holder.filter(|_| can_resume && !self.has_session_feedback())
             {
-                // Discard the partial document, since the remaining pages will never arrive.
+                // Discard the partial document, since the remaining pages will never arrive. The
+                // server is not told how calls end, so it would not discard the document itself.
                 self.execute_output(server, Output::Discard(id));
             }
             self.faxes.get_mut(id).origin_ref = None;

@@ -1,5 +1,6 @@
-//! The queue of documents waiting for disk space at a server. When space is freed, only the head of
-//! each session is examined, however long the queue is.
+//! The queue of documents waiting for disk space at a server. Each document is a transfer,
+//! identified by its token, in the session from its sender to the server. When space is freed, only
+//! the head of each session is examined, however long the queue is.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Bound;
@@ -7,7 +8,8 @@ use std::ops::Bound;
 use crate::network::transport::Direction;
 
 /// A document's position in the queue: `(is_from_terminal, priority, sequence number)`, lowest
-/// first. Documents from peers go first because they occupy space on another server.
+/// first. Documents from peers go before those from terminals, because they occupy space on another
+/// server while they wait.
 pub(crate) type AdmissionRank = (bool, u8, u64);
 
 /// The documents waiting for admission to one server.
@@ -15,7 +17,7 @@ pub(crate) type AdmissionRank = (bool, u8, u64);
 pub(crate) struct AdmissionQueue {
     /// The waiting transfers of each session, as ranks and tokens in rank order.
     sessions: BTreeMap<Direction, VecDeque<(AdmissionRank, u32)>>,
-    /// The rank of the first document of each session.
+    /// The sessions, keyed by the rank of their first document.
     heads: BTreeMap<AdmissionRank, Direction>,
     /// The number of documents ever queued, which breaks ties in order of arrival.
     queued_count: u64,
@@ -46,6 +48,7 @@ impl AdmissionQueue {
     /// Returns whether the session has a waiting document with `priority` or a more urgent one.
     pub(crate) fn has_at_least_as_urgent(&self, session_id: Direction, priority: u8) -> bool {
         let session = self.sessions.get(&session_id);
+        // `.0.1` is the priority in the rank of the session's first document.
         session.is_some_and(|session| session[0].0.1 <= priority)
     }
 
@@ -53,11 +56,13 @@ impl AdmissionQueue {
     /// waiting.
     pub(crate) fn least_urgent_priority(&self) -> u8 {
         let tails = self.sessions.values().filter_map(VecDeque::back).map(|&(rank, _)| rank);
+        // `rank.0` is `is_from_terminal`, and `rank.1` is the priority.
         tails.filter(|rank| rank.0).map(|rank| rank.1).max().unwrap_or_default()
     }
 
     /// Returns whether a submission from a terminal is queued ahead of `rank`.
     pub(crate) fn has_submission_before(&self, rank: AdmissionRank) -> bool {
+        // `(true, 0, 0)` is the lowest rank that a submission can have.
         self.heads.range((true, 0, 0)..rank).next().is_some()
     }
 
@@ -110,6 +115,7 @@ impl AdmissionQueue {
 mod tests {
     use super::*;
 
+    // Sessions, as `(sender, receiver)`.
     const PEER: Direction = (1, 0);
     const PC: Direction = (7, 0);
     const OTHER_PC: Direction = (8, 0);
@@ -137,8 +143,8 @@ mod tests {
         }
         queue.push(OTHER_PC, 2, true, 127);
         queue.push(PEER, 1, false, 127);
-        let is_before = |rank| queue.has_submission_before((true, 127, rank));
-        assert!(is_before(991) && !is_before(1));
+        let has_submission_before = |sequence| queue.has_submission_before((true, 127, sequence));
+        assert!(has_submission_before(991) && !has_submission_before(1));
         assert_eq!(
             scan_heads(&mut queue, |_| false),
             [1, 10, 2],

@@ -1,4 +1,5 @@
-//! Batches the state messages that a server sends to all its peers, as in the `ranked` policy.
+//! Batches announcements: the state messages that a server sends to all its peers, as in the
+//! `ranked` policy.
 //!
 //! A state message only updates what its receiver knows about the sender. If nothing else happens
 //! before they arrive, the messages that a server sends together can therefore share one event and
@@ -36,7 +37,8 @@ struct AnnouncementBatch {
     from: ServerId,
     at: Time,
     message: Message,
-    /// The time of the next event that could interact with these messages.
+    /// The time of the next event that could interact with these messages. Only messages that
+    /// arrive earlier are batched.
     quiet_until: Time,
     /// Each distinct arrival time, with its key in `Announcements::in_transit`. Arrival times
     /// differ between LANs.
@@ -54,8 +56,9 @@ impl<O: Observer> Simulation<'_, O> {
     ) -> bool {
         let (now, sender, receiver) = (self.now, Node::Server(from), Node::Server(to));
         let batch = self.lans.announcements.latest_batch.take();
-        let is_same = |it: &AnnouncementBatch| (it.from, it.at, it.message) == (from, now, message);
-        let mut batch = batch.filter(is_same).unwrap_or_else(|| {
+        let is_same_announcement =
+            |it: &AnnouncementBatch| (it.from, it.at, it.message) == (from, now, message);
+        let mut batch = batch.filter(is_same_announcement).unwrap_or_else(|| {
             let quiet_until = self.next_interfering_event_time(from);
             AnnouncementBatch { from, at: now, message, quiet_until, arrivals: Vec::new() }
         });
@@ -65,7 +68,7 @@ impl<O: Observer> Simulation<'_, O> {
             at < batch.quiet_until && !self.lans.sessions.is_in_use(sender, receiver, &message)
         });
         if let Some(at) = arrival {
-            let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.follow_ups };
+            let mut sink = LanSink { queue: &mut self.queue, follow_ups: &mut self.follow_ups };
             self.lans.model.transmit_batch(now, lans, CONTROL_MESSAGE_SIZE, 1, &mut sink);
             self.record_message_sent(sender, receiver, Medium::Lan, message);
             let in_transit = &mut self.lans.announcements.in_transit;
@@ -81,12 +84,15 @@ impl<O: Observer> Simulation<'_, O> {
         arrival.is_some()
     }
 
-    /// Returns the time of the next event that could interact with an announcement by `from`. Other
-    /// servers' announcements and new job arrivals cannot. Returns the current time if work is
-    /// pending at this instant or the scenario has disturbances.
+    /// Returns the time of the next event that could interact with an announcement by `from`. New
+    /// job arrivals cannot, nor can the timers, self-diagnoses and deliveries that belong to other
+    /// announcements.
+    ///
+    /// Returns the current time, which rules out batching, if work is pending at this instant or
+    /// the scenario has disturbances (injected message faults).
     fn next_interfering_event_time(&self, from: ServerId) -> Time {
-        let is_disturbed = !self.scenario.disturbances.is_empty();
-        if is_disturbed || !self.follow_ups.is_empty() {
+        let has_disturbances = !self.scenario.disturbances.is_empty();
+        if has_disturbances || !self.follow_ups.is_empty() {
             return self.now;
         }
         let next = self.queue.next_time_matching(|event| match *event {
@@ -102,9 +108,9 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Delivers a state message to each peer of the announcement in turn.
-    pub(crate) fn deliver_announcement(&mut self, announcement: u32) {
+    pub(crate) fn deliver_announcement(&mut self, key: u32) {
         let Announcement { from, message, peers } =
-            self.lans.announcements.in_transit.remove(announcement as usize);
+            self.lans.announcements.in_transit.remove(key as usize);
         for to in peers {
             self.deliver_message(Node::Server(from), Node::Server(to), message);
             self.run_follow_ups();

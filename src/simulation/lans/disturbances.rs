@@ -1,5 +1,5 @@
-//! Injects message faults on LANs that otherwise work: loss, duplication and delay. Does not depend
-//! on how the protocol reacts.
+//! Injects the scenario's disturbances, which are message faults on LANs that otherwise work: loss,
+//! duplication and delay. This module does not depend on how the protocol reacts.
 
 use super::sessions::Transfer;
 use crate::protocol::{Message, Node};
@@ -35,6 +35,9 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Finds the first disturbance that applies to `transfer`, counts the hit, and returns its
     /// effect and delay.
+    ///
+    /// Documents between servers or to terminals can only be lost, not delayed or duplicated.
+    /// Documents submitted by terminals are never disturbed.
     fn match_disturbance(&mut self, transfer: &Transfer) -> Option<(MessageFault, Span)> {
         let is_submission = matches!(transfer.from, Node::Terminal(_)) && transfer.is_document();
         if is_submission {
@@ -66,8 +69,8 @@ impl<O: Observer> Simulation<'_, O> {
 
     fn schedule_delayed_message(&mut self, delayed: DelayedMessage, delay: Span) {
         let job = delayed.message.job().map(|job| self.faxes.reference(job));
-        let delayed = self.lans.delayed_messages.insert((delayed, job)) as u32;
-        self.queue.push(self.now + delay, SimEvent::DelayedMessage { message: delayed });
+        let key = self.lans.delayed_messages.insert((delayed, job)) as u32;
+        self.queue.push(self.now + delay, SimEvent::DelayedMessage { message: key });
     }
 
     pub(crate) fn deliver_delayed_message(&mut self, key: u32) {

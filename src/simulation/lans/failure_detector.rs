@@ -1,13 +1,14 @@
 //! Batches LAN heartbeats and the timeouts that detect a silent server.
 //!
-//! All peers of a server on one LAN form a group that receives its heartbeat as one message.
-//! Usually a heartbeat only shows that the server is up, so its arrival needs no event and only the
-//! arrival time is recorded. One timeout event replaces the silence timers of the whole group, and
-//! is scheduled only if the next heartbeat is late.
+//! The peers of a server that share a LAN and a clock rate form a group, which receives the
+//! server's heartbeat as one message. Usually a heartbeat only shows that the server is up, so its
+//! arrival is implicit: the time is recorded, but no event is scheduled. Each peer has a silence
+//! timer that expires if heartbeats stop. One timeout event replaces these timers for the whole
+//! group, and is scheduled only if the next heartbeat may be late.
 //!
-//! A heartbeat is delivered only to peers whose state it may change; this module does not depend on
-//! what that change is. While only heartbeats occur, all of them up to the next other event are
-//! processed in one step.
+//! A heartbeat is delivered only to subscribers, the peers whose state it may change. This module
+//! does not depend on what that change is. While only heartbeats occur, all of them up to the next
+//! other event are processed at once.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
@@ -26,10 +27,12 @@ use crate::simulation::{SimEvent, Simulation};
 use crate::station;
 use crate::units::{Span, Time};
 
-/// LAN tokens from this value up identify a heartbeat group. Lower tokens identify a transfer.
+/// The LAN model identifies what it carries by a token. Tokens from this value up identify a
+/// heartbeat group, and lower ones a transfer.
 const FIRST_GROUP_TOKEN: u32 = 1 << 31;
 
-/// A heartbeat that changes a node's state whenever any other heartbeat would.
+/// The heartbeat with the greatest possible effect. If it would not change a node's state, no other
+/// heartbeat would.
 const MAXIMAL_HEARTBEAT: Message = Message::Heartbeat { open_from: HandoverId::MAX };
 
 /// The schedule and delivery state of batched LAN heartbeats.
@@ -45,7 +48,8 @@ pub(crate) struct HeartbeatScheduler {
     rounds: VecDeque<HeartbeatRound>,
     /// The time of each server's next heartbeat.
     next_send: Vec<Option<Time>>,
-    /// The heartbeat that a node is sending to its peers in the current step.
+    /// The heartbeat that a node (a server's protocol logic) is sending to its peers while it
+    /// handles the current input.
     pub(crate) pending: Option<Message>,
     /// The number of heartbeats sent to groups so far, used as a sequence number.
     sent_count: u64,
@@ -55,7 +59,8 @@ pub(crate) struct HeartbeatScheduler {
     timeouts: BTreeSet<(Time, u64, usize)>,
 }
 
-/// The servers whose next heartbeats are due at the same time.
+/// The servers whose next heartbeats are due at the same time. Unrelated to the protocol's rounds
+/// of requests for help.
 #[derive(Debug)]
 struct HeartbeatRound {
     at: Time,
@@ -100,7 +105,7 @@ enum HeartbeatArrival {
     /// The heartbeat arrives with this scheduled event.
     Event(EventKey),
     /// The heartbeat is queued in the LAN model, which will report its arrival.
-    Unknown,
+    ReportedByLan,
 }
 
 /// How the silence timers of a group are represented.
@@ -130,18 +135,19 @@ impl HeartbeatGroup {
 }
 
 impl HeartbeatScheduler {
-    /// Builds the groups from `peers`, which lists the peers of each server. `period` is the
-    /// heartbeat interval and the number of misses that count as silence. If it is `None`,
+    /// Builds the groups from `peers`, which lists the peers of each server. `interval_and_misses`
+    /// is the heartbeat interval and the number of misses that count as silence. If it is `None`,
     /// heartbeats are sent as ordinary messages.
     pub(crate) fn new<'p>(
         scenario: &Scenario,
-        period: Option<(Span, u32)>,
+        interval_and_misses: Option<(Span, u32)>,
         peers: impl Iterator<Item = &'p [ServerId]>,
     ) -> Self {
-        // Disturbances and pauses affect heartbeats individually, which rules out batching.
+        // Disturbances (injected message faults) and paused servers affect heartbeats individually,
+        // which rules out batching.
         let has_pauses = scenario.faults.iter().any(|it| it.active && it.paused_server().is_some());
         let can_batch = scenario.disturbances.is_empty() && !has_pauses;
-        let Some((interval, misses)) = period.filter(|_| can_batch) else {
+        let Some((interval, misses)) = interval_and_misses.filter(|_| can_batch) else {
             return Self::default();
         };
         let group_key = |peer: &ServerId| {
@@ -169,10 +175,10 @@ impl HeartbeatScheduler {
             }));
             // Do not batch this sender's heartbeats if a timeout can expire before the next one is
             // sent.
-            let first = group_offsets[from];
-            let next_send = adjust_for_clock(interval, scenario.servers[from].clock);
-            if groups[first..].iter().any(|group| group.timeout <= next_send) {
-                groups.truncate(first);
+            let first_group = group_offsets[from];
+            let send_interval = adjust_for_clock(interval, scenario.servers[from].clock);
+            if groups[first_group..].iter().any(|group| group.timeout <= send_interval) {
+                groups.truncate(first_group);
             }
             group_offsets.push(groups.len());
         }
@@ -246,7 +252,7 @@ pub(crate) fn adjust_for_clock(span: Span, clock_rate: f64) -> Span {
 
 impl<O: Observer> Simulation<'_, O> {
     /// Holds back a node's heartbeat if its heartbeats are batched, and returns whether it did. The
-    /// batch is sent after the node has output its last heartbeat.
+    /// batch is sent once the node has output the heartbeat for every peer.
     pub(crate) fn try_batch_heartbeat(&mut self, from: ServerId, heartbeat: Message) -> bool {
         let is_batched = !self.lans.heartbeats.groups_of(from).is_empty();
         if is_batched {
@@ -269,8 +275,8 @@ impl<O: Observer> Simulation<'_, O> {
             if let Some(message) = self.node(from).heartbeat() {
                 self.send_batched_heartbeats(from, message);
             } else {
-                // The node no longer predicts its heartbeat, so fire its timer and let it decide
-                // whether to send one.
+                // The node no longer provides a fixed heartbeat to send on its behalf. Fire its
+                // heartbeat timer, so that it decides itself whether to send one.
                 self.lans.heartbeats.stop_sending(from);
                 for index in self.lans.heartbeats.groups_of(from) {
                     self.lans.heartbeats.refresh_group(index, at);
@@ -282,9 +288,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Processes in one step all repetitions of `round` up to the next other event, and returns
-    /// whether it did. Requires that only heartbeats have occurred since the previous round, so
-    /// that each repetition is identical.
+    /// Processes at once all repetitions of `round` up to the next other event, and returns whether
+    /// it did. Requires that only heartbeats have occurred since the previous round, so that each
+    /// repetition is identical.
     fn fast_forward_heartbeats(&mut self, round: &HeartbeatRound) -> bool {
         let &HeartbeatRound { at, ref servers, event_count } = round;
         let interval = adjust_for_clock(
@@ -309,8 +315,9 @@ impl<O: Observer> Simulation<'_, O> {
         {
             return false;
         }
-        let next = self.queue.next_time_matching(|event| !matches!(event, SimEvent::HeartbeatsDue));
-        let idle_time = next.map_or(self.end, |next| next.min(self.end)).since(at);
+        let next_other_event =
+            self.queue.next_time_matching(|event| !matches!(event, SimEvent::HeartbeatsDue));
+        let idle_time = next_other_event.map_or(self.end, |next| next.min(self.end)).since(at);
         let repeats = idle_time.as_nanos() / interval.as_nanos();
         if repeats < 2 {
             return false;
@@ -349,14 +356,21 @@ impl<O: Observer> Simulation<'_, O> {
             }
             self.observer.heartbeats(now, from, &group.peers);
             let lans = [self.sites[from.index()].lan, group.key.0];
-            let count = group.peers.len() as u32;
-            let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.follow_ups };
-            let arrival =
-                self.lans.model.transmit_batch(now, lans, CONTROL_MESSAGE_SIZE, count, &mut sink);
-            let is_regular =
+            let peer_count = group.peers.len() as u32;
+            let mut sink = LanSink { queue: &mut self.queue, follow_ups: &mut self.follow_ups };
+            let arrival = self.lans.model.transmit_batch(
+                now,
+                lans,
+                CONTROL_MESSAGE_SIZE,
+                peer_count,
+                &mut sink,
+            );
+            let needs_no_event =
                 group.subscribers.is_empty() && group.timeout_state == TimeoutState::Deferred;
             let arrival = match arrival {
-                Some(at) if is_regular && at < group.deadline() => HeartbeatArrival::Implicit(at),
+                Some(at) if needs_no_event && at < group.deadline() => {
+                    HeartbeatArrival::Implicit(at)
+                }
                 Some(at) => {
                     self.schedule_group_timeout(index);
                     self.schedule_heartbeat_arrival(index, at)
@@ -365,9 +379,9 @@ impl<O: Observer> Simulation<'_, O> {
                     self.schedule_group_timeout(index);
                     let token = FIRST_GROUP_TOKEN + index as u32;
                     self.with_lans(|model, now, sink| {
-                        model.start_batch(now, token, lans, CONTROL_MESSAGE_SIZE, count, sink);
+                        model.start_batch(now, token, lans, CONTROL_MESSAGE_SIZE, peer_count, sink);
                     });
-                    HeartbeatArrival::Unknown
+                    HeartbeatArrival::ReportedByLan
                 }
             };
             self.lans.heartbeats.sent_count += 1;
@@ -397,8 +411,8 @@ impl<O: Observer> Simulation<'_, O> {
         let group = &mut self.lans.heartbeats.groups[index];
         if group.timeout_state == TimeoutState::Deferred && !group.has_implicit_arrival() {
             let deadline = group.deadline();
-            // The timers that this event replaces were set earlier, so it runs before other events
-            // due at the same time.
+            // The timers that this event replaces would have been set when the last heartbeat
+            // arrived. The event therefore runs before other events due at the same time.
             group.timeout_state =
                 TimeoutState::Scheduled(self.queue.push_first(deadline, SimEvent::HeartbeatMissed));
             self.lans.heartbeats.timeouts.insert((deadline, group.last_received.1, index));
@@ -500,11 +514,11 @@ impl<O: Observer> Simulation<'_, O> {
         for index in self.lans.heartbeats.groups_of(server) {
             let in_flight = self.lans.heartbeats.refresh_group(index, self.now).in_flight.take();
             match in_flight.map(|in_flight| in_flight.arrival) {
-                Some(HeartbeatArrival::Event(arrival)) => {
-                    self.queue.cancel(arrival);
+                Some(HeartbeatArrival::Event(event)) => {
+                    self.queue.cancel(event);
                 }
-                Some(HeartbeatArrival::Unknown) => self.with_lans(|lans, now, sink| {
-                    lans.cancel(now, FIRST_GROUP_TOKEN + index as u32, sink);
+                Some(HeartbeatArrival::ReportedByLan) => self.with_lans(|model, now, sink| {
+                    model.cancel(now, FIRST_GROUP_TOKEN + index as u32, sink);
                 }),
                 Some(HeartbeatArrival::Implicit(_)) | None => {}
             }

@@ -1,8 +1,8 @@
 //! Sends individual heartbeats between servers: as a short message over the LANs, or as a short
 //! call over the PSTN whose result shows whether the peer is up.
 //!
-//! Heartbeats belong to no job, so they are neither reported as departures nor included in the
-//! message digest.
+//! Heartbeats belong to no job. They have their own trace event instead of the `Departure` of other
+//! messages, and are left out of the run's digest.
 
 use super::messages::CONTROL_MESSAGE_SIZE;
 use super::sessions::Payload;
@@ -41,21 +41,25 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Calls a peer to check whether it is up.
     fn start_heartbeat_call(&mut self, from: ServerId, to: ServerId) {
-        let (token, now) = (self.next_call_id(), self.now);
-        let has_channel = self.spare_lines(from) > 0;
+        let (call_id, now) = (self.next_call_id(), self.now);
+        let has_spare_line = self.spare_lines(from) > 0;
         let has_both_channels = self.has_channels_between(from, to);
         let site = &mut self.sites[from.index()];
-        let line = if site.can_call() && has_channel { site.lines.seize(now, token) } else { None };
+        let line =
+            if site.can_call() && has_spare_line { site.lines.seize(now, call_id) } else { None };
         let Some(line) = line else {
             let end = CallEnd::NotDialled;
             return self.enqueue_input(from, Input::PeerCalled { peer: to, end });
         };
         let peer = &mut self.sites[to.index()];
-        let far_line =
-            if peer.can_call() && has_both_channels { peer.lines.seize(now, token) } else { None };
+        let remote_line = if peer.can_call() && has_both_channels {
+            peer.lines.seize(now, call_id)
+        } else {
+            None
+        };
         let capabilities = self.capabilities_between(from, to);
-        let far = RemoteEnd::Server(to, far_line);
-        self.start_call(CallKind::Heartbeat, None, capabilities, (from, line), far);
+        let remote_end = RemoteEnd::Server(to, remote_line);
+        self.start_call(CallKind::Heartbeat, None, capabilities, (from, line), remote_end);
         self.emit_heartbeat_sent(Node::Server(from), Node::Server(to), Medium::Pstn);
     }
 
@@ -66,11 +70,12 @@ impl<O: Observer> Simulation<'_, O> {
         site.can_call() && self.spare_lines(from) > 0 && can_be_called
     }
 
-    /// Reports the result of a heartbeat call to the caller. For an unanswered call, the peer's
-    /// current state decides between a busy signal and no response.
+    /// Reports the result of a heartbeat call to the caller. A call that did not complete is
+    /// reported by the current state of its ends: as not dialled if the caller cannot call, as
+    /// broken if the peer cannot be called, and otherwise as busy.
     pub(crate) fn on_heartbeat_call_ended(&mut self, from: ServerId, to: ServerId, end: CallEnd) {
         let peer = &self.sites[to.index()];
-        let end = if end == CallEnd::Complete {
+        let reported_end = if end == CallEnd::Complete {
             CallEnd::Complete
         } else if !self.sites[from.index()].can_call() {
             CallEnd::NotDialled
@@ -79,6 +84,6 @@ impl<O: Observer> Simulation<'_, O> {
         } else {
             CallEnd::Busy
         };
-        self.enqueue_input(from, Input::PeerCalled { peer: to, end });
+        self.enqueue_input(from, Input::PeerCalled { peer: to, end: reported_end });
     }
 }

@@ -1,5 +1,9 @@
 //! Sends and delivers messages and documents over the LANs.
 //!
+//! Each is a transfer, identified by a token, in the session between two nodes (servers or
+//! terminals). A submission is a document from a terminal, and a handover is a document from one
+//! server to another.
+//!
 //! A server admits a document only when its disk has space for it. Until then the sender is
 //! blocked, as with TCP flow control.
 
@@ -46,7 +50,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Like [`Self::send_over_lan`], for a document sent to a server. Sends only the header if the
-    /// server already has the image.
+    /// server already has the image, as with the jobs of a broadcast, which share one.
     pub(crate) fn send_document_over_lan(
         &mut self,
         from: Node,
@@ -61,8 +65,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.create_transfer(from, Node::Server(to), octets, payload, header_only);
     }
 
-    /// Resends a document in full after only its header was sent and the receiver no longer has the
-    /// image.
+    /// Resends a document in full. Called when only its header was sent, but the receiver no longer
+    /// has the image. Aborts the handover if the sending server no longer has the document either.
     fn resend_with_image(&mut self, from: Node, server: ServerId, payload: Payload) {
         let (id, to) = (payload.job(), Node::Server(server));
         self.discard_partial_document(server, id, server_id(from));
@@ -78,6 +82,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    /// Admits a new transfer to its session, or queues it if it is a document that has to wait for
+    /// space.
     fn admit_or_queue(&mut self, token: u32) {
         let &Transfer { from, to, octets, payload, session_id, .. } = self.lans.sessions.get(token);
         if let (Node::Server(server), true) = (to, payload.is_document()) {
@@ -124,8 +130,8 @@ impl<O: Observer> Simulation<'_, O> {
         if is_submission {
             let job = transfer.payload.job();
             if self.faxes.get(job).submission() == SubmissionState::Refused {
-                // Demote refused faxes, or urgent ones that no server can accept would starve all
-                // others.
+                // Demote a fax that was refused before. Otherwise an urgent fax that no server can
+                // accept would starve all others.
                 priority = priority
                     .max(self.sites[server.index()].admission_queue.least_urgent_priority());
             }
@@ -147,6 +153,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// - A submission waits behind all more urgent submissions.
     /// - A resubmission waits behind all other submissions. Otherwise faxes that no server can
     ///   accept would take the space that others need.
+    ///
+    /// Second copies, and faxes that a peer has referred to `server`, never wait behind others.
     fn must_queue_behind_others(
         &self,
         token: u32,
@@ -155,14 +163,15 @@ impl<O: Observer> Simulation<'_, O> {
     ) -> bool {
         let queue = &self.sites[server.index()].admission_queue;
         let transfer = self.lans.sessions.get(token);
+        // A rank is `(is_from_terminal, priority, sequence number)`.
         let (priority, last_rank) = (transfer.priority(), (true, u8::MAX, u64::MAX));
         let is_behind_others = queue.has_at_least_as_urgent(session_id, priority)
             || transfer.is_submission() && queue.has_submission_before((true, priority, 0))
             || self.is_resubmission(token) && queue.has_submission_before(last_rank);
         // A second copy that fits does not wait behind a larger one, which may never fit.
-        let is_copy =
+        let is_second_copy =
             || transfer.message().header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror);
-        is_behind_others && !self.faxes.get(transfer.payload.job()).is_referred && !is_copy()
+        is_behind_others && !self.faxes.get(transfer.payload.job()).is_referred && !is_second_copy()
     }
 
     fn is_resubmission(&self, token: u32) -> bool {
@@ -172,10 +181,13 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Admits as many queued documents as fit on the server's disk.
     fn admit_queued_documents(&mut self, server: ServerId) {
-        let mut last = None;
+        let mut previous_rank = None;
         let mut blocked_priority = None;
-        while let Some((rank, token)) = self.sites[server.index()].admission_queue.next_head(last) {
-            last = Some(rank);
+        // `rank.0` is whether the document is a submission, and `rank.1` is its priority.
+        while let Some((rank, token)) =
+            self.sites[server.index()].admission_queue.next_head(previous_rank)
+        {
+            previous_rank = Some(rank);
             if blocked_priority.is_some_and(|priority| rank.1 > priority) {
                 // Keep the remaining space for the more urgent submission that did not fit.
                 return;
@@ -193,7 +205,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns whether transfers to `server` fail immediately because it is down. Applies only to
-    /// protocols that react to session errors, which the patent's does not.
+    /// protocols that react to session errors. The patent's protocol does not.
     fn refuses_connections(&self, server: ServerId) -> bool {
         self.has_session_feedback() && !self.sites[server.index()].is_up()
     }
@@ -283,13 +295,15 @@ impl<O: Observer> Simulation<'_, O> {
         if matches!(message, Message::Heartbeat { .. }) {
             return self.emit_heartbeat_sent(from, to, medium);
         }
+        // The digest gets one word with the sender, receiver, medium and message letter (the
+        // one-letter name of the message type), and one with the job.
         let node_bits = |node| match node {
             Node::Server(server) => u64::from(server.0),
             Node::Terminal(terminal) => 1 << 16 | u64::from(terminal.0),
             Node::Facsimile(facsimile) => 2 << 16 | u64::from(facsimile.0),
         };
-        let header = node_bits(from) << 40 | node_bits(to) << 16 | (medium as u64) << 8;
-        self.digest.fold(DigestLevel::Messages, header | message.letter() as u64);
+        let route_bits = node_bits(from) << 40 | node_bits(to) << 16 | (medium as u64) << 8;
+        self.digest.fold(DigestLevel::Messages, route_bits | message.letter() as u64);
         self.digest.fold(DigestLevel::Messages, message.job().map_or(0, |job| u64::from(job.0)));
         self.observer.see(self.now, &TraceEvent::Departure(departure));
     }
@@ -360,6 +374,7 @@ impl<O: Observer> Simulation<'_, O> {
                         Node::Facsimile(_) => {}
                     }
                 }
+                // An answer with `usable` set is a peer's offer of help.
                 if let Message::Answer { job, usable: true, .. } = message
                     && self.faxes.is_alive(job)
                 {
@@ -385,6 +400,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    /// If `message`, which did not reach `to`, is a document from a peer, aborts its handover.
     fn abort_lost_handover(&mut self, from: Node, to: ServerId, message: Message) {
         if let (Node::Server(from), true, Some(job)) = (from, message.is_document(), message.job())
         {
@@ -392,6 +408,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    /// Delivers a message to a terminal, which acknowledges it to the server: with `Input::Shown`
+    /// for an image, and with `Input::Told` for a notification or result.
     fn deliver_to_terminal(&mut self, from: Node, message: Message) {
         let Node::Server(server) = from else { return };
         match message {
@@ -422,10 +440,10 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn drop_transfers(&mut self, tokens: Vec<u32>) {
         let mut session_ids = Vec::with_capacity(tokens.len());
         for token in tokens {
-            let holder = self.detach_transfer(token);
+            let partial_holder = self.detach_transfer(token);
             let transfer = self.lans.sessions.remove(token);
             session_ids.push(transfer.session_id);
-            if let (Some(server), Some(id)) = (holder, transfer.job()) {
+            if let (Some(server), Some(id)) = (partial_holder, transfer.job()) {
                 self.discard_partial_document(server, id, server_id(transfer.from));
             }
         }
@@ -441,11 +459,11 @@ impl<O: Observer> Simulation<'_, O> {
     fn detach_transfer(&mut self, token: u32) -> Option<ServerId> {
         let &Transfer { to, payload, session_id, .. } = self.lans.sessions.get(token);
         let was_admitted = self.lans.sessions.get(token).is_admitted();
-        let (was_sent, write_event) = self.lans.sessions.detach(token);
+        let (was_in_transit, write_event) = self.lans.sessions.detach(token);
         if let Some(key) = write_event {
             self.queue.cancel(key);
         }
-        if was_sent {
+        if was_in_transit {
             self.with_lans(|lans, now, sink| {
                 lans.cancel(now, token, sink);
             });
@@ -455,9 +473,9 @@ impl<O: Observer> Simulation<'_, O> {
         was_admitted.then_some(server)
     }
 
-    /// Drops the transfers from and to a server that has stopped, with two exceptions. Heartbeats
-    /// to the server still arrive if it restarts in time, and submissions from terminals start
-    /// again once it is back.
+    /// Drops the transfers from and to a server that has stopped or is restarting, with two
+    /// exceptions. Heartbeats to the server still arrive if it restarts in time, and submissions
+    /// from terminals start again once it is back.
     pub(crate) fn break_sessions(&mut self, server: ServerId) {
         self.abort_document_transfers(server);
         self.cancel_heartbeats(server);

@@ -1,9 +1,9 @@
 //! The LANs, their bridges, and the messages in transit on them.
 //!
-//! Start with `messages`. A message travels in the session between two nodes (`sessions`), and a
-//! document first waits until its receiver has space for it (`admission`). Heartbeats and state
-//! announcements go to all peers, so they have batched fast paths (`failure_detector`,
-//! `announcements`).
+//! Start with `messages`. A message travels in the session between two nodes, which are servers or
+//! terminals (`sessions`). A document first waits until its receiver has space for it
+//! (`admission`). Heartbeats and state announcements go to all peers, so they have batched fast
+//! paths (`failure_detector`, `announcements`).
 
 pub(crate) mod admission;
 pub(crate) mod announcements;
@@ -39,6 +39,8 @@ pub(crate) struct Lans {
     sessions: Sessions,
     heartbeats: HeartbeatScheduler,
     announcements: Announcements,
+    /// The messages that a disturbance (an injected message fault) has delayed or duplicated, each
+    /// with a reference that keeps its job alive.
     delayed_messages: Slab<(DelayedMessage, Option<JobRef>)>,
     /// The number of messages affected by each of the scenario's disturbances.
     disturbance_counts: Vec<u32>,
@@ -91,7 +93,7 @@ impl<O: Observer> Simulation<'_, O> {
         &mut self,
         action: impl FnOnce(&mut FluidNetwork<EventKey>, Time, &mut LanSink<'_>),
     ) {
-        let mut sink = LanSink { queue: &mut self.queue, todo: &mut self.follow_ups };
+        let mut sink = LanSink { queue: &mut self.queue, follow_ups: &mut self.follow_ups };
         action(&mut self.lans.model, self.now, &mut sink);
     }
 }

@@ -1,7 +1,11 @@
 //! Tracks the transfers in each LAN session, whether in transit, queued or waiting for admission.
 //!
-//! The cost of an operation does not grow with the traffic in other sessions. Does not depend on
-//! what the messages mean.
+//! A session carries transfers from one node (a server or terminal) to another, one at a time. A
+//! transfer is identified by a token. A document is admitted to its session once the receiver has
+//! space for it.
+//!
+//! The cost of an operation does not grow with the traffic in other sessions. This module does not
+//! depend on what the messages mean.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -138,9 +142,10 @@ pub(crate) struct Sessions {
     transfers: ConnectionTable<Transfer>,
     transport: Transport,
     /// The number of identical messages in each session, counting only transfers that had to queue.
-    queued: HashMap<(Direction, Message), u32>,
+    /// Lets `contains_message` avoid scanning the session.
+    queued_counts: HashMap<(Direction, Message), u32>,
     /// The tokens of the transfers that carry each job's document.
-    documents: FastMap<JobId, SmallVec<[u32; 2]>>,
+    document_tokens: FastMap<JobId, SmallVec<[u32; 2]>>,
     /// The job and token of each submission that its server has not admitted.
     unadmitted: BTreeSet<(JobId, u32)>,
     /// The number of transfers ever created.
@@ -153,8 +158,8 @@ impl Sessions {
             server_count: server_count as u32,
             transfers: ConnectionTable::new(server_count),
             transport: Transport::default(),
-            queued: HashMap::new(),
-            documents: FastMap::default(),
+            queued_counts: HashMap::new(),
+            document_tokens: FastMap::default(),
             unadmitted: BTreeSet::new(),
             created_count: 0,
         }
@@ -163,10 +168,11 @@ impl Sessions {
     /// Returns the session for `message`. Heartbeats use a separate session, so that documents
     /// cannot delay them.
     fn session_for(&self, from: Node, to: Node, message: &Message) -> Direction {
-        let offset = u32::from(matches!(message, Message::Heartbeat { .. })) << 24;
+        // Heartbeat sessions use addresses from 2^24 up.
+        let address_offset = u32::from(matches!(message, Message::Heartbeat { .. })) << 24;
         let address = |node| match node {
-            Node::Server(server) => server.0 + offset,
-            Node::Terminal(terminal) => self.server_count + terminal.0 + offset,
+            Node::Server(server) => server.0 + address_offset,
+            Node::Terminal(terminal) => self.server_count + terminal.0 + address_offset,
             Node::Facsimile(_) => unreachable!("a facsimile is on no LAN"),
         };
         (address(from), address(to))
@@ -198,7 +204,7 @@ impl Sessions {
             write_event,
         });
         if payload.is_document() {
-            self.documents.entry(payload.job()).or_default().push(token);
+            self.document_tokens.entry(payload.job()).or_default().push(token);
         }
         token
     }
@@ -212,7 +218,8 @@ impl Sessions {
         self.unadmitted.insert((self.transfers[token].payload.job(), token));
     }
 
-    /// Appends a transfer to its session, ahead of any less urgent submissions.
+    /// Adds a transfer to the end of its session, but ahead of any less urgent transfers that are
+    /// waiting there.
     pub(crate) fn admit(&mut self, token: u32) {
         let transfer = &mut self.transfers[token];
         if transfer.is_submission() {
@@ -222,7 +229,7 @@ impl Sessions {
         let (session_id, message) = (transfer.session_id, transfer.message());
         if !self.transport.tokens(session_id).is_empty() {
             transfer.was_queued = true;
-            *self.queued.entry((session_id, message)).or_default() += 1;
+            *self.queued_counts.entry((session_id, message)).or_default() += 1;
         }
         let priority = self.transfers[token].priority();
         let is_less_urgent = |other: u32| self.transfers[other].priority() > priority;
@@ -250,22 +257,24 @@ impl Sessions {
     /// Takes a transfer out of its session, if it is admitted. Returns whether it was in transit,
     /// and its pending write event.
     pub(crate) fn detach(&mut self, token: u32) -> (bool, Option<EventKey>) {
-        let was_sent = self.transport.remove(self.transfers[token].session_id, token);
+        let was_in_transit = self.transport.remove(self.transfers[token].session_id, token);
         self.decrement_queued(token);
         let transfer = &mut self.transfers[token];
         transfer.is_admitted = false;
-        (was_sent, transfer.write_event.take())
+        (was_in_transit, transfer.write_event.take())
     }
 
     fn decrement_queued(&mut self, token: u32) {
         let transfer = &mut self.transfers[token];
         if std::mem::take(&mut transfer.was_queued) {
             let key = (transfer.session_id, transfer.message());
-            let count =
-                self.queued.get_mut(&key).expect("a queued transfer was counted on admission");
+            let count = self
+                .queued_counts
+                .get_mut(&key)
+                .expect("a queued transfer was counted on admission");
             *count -= 1;
             if *count == 0 {
-                self.queued.remove(&key);
+                self.queued_counts.remove(&key);
             }
         }
     }
@@ -275,11 +284,13 @@ impl Sessions {
         let transfer = self.transfers.remove(token);
         if transfer.is_document() {
             let job = transfer.payload.job();
-            let documents =
-                self.documents.get_mut(&job).expect("a document transfer is indexed by its job");
-            documents.retain(|other| *other != token);
-            if documents.is_empty() {
-                self.documents.remove(&job);
+            let tokens = self
+                .document_tokens
+                .get_mut(&job)
+                .expect("a document transfer is indexed by its job");
+            tokens.retain(|other| *other != token);
+            if tokens.is_empty() {
+                self.document_tokens.remove(&job);
             }
             if transfer.is_submission() {
                 self.unadmitted.remove(&(job, token));
@@ -295,7 +306,7 @@ impl Sessions {
             [] => false,
             [first, others @ ..] => {
                 self.transfers[*first].message() == message
-                    || !others.is_empty() && self.queued.contains_key(&(session_id, message))
+                    || !others.is_empty() && self.queued_counts.contains_key(&(session_id, message))
             }
         }
     }
@@ -309,8 +320,8 @@ impl Sessions {
     /// it has not admitted.
     pub(crate) fn has_job_transfers(&self, server: ServerId) -> bool {
         self.transfers.of_server(server).any(|(_, transfer)| {
-            let is_unadmitted = transfer.is_submission() && !transfer.is_admitted;
-            transfer.message().job().is_some() && !is_unadmitted
+            let is_unadmitted_submission = transfer.is_submission() && !transfer.is_admitted;
+            transfer.message().job().is_some() && !is_unadmitted_submission
         })
     }
 
@@ -321,21 +332,22 @@ impl Sessions {
         server: ServerId,
         filter: impl Fn(&Transfer) -> bool,
     ) -> Vec<u32> {
-        let mut tokens = self.transfers.server_ids_where(server, filter);
+        let mut tokens = self.transfers.ids_of_server_where(server, filter);
         tokens.stable_sort_by_key(|&token| self.transfers[token].sequence);
         tokens
     }
 
     /// Returns the transfers that carry the job's document, with their tokens.
-    pub(crate) fn documents(&self, job: JobId) -> impl Iterator<Item = (u32, &Transfer)> {
-        let tokens = self.documents.get(&job).into_iter().flatten();
+    pub(crate) fn document_transfers(&self, job: JobId) -> impl Iterator<Item = (u32, &Transfer)> {
+        let tokens = self.document_tokens.get(&job).into_iter().flatten();
         tokens.map(|&token| (token, &self.transfers[token]))
     }
 
     /// Returns the tokens of the transfers that carry the job's document from `from` to `to`, in
     /// order of creation.
-    pub(crate) fn documents_between(&self, job: JobId, from: Node, to: Node) -> Vec<u32> {
-        let matching = self.documents(job).filter(|(_, it)| (it.from, it.to) == (from, to));
+    pub(crate) fn document_transfers_between(&self, job: JobId, from: Node, to: Node) -> Vec<u32> {
+        let matching =
+            self.document_transfers(job).filter(|(_, it)| (it.from, it.to) == (from, to));
         let mut tokens: Vec<u32> = matching.map(|(token, _)| token).collect();
         tokens.stable_sort_by_key(|&token| self.transfers[token].sequence);
         tokens
@@ -367,7 +379,7 @@ mod tests {
         Payload::Document(Message::Image { job: JobId(job), request, header })
     }
 
-    const fn result(job: u32) -> Message {
+    const fn result_message(job: u32) -> Message {
         Message::Result { job: JobId(job), round: 0, result: CallResult::Sent }
     }
 
@@ -381,23 +393,25 @@ mod tests {
     fn identical_message_is_found_anywhere_in_its_session() {
         let mut sessions = Sessions::new(2);
         let contains =
-            |sessions: &Sessions, job| sessions.contains_message(SERVER, PC, result(job));
+            |sessions: &Sessions, job| sessions.contains_message(SERVER, PC, result_message(job));
         let tokens: Vec<u32> = [1, 2, 2, 3]
-            .map(|job| send(&mut sessions, SERVER, PC, Payload::Control(result(job))))
+            .map(|job| send(&mut sessions, SERVER, PC, Payload::Control(result_message(job))))
             .into();
         assert!((1..=3).all(|job| contains(&sessions, job)) && !contains(&sessions, 4));
         assert!(
-            !sessions.contains_message(SERVER, PEER, result(1)),
+            !sessions.contains_message(SERVER, PEER, result_message(1)),
             "the message is in a different session"
         );
         let session_id = sessions.get(tokens[0]).session_id;
-        for (&token, remaining) in tokens.iter().zip([[2, 3], [2, 3], [3, 3]]) {
+        // After each delivery, the messages of these jobs must still be in the session.
+        for (&token, expected_jobs) in tokens.iter().zip([[2, 3], [2, 3], [3, 3]]) {
             assert_eq!(sessions.send_next(session_id), Some(token));
             sessions.complete(token);
-            let present: Vec<u32> = (1..=3).filter(|&job| contains(&sessions, job)).collect();
+            let found_jobs: Vec<u32> = (1..=3).filter(|&job| contains(&sessions, job)).collect();
             assert!(
-                remaining.iter().all(|job| present.contains(job)) && !present.contains(&1),
-                "{present:?}"
+                expected_jobs.iter().all(|job| found_jobs.contains(job))
+                    && !found_jobs.contains(&1),
+                "{found_jobs:?}"
             );
         }
         assert_eq!(sessions.detach(tokens[3]), (false, None));
@@ -417,12 +431,12 @@ mod tests {
                 && sessions.unadmitted_submissions().next().is_none()
         );
         let copy = send(&mut sessions, SERVER, PEER, document(1));
-        assert_eq!(sessions.documents_between(JobId(1), SERVER, PEER), [copy]);
+        assert_eq!(sessions.document_transfers_between(JobId(1), SERVER, PEER), [copy]);
         assert_eq!(sessions.transfers_of(ServerId(0), Transfer::is_document), [submitted, copy]);
         assert_eq!(sessions.transfers_of(ServerId(1), Transfer::is_document), [copy]);
         sessions.detach(copy);
         sessions.remove(copy);
-        assert_eq!(sessions.documents(JobId(1)).count(), 1);
+        assert_eq!(sessions.document_transfers(JobId(1)).count(), 1);
         assert!(!sessions.has_job_transfers(ServerId(1)));
     }
 }

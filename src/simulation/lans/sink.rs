@@ -11,7 +11,7 @@ use crate::units::Time;
 /// Forwards the LAN model's timers and notifications to the simulation's queues.
 pub(crate) struct LanSink<'a> {
     pub(super) queue: &'a mut EventQueue<SimEvent>,
-    pub(super) todo: &'a mut VecDeque<FollowUp>,
+    pub(super) follow_ups: &'a mut VecDeque<FollowUp>,
 }
 
 impl LanEventSink for LanSink<'_> {
@@ -26,10 +26,10 @@ impl LanEventSink for LanSink<'_> {
     }
 
     fn arrived(&mut self, token: u32) {
-        self.todo.push_back(FollowUp::Arrived(token));
+        self.follow_ups.push_back(FollowUp::Arrived(token));
     }
 
     fn congestion(&mut self, lan: LanId, congested: bool) {
-        self.todo.push_back(FollowUp::Congestion(lan, congested));
+        self.follow_ups.push_back(FollowUp::Congestion(lan, congested));
     }
 }

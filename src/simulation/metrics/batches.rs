@@ -1,9 +1,9 @@
 //! Splits the measured time of one run into batches of equal length and measures each separately
 //! (batch means: Law 2015, Simulation Modeling and Analysis, section 9.5.3).
 //!
-//! An event counts for the batch in which it occurs, whenever its job arrived. Events after the end
-//! of the run count for no batch. On-time delivery counts for the batch in which the job becomes
-//! due.
+//! An event counts for the batch in which it occurs, regardless of when its job arrived. Events
+//! after the end of the run count for no batch. On-time delivery counts for the batch in which the
+//! job becomes due.
 
 use crate::record::{Record, Results};
 use crate::scenario::Scenario;
@@ -27,10 +27,11 @@ pub(crate) fn results_in_batches(
     let mut no_observer = ();
     let mut run = measured_simulation(scenario, &mut no_observer);
     let mut results = Vec::with_capacity(count as usize);
-    let mut events_before = 0;
+    let mut earlier_event_count = 0;
     for batch in 1..=count as usize {
         let [from, until] =
-            [batch - 1, batch].map(|batch| run.end_of_interval(batch, count as usize));
+            [batch - 1, batch].map(|boundary| run.end_of_interval(boundary, count as usize));
+        // `run.observer.0` is the metrics collector.
         run.observer.0.set_interval(from, until);
         run.run_until(until, progress)?;
         let in_flight = run.faxes.iter().filter(|job| job.outcome.is_none() && job.counted);
@@ -38,11 +39,11 @@ pub(crate) fn results_in_batches(
             run.observer.0.record_on_time_only(until, &ledger::settlement(job));
         }
         let resources = metrics::ResourceMetrics::read(&run);
-        let next = run.observer.0.fresh(scenario);
-        let collector = std::mem::replace(&mut run.observer.0, next);
-        let events = run.event_count - events_before;
-        results.push(collector.results(&resources, scenario, events, &run.digest));
-        events_before = run.event_count;
+        let next_collector = run.observer.0.fresh(scenario);
+        let collector = std::mem::replace(&mut run.observer.0, next_collector);
+        let batch_event_count = run.event_count - earlier_event_count;
+        results.push(collector.results(&resources, scenario, batch_event_count, &run.digest));
+        earlier_event_count = run.event_count;
         run.reset_all_metrics();
     }
     Some(results)

@@ -1,7 +1,9 @@
-//! Counts the calls that find no free line or channel, over the whole run and in the busy hours.
+//! Counts the calls that find no idle line or channel, over the whole run and in the busy hours
+//! (the hours of peak traffic).
 //!
-//! A call is counted for its traffic source and for its endpoint, which is the called number or the
-//! calling server. The totals for servers and trunks are summed at the end of the run.
+//! A call is counted for its traffic source and for its endpoint, which is the called number of an
+//! incoming call or the calling server of an outgoing one. The totals for servers and trunks are
+//! summed at the end of the run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,8 +23,8 @@ use crate::units::Time;
 #[derive(Clone, Debug)]
 pub(crate) struct BlockingCounter {
     grouping: Arc<CallGrouping>,
-    endpoints: Vec<CallTally>,
-    traffic: Vec<CallTally>,
+    endpoint_tallies: Vec<CallTally>,
+    traffic_tallies: Vec<CallTally>,
     busy_hour_cache: BusyHourCache,
 }
 
@@ -30,12 +32,13 @@ pub(crate) struct BlockingCounter {
 #[derive(Debug)]
 struct CallGrouping {
     endpoints: EndpointIndex,
+    /// The times of each set of busy hours, indexed by `BusyHoursId`.
     busy_intervals: Vec<BusyIntervals>,
     run: ReportScope,
     servers: Vec<ReportScope>,
     trunks: Vec<ReportScope>,
     /// The busy hours of each traffic source.
-    traffic: Vec<BusyHoursId>,
+    traffic_busy_hours: Vec<BusyHoursId>,
 }
 
 /// The calls reported for the whole run, a server or a trunk: all of them, and the incoming ones
@@ -50,30 +53,30 @@ struct ReportScope {
 #[derive(Debug)]
 struct CallGroup {
     endpoints: Vec<usize>,
-    hours: BusyHoursId,
+    busy_hours: BusyHoursId,
 }
 
 impl CallGrouping {
     fn new(scenario: &Scenario) -> Self {
         let other_numbers = scenario.traffic.iter().map(|traffic| &traffic.other_numbers);
-        let terminals = scenario.terminals.iter().map(|terminal| &terminal.number);
-        let mut numbers: BTreeMap<&[ServerId], usize> = BTreeMap::new();
-        for number in terminals.clone().chain(other_numbers.clone().flatten()) {
-            let next = numbers.len();
-            numbers.entry(&number.servers).or_insert(next);
+        let terminal_numbers = scenario.terminals.iter().map(|terminal| &terminal.number);
+        let mut endpoint_by_number: BTreeMap<&[ServerId], usize> = BTreeMap::new();
+        for number in terminal_numbers.clone().chain(other_numbers.clone().flatten()) {
+            let next_endpoint = endpoint_by_number.len();
+            endpoint_by_number.entry(&number.servers).or_insert(next_endpoint);
         }
-        let endpoint = |number: &PhoneNumber| numbers[&number.servers[..]];
+        let endpoint_of = |number: &PhoneNumber| endpoint_by_number[&number.servers[..]];
         let endpoints = EndpointIndex {
-            terminals: terminals.map(endpoint).collect(),
+            terminals: terminal_numbers.map(endpoint_of).collect(),
             other_numbers: other_numbers
-                .map(|other_numbers| other_numbers.iter().map(endpoint).collect())
+                .map(|other_numbers| other_numbers.iter().map(endpoint_of).collect())
                 .collect(),
-            number_count: numbers.len(),
+            number_count: endpoint_by_number.len(),
         };
         let mut finder = BusyHourFinder::new(scenario, &endpoints);
         let mut server_endpoints: Vec<_> =
             (0..scenario.servers.len()).map(|it| vec![endpoints.calling(it.into())]).collect();
-        for (servers, endpoint) in &numbers {
+        for (servers, endpoint) in &endpoint_by_number {
             servers.iter().for_each(|server| server_endpoints[server.index()].push(*endpoint));
         }
         let mut trunk_endpoints = vec![BTreeSet::new(); scenario.trunks.len()];
@@ -83,10 +86,11 @@ impl CallGrouping {
             }
         }
         let mut group = |endpoints: Vec<usize>| CallGroup {
-            hours: finder.for_endpoints(&endpoints),
+            busy_hours: finder.for_endpoints(&endpoints),
             endpoints,
         };
         let mut scope = |all: Vec<usize>| {
+            // The endpoints below `number_count` are called numbers, so their calls are incoming.
             let incoming =
                 all.iter().copied().filter(|endpoint| *endpoint < endpoints.number_count).collect();
             ReportScope { all: group(all), incoming: group(incoming) }
@@ -98,7 +102,9 @@ impl CallGrouping {
                 .into_iter()
                 .map(|endpoints| scope(endpoints.into_iter().collect()))
                 .collect(),
-            traffic: (0..scenario.traffic.len()).map(|it| finder.for_traffic(it)).collect(),
+            traffic_busy_hours: (0..scenario.traffic.len())
+                .map(|it| finder.for_traffic(it))
+                .collect(),
             busy_intervals: finder.into_intervals(),
             endpoints,
         }
@@ -115,17 +121,20 @@ impl BlockingCounter {
         let grouping = CallGrouping::new(scenario);
         let mut endpoints =
             vec![CallTally::default(); grouping.endpoints.number_count + scenario.servers.len()];
-        for CallGroup { endpoints: group_endpoints, hours } in grouping.groups() {
+        for CallGroup { endpoints: group_endpoints, busy_hours: hours } in grouping.groups() {
             for endpoint in group_endpoints {
                 endpoints[*endpoint].track(*hours);
             }
         }
         let mut traffic = vec![CallTally::default(); scenario.traffic.len()];
-        traffic.iter_mut().zip(&grouping.traffic).for_each(|(tally, hours)| tally.track(*hours));
+        traffic
+            .iter_mut()
+            .zip(&grouping.traffic_busy_hours)
+            .for_each(|(tally, hours)| tally.track(*hours));
         Self {
             grouping: Arc::new(grouping),
-            endpoints,
-            traffic,
+            endpoint_tallies: endpoints,
+            traffic_tallies: traffic,
             busy_hour_cache: BusyHourCache::default(),
         }
     }
@@ -136,23 +145,28 @@ impl BlockingCounter {
         let grouping = Arc::clone(&self.grouping);
         Self {
             grouping,
-            endpoints: reset(&self.endpoints),
-            traffic: reset(&self.traffic),
+            endpoint_tallies: reset(&self.endpoint_tallies),
+            traffic_tallies: reset(&self.traffic_tallies),
             busy_hour_cache: self.busy_hour_cache.clone(),
         }
     }
 
     pub(crate) fn record_dial(&mut self, now: Time, dial: &DialAttempt) {
-        let Self { grouping, endpoints, traffic, busy_hour_cache: active_hours } = self;
-        let active_hours = active_hours.active_at(&grouping.busy_intervals, now);
-        endpoints[grouping.endpoints.for_dial(dial)].add(dial.finds, active_hours);
-        traffic[dial.flow as usize].add(dial.finds, active_hours);
+        let Self {
+            grouping,
+            endpoint_tallies: endpoints,
+            traffic_tallies: traffic,
+            busy_hour_cache,
+        } = self;
+        let is_busy_hour = busy_hour_cache.active_at(&grouping.busy_intervals, now);
+        endpoints[grouping.endpoints.for_dial(dial)].add(dial.finds, is_busy_hour);
+        traffic[dial.flow as usize].add(dial.finds, is_busy_hour);
     }
 
     /// Records a facsimile's call that did not get through. The call counts for the hour in which
     /// it was dialled.
     pub(crate) fn record_unanswered(&mut self, call: &UnansweredCall) {
-        let tally = &mut self.endpoints[self.grouping.endpoints.for_dial(&call.dial)];
+        let tally = &mut self.endpoint_tallies[self.grouping.endpoints.for_dial(&call.dial)];
         tally.all.unanswered += 1;
         for (hours, counts) in &mut tally.busy_hours {
             counts.unanswered +=
@@ -166,7 +180,7 @@ impl BlockingCounter {
             let [calls, incoming_calls] = self.calls(scope, DialCounts::blocked);
             ExtendedMetrics { calls, incoming_calls, ..ExtendedMetrics::default() }
         };
-        let traffic = self.traffic.iter().zip(&self.grouping.traffic);
+        let traffic = self.traffic_tallies.iter().zip(&self.grouping.traffic_busy_hours);
         let traffic = traffic.map(|(tally, hours)| {
             let calls = sum_tallies([tally], *hours, DialCounts::blocked);
             ExtendedMetrics { calls, ..ExtendedMetrics::default() }
@@ -178,15 +192,17 @@ impl BlockingCounter {
         )
     }
 
-    /// Returns the counts of all calls and of incoming calls for each trunk.
+    /// Returns the counts of all calls and of incoming calls for each trunk. Here a call counts as
+    /// blocked only if it found no idle channel.
     pub(crate) fn trunk_calls(&self) -> impl Iterator<Item = [CallStats; 2]> {
         self.grouping.trunks.iter().map(|scope| self.calls(scope, |counts| counts.no_channel))
     }
 
+    /// Returns the counts of all calls and of incoming calls in `scope`.
     fn calls(&self, scope: &ReportScope, count_blocked: fn(&DialCounts) -> u64) -> [CallStats; 2] {
-        [&scope.all, &scope.incoming].map(|CallGroup { endpoints, hours }| {
+        [&scope.all, &scope.incoming].map(|CallGroup { endpoints, busy_hours: hours }| {
             sum_tallies(
-                endpoints.iter().map(|endpoint| &self.endpoints[*endpoint]),
+                endpoints.iter().map(|endpoint| &self.endpoint_tallies[*endpoint]),
                 *hours,
                 count_blocked,
             )
@@ -240,15 +256,19 @@ impl CallTally {
         Self { all: DialCounts::default(), busy_hours: busy_hours.collect() }
     }
 
-    fn add(&mut self, outcome: DialOutcome, active_hours: &[bool]) {
+    /// Counts a call. `is_busy_hour`, indexed by `BusyHoursId`, tells which busy hours include the
+    /// current time.
+    fn add(&mut self, outcome: DialOutcome, is_busy_hour: &[bool]) {
         self.all.add(outcome);
         for (hours, counts) in &mut self.busy_hours {
-            if active_hours[*hours] {
+            if is_busy_hour[*hours] {
                 counts.add(outcome);
             }
         }
     }
 
+    /// Returns the counts for the busy hours `hours`. `ALL_TIME` has no separate counts, so it gets
+    /// the totals.
     fn in_hours(&self, hours: BusyHoursId) -> &DialCounts {
         let found = self.busy_hours.iter().find(|(it, _)| *it == hours);
         found.map_or(&self.all, |(_, counts)| counts)
@@ -265,6 +285,7 @@ fn sum_tallies<'a>(
     let mut calls = CallStats::default();
     let add = |sum: &mut CallCounts, counts: &DialCounts| {
         sum.made += counts.made;
+        // `busy` counts the blocked calls, and `engaged` those whose far end was busy.
         sum.busy += count_blocked(counts);
         sum.engaged += counts.far_end_busy;
         sum.unanswered += counts.unanswered;

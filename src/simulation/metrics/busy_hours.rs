@@ -10,7 +10,7 @@ use crate::scenario::busy_hour::{busiest_hours, disjoint_hours, step_times};
 use crate::scenario::{Arrivals, Direction, Replay, Route, Scenario};
 use crate::units::Time;
 
-/// The index of a set of busy hours.
+/// The index of a set of busy hours in the list that [`BusyHourFinder::into_intervals`] returns.
 pub(crate) type BusyHoursId = usize;
 
 /// The ID for constant traffic, where the whole run counts as the busy hour.
@@ -27,10 +27,10 @@ impl BusyIntervals {
 
     /// Returns whether `now` is in a busy hour, and the time at which that next changes.
     fn status_at(&self, now: Time) -> (bool, Time) {
-        let next = self.0.partition_point(|(_, endpoint)| *endpoint <= now);
+        let next = self.0.partition_point(|(_, end)| *end <= now);
         match self.0.get(next) {
-            Some((begin, endpoint)) if *begin <= now => (true, *endpoint),
-            Some((begin, _)) => (false, *begin),
+            Some((start, end)) if *start <= now => (true, *end),
+            Some((start, _)) => (false, *start),
             None => (false, Time::MAX),
         }
     }
@@ -50,8 +50,8 @@ impl BusyHourCache {
         if now >= self.valid_until {
             self.valid_until = Time::MAX;
             self.is_active.clear();
-            for intervals in intervals {
-                let (is_active, until) = intervals.status_at(now);
+            for busy_hours in intervals {
+                let (is_active, until) = busy_hours.status_at(now);
                 self.is_active.push(is_active);
                 self.valid_until = self.valid_until.min(until);
             }
@@ -66,16 +66,19 @@ type WeightedProfile = (usize, f64);
 /// Finds and deduplicates the sets of busy hours of a scenario.
 #[derive(Debug)]
 pub(crate) struct BusyHourFinder {
+    /// The evenly spaced times at which the profiles are sampled.
     steps: Vec<Time>,
     /// The arrival profiles of time-varying traffic: the expected cumulative number of documents at
     /// each of `steps`.
     profiles: Vec<Vec<f64>>,
-    /// The profiles that contribute to each endpoint.
+    /// The profiles that contribute to each endpoint, which is a called fax number or a calling
+    /// server (see [`EndpointIndex`]).
     by_endpoint: BTreeMap<usize, Vec<WeightedProfile>>,
     /// The profiles that contribute to each traffic source.
     by_traffic: Vec<Vec<WeightedProfile>>,
     /// The ID already assigned to each combination of profile indices and weights (as `f64` bits).
     ids: BTreeMap<Vec<(usize, u64)>, BusyHoursId>,
+    /// The sets of busy hours found so far, indexed by [`BusyHoursId`].
     intervals: Vec<BusyIntervals>,
 }
 
@@ -141,7 +144,7 @@ impl BusyHourFinder {
         scenario: &Scenario,
         endpoints: &EndpointIndex,
     ) {
-        let mut instants: BTreeMap<usize, Vec<Time>> = BTreeMap::new();
+        let mut call_times_by_endpoint: BTreeMap<usize, Vec<Time>> = BTreeMap::new();
         for row in &replay.rows {
             let endpoint = match row.direction {
                 Direction::Outgoing => {
@@ -149,10 +152,10 @@ impl BusyHourFinder {
                 }
                 Direction::Incoming => endpoints.called(row.terminal),
             };
-            instants.entry(endpoint).or_default().push(row.at);
+            call_times_by_endpoint.entry(endpoint).or_default().push(row.at);
         }
-        for (endpoint, instants) in instants {
-            let count_before = |step: &Time| instants.partition_point(|at| at < step) as f64;
+        for (endpoint, call_times) in call_times_by_endpoint {
+            let count_before = |step: &Time| call_times.partition_point(|at| at < step) as f64;
             let profile = self.steps.iter().map(count_before).collect();
             self.add_profile(traffic, profile, &[endpoint]);
         }
@@ -178,22 +181,27 @@ impl BusyHourFinder {
         self.find_or_insert(weights)
     }
 
-    fn find_or_insert(&mut self, weights: Vec<WeightedProfile>) -> BusyHoursId {
-        let mut sums: BTreeMap<usize, f64> = BTreeMap::new();
-        for (profile, weight) in weights {
-            *sums.entry(profile).or_default() += weight;
+    /// Returns the ID of the busy hours of the weighted sum of profiles, and computes those hours
+    /// if the combination is new.
+    fn find_or_insert(&mut self, weighted_profiles: Vec<WeightedProfile>) -> BusyHoursId {
+        let mut weight_by_profile: BTreeMap<usize, f64> = BTreeMap::new();
+        for (profile, weight) in weighted_profiles {
+            *weight_by_profile.entry(profile).or_default() += weight;
         }
         // Scaling a single profile does not change its busy hours, so normalize its weight.
-        if let (1, Some(weight)) = (sums.len(), sums.values_mut().next()) {
+        if let (1, Some(weight)) = (weight_by_profile.len(), weight_by_profile.values_mut().next())
+        {
             *weight = 1.0;
         }
-        let key: Vec<_> =
-            sums.iter().map(|(profile, weight)| (*profile, weight.to_bits())).collect();
+        let key: Vec<_> = weight_by_profile
+            .iter()
+            .map(|(profile, weight)| (*profile, weight.to_bits()))
+            .collect();
         if let Some(id) = self.ids.get(&key) {
             return *id;
         }
         let mut cumulative = vec![0.0; self.steps.len()];
-        for (profile, weight) in &sums {
+        for (profile, weight) in &weight_by_profile {
             cumulative
                 .iter_mut()
                 .zip(&self.profiles[*profile])

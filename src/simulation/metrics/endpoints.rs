@@ -5,7 +5,8 @@ use crate::scenario::dialled_number_index;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::DialAttempt;
 
-/// Numbers the endpoints of calls: first each called fax number, then each calling server.
+/// Assigns an index to each endpoint of a call. The called fax numbers come first, followed by the
+/// calling servers.
 #[derive(Debug)]
 pub(crate) struct EndpointIndex {
     /// The endpoint of each terminal's fax number.
@@ -27,14 +28,17 @@ impl EndpointIndex {
         self.number_count + server.index()
     }
 
+    /// Returns the endpoint at which `dial` is counted: the dialled fax number for an incoming
+    /// call, otherwise the calling server.
     pub(super) fn for_dial(&self, dial: &DialAttempt) -> usize {
         if dial.direction != Direction::Incoming {
             return self.calling(dial.server);
         }
         let other_numbers = &self.other_numbers[dial.flow as usize];
         match dialled_number_index(other_numbers.len(), dial.number) {
+            // Index 0 is the terminal's own number. The alternative numbers follow it.
             0 => self.called(dial.terminal),
-            attempt => other_numbers[attempt - 1],
+            number_index => other_numbers[number_index - 1],
         }
     }
 }

@@ -1,5 +1,6 @@
-//! Counts lost, failed, late and duplicated faxes by cause, and turns the counts into the findings
-//! of a run.
+//! Counts harms (faxes that were lost, failed, late or duplicated) by cause, and turns the counts
+//! into the findings of a run. A part is a component that can fail, such as a server, a disk or a
+//! trunk.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -16,7 +17,8 @@ use crate::record::findings::{
 use crate::scenario::Scenario;
 use crate::units::Span;
 
-/// The kind of harm, the direction, the reason, the failed part and the saturated part.
+/// The kind of harm, the `Direction` as an index, the reason, the failed part and the saturated
+/// part.
 type HarmKey = (HarmKind, usize, HarmReason, Option<Part>, Option<Part>);
 
 #[derive(Debug, Default)]
@@ -25,7 +27,10 @@ pub(super) struct HarmCounts {
     delays: BTreeMap<Part, OutageDelays>,
     /// For each direction, the time until faxes were delivered or stored, by cause.
     delivery_times: [CauseTotals; 3],
+    /// The number of faxes that were stored on a server but had not been read by the end of the
+    /// run.
     unread: u64,
+    /// The number of duplicate result reports that clients received.
     duplicate_results: u64,
 }
 
@@ -34,12 +39,14 @@ pub(super) struct HarmCounts {
 struct OutageDelays {
     /// The number of delayed faxes, indexed by direction.
     faxes: [u64; 3],
-    seconds: f64,
+    /// The total delay of those faxes.
+    delay_secs: f64,
+    /// The number of faxes delayed because no server could store their second copy.
     lacked_copy: u64,
 }
 
-/// Returns whether a fax was lost, failed or late, with the immediate reason. Does not cover
-/// duplicates.
+/// Returns the kind of harm and its immediate reason if a fax was lost, failed or late, and `None`
+/// otherwise. Does not cover duplicates.
 pub(crate) fn classify_harm(
     job: &Settlement,
     breakdown: &LatencyBreakdown,
@@ -77,22 +84,23 @@ impl HarmCounts {
         if let Some(outage) = breakdown.outage.filter(|_| has_waited) {
             let delays = self.delays.entry(outage.part).or_default();
             delays.faxes[direction] += 1;
-            delays.seconds += delay.as_secs_f64();
+            delays.delay_secs += delay.as_secs_f64();
             delays.lacked_copy += u64::from(outage.lacked_copy);
         }
     }
 
+    /// Counts a duplicated fax, or a duplicated result report if `is_result_report` is set.
     pub(super) fn add_duplicate(
         &mut self,
         direction: Direction,
-        is_result: bool,
-        during: Option<Part>,
+        is_result_report: bool,
+        failed_part: Option<Part>,
     ) {
-        if is_result {
+        if is_result_report {
             self.duplicate_results += 1;
         } else {
             let key =
-                (HarmKind::Duplicated, direction as usize, HarmReason::Protocol, during, None);
+                (HarmKind::Duplicated, direction as usize, HarmReason::Protocol, failed_part, None);
             *self.harms.entry(key).or_default() += 1;
         }
     }
@@ -116,7 +124,7 @@ impl HarmCounts {
             ..from_record
         };
         let outage = |&(part, downtime): &(Part, Downtime)| {
-            let OutageDelays { faxes: delayed, seconds: delay, lacked_copy } =
+            let OutageDelays { faxes: delayed, delay_secs: delay, lacked_copy } =
                 self.delays.get(&part).copied().unwrap_or_default();
             OutageFinding { component: component(part), downtime, delayed, delay, lacked_copy }
         };
@@ -178,19 +186,21 @@ impl HarmCounts {
     }
 }
 
-/// Returns the bottleneck that causes full disks, if waiting for disk space is the largest delay.
-/// The next largest delay other than calls is the bottleneck if its resource was saturated for at
-/// least the mean wait for space.
+/// If waiting for disk space is the largest delay, returns the bottleneck that made the disks fill
+/// up.
+///
+/// The candidate is the next largest delay, not counting time in calls. It is the bottleneck only
+/// if its resource was saturated, in total, for at least as long as the mean wait for space.
 fn bottleneck_behind_full_disks(times: &TimeBreakdown, record: &Record) -> Option<Cause> {
-    let [(Cause::Storage, wait), others @ ..] = &times.causes[..] else { return None };
-    let (next, _) = others.iter().find(|(cause, _)| *cause != Cause::Call)?;
+    let [(Cause::Storage, mean_space_wait), others @ ..] = &times.causes[..] else { return None };
+    let (candidate, _) = others.iter().find(|(cause, _)| *cause != Cause::Call)?;
     let servers = record.servers.iter().filter(|server| server.lines > 0);
-    let saturated_fraction = match next {
+    let saturated_fraction = match candidate {
         Cause::Line => servers.map(|server| server.lines_all_busy).fold(0.0, f64::max),
         Cause::Coding => servers.map(|server| server.imaging_busy).fold(0.0, f64::max),
         Cause::Channel => record.trunks.iter().map(|trunk| trunk.all_busy).fold(0.0, f64::max),
         _ => return None,
     };
     let measured_secs = record.length.saturating_sub(record.warm_up).as_secs_f64();
-    (saturated_fraction * measured_secs >= *wait).then_some(*next)
+    (saturated_fraction * measured_secs >= *mean_space_wait).then_some(*candidate)
 }

@@ -1,7 +1,7 @@
 //! Queries about what each server could do right now, used by the liveness invariants.
 //!
-//! The answers come from the simulated resources rather than from what the servers believe, and
-//! share no code with the protocols' search for a helper.
+//! The answers come from the simulated resources rather than from what the servers believe. They
+//! share no code with the protocols' search for a helper (a peer that takes over a fax).
 
 use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::Node;
@@ -38,8 +38,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.sites[server.index()].active_drains > 0
     }
 
-    /// Returns whether `server` accepts jobs and could promptly store `octets` more without using
-    /// its reserve.
+    /// Returns whether `server` accepts jobs and could promptly store `octets` more without its
+    /// free space falling below the low-water mark.
     pub(crate) fn has_spare_space(&self, server: ServerId, octets: Octets) -> bool {
         let storage = self.storage(server);
         self.sites[server.index()].accepts_jobs()
@@ -56,7 +56,8 @@ impl<O: Observer> Simulation<'_, O> {
             .is_none_or(|rate| rate.time_for(TYPICAL_PAGE_SIZE) < SLOW_WRITE)
     }
 
-    /// Returns whether the server's fax unit works.
+    /// Returns whether the server can make and answer calls: it is up and not paused, and its fax
+    /// modem works.
     pub(crate) fn can_call(&self, server: ServerId) -> bool {
         self.sites[server.index()].can_call()
     }
@@ -77,14 +78,16 @@ impl<O: Observer> Simulation<'_, O> {
             && !(0..self.scenario.lans.len()).any(|lan| self.is_congested(lan.into()))
     }
 
-    /// Returns whether no disturbance affects messages between the two servers at time `at`, and
-    /// their clock rates are close enough for heartbeats to arrive in time.
+    /// Returns whether no disturbance (scheduled loss, duplication or delay) affects messages
+    /// between the two servers at time `at`, and their clock rates are close enough for heartbeats
+    /// to arrive in time.
     pub(crate) fn are_connected(&self, at: Time, first: ServerId, second: ServerId) -> bool {
-        let ratio = self.sites[first.index()].clock_rate / self.sites[second.index()].clock_rate;
+        let clock_ratio =
+            self.sites[first.index()].clock_rate / self.sites[second.index()].clock_rate;
         if self
             .assumptions
             .heartbeat
-            .is_some_and(|(_, misses)| ratio.max(1.0 / ratio) >= f64::from(misses))
+            .is_some_and(|(_, misses)| clock_ratio.max(1.0 / clock_ratio) >= f64::from(misses))
         {
             return false;
         }
@@ -105,6 +108,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.outages.down().iter().all(is_exempt)
             && self.are_lans_healthy()
             && self.sites.iter().all(|site| site.slowed_by.is_empty() && site.pause.is_none())
+            // A disturbance lasts for `for`, and a message that it delays may arrive `by` later
+            // still.
             && !self
                 .scenario
                 .disturbances
@@ -123,7 +128,7 @@ impl<O: Observer> Simulation<'_, O> {
         servers.find(|&server| self.is_responsive(server) && self.node(server).owns(job))
     }
 
-    /// Returns the peer that `server` relies on for the job's second copy.
+    /// Returns the job's mirror: the peer that `server` relies on to hold the second copy.
     pub(crate) fn mirror_of(&self, server: ServerId, job: JobId) -> Option<ServerId> {
         self.node(server).counts_on(job)
     }
@@ -134,9 +139,9 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get(job);
         let is_waiting = match job.time_account.cause() {
             Cause::Line | Cause::Storage | Cause::SecondCopy => true,
-            // A server cannot distinguish a call rejected by a full trunk from one that the remote
-            // machine did not accept.
-            Cause::Channel => job.attribution.full.is_none(),
+            // A fax whose call a full trunk rejected does not count as waiting. Its server cannot
+            // distinguish that rejection from one by the remote machine.
+            Cause::Channel => job.attribution.saturated.is_none(),
             Cause::Pause | Cause::Call => matches!(job.attribution.failed, Some(Part::Trunk(_))),
             _ => false,
         };
@@ -145,15 +150,16 @@ impl<O: Observer> Simulation<'_, O> {
         (is_waiting && is_from_client && job.outcome.is_none()).then_some(job.attribution.server)
     }
 
-    /// Returns the server that dialled the job's current call, if it did so before the job's
-    /// `send-at` or outside its `hours`.
-    pub(crate) fn caller_outside_window(&self, job: JobId) -> Option<ServerId> {
+    /// Returns the server that dialled the job's current call, if it did so outside the job's send
+    /// window (see [`Self::is_in_send_window`]).
+    pub(crate) fn caller_outside_send_window(&self, job: JobId) -> Option<ServerId> {
         let call = &self.telephony[self.faxes.get(job).call?];
         (call.kind == CallKind::Outgoing && !self.is_in_send_window(job, call.dialled_at))
             .then_some(call.server)
     }
 
-    /// Returns whether `at` is no earlier than the job's `send-at` and within its `hours`.
+    /// Returns whether `at` is in the job's send window: no earlier than the `send-at` time of its
+    /// traffic source, and within that source's `hours`.
     pub(crate) fn is_in_send_window(&self, job: JobId, at: Time) -> bool {
         let job = self.faxes.get(job);
         let hours = self.scenario.traffic[job.flow as usize].hours.as_ref();

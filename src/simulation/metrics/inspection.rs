@@ -36,8 +36,8 @@ pub struct JobFacts<'s> {
     pub reports: &'s [CallResult],
     /// Whether the client has been notified of the result or of the document's arrival.
     pub has_result: bool,
-    /// The next job in a circulation, which is submitted only after this one has been delivered or
-    /// has failed.
+    /// If the document circulates from one recipient to the next, the job for the next recipient.
+    /// That job is submitted only after this one has been delivered or has failed.
     pub next: Option<JobId>,
 }
 
@@ -68,7 +68,7 @@ pub struct ServerFacts {
     pub view: NodeView,
     /// The disk space in use.
     pub stored: Octets,
-    /// Whether the server holds a reservation for a peer.
+    /// Whether the server has reserved a line or disk space for a peer.
     #[doc(alias = "has_reservations")]
     pub sets_aside: bool,
 }
@@ -117,7 +117,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.lans.sessions().iter().any(|transfer| is_result(transfer.message()))
     }
 
-    /// Returns the number of messages affected by each of the scenario's disturbances.
+    /// Returns the number of messages affected by each of the scenario's disturbances, which lose,
+    /// duplicate or delay messages.
     pub fn disturbed(&self) -> &[u32] {
         self.lans.disturbance_counts()
     }
@@ -127,7 +128,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.faults.mid_step_crashes()
     }
 
-    /// Returns the jobs that are still referenced, in order of arrival.
+    /// Returns the jobs that the simulation still keeps in memory, in order of arrival. A job is
+    /// removed once nothing refers to it.
     pub fn jobs(&self) -> impl Iterator<Item = JobFacts<'_>> {
         self.faxes.iter().map(JobFacts::from_job)
     }
@@ -159,13 +161,14 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Returns whether the LAN interfaces (61 in the patent) on `lan` detect congestion.
+    /// Returns whether the LAN interfaces (reference numeral 61 in the patent) on `lan` detect
+    /// congestion.
     pub fn is_congested(&self, lan: LanId) -> bool {
         self.lans.model().is_congested(lan)
     }
 
     /// Returns the server that is calling the job's facsimile without holding the document, if any.
-    /// With a central dispatcher, any server may send a document stored on any other.
+    /// With a central dispatcher, a copy on any server counts as held.
     pub fn calls_without_document(&self, job: JobId) -> Option<ServerId> {
         let job = self.faxes.get(job);
         let call = &self.telephony[job.call?];
@@ -182,7 +185,7 @@ impl<O: Observer> Simulation<'_, O> {
             let mut jobs = self.faxes.is_alive(job).then(|| self.faxes.get(job)).into_iter();
             return jobs.any(|job| job.handovers().iter().any(|it| it.from == from && it.to == to));
         }
-        !self.lans.sessions().documents_between(job, from, to).is_empty()
+        !self.lans.sessions().document_transfers_between(job, from, to).is_empty()
     }
 
     /// Returns whether `server` has stopped permanently.
@@ -190,23 +193,26 @@ impl<O: Observer> Simulation<'_, O> {
         self.sites[server.index()].is_permanently_down
     }
 
-    /// Returns the number of disks large enough for the job's submitted document, among the
-    /// terminal's server, its peers and the shared queue. Ignores servers that have stopped
-    /// permanently, and returns 0 if the terminal's server has.
+    /// Returns the number of disks large enough for the job's submitted document. Considers the
+    /// server to which the job would be submitted, its peers and the shared queue. Ignores servers
+    /// that have stopped permanently, and returns 0 if the server to which the job would be
+    /// submitted is one of them.
     pub fn storages_for(&self, id: JobId) -> usize {
         let server = self.submission_server(id);
         if self.is_gone_for_good(server) {
             return 0;
         }
         let peers = self.peers.peers_of(server);
-        let is_candidate = |id: ServerId| {
-            id == server || peers.contains(&id) || id.index() >= self.scenario.servers.len()
+        let is_candidate = |candidate: ServerId| {
+            candidate == server
+                || peers.contains(&candidate)
+                || candidate.index() >= self.scenario.servers.len()
         };
         let octets = self.faxes.get(id).raw_size(&self.scenario.documents);
         let can_hold =
             |site: &Site| !site.is_permanently_down && site.station.storage.capacity() >= octets;
         let sites = self.sites.iter().enumerate();
-        sites.filter(|(id, site)| is_candidate((*id).into()) && can_hold(site)).count()
+        sites.filter(|(index, site)| is_candidate((*index).into()) && can_hold(site)).count()
     }
 
     /// Returns the server's timers that refer to a job, each with that job.

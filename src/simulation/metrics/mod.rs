@@ -36,7 +36,8 @@ use blocking::BlockingCounter;
 use harm::HarmCounts;
 use on_time::OnTimeCounter;
 
-/// The requester, the helper, the part that the requester lacked, and the medium.
+/// The server that asked for help, the helper that took over the fax, the part that the former
+/// lacked (`None` if the takeover only lowered the cost), and the medium of the transfer.
 type TakeoverKey = (ServerId, ServerId, Option<Part>, Medium);
 
 /// An observer that collects the metrics for a run's [`Record`].
@@ -44,31 +45,40 @@ type TakeoverKey = (ServerId, ServerId, Option<Part>, Medium);
 pub struct MetricsCollector {
     late_after: Span,
     acceptable_wait: Span,
+    /// Indexed by direction, like the other arrays of three.
     jobs: [record::JobCounts; 3],
     duplicates: u64,
     late: u64,
-    in_time: OnTimeCounter,
+    on_time: OnTimeCounter,
     delivery_time: [SpanSample; 3],
     result_time: [SpanSample; 3],
     /// The time until a server has stored all pages of an incoming fax.
     stored_time: SpanSample,
     blocked: u64,
+    /// Faxes whose client or caller found its server down while another server was up.
     stranded: u64,
-    wait: SpanSample,
+    /// How long outgoing faxes waited for their first call.
+    first_dial_wait: SpanSample,
+    /// The number of outgoing faxes that had to wait for their first call.
     waited: u64,
     waited_too_long: u64,
+    /// The time from a terminal's first request for an image until it received the image.
     reading_time: SpanSample,
     takeover_time: SpanSample,
     down_time: SpanSample,
     detection_time: SpanSample,
     takeovers: BTreeMap<TakeoverKey, u64>,
+    /// The number of messages sent, indexed by [`Medium`].
     messages: [u64; 2],
     help_requests: u64,
     notices: u64,
     heartbeats: u64,
+    /// The number of second copies transferred to a peer.
     mirrored: u64,
     in_doubt: u64,
-    with_one_copy: u64,
+    /// Faxes that were accepted although no peer held a second copy.
+    accepted_with_one_copy: u64,
+    /// Submissions referred to a peer with free disk space.
     referred: u64,
     outcome_unknown: u64,
     adopted: u64,
@@ -78,7 +88,7 @@ pub struct MetricsCollector {
     harm: HarmCounts,
     blocking: BlockingCounter,
     /// Faxes that were delivered, or are stored on a server and waiting to be read.
-    arrived: u64,
+    delivered_or_stored: u64,
     /// For each terminal, the only server that answers its number, if there is just one.
     sole_answerers: Vec<Option<ServerId>>,
 }
@@ -90,6 +100,7 @@ struct ServerCounts {
     pages: u64,
     not_answered: u64,
     help_requests: u64,
+    /// The number of times that the server found no peer to take over a fax.
     no_helper: u64,
     /// Callers who gave up after getting only busy signals from this server.
     always_busy: u64,
@@ -98,15 +109,15 @@ struct ServerCounts {
 impl MetricsCollector {
     /// Creates an empty collector for a run of `scenario`.
     pub fn new(scenario: &Scenario) -> Self {
-        Self::with_counter(BlockingCounter::new(scenario), scenario)
+        Self::with_blocking_counter(BlockingCounter::new(scenario), scenario)
     }
 
     /// Returns an empty collector for another interval of the same run.
     pub(super) fn fresh(&self, scenario: &Scenario) -> Self {
-        Self::with_counter(self.blocking.fresh(), scenario)
+        Self::with_blocking_counter(self.blocking.fresh(), scenario)
     }
 
-    fn with_counter(blocking: BlockingCounter, scenario: &Scenario) -> Self {
+    fn with_blocking_counter(blocking: BlockingCounter, scenario: &Scenario) -> Self {
         Self {
             blocking,
             late_after: scenario.late_after,
@@ -114,13 +125,13 @@ impl MetricsCollector {
             jobs: [record::JobCounts::default(); 3],
             duplicates: 0,
             late: 0,
-            in_time: OnTimeCounter::new(scenario),
+            on_time: OnTimeCounter::new(scenario),
             delivery_time: Default::default(),
             result_time: Default::default(),
             stored_time: SpanSample::default(),
             blocked: 0,
             stranded: 0,
-            wait: SpanSample::default(),
+            first_dial_wait: SpanSample::default(),
             waited: 0,
             waited_too_long: 0,
             reading_time: SpanSample::default(),
@@ -134,7 +145,7 @@ impl MetricsCollector {
             heartbeats: 0,
             mirrored: 0,
             in_doubt: 0,
-            with_one_copy: 0,
+            accepted_with_one_copy: 0,
             referred: 0,
             outcome_unknown: 0,
             adopted: 0,
@@ -142,24 +153,24 @@ impl MetricsCollector {
             traffic: scenario.traffic.iter().map(|flow| empty_traffic_record(&flow.name)).collect(),
             causes: Default::default(),
             harm: HarmCounts::default(),
-            arrived: 0,
+            delivered_or_stored: 0,
             sole_answerers: sole_answerers(scenario),
         }
     }
 
     /// Restricts the on-time delivery metrics to jobs that become due between `from` and `until`.
     pub(super) fn set_interval(&mut self, from: Time, until: Time) {
-        self.in_time.set_interval(from, until);
+        self.on_time.set_interval(from, until);
     }
 
     /// Counts a job only for the on-time delivery metrics, for example one still in flight at the
     /// end of the interval.
     pub(super) fn record_on_time_only(&mut self, now: Time, settlement: &Settlement) {
-        self.in_time.add(now, settlement);
+        self.on_time.add(now, settlement);
     }
 
     fn record_first_dial(&mut self, flow: u32, waited: Span) {
-        self.wait.record(waited);
+        self.first_dial_wait.record(waited);
         self.waited_too_long += u64::from(waited > self.acceptable_wait);
         let has_waited = u64::from(waited > Span::ZERO);
         self.waited += has_waited;
@@ -173,15 +184,15 @@ impl MetricsCollector {
     /// been dialled.
     fn record_never_dialled(&mut self, now: Time, settlement: &Settlement) {
         let waited = settlement.coded.map_or(Span::ZERO, |ready_at| now.since(ready_at));
-        let is_abandoned = settlement.outcome.is_some();
-        self.waited_too_long += u64::from(is_abandoned || waited > self.acceptable_wait);
+        let has_ended_undialled = settlement.outcome.is_some();
+        self.waited_too_long += u64::from(has_ended_undialled || waited > self.acceptable_wait);
         let has_waited = u64::from(waited > Span::ZERO);
         self.waited += has_waited;
         self.traffic[settlement.flow as usize].waited += has_waited;
     }
 
     fn record_settlement(&mut self, now: Time, settlement: &Settlement) {
-        self.in_time.add(now, settlement);
+        self.on_time.add(now, settlement);
         if let (Direction::Incoming, Some(stored)) = (settlement.direction, settlement.stored) {
             self.stored_time.record(stored.since(settlement.arrived));
         }
@@ -221,7 +232,7 @@ impl Observer for MetricsCollector {
         self.causes[job.direction as usize].add(breakdown);
         self.harm.add(job, breakdown, self.late_after);
         let is_stored = job.direction != Direction::Outgoing && job.stored.is_some();
-        self.arrived += u64::from(match job.outcome {
+        self.delivered_or_stored += u64::from(match job.outcome {
             Some(outcome) => outcome == Outcome::Delivered,
             None => is_stored,
         });
@@ -238,11 +249,11 @@ impl Observer for MetricsCollector {
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
         match annotation.0 {
             AnnotationKind::TimedCall(_) => {}
-            AnnotationKind::OneCopy => self.with_one_copy += 1,
+            AnnotationKind::OneCopy => self.accepted_with_one_copy += 1,
             AnnotationKind::Referred => self.referred += 1,
             AnnotationKind::Unanswered(ref call) => self.blocking.record_unanswered(call),
-            AnnotationKind::Duplicate { direction, is_result, failed_part: during } => {
-                self.harm.add_duplicate(direction, is_result, during);
+            AnnotationKind::Duplicate { direction, is_result, failed_part } => {
+                self.harm.add_duplicate(direction, is_result, failed_part);
             }
         }
     }
@@ -342,14 +353,17 @@ pub struct ResourceMetrics {
     lans: Vec<record::LanRecord>,
     bridges: Vec<record::BridgeRecord>,
     trunks: Vec<record::TrunkRecord>,
+    /// The mean number of faxes in the system.
     in_system_mean: f64,
-    idle_fraction: f64,
+    system_empty_fraction: f64,
+    /// The mean number of documents waiting for their first call.
     waiting_mean: f64,
     under_repair_mean: f64,
     /// The mean number of servers up, followed by the fractions of time with none, one and all of
     /// them up.
     servers_up: [f64; 4],
-    first_outage: Option<f64>,
+    /// The seconds from the start of the measurement until all servers were first down at once.
+    first_total_outage: Option<f64>,
     downtimes: Vec<(ids::Part, Downtime)>,
 }
 
@@ -362,8 +376,10 @@ struct ServerResourceMetrics {
     lines_all_busy: f64,
     waiting_mean: Option<f64>,
     availability: f64,
-    storage_short: f64,
-    storage_first_short: Option<f64>,
+    /// The fraction of time for which the disk was low on space.
+    low_space_fraction: f64,
+    /// The seconds from the start of the measurement until the disk was first low on space.
+    first_low_space_secs: Option<f64>,
     storage_mean: f64,
     storage_max: Octets,
     imaging_busy: f64,
@@ -387,8 +403,8 @@ impl ResourceMetrics {
             waiting_mean: (simulation.node(ServerId(0)).waiting_for_line())
                 .map(|_| mean(site.waiting_for_line.integral(now))),
             availability: mean(site.uptime.integral(now)),
-            storage_short: mean(site.occupancy.low_space.integral(now)),
-            storage_first_short: (site.occupancy.first_low_at)
+            low_space_fraction: mean(site.occupancy.low_space.integral(now)),
+            first_low_space_secs: (site.occupancy.first_low_at)
                 .map(|at| at.since(start).as_secs_f64()),
             storage_mean: mean(site.occupancy.used.integral(now)),
             storage_max: Octets::new(site.occupancy.used.peak()),
@@ -428,18 +444,20 @@ impl ResourceMetrics {
         });
         let [in_system_mean, idle_fraction, waiting_mean] =
             simulation.faxes.stats().integrals(now).map(mean);
-        let running = simulation.faults.availability();
+        let availability = simulation.faults.availability();
         Self {
             servers: servers.collect(),
             lans: lans.collect(),
             bridges: bridges.collect(),
             trunks: trunks.collect(),
             in_system_mean,
-            idle_fraction,
+            system_empty_fraction: idle_fraction,
             waiting_mean,
             under_repair_mean: mean(simulation.faults.under_repair_integral(now)),
-            servers_up: running.integrals(now).map(mean),
-            first_outage: running.first_total_outage.map(|at| at.since(start).as_secs_f64()),
+            servers_up: availability.integrals(now).map(mean),
+            first_total_outage: availability
+                .first_total_outage
+                .map(|at| at.since(start).as_secs_f64()),
             downtimes: simulation.outages.downtimes(now),
         }
     }
@@ -485,8 +503,8 @@ const fn takeover_cause_label(part: Option<Part>) -> &'static str {
     }
 }
 
-const fn medium_label(way: Medium) -> &'static str {
-    match way {
+const fn medium_label(medium: Medium) -> &'static str {
+    match medium {
         Medium::Lan => "lan",
         Medium::Pstn => "pstn",
     }
@@ -494,7 +512,7 @@ const fn medium_label(way: Medium) -> &'static str {
 
 fn digest_values(digest: &Digest) -> [u64; 4] {
     [DigestLevel::Outcome, DigestLevel::Messages, DigestLevel::Timing, DigestLevel::Draws]
-        .map(|grain| digest.get(grain))
+        .map(|level| digest.get(level))
 }
 
 impl FinishedRun<MetricsCollector> {
@@ -527,17 +545,18 @@ impl MetricsCollector {
         events: u64,
         digest: &Digest,
     ) -> Results {
-        let (mut run, mut servers, traffic) = self.blocking.results();
-        run.causes.clone_from(&self.causes);
-        run.stored_time = self.stored_time.statistics();
-        run.arrived = self.arrived;
-        (run.with_one_copy, run.referred) = (self.with_one_copy, self.referred);
-        for (extended, server) in servers.iter_mut().zip(&self.servers) {
-            extended.always_busy = server.always_busy;
+        let (mut run_metrics, mut server_metrics, traffic) = self.blocking.results();
+        run_metrics.causes.clone_from(&self.causes);
+        run_metrics.stored_time = self.stored_time.statistics();
+        run_metrics.arrived = self.delivered_or_stored;
+        (run_metrics.with_one_copy, run_metrics.referred) =
+            (self.accepted_with_one_copy, self.referred);
+        for (metrics, counts) in server_metrics.iter_mut().zip(&self.servers) {
+            metrics.always_busy = counts.always_busy;
         }
         let record = self.record(resources, scenario, events, digest);
-        run.findings = self.harm.findings(&record, &resources.downtimes, scenario);
-        Results { record, run, servers, traffic }
+        run_metrics.findings = self.harm.findings(&record, &resources.downtimes, scenario);
+        Results { record, run: run_metrics, servers: server_metrics, traffic }
     }
 
     #[expect(clippy::too_many_lines, reason = "one line per field")]
@@ -551,7 +570,7 @@ impl MetricsCollector {
         let takeovers = &self.takeovers;
         let name = |server: ServerId| scenario.server_name(server).to_owned();
         let sites = scenario.sites();
-        let carried: f64 = resources.servers.iter().map(|it| it.lines_busy_mean).sum();
+        let carried_erlangs: f64 = resources.servers.iter().map(|it| it.lines_busy_mean).sum();
         let (mut handed_over, mut helped) = (vec![0; sites.len()], vec![0; sites.len()]);
         for (&(requester, helper, ..), count) in takeovers {
             handed_over[requester.index()] += count;
@@ -571,14 +590,15 @@ impl MetricsCollector {
                 handed_over: handed_over[index],
                 helped: helped[index],
                 lines_busy_mean: resources.lines_busy_mean,
-                carried_share: (carried > 0.0).then(|| resources.lines_busy_mean / carried),
+                carried_share: (carried_erlangs > 0.0)
+                    .then(|| resources.lines_busy_mean / carried_erlangs),
                 lines_busy_variance: resources.lines_busy_variance,
                 lines_none_busy: resources.lines_none_busy,
                 lines_all_busy: resources.lines_all_busy,
                 waiting_mean: resources.waiting_mean,
                 running: resources.availability,
-                storage_short: resources.storage_short,
-                storage_first_short: resources.storage_first_short,
+                storage_short: resources.low_space_fraction,
+                storage_first_short: resources.first_low_space_secs,
                 lines_busy_max: resources.lines_busy_max,
                 storage: spec.storage,
                 storage_mean: resources.storage_mean,
@@ -597,16 +617,16 @@ impl MetricsCollector {
             internal: self.jobs[Direction::Internal as usize],
             doubled: self.duplicates,
             late: self.late,
-            within: self.in_time.results(),
+            within: self.on_time.results(),
             delivery_time: by_direction(&self.delivery_time),
             result_time: by_direction(&self.result_time),
             blocked: self.blocked,
             stranded: self.stranded,
-            wait: self.wait.statistics(),
+            wait: self.first_dial_wait.statistics(),
             waited: self.waited,
             waited_too_long: self.waited_too_long,
             in_system_mean: resources.in_system_mean,
-            in_system_none: resources.idle_fraction,
+            in_system_none: resources.system_empty_fraction,
             waiting_mean: resources.waiting_mean,
             under_repair_mean: resources.under_repair_mean,
             servers_up_mean: resources.servers_up[0],
@@ -615,7 +635,7 @@ impl MetricsCollector {
                 one: resources.servers_up[2],
                 all: resources.servers_up[3],
             },
-            first_outage: resources.first_outage,
+            first_outage: resources.first_total_outage,
             down_time: self.down_time.statistics(),
             detection_time: self.detection_time.statistics(),
             reading_time: self.reading_time.statistics(),

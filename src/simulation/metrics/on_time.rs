@@ -1,9 +1,9 @@
-//! Counts how many of the offered faxes are delivered within given time limits, measured from when
-//! each may be sent.
+//! Counts how many of the offered faxes are delivered within given time limits. Each fax is timed
+//! from its due time, the earliest time at which it may be sent.
 //!
-//! A fax still in flight at the end of the run is right-censored. It counts with the on-time
-//! fraction of the finished faxes that took longer than its current age, so a longer limit never
-//! has a smaller fraction.
+//! A fax still in flight at the end of the run is right-censored. Its probability of being on time
+//! is estimated as the on-time fraction of the finished faxes that took longer than its current
+//! age. With this estimate, a longer limit never yields a smaller on-time fraction.
 
 use crate::record::metrics::{DEFAULT_LIMITS, span};
 use crate::record::{OnTimeCounts, ServiceLevel};
@@ -17,6 +17,7 @@ use crate::units::{Span, Time};
 /// Counts on-time deliveries among the jobs that become due in one interval of a run.
 #[derive(Debug)]
 pub(crate) struct OnTimeCounter {
+    /// The calendar time at which the run starts.
     start: Clock,
     /// The `send-at` time and `hours` of each traffic source.
     deferrals: Vec<(Option<Moment>, Option<WeeklyHours>)>,
@@ -48,11 +49,11 @@ impl OnTimeCounter {
     /// Creates a counter for a whole run, with the default limits and those that the scenario's
     /// metrics name.
     pub(crate) fn new(scenario: &Scenario) -> Self {
-        let expected = scenario.expect.iter().flat_map(|expectation| &expectation.that);
-        let expected = expected.map(|claim| &claim.measure);
-        let named = scenario.study.metrics.iter().flatten().chain(expected);
-        let named = named.filter_map(|name| span(name));
-        let mut limits: Vec<_> = DEFAULT_LIMITS.into_iter().chain(named).collect();
+        let assertions = scenario.expect.iter().flat_map(|expectation| &expectation.that);
+        let asserted_metrics = assertions.map(|assertion| &assertion.measure);
+        let metric_names = scenario.study.metrics.iter().flatten().chain(asserted_metrics);
+        let named_limits = metric_names.filter_map(|name| span(name));
+        let mut limits: Vec<_> = DEFAULT_LIMITS.into_iter().chain(named_limits).collect();
         limits.sort_unstable();
         limits.dedup();
         let counts =
@@ -108,8 +109,8 @@ impl OnTimeCounter {
         }
         counts.add_sample(duration, delivered_at.is_some());
         if delivered_at.is_some() {
-            let first = self.limits.partition_point(|&limit| limit < duration);
-            counts.on_time[first..].iter_mut().for_each(|count| *count += 1);
+            let first_limit_met = self.limits.partition_point(|&limit| limit < duration);
+            counts.on_time[first_limit_met..].iter_mut().for_each(|count| *count += 1);
         }
     }
 
@@ -140,19 +141,19 @@ impl DirectionCounts {
     /// Returns the offered and on-time counts for each limit, including the estimate for jobs in
     /// flight. The counts are zero if no job was observed for as long as the limit.
     fn estimate_on_time(&self, limits: &[Span]) -> Vec<OnTimeCounts> {
-        let mut elapsed = self.in_flight_ages.clone();
-        elapsed.sort_unstable();
-        // Bucket `i` holds the samples that took longer than exactly `i` of the values in
-        // `elapsed`. Count all samples per bucket, and the on-time ones per limit and bucket.
-        let mut totals = vec![0_u64; elapsed.len() + 1];
+        let mut ages = self.in_flight_ages.clone();
+        ages.sort_unstable();
+        // Bucket `i` holds the samples that took longer than exactly `i` of the values in `ages`.
+        // Count all samples per bucket, and the on-time ones per limit and bucket.
+        let mut totals = vec![0_u64; ages.len() + 1];
         let mut on_time = vec![totals.clone(); limits.len()];
-        if !elapsed.is_empty() {
+        if !ages.is_empty() {
             for &(duration, is_delivered) in &self.samples {
-                let bucket = elapsed.partition_point(|&age| age < duration);
+                let bucket = ages.partition_point(|&age| age < duration);
                 totals[bucket] += 1;
-                let first = limits.partition_point(|&limit| limit < duration);
-                let first = if is_delivered { first } else { limits.len() };
-                on_time[first..].iter_mut().for_each(|buckets| buckets[bucket] += 1);
+                let first_limit_met = limits.partition_point(|&limit| limit < duration);
+                let first_limit_met = if is_delivered { first_limit_met } else { limits.len() };
+                on_time[first_limit_met..].iter_mut().for_each(|buckets| buckets[bucket] += 1);
             }
         }
         let per_limit = limits.iter().zip(&self.on_time).zip(&on_time);
@@ -161,9 +162,12 @@ impl DirectionCounts {
                 if self.max_observed < limit {
                     return OnTimeCounts::default();
                 }
+                // Go through the jobs in flight, oldest first. The two sums cover the samples that
+                // took longer than the current job's age.
                 let (mut total_sum, mut on_time_sum, mut expected) = (0, 0, 0.0);
-                for (totals, on_time) in totals.iter().zip(buckets).skip(1).rev() {
-                    (total_sum, on_time_sum) = (total_sum + totals, on_time_sum + on_time);
+                for (bucket_total, bucket_on_time) in totals.iter().zip(buckets).skip(1).rev() {
+                    (total_sum, on_time_sum) =
+                        (total_sum + bucket_total, on_time_sum + bucket_on_time);
                     expected +=
                         if total_sum > 0 { on_time_sum as f64 / total_sum as f64 } else { 0.0 };
                 }
@@ -186,21 +190,21 @@ mod tests {
 
     /// Returns the on-time count for each limit, given finished jobs as `(seconds, is_delivered)`
     /// and the ages of the jobs in flight.
-    fn on_time_counts(samples: &[(u64, bool)], elapsed: &[u64], limits: &[Span]) -> Vec<u64> {
-        let duration =
+    fn on_time_counts(samples: &[(u64, bool)], ages: &[u64], limits: &[Span]) -> Vec<u64> {
+        let to_sample =
             |&(duration, is_delivered): &(u64, bool)| (Span::from_secs(duration), is_delivered);
         let count = |&limit: &Span| {
             samples
                 .iter()
-                .map(duration)
+                .map(to_sample)
                 .filter(|&(duration, delivered)| delivered && duration <= limit)
                 .count()
         };
         let counts = DirectionCounts {
-            offered: (samples.len() + elapsed.len()) as u64,
+            offered: (samples.len() + ages.len()) as u64,
             on_time: limits.iter().map(|limit| count(limit) as u64).collect(),
-            samples: samples.iter().map(duration).collect(),
-            in_flight_ages: elapsed.iter().map(|&age| Span::from_secs(age)).collect(),
+            samples: samples.iter().map(to_sample).collect(),
+            in_flight_ages: ages.iter().map(|&age| Span::from_secs(age)).collect(),
             max_observed: Span::from_secs(1_000),
         };
         counts.estimate_on_time(limits).into_iter().map(|counts| counts.delivered).collect()

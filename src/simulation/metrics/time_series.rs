@@ -1,7 +1,8 @@
 //! Records the time series of a run.
 //!
 //! Time-weighted metrics are sampled at a fixed number of instants, so memory use is constant and
-//! event handling is unaffected. An observer records the rest, such as outages and takeovers.
+//! event handling is unaffected. An observer records the rest, such as outages and takeovers (faxes
+//! that move to a helping peer).
 
 use std::collections::BTreeMap;
 
@@ -25,7 +26,7 @@ const MAX_OUTAGES: usize = 200;
 /// The maximum number of example jobs recorded for each outcome.
 const MAX_NOTABLE_JOBS: usize = 5;
 
-/// An observer that records the parts of a time series that cannot be sampled from time-weighted
+/// An observer that records the data of a time series that cannot be sampled from time-weighted
 /// metrics.
 #[derive(Debug)]
 struct TimeSeriesRecorder<'s> {
@@ -37,26 +38,28 @@ struct TimeSeriesRecorder<'s> {
     rejected_calls: Vec<Vec<u32>>,
     outages: Vec<OutagePeriod>,
     omitted_outages: u64,
-    /// The ongoing outages by owner and kind of part, as indices into `outages`. An omitted outage
-    /// has `None`.
+    /// The ongoing outages, as indices into `outages`, or `None` for an omitted outage. The key is
+    /// the name of the server or other device, and the kind of part that failed.
     ongoing: BTreeMap<(String, &'static str), Vec<Option<usize>>>,
+    /// The delivered jobs that took longest, slowest first.
     slowest: Vec<NotableJob>,
-    failed: BTreeMap<&'static str, Vec<NotableJob>>,
+    /// The first few jobs with each other outcome, including those still in flight.
+    undelivered: BTreeMap<&'static str, Vec<NotableJob>>,
 }
 
 impl<'s> TimeSeriesRecorder<'s> {
     fn new(scenario: &'s Scenario) -> Self {
-        let sites = scenario.sites().len();
+        let site_count = scenario.sites().len();
         let zeros = || [vec![0; INTERVAL_COUNT], vec![0; INTERVAL_COUNT]];
         Self {
             scenario,
-            takeovers: (0..sites).map(|_| zeros()).collect(),
+            takeovers: (0..site_count).map(|_| zeros()).collect(),
             rejected_calls: vec![vec![0; INTERVAL_COUNT]; scenario.trunks.len()],
             outages: Vec::new(),
             omitted_outages: 0,
             ongoing: BTreeMap::new(),
             slowest: Vec::new(),
-            failed: BTreeMap::new(),
+            undelivered: BTreeMap::new(),
         }
     }
 
@@ -79,11 +82,11 @@ impl<'s> TimeSeriesRecorder<'s> {
         Some(self.outages.len() - 1)
     }
 
-    fn on_outage_start(&mut self, now: Time, owner: &str, kind: &'static str) {
-        let owner = owner.to_owned();
-        let key = (owner.clone(), kind);
+    fn on_outage_start(&mut self, now: Time, device: &str, kind: &'static str) {
+        let device = device.to_owned();
+        let key = (device.clone(), kind);
         let index = self.push_outage(OutagePeriod {
-            of: owner,
+            of: device,
             what: kind,
             from: now.as_secs_f64(),
             until: None,
@@ -91,23 +94,29 @@ impl<'s> TimeSeriesRecorder<'s> {
         self.ongoing.entry(key).or_default().push(index);
     }
 
-    fn on_outage_end(&mut self, now: Time, owner: &str, kind: &'static str) {
+    fn on_outage_end(&mut self, now: Time, device: &str, kind: &'static str) {
         let ongoing =
-            self.ongoing.get_mut(&(owner.to_owned(), kind)).filter(|ongoing| !ongoing.is_empty());
+            self.ongoing.get_mut(&(device.to_owned(), kind)).filter(|ongoing| !ongoing.is_empty());
         if let Some(index) = ongoing.and_then(|ongoing| ongoing.remove(0)) {
             self.outages[index].until = Some(now.as_secs_f64());
         }
     }
 
-    /// Records a drain with its scheduled end, which applies whether or not the server stops.
+    /// Records a drain as an outage that lasts until the drain's scheduled end, whether or not the
+    /// server stops in the meantime.
     fn on_drain_start(&mut self, now: Time, server: ServerId) {
         let scenario = self.scenario;
         let is_this_drain = |drain: &&Drain| drain.server.id() == server && drain.at == now;
         let end = scenario.drains.iter().find(is_this_drain).map(|drain| now + drain.r#for);
         let until = end.filter(|end| *end <= Time::ZERO + scenario.length);
-        let owner = scenario.server_name(server).to_owned();
+        let device = scenario.server_name(server).to_owned();
         let until = until.map(Time::as_secs_f64);
-        self.push_outage(OutagePeriod { of: owner, what: "drain", from: now.as_secs_f64(), until });
+        self.push_outage(OutagePeriod {
+            of: device,
+            what: "drain",
+            from: now.as_secs_f64(),
+            until,
+        });
     }
 
     fn on_takeover(&mut self, now: Time, requester: ServerId, helper: ServerId) {
@@ -137,9 +146,9 @@ impl<'s> TimeSeriesRecorder<'s> {
             self.slowest.insert(index, job);
             self.slowest.truncate(MAX_NOTABLE_JOBS);
         } else {
-            let failed = self.failed.entry(outcome).or_default();
-            if failed.len() < MAX_NOTABLE_JOBS {
-                failed.push(job);
+            let examples = self.undelivered.entry(outcome).or_default();
+            if examples.len() < MAX_NOTABLE_JOBS {
+                examples.push(job);
             }
         }
     }
@@ -184,6 +193,7 @@ struct IntegralSnapshot {
     lans: Vec<u128>,
     /// For each trunk: busy channels, and time with all channels busy.
     trunks: Vec<[u128; 2]>,
+    /// The number of faxes in the system.
     in_system: u128,
 }
 
@@ -242,7 +252,7 @@ pub(crate) fn results_with_time_series(
     let mut recorder = TimeSeriesRecorder::new(scenario);
     let mut observers = (&mut recorder, observer);
     let mut run = measured_simulation(scenario, &mut observers);
-    let length = scenario.length.as_nanos() - scenario.warm_up.as_nanos();
+    let measured_nanos = scenario.length.as_nanos() - scenario.warm_up.as_nanos();
     let mut snapshots = Vec::with_capacity(INTERVAL_COUNT + 1);
     for interval in 0..=INTERVAL_COUNT {
         let until = run.end_of_interval(interval, INTERVAL_COUNT);
@@ -252,7 +262,7 @@ pub(crate) fn results_with_time_series(
     let FinishedRun { observer: (collector, _), digest, events, parts: resources, .. } =
         run.finish();
     let results = collector.results(&resources, scenario, events, &digest);
-    let interval_nanos = length as f64 / INTERVAL_COUNT as f64;
+    let interval_nanos = measured_nanos as f64 / INTERVAL_COUNT as f64;
     let sites = scenario.sites();
     let server_means = |server: usize, metric: usize| {
         interval_means(&snapshots, interval_nanos, |snapshot| snapshot.servers[server][metric])
@@ -269,10 +279,14 @@ pub(crate) fn results_with_time_series(
     let lans = scenario.lans.iter().enumerate().map(|(index, lan)| {
         // The LAN's capacity in octets per nanosecond.
         let capacity = lan.rate.get() as f64 / 8e9;
-        let octets = interval_means(&snapshots, interval_nanos, |snapshot| snapshot.lans[index]);
+        let throughput =
+            interval_means(&snapshots, interval_nanos, |snapshot| snapshot.lans[index]);
         LanSeries {
             name: lan.name.clone(),
-            utilisation: octets.into_iter().map(|octets| octets / capacity).collect(),
+            utilisation: throughput
+                .into_iter()
+                .map(|octets_per_nano| octets_per_nano / capacity)
+                .collect(),
         }
     });
     let trunks = scenario.trunks.iter().zip(recorder.rejected_calls).enumerate();
@@ -287,7 +301,7 @@ pub(crate) fn results_with_time_series(
         turned_away: rejected_calls,
     });
     let trunks = trunks.collect();
-    let failed = recorder.failed.into_values().flatten();
+    let undelivered = recorder.undelivered.into_values().flatten();
     let time_series = TimeSeries {
         from: scenario.warm_up.as_secs_f64(),
         stretch: interval_nanos / 1e9,
@@ -298,7 +312,7 @@ pub(crate) fn results_with_time_series(
         outages: recorder.outages,
         more_outages: recorder.omitted_outages,
         delivery_times: collector.delivery_times(),
-        remarkable: failed.chain(recorder.slowest).collect(),
+        remarkable: undelivered.chain(recorder.slowest).collect(),
         network: network_topology(scenario),
     };
     Some((results, time_series))

@@ -25,10 +25,10 @@ pub(crate) struct TimelineRecorder {
     interval_secs: f64,
     /// The current number of busy lines of each server.
     busy_lines: Vec<u32>,
-    /// The original owner of each fax that a peer has taken over.
+    /// For each fax that a peer has taken over, the server that first handled it.
     original_owners: BTreeMap<JobId, ServerId>,
-    /// The entry of `original_owners` for the most recently settled job, whose call is reported
-    /// after its settlement.
+    /// The entry of `original_owners` for the most recently settled job. It is kept because the end
+    /// of the job's call is reported after its settlement.
     last_settled: Option<(JobId, ServerId)>,
     /// The start time of each ongoing call between servers, by calling server and job.
     peer_call_starts: BTreeMap<(ServerId, JobId), f64>,
@@ -44,17 +44,17 @@ impl TimelineRecorder {
             blocked_calls: zeros.clone(),
             gave_up: zeros,
         };
-        let sites = scenario.sites().len();
+        let site_count = scenario.sites().len();
         Self {
             start_secs,
             interval_secs: (scenario.length.as_secs_f64() - start_secs) / INTERVAL_COUNT as f64,
             timeline: RunTimeline {
                 faxes: vec![[0; 4]; INTERVAL_COUNT],
-                servers: vec![server; sites],
+                servers: vec![server; site_count],
                 calls: Some(Vec::new()),
                 ..RunTimeline::default()
             },
-            busy_lines: vec![0; sites],
+            busy_lines: vec![0; site_count],
             original_owners: BTreeMap::new(),
             last_settled: None,
             peer_call_starts: BTreeMap::new(),
@@ -72,6 +72,7 @@ impl TimelineRecorder {
                 let is_busy = |line: usize| {
                     let mut on_line =
                         assigned.iter().filter(|it| (it.server, it.line) == (call.server, line));
+                    // `times` holds the start and the end of a call.
                     on_line.any(|it| it.times[0] < call.times[1] && call.times[0] < it.times[1])
                 };
                 call.line = (0..=assigned.len())
@@ -89,6 +90,8 @@ impl TimelineRecorder {
         (((at - self.start_secs) / self.interval_secs).max(0.0) as usize).min(last)
     }
 
+    /// Adds a finished call to the timeline. Once there are more than [`MAX_CALLS`], the list of
+    /// individual calls is dropped.
     fn record_call(&mut self, call: LineOccupancy) {
         let [from, until] = call.times.map(|at| at.max(self.start_secs));
         if call.for_peer {
@@ -109,25 +112,25 @@ impl TimelineRecorder {
         }
     }
 
-    fn on_call_start(&mut self, now: f64, caller: CallParties) {
+    fn on_call_start(&mut self, now: f64, parties: CallParties) {
         let interval = self.interval_index(now);
-        for server in [Some(caller.server), caller.peer].into_iter().flatten() {
+        for server in [Some(parties.server), parties.peer].into_iter().flatten() {
             let busy = &mut self.busy_lines[server.index()];
             *busy += 1;
             let peak = &mut self.timeline.servers[server.index()].peak_busy_lines[interval];
             *peak = (*peak).max(*busy);
         }
-        if caller.peer.is_some() {
-            self.peer_call_starts.insert((caller.server, caller.job), now);
+        if parties.peer.is_some() {
+            self.peer_call_starts.insert((parties.server, parties.job), now);
         }
     }
 
-    fn on_call_end(&mut self, now: f64, caller: CallParties) {
-        let started_at = self.peer_call_starts.remove(&(caller.server, caller.job));
-        for server in [Some(caller.server), caller.peer].into_iter().flatten() {
+    fn on_call_end(&mut self, now: f64, parties: CallParties) {
+        let started_at = self.peer_call_starts.remove(&(parties.server, parties.job));
+        for server in [Some(parties.server), parties.peer].into_iter().flatten() {
             let busy = &mut self.busy_lines[server.index()];
             *busy = busy.saturating_sub(1);
-            if let (Some(started_at), Some(_)) = (started_at, caller.peer) {
+            if let (Some(started_at), Some(_)) = (started_at, parties.peer) {
                 let (server, times) = (server.index(), [started_at, now]);
                 self.record_call(LineOccupancy {
                     server,
@@ -154,7 +157,7 @@ impl Observer for TimelineRecorder {
             None if !is_outgoing => job.stored,
             _ => None,
         };
-        let fate = match (delivered_at, job.outcome) {
+        let class = match (delivered_at, job.outcome) {
             (Some(at), _) if at.since(job.arrived).as_secs_f64() <= SLOW_AFTER_SECS => {
                 DeliveryClass::Fast
             }
@@ -163,14 +166,15 @@ impl Observer for TimelineRecorder {
             (None, None) => DeliveryClass::InFlight,
         };
         let interval = self.interval_index(job.arrived.as_secs_f64());
-        self.timeline.faxes[interval][fate as usize] += 1;
+        self.timeline.faxes[interval][class as usize] += 1;
         if !is_outgoing && job.outcome == Some(Outcome::Refused) {
             let interval = self.interval_index(now.as_secs_f64());
             self.timeline.servers[job.home.index()].gave_up[interval] += 1;
         }
-        if job.direction == Direction::Internal || fate == DeliveryClass::InFlight {
+        if job.direction == Direction::Internal || class == DeliveryClass::InFlight {
             return;
         }
+        // Index 0 is for outgoing faxes, and index 1 for incoming ones.
         let delivery_times = &mut self.timeline.latencies[usize::from(!is_outgoing)];
         match breakdown.until_arrival.filter(|_| delivered_at.is_some()) {
             Some(spent) => {
@@ -200,8 +204,8 @@ impl Observer for TimelineRecorder {
             TraceEvent::Moved { job, from, .. } => {
                 self.original_owners.entry(job).or_insert(from);
             }
-            TraceEvent::CallBegins(caller) => self.on_call_start(at, caller),
-            TraceEvent::CallEnds(caller) => self.on_call_end(at, caller),
+            TraceEvent::CallBegins(parties) => self.on_call_start(at, parties),
+            TraceEvent::CallEnds(parties) => self.on_call_end(at, parties),
             TraceEvent::CallOver(ref ended) => {
                 let last_settled = self.last_settled.filter(|(job, _)| *job == ended.job);
                 let owner =

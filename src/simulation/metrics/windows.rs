@@ -13,8 +13,9 @@ use crate::simulation::observer::{Observer, Settlement, TraceEvent};
 use crate::simulation::{Progress, Simulation};
 use crate::units::{Span, Time};
 
-/// Runs a scenario and returns the value of each probe, or `None` if `progress` cancels the run.
-/// Time-weighted means, such as busy lines, cover only `outage` if it is given.
+/// Runs a scenario and returns the value of each of `probes` (a metric with an optional time
+/// window), or `None` if `progress` cancels the run. Time-weighted means, such as busy lines, cover
+/// only `outage` if it is given.
 pub(crate) fn measure_probes(
     scenario: &Scenario,
     probes: &[WindowedMetric],
@@ -24,14 +25,15 @@ pub(crate) fn measure_probes(
 ) -> Option<Vec<Option<f64>>> {
     let scope_of = |probe: &WindowedMetric| match probe.window {
         None => MetricScope::ALL,
+        // A count also includes the faxes that are already in flight when the window opens.
         Some(window) if metrics::is_count(&probe.metric) => {
-            MetricScope { window, earliest: Time::ZERO }
+            MetricScope { window, earliest_arrival: Time::ZERO }
         }
-        Some(window) => MetricScope { window, earliest: window.from },
+        Some(window) => MetricScope { window, earliest_arrival: window.from },
     };
     let (template, mut collectors) =
         (MetricsCollector::new(scenario), ScopedCollectors(Vec::new()));
-    let mut index = |scope: MetricScope| {
+    let mut collector_index = |scope: MetricScope| {
         collectors.0.iter().position(|scoped| scoped.scope == scope).unwrap_or_else(|| {
             collectors.0.push(ScopedCollector {
                 scope,
@@ -41,7 +43,7 @@ pub(crate) fn measure_probes(
             collectors.0.len() - 1
         })
     };
-    let indices: Vec<_> = probes.iter().map(|probe| index(scope_of(probe))).collect();
+    let indices: Vec<_> = probes.iter().map(|probe| collector_index(scope_of(probe))).collect();
     let mut observers = (&mut collectors, observer);
     let mut run = Simulation::new(scenario, &mut observers as &mut dyn Observer);
     let mut resources = None;
@@ -56,30 +58,33 @@ pub(crate) fn measure_probes(
     let finished = run.run(progress)?;
     let (resources, events, digest) =
         (resources.unwrap_or(finished.parts), finished.events, finished.digest);
-    let values = |scoped: &ScopedCollector| {
+    let metric_values_of = |scoped: &ScopedCollector| {
         scoped.metrics.results(&resources, scenario, events, &digest).values()
     };
-    let values: Vec<Vec<MetricValue>> = collectors.0.iter().map(values).collect();
-    let value = |(probe, index): (&WindowedMetric, usize)| {
-        values[index].iter().find(|it| it.name == probe.metric)?.value
+    let values_by_collector: Vec<Vec<MetricValue>> =
+        collectors.0.iter().map(metric_values_of).collect();
+    let probe_value = |(probe, index): (&WindowedMetric, usize)| {
+        values_by_collector[index].iter().find(|it| it.name == probe.metric)?.value
     };
-    Some(probes.iter().zip(indices).map(value).collect())
+    Some(probes.iter().zip(indices).map(probe_value).collect())
 }
 
-/// Selects the events from the start of `window` on, for faxes offered between `earliest` and the
-/// end of `window`.
+/// Selects the events that occur from the start of `window` on and concern faxes offered between
+/// `earliest_arrival` and the end of `window`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct MetricScope {
     window: Window,
-    earliest: Time,
+    earliest_arrival: Time,
 }
 
 impl MetricScope {
-    const ALL: Self =
-        Self { window: Window { from: Time::ZERO, until: Time::MAX }, earliest: Time::ZERO };
+    const ALL: Self = Self {
+        window: Window { from: Time::ZERO, until: Time::MAX },
+        earliest_arrival: Time::ZERO,
+    };
 
     fn includes_arrival(self, arrived: Time) -> bool {
-        (self.earliest..self.window.until).contains(&arrived)
+        (self.earliest_arrival..self.window.until).contains(&arrived)
     }
 }
 
@@ -133,9 +138,10 @@ impl ScopedCollector {
         if self.is_in_scope(now, event) {
             self.metrics.see(now, event);
         } else if let TraceEvent::Settled(job) = event
-            && self.scope.window.contains(self.metrics.in_time.due_time(job))
+            && self.scope.window.contains(self.metrics.on_time.due_time(job))
         {
-            // A deferred fax is offered to the lines when it becomes due.
+            // The fax was offered outside the scope but became due inside the window. The on-time
+            // metrics select faxes by due time, so they still count it.
             self.metrics.record_on_time_only(now, job);
         }
     }

@@ -1,4 +1,5 @@
-//! Applies each [`StationEffect`] of a station to the network models.
+//! Applies each [`StationEffect`] of a station (a server's protocol node plus its resources) to the
+//! network models.
 
 use crate::ids::{self, JobId, ServerId};
 use crate::protocol::{Input, Medium, Message, Node, Output, Part, Request};
@@ -20,7 +21,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.step_state.effects.truncate(first);
     }
 
-    /// Matches the effect in place, because a copy would load the fields of all variants.
+    /// Applies the effect at `index` on the stack. The effect is matched in place, because copying
+    /// it out would load the fields of all variants.
     fn apply_effect(&mut self, server: ServerId, index: usize) {
         match self.step_state.effects[index] {
             StationEffect::QueueInput(server, input) => {
@@ -55,8 +57,11 @@ impl<O: Observer> Simulation<'_, O> {
             StationEffect::UsageChanged(job) => self.sync_with_station(server, job),
             StationEffect::Reserved { requester, job, parts } => {
                 let lines = &self.sites[server.index()].lines;
-                let is_idle = lines.reserved() <= lines.idle();
-                assert!(is_idle || !parts.has(Part::Line), "only idle lines can be reserved");
+                let are_reserved_lines_idle = lines.reserved() <= lines.idle();
+                assert!(
+                    are_reserved_lines_idle || !parts.has(Part::Line),
+                    "only idle lines can be reserved"
+                );
                 self.emit_for_job(
                     job,
                     TraceEvent::Reserved { server, asker: requester, job, parts },
@@ -110,7 +115,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Records an output that only reports a conclusion of the node.
+    /// Records an output that asks for no action and only reports something that the node has
+    /// concluded.
     fn record_node_report(&mut self, server: ServerId, output: Output) {
         match output {
             Output::Expired(job) => self.on_server_expiry(server, job),
@@ -149,15 +155,16 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    fn start_diagnosis(&mut self, server: ServerId, diagnosis: DiagnosisRequest) {
+    /// Schedules the end of a diagnosis, in which a server checks the state of its own resources.
+    fn start_diagnosis(&mut self, server: ServerId, request: DiagnosisRequest) {
         let site = &self.sites[server.index()];
         let (incarnation, at) = (site.incarnation, self.now + site.diagnosis_time);
-        let job = diagnosis.subject.job().map(|job| self.faxes.reference(job));
-        let diagnosis = self.diagnoses.insert((diagnosis, incarnation, job)) as u32;
+        let job_ref = request.subject.job().map(|job_ref| self.faxes.reference(job_ref));
+        let diagnosis = self.diagnoses.insert((request, incarnation, job_ref)) as u32;
         let event = SimEvent::DiagnosisDone { server, diagnosis };
         if at == self.now {
-            // Go first, so that a call whose page awaits this diagnosis continues before any other
-            // event.
+            // Run before the other events of this instant, so that a call whose page awaits this
+            // diagnosis continues first.
             self.queue.push_first(at, event);
         } else {
             self.queue.push(at, event);
@@ -165,7 +172,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     pub(crate) fn on_diagnosis_done(&mut self, server: ServerId, diagnosis: u32) {
-        let (diagnosis, incarnation, _) = self.diagnoses.remove(diagnosis as usize);
+        let (request, incarnation, _) = self.diagnoses.remove(diagnosis as usize);
         let site = &self.sites[server.index()];
         // Ignore a diagnosis that was started before a crash.
         if site.incarnation == incarnation {
@@ -175,7 +182,7 @@ impl<O: Observer> Simulation<'_, O> {
                 client_only_lines: site.own_lines,
                 withheld_space: Octets::ZERO,
             };
-            self.dispatch_event(server, station::Event::Diagnosed(diagnosis, readings));
+            self.dispatch_event(server, station::Event::Diagnosed(request, readings));
         }
     }
 
@@ -184,11 +191,11 @@ impl<O: Observer> Simulation<'_, O> {
     fn send_server_message(&mut self, from: ServerId, to: Node, message: Message, medium: Medium) {
         match (to, message) {
             // A document that is not yet encoded cannot be sent over the PSTN.
-            (Node::Server(helper), Message::Image { job, request: Request::Send(_), .. }) => {
-                self.hand_over(from, helper, job, message, Medium::Lan);
+            (Node::Server(peer), Message::Image { job, request: Request::Send(_), .. }) => {
+                self.hand_over(from, peer, job, message, Medium::Lan);
             }
-            (Node::Server(helper), Message::Image { job, .. } | Message::CodedData { job, .. }) => {
-                self.hand_over(from, helper, job, message, medium);
+            (Node::Server(peer), Message::Image { job, .. } | Message::CodedData { job, .. }) => {
+                self.hand_over(from, peer, job, message, medium);
             }
             (Node::Terminal(_), Message::Image { job, .. }) => {
                 let octets = self.faxes.get(job).image_size(self.scenario);
@@ -214,15 +221,17 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    /// Sends `message` in a call if `medium` is the PSTN and a call can be made, and otherwise over
+    /// the LAN.
     fn send_control_message(&mut self, from: ServerId, to: Node, message: Message, medium: Medium) {
-        let over_pstn = match (medium, to) {
+        let was_sent_by_call = match (medium, to) {
             (Medium::Pstn, Node::Server(to)) => self.start_control_call(from, to, message),
             _ => false,
         };
         // Drop a retry if the same message is still waiting in a stalled session.
         let is_duplicate = self.has_session_feedback()
             && self.lans.sessions().contains_message(Node::Server(from), to, message);
-        if !over_pstn && !is_duplicate {
+        if !was_sent_by_call && !is_duplicate {
             self.send_over_lan(
                 Node::Server(from),
                 to,
@@ -232,8 +241,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Records which server asks for help and which part it lacks, once for all the notices that it
-    /// sends at one instant.
+    /// Records which server asks for help and which part it lacks. A server may send its request to
+    /// several peers at one instant, which is recorded only once.
     fn record_help_request(&mut self, requester: ServerId, id: JobId, shortage: Part) {
         let now = self.now;
         let job = self.faxes.get_mut(id);

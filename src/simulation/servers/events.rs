@@ -1,4 +1,5 @@
-//! Dispatches events to stations, and implements the environment that a station sees.
+//! Dispatches events to stations, and implements the environment that a station sees. A station is
+//! a server's protocol node plus its resources.
 
 use super::site::Site;
 use crate::engine::{EventKey, RandomStream, RandomStreams};
@@ -14,7 +15,7 @@ use crate::simulation::faxes::references::JobRef;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::observer::Observer;
 use crate::simulation::telephony::Telephony;
-use crate::simulation::telephony::schedules::next_window;
+use crate::simulation::telephony::schedules::next_window_opening;
 use crate::station::{DocumentInfo, Environment, Event, StationEffect};
 use crate::systems::DynNode;
 use crate::units::{Octets, Time};
@@ -26,24 +27,26 @@ pub(crate) struct StepState {
     /// The random choices of the last step, or `None` if the observer does not follow steps.
     recorded_choices: Option<Vec<u32>>,
     /// The actions of the last step.
-    acts: Vec<DispatcherAction>,
-    /// A stack, because an effect can trigger another event, whose effects are applied before the
-    /// next one.
+    actions: Vec<DispatcherAction>,
+    /// The effects being applied. They form a stack, because applying one effect can trigger a
+    /// nested event. The effects of that event are applied before the remaining effects of the
+    /// outer one.
     pub(super) effects: Vec<StationEffect<EventKey>>,
-    /// In an ideal pool, the station that currently holds the dispatcher.
+    /// In an ideal pool, one central dispatcher controls all servers. It moves to whichever station
+    /// is handling an event, and this is the station that has it now.
     dispatcher_host: ServerId,
 }
 
 impl StepState {
     pub(crate) fn new(scenario: &Scenario, streams: &RandomStreams, record_choices: bool) -> Self {
-        let choice_streams = |name: &str| streams.stream(&format!("choices {name}"));
+        let choice_stream = |name: &str| streams.stream(&format!("choices {name}"));
         let choice_streams =
-            scenario.sites().iter().map(|spec| choice_streams(&spec.name)).collect();
-        let (acts, effects) = Default::default();
+            scenario.sites().iter().map(|spec| choice_stream(&spec.name)).collect();
+        let (actions, effects) = Default::default();
         Self {
             choice_streams,
             recorded_choices: record_choices.then(Vec::new),
-            acts,
+            actions,
             effects,
             dispatcher_host: ServerId(0),
         }
@@ -71,11 +74,11 @@ impl<O: Observer> Simulation<'_, O> {
         if self.assumptions.one_dispatcher {
             self.move_dispatcher_to(server);
         }
-        let store_space =
-            self.shared_store_of(server).map(|store_space| self.storage(store_space).free());
+        let shared_store_space =
+            self.shared_store_of(server).map(|store| self.storage(store).free());
         let Self { scenario, assumptions, now, sites, step_state, faxes, telephony, .. } = self;
         let Site { station, lines, imaging, .. } = &mut sites[server.index()];
-        let (first, now) = (step_state.effects.len(), *now);
+        let (first_effect, now) = (step_state.effects.len(), *now);
         let mut environment = SimEnvironment {
             server,
             now,
@@ -85,12 +88,12 @@ impl<O: Observer> Simulation<'_, O> {
             telephony,
             lines,
             imaging,
-            store_space,
+            shared_store_space,
             step_state,
         };
         station.handle_event(event, &mut environment);
-        if self.step_state.effects.len() > first {
-            self.apply_effects(server, first);
+        if self.step_state.effects.len() > first_effect {
+            self.apply_effects(server, first_effect);
         }
     }
 
@@ -102,8 +105,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Returns the site that holds the node and destination queues of `server`: its own, except in
-    /// an ideal pool.
+    /// Returns the site that holds the node and the destination queues of `server`. This is the
+    /// server's own site, except in an ideal pool, where it is the dispatcher's current host.
     pub(crate) fn controlling_site(&self, server: ServerId) -> &Site {
         &self.sites[if self.assumptions.one_dispatcher {
             self.step_state.dispatcher_host
@@ -126,9 +129,9 @@ impl<O: Observer> Simulation<'_, O> {
         // The ideal pool's dispatcher also receives inputs for servers that are down.
         if self.sites[server.index()].is_up() || self.assumptions.one_dispatcher {
             self.dispatch_event(server, Event::Input(&input));
-            let mut acts = std::mem::take(&mut self.step_state.acts);
-            self.execute_step(server, &input, &mut acts);
-            self.step_state.acts = acts;
+            let mut actions = std::mem::take(&mut self.step_state.actions);
+            self.execute_step(server, &input, &mut actions);
+            self.step_state.actions = actions;
             if let Some(waiting) = self.node(server).waiting_for_line() {
                 self.sites[server.index()].waiting_for_line.set(self.now, waiting as u64);
             }
@@ -138,24 +141,25 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Lets the dispatcher act just before `part` fails, or the whole server if `part` is `None`.
+    /// Lets the dispatcher act just before `part` of `server` fails. If `part` is `None`, the whole
+    /// server is about to fail.
     pub(crate) fn step_dispatcher_before_fault(&mut self, server: ServerId, part: Option<Part>) {
         self.dispatch_event(server, Event::FaultImminent(part));
         // This step is not reported to observers, so discard its random choices.
         self.step_state.take_choices();
-        let mut acts = std::mem::take(&mut self.step_state.acts);
-        self.execute_actions(&mut acts);
+        let mut actions = std::mem::take(&mut self.step_state.actions);
+        self.execute_actions(&mut actions);
     }
 
-    /// Executes a node's actions in order, and clears `acts`.
-    pub(crate) fn execute_actions(&mut self, acts: &mut Vec<DispatcherAction>) {
-        for act in &*acts {
-            match *act {
+    /// Executes a node's actions in order, and clears `actions`.
+    pub(crate) fn execute_actions(&mut self, actions: &mut Vec<DispatcherAction>) {
+        for action in &*actions {
+            match *action {
                 DispatcherAction::At(server, output) => self.execute_output(server, output),
                 DispatcherAction::Move { job, from } => self.move_document(job, from),
             }
         }
-        acts.clear();
+        actions.clear();
     }
 
     /// Passes `output` to the station of `server`, after intercepting the cases that exist only in
@@ -189,7 +193,8 @@ struct SimEnvironment<'a> {
     telephony: &'a Telephony,
     lines: &'a TrunkGroup,
     imaging: &'a ImageProcessor,
-    store_space: Option<Octets>,
+    /// The free space in the shared queue's store, if this server must reserve space there.
+    shared_store_space: Option<Octets>,
     step_state: &'a mut StepState,
 }
 
@@ -205,8 +210,8 @@ impl Environment for SimEnvironment<'_> {
     }
 
     #[inline]
-    fn queue_output(&mut self, act: DispatcherAction) {
-        self.step_state.acts.push(act);
+    fn queue_output(&mut self, action: DispatcherAction) {
+        self.step_state.actions.push(action);
     }
 
     fn choose(&mut self, n: u32) -> u32 {
@@ -234,7 +239,7 @@ impl Environment for SimEnvironment<'_> {
             is_shared: job.image_group.count > 1,
             is_outgoing: job.direction == Direction::Outgoing,
             to: job.facsimile,
-            priority: job.handling.priority,
+            priority: job.options.priority,
             is_overdue: job.expires.is_some_and(|at| at <= self.now),
         }
     }
@@ -250,7 +255,7 @@ impl Environment for SimEnvironment<'_> {
     }
 
     fn shared_store_space(&self) -> Option<Octets> {
-        self.store_space
+        self.shared_store_space
     }
 
     fn imaging_works(&self) -> bool {
@@ -266,7 +271,7 @@ impl Environment for SimEnvironment<'_> {
     }
 
     fn is_in_send_window(&self, job: JobId) -> bool {
-        next_window(self.scenario, self.faxes.get(job), self.now).is_none()
+        next_window_opening(self.scenario, self.faxes.get(job), self.now).is_none()
     }
 
     fn idle_channels(&self) -> u32 {

@@ -1,5 +1,8 @@
-//! Document transfers between servers, to a helper or a mirror, over the LAN or in a call. A job
-//! can have several transfers in progress, but at most one for each pair of servers.
+//! Document transfers between servers, over the LAN or in a call. The receiver is a helper, which
+//! takes over the fax, or a mirror, which holds a second copy. A job can have several transfers in
+//! progress, but at most one for each pair of servers.
+//!
+//! Session feedback means that the protocol is told how each transfer ended.
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Output, Request};
@@ -23,6 +26,8 @@ impl<O: Observer> Simulation<'_, O> {
         medium: Medium,
     ) {
         let has_feedback = self.has_session_feedback();
+        // The new transfer replaces any to the same peer. Without session feedback, it replaces all
+        // others.
         self.abort_handovers(id, |other| !has_feedback || other.from == from && other.to == to);
         let can_send = !has_feedback || self.can_hand_over(from, to, id);
         let call = match medium {
@@ -40,8 +45,8 @@ impl<O: Observer> Simulation<'_, O> {
         if !can_send {
             self.abort_handovers(id, |other| other.from == from && other.to == to);
         } else if call.is_none() {
-            let (octets, load) = self.initial_payload(from, id, message);
-            self.send_document_over_lan(Node::Server(from), to, id, octets, load);
+            let (octets, payload) = self.initial_payload(from, id, message);
+            self.send_document_over_lan(Node::Server(from), to, id, octets, payload);
         }
     }
 
@@ -73,11 +78,11 @@ impl<O: Observer> Simulation<'_, O> {
     fn initial_payload(&self, from: ServerId, id: JobId, message: Message) -> (Octets, Payload) {
         let job = self.faxes.get(id);
         let documents = &self.scenario.documents;
-        let stored = self.stored_size(from, id);
+        let stored_size = self.stored_size(from, id);
         let is_internal = job.direction == Direction::Internal;
         match message {
             _ if self.has_session_feedback() && job.holders.contains(&from) || is_internal => {
-                (stored, Payload::Document(message))
+                (stored_size, Payload::Document(message))
             }
             Message::CodedData { .. } => (job.encoded_size(documents), Payload::Document(message)),
             Message::Image { request: Request::Send(_), .. } => {
@@ -86,7 +91,10 @@ impl<O: Observer> Simulation<'_, O> {
             _ => {
                 let last = job.pages_received == job.page_count();
                 // Send at least the header, even if no page is stored yet.
-                (stored.max(CONTROL_MESSAGE_SIZE), Payload::Pages { message, first: true, last })
+                (
+                    stored_size.max(CONTROL_MESSAGE_SIZE),
+                    Payload::Pages { message, first: true, last },
+                )
             }
         }
     }
@@ -96,8 +104,8 @@ impl<O: Observer> Simulation<'_, O> {
         let &Handover { from, to, message, .. } = handover;
         let job = self.faxes.get(id);
         let last = job.pages_received + 1 == job.page_count();
-        let load = Payload::Pages { message, first: false, last };
-        self.send_over_lan(Node::Server(from), Node::Server(to), octets, load);
+        let payload = Payload::Pages { message, first: false, last };
+        self.send_over_lan(Node::Server(from), Node::Server(to), octets, payload);
     }
 
     /// Notifies the receiver that a document from a peer has started to arrive.
@@ -129,7 +137,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.record_complete_copy(to, id);
         self.dispatch_event(to, Event::TransferComplete { document: (id, Some(from)), is_encoded });
         let job = self.faxes.get(id);
-        let (counted, requested_at) = (job.counted, job.help_request);
+        let (counted, help_request) = (job.counted, job.help_request);
         let position =
             job.handovers().iter().position(|transfer| transfer.from == from && transfer.to == to);
         let Some(position) = position else { return };
@@ -150,7 +158,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
         if header.purpose == HandoverPurpose::Mirror {
             self.emit_if_counted(counted, TraceEvent::Mirrored { from, to, job: id });
-        } else if let Some((requested_at, _)) = requested_at {
+        } else if let Some((requested_at, _)) = help_request {
             self.emit_if_counted(counted, TraceEvent::TakenOver(self.now.since(requested_at)));
         }
         self.send_session_feedback(handover.transfer_key(id).end_inputs(true, true));
@@ -174,7 +182,7 @@ impl<O: Observer> Simulation<'_, O> {
         let counted = self.faxes.get(id).counted;
         let Handover { from, to, call, arriving, .. } = handover;
         let (sender, receiver) = (Node::Server(from), Node::Server(to));
-        self.drop_transfers(self.lans.sessions().documents_between(id, sender, receiver));
+        self.drop_transfers(self.lans.sessions().document_transfers_between(id, sender, receiver));
         if let Some(call) = call {
             self.close_call(call);
         }
@@ -245,7 +253,8 @@ impl<O: Observer> Simulation<'_, O> {
         fits
     }
 
-    /// Discards a partly received document from a peer, or from a terminal if `from` is `None`.
+    /// Discards a partly received document that came from the peer `from`, or from a terminal if
+    /// `from` is `None`.
     pub(crate) fn discard_partial_document(
         &mut self,
         server: ServerId,

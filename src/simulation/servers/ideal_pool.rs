@@ -1,6 +1,7 @@
-//! Operations available only to the omniscient dispatcher of the ideal pool: moving documents
-//! between disks instantly and at no cost, storing pages on any server with space, and acting just
-//! before a fault occurs.
+//! The ideal pool is a baseline in which one omniscient dispatcher controls all servers. This
+//! module has the operations available only to that dispatcher: moving documents between disks
+//! instantly and at no cost, storing pages on any server with space, and acting just before a fault
+//! occurs.
 
 use std::cell::Cell;
 
@@ -19,15 +20,16 @@ pub(crate) struct PoolSpaceBounds {
     /// An upper bound on the free space of any server. Reset whenever space is freed.
     max_free: Cell<Octets>,
     /// A lower bound on the size of the documents waiting at their terminals.
-    min_waiting: Octets,
-    /// Whether every document waiting at its terminal is queued for its fallback server.
+    min_waiting_size: Octets,
+    /// Whether every document waiting at its terminal is queued for its fallback server, the one
+    /// used when no server has space.
     all_at_fallback: bool,
 }
 
 impl Default for PoolSpaceBounds {
     fn default() -> Self {
-        let (max_free, min_waiting) = (Cell::new(Octets::new(u64::MAX)), Octets::ZERO);
-        Self { max_free, min_waiting, all_at_fallback: false }
+        let (max_free, min_waiting_size) = (Cell::new(Octets::new(u64::MAX)), Octets::ZERO);
+        Self { max_free, min_waiting_size, all_at_fallback: false }
     }
 }
 
@@ -94,8 +96,8 @@ impl<O: Observer> Simulation<'_, O> {
         found.unwrap_or_else(|| self.pool_fallback_server(id))
     }
 
-    /// Returns the first server whose disk could hold job `id` when empty, or else the terminal's
-    /// home server.
+    /// Returns the server to use when none has space for job `id`: the first whose disk could hold
+    /// the job when empty, or else the terminal's home server.
     fn pool_fallback_server(&self, id: JobId) -> ServerId {
         let job = self.faxes.get(id);
         let octets = job.raw_size(&self.scenario.documents);
@@ -110,26 +112,27 @@ impl<O: Observer> Simulation<'_, O> {
         let octets = self.faxes.get(id).raw_size(&self.scenario.documents);
         let bounds = &mut self.pool_bounds;
         bounds.all_at_fallback &= is_at_fallback;
-        bounds.min_waiting = bounds.min_waiting.min(octets);
+        bounds.min_waiting_size = bounds.min_waiting_size.min(octets);
     }
 
     /// Redirects documents waiting at their terminals to servers that have space.
     pub(crate) fn redirect_pool_submissions(&mut self) {
         let sites = self.sites.iter().filter(|site| site.accepts_jobs());
         let max_free = sites.map(|site| site.station.storage.free()).max().unwrap_or_default();
-        if self.pool_bounds.all_at_fallback && max_free < self.pool_bounds.min_waiting {
+        if self.pool_bounds.all_at_fallback && max_free < self.pool_bounds.min_waiting_size {
             return;
         }
         self.pool_bounds.max_free.set(max_free);
-        let mut min_waiting = Octets::new(u64::MAX);
+        let mut min_waiting_size = Octets::new(u64::MAX);
         let should_move = |&(job, token): &(JobId, u32)| {
-            min_waiting = min_waiting.min(self.faxes.get(job).raw_size(&self.scenario.documents));
+            min_waiting_size =
+                min_waiting_size.min(self.faxes.get(job).raw_size(&self.scenario.documents));
             self.lans.sessions().get(token).to != Node::Server(self.pool_submission_server(job))
         };
         let moving: Vec<(JobId, u32)> =
             self.lans.sessions().unadmitted_submissions().filter(should_move).collect();
-        self.pool_bounds.min_waiting = min_waiting;
-        self.pool_bounds.all_at_fallback = max_free < min_waiting && moving.is_empty();
+        self.pool_bounds.min_waiting_size = min_waiting_size;
+        self.pool_bounds.all_at_fallback = max_free < min_waiting_size && moving.is_empty();
         self.resubmit_queued(moving);
     }
 
@@ -178,9 +181,9 @@ impl<O: Observer> Simulation<'_, O> {
         self.emit_for_job(id, TraceEvent::Moved { job: id, from, to });
     }
 
-    /// Stores and confirms the pending page of the call at `server`. The page joins the earlier
-    /// pages of its document; if that disk is full, all of them move to one with space. If no disk
-    /// has space, the page keeps waiting.
+    /// Stores and confirms the pending page of the call at `server`. The page goes to the disk that
+    /// holds the earlier pages of its document. If that disk is full, all the pages move to one
+    /// with space. If no disk has space, the page keeps waiting.
     pub(crate) fn store_page_in_pool(&mut self, server: ServerId, id: JobId) {
         let Some(call) = self.call_awaiting_confirmation(server, id) else { return };
         let octets = self.page_size(&self.telephony[call]);
@@ -208,16 +211,16 @@ impl<O: Observer> Simulation<'_, O> {
     /// Offers the space freed on `server` to submissions and pages waiting anywhere in the pool.
     pub(crate) fn on_pool_space_freed(&mut self, server: ServerId) {
         self.redirect_pool_submissions();
-        let is_waiting = |site: &crate::simulation::Site| {
+        let needs_space = |site: &crate::simulation::Site| {
             site.station.has_pending_page() || site.active_drains > 0
         };
-        if self.sites.iter().any(is_waiting) {
+        if self.sites.iter().any(needs_space) {
             self.enqueue_input(server, Input::Usable(Part::Storage));
         }
     }
 
-    /// Offers the dispatcher each idle line of a server that returns to service, as after a repair
-    /// of its fax unit.
+    /// In an ideal pool, offers the dispatcher each idle line of a server that returns to service.
+    /// This reuses the event for a repaired fax modem.
     pub(crate) fn offer_lines_to_dispatcher(&mut self, server: ServerId) {
         if self.assumptions.one_dispatcher && self.sites[server.index()].can_call() {
             self.dispatch_event(server, Event::UnitRepaired);

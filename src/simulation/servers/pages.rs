@@ -1,5 +1,7 @@
-//! Pages in a call: waiting for their confirmation, and relaying them to a helper. The station
-//! decides what happens to each page.
+//! Pages in a call: waiting for their confirmation, and relaying them to a helper (a peer that is
+//! taking over the fax). The server's station decides what happens to each page.
+//!
+//! A handover call is a call between two servers that carries the fax to the helper.
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, Output};
@@ -48,7 +50,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Handles the helper's confirmation of `page` in a handover call. Notifies the station if the
-    /// calling facsimile is waiting on the same page.
+    /// calling facsimile is still waiting for the confirmation of the same page.
     pub(crate) fn on_handover_page_confirmed(&mut self, server: ServerId, job: JobId, page: u32) {
         if self.faxes.get(job).pages_received < page {
             self.dispatch_event(server, station::Event::RelayComplete(job));
@@ -60,11 +62,11 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn confirm_incoming_page(&mut self, server: ServerId, job: JobId) {
         let Some(call) = self.call_awaiting_confirmation(server, job) else { return };
         self.send_page_confirmation(call);
-        if let Some(call) =
+        if let Some(handover_call) =
             self.faxes.get(job).handover_from(server).and_then(|handover| handover.call)
-            && self.telephony[call].stage == CallStage::AwaitingNextPage
+            && self.telephony[handover_call].stage == CallStage::AwaitingNextPage
         {
-            self.start_page_if_available(call, Span::ZERO);
+            self.start_page_if_available(handover_call, Span::ZERO);
         }
     }
 
@@ -113,11 +115,12 @@ impl<O: Observer> Simulation<'_, O> {
     /// is in progress.
     pub(crate) fn on_page_stored(&mut self, server: ServerId, job: JobId, octets: Octets) {
         self.reserve_store_space(server, job, octets);
-        let page = self
+        let page_index = self
             .call_awaiting_confirmation(server, job)
             .map(|call| self.telephony[call].pages_confirmed);
         let fax = self.faxes.get_mut(job);
-        fax.pages_stored += u32::from(Some(fax.pages_stored) == page);
+        // Count the page only if it directly follows the pages already stored.
+        fax.pages_stored += u32::from(Some(fax.pages_stored) == page_index);
         if fax.pages_stored == fax.page_count() {
             self.record_complete_copy(server, job);
         }
@@ -129,8 +132,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Whether `server` must keep the pages of a dropped call because the facsimile will send the
-    /// rest in its next call. Protocols without session feedback forget such a call and would
-    /// delete the pages.
+    /// rest in its next call. A protocol without session feedback (reports of how calls ended)
+    /// forgets such a call and would delete the pages.
     pub(crate) fn keeps_pages_for_next_call(&self, server: ServerId, id: JobId) -> bool {
         let job = self.faxes.get(id);
         job.direction == Direction::Incoming
@@ -146,11 +149,11 @@ impl<O: Observer> Simulation<'_, O> {
     /// by earlier calls.
     pub(crate) fn restart_reception_at(&mut self, server: ServerId, job: JobId) {
         let fax = self.faxes.get_mut(job);
-        let previous = fax.receiver.replace(server);
-        if let Some(previous) =
-            previous.filter(|_| !self.has_session_feedback() && self.caller_can_resume(job))
+        let previous_receiver = fax.receiver.replace(server);
+        if let Some(previous_receiver) = previous_receiver
+            .filter(|_| !self.has_session_feedback() && self.caller_can_resume(job))
         {
-            self.execute_output(previous, Output::Discard(job));
+            self.execute_output(previous_receiver, Output::Discard(job));
         }
         let fax = self.faxes.get_mut(job);
         fax.pages_stored = 0;

@@ -1,5 +1,6 @@
-//! Images shared by several jobs, as in a broadcast. Only a header is sent to a server that already
-//! has the image, and the image is encoded in a format that all its recipients support.
+//! Images shared by several jobs, as in a broadcast, where each recipient has its own job (a leg).
+//! Only a header is sent to a server that already has the image. The image is encoded in a format
+//! that all its recipients support.
 
 use crate::ids::{JobId, ServerId};
 use crate::network::facsimile::{Coding, negotiate};
@@ -33,7 +34,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Whether sending the header of job `id` is enough, because `to` already has the image in a
-    /// suitable form or `from` is sending it.
+    /// suitable form, or `from` is already sending it the image for another leg.
     pub(crate) fn needs_only_header(
         &self,
         from: Node,
@@ -42,7 +43,7 @@ impl<O: Observer> Simulation<'_, O> {
         is_encoded: bool,
     ) -> bool {
         let is_sending_image = |leg: JobId| {
-            self.lans.sessions().documents(leg).any(|(_, transfer)| {
+            self.lans.sessions().document_transfers(leg).any(|(_, transfer)| {
                 (transfer.from, transfer.to) == (from, Node::Server(to))
                     && transfer.carries_image(is_encoded)
             })
@@ -56,8 +57,8 @@ impl<O: Observer> Simulation<'_, O> {
             }
     }
 
-    /// Whether `server` has the image that a header-only transfer of job `id` needs, in a form that
-    /// suits `is_encoded`.
+    /// Whether `server` has an image that a header-only transfer of job `id` can reuse.
+    /// `is_encoded` says whether that transfer stands for the encoded form or the bitmap.
     pub(crate) fn has_usable_image(&self, server: ServerId, id: JobId, is_encoded: bool) -> bool {
         self.storage(server).can_reuse_image(self.image_id(id), id, is_encoded)
     }
@@ -78,7 +79,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns the best encoding for the job's recipient if its capabilities are known from the
-    /// directory or an earlier call, and MH otherwise.
+    /// directory or an earlier call. Otherwise returns MH (Modified Huffman), which every fax
+    /// machine supports.
     fn recipient_encoding(&self, server: ServerId, job: JobId) -> Coding {
         let facsimile = self.faxes.get(job).facsimile;
         let spec = &self.scenario.facsimiles[facsimile.index()];

@@ -1,5 +1,5 @@
-//! Space reservations in the store of the shared queue. A server forwards everything it receives
-//! from clients and callers to the store, so it reserves space there first.
+//! Space reservations in the shared store, which is the disk of the shared queue. A server forwards
+//! everything it receives from clients and callers to the store, so it reserves space there first.
 //!
 //! Otherwise a server full of documents for the store, and a store full of documents for that
 //! server, could wait for each other forever. (Store-and-forward deadlock: Merlin and Schweitzer,
@@ -19,8 +19,8 @@ impl<O: Observer> Simulation<'_, O> {
             .then_some(store)
     }
 
-    /// Returns whether the store has space for `octets`. If not, registers `server` as waiting for
-    /// space.
+    /// Returns whether the shared store has space for `octets`, or `true` if `server` need not
+    /// reserve any. Otherwise registers `server` as waiting for space.
     fn check_store_space(&mut self, server: ServerId, octets: Octets) -> bool {
         let fits =
             self.shared_store_of(server).is_none_or(|store| self.storage(store).fits(octets));
@@ -38,8 +38,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Stores `octets` of a terminal's upload if both `server` and the shared store have space.
-    /// Returns whether they did.
+    /// Writes `octets` of a terminal's upload to the disk of `server` and reserves as much in the
+    /// shared store. Returns `false` if either lacks the space.
     pub(crate) fn try_store_submission(
         &mut self,
         server: ServerId,
@@ -62,8 +62,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Releases the reservation for `job` once `server` no longer holds it: the store either has
-    /// the document or never will.
+    /// Releases the reservation for `job` once `server` no longer holds the document. By then, the
+    /// store has either received it or will never receive it from that server.
     pub(crate) fn release_store_space(&mut self, server: ServerId, job: JobId) {
         if let Some(store) = self.shared_store_of(server)
             && self.storage(server).stored_size(job) == Octets::ZERO

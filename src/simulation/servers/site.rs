@@ -1,5 +1,6 @@
-//! A site: a fax server's station, the models of its parts, and the simulator's bookkeeping for it.
-//! Under the `shared-queue` policy, the queue is also a site, without lines.
+//! A site: a fax server's station (its protocol node and resources), the models of its hardware,
+//! and the simulator's bookkeeping for it. Under the `shared-queue` policy, the queue is also a
+//! site, without lines.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -26,15 +27,17 @@ use crate::station::{Station, Storage};
 use crate::systems::{DynNode, Rules};
 use crate::units::{BitRate, Octets, Span, Time};
 
-/// A server and its parts.
+/// The simulated state of one server, or of the shared queue.
 #[derive(Debug)]
 pub(crate) struct Site {
     pub(crate) lan: LanId,
     pub(crate) station: Station<EventKey, JobRef>,
+    /// Statistics of the disk space in use.
     pub(crate) occupancy: Occupancy,
     /// The largest disk capacity among the server's peers.
     pub(crate) max_peer_capacity: Octets,
     pub(crate) imaging: ImageProcessor,
+    /// The scheduled end of the current image processing, if any.
     pub(crate) imaging_event: Option<EventKey>,
     /// The jobs in image processing, indexed by token.
     pub(crate) imaging_jobs: Slab<JobRef>,
@@ -42,6 +45,7 @@ pub(crate) struct Site {
     pub(crate) job_refs: FastMap<JobId, JobRef>,
     pub(crate) lines: TrunkGroup,
     pub(crate) capabilities: Capabilities,
+    /// How long the server takes to check the state of its own resources.
     pub(crate) diagnosis_time: Span,
     /// The disk's write rate for documents received over the LAN, if limited.
     pub(crate) storage_rate: Option<BitRate>,
@@ -51,9 +55,10 @@ pub(crate) struct Site {
     pub(crate) own_lines: u32,
     /// The number of drains in progress.
     pub(crate) active_drains: u32,
-    /// Stuck-line faults, each waiting to take effect on the next line whose call ends.
+    /// The indices of stuck-line faults, each waiting to take effect on the next line whose call
+    /// ends.
     pub(crate) pending_stuck_lines: VecDeque<u32>,
-    /// The faults that currently slow down image processing.
+    /// The indices of the faults that currently slow down image processing.
     pub(crate) slowed_by: Vec<u32>,
     /// Incremented at every stop, so that work started before the stop can be ignored.
     pub(crate) incarnation: u32,
@@ -64,8 +69,9 @@ pub(crate) struct Site {
     /// For the shared store: the servers waiting for space in it.
     pub(crate) store_waiters: Vec<ServerId>,
     pub(crate) is_permanently_down: bool,
-    /// While the server is down or paused: pins the jobs that its journal may mention.
-    pub(crate) journal: Option<JournalPin>,
+    /// While the server is down or paused, keeps alive the jobs that its journal (its durable log)
+    /// may mention.
+    pub(crate) journal_pin: Option<JournalPin>,
     /// Documents lost in a disk failure that the node has not yet been told about.
     pub(crate) lost_documents: Vec<JobRef>,
     /// Facsimiles that are not in the directory, but whose capabilities are known from an earlier
@@ -117,7 +123,7 @@ impl Site {
             calls_awaiting_space: Vec::new(),
             store_waiters: Vec::new(),
             is_permanently_down: false,
-            journal: None,
+            journal_pin: None,
             lost_documents: Vec::new(),
             known_facsimiles: BTreeSet::new(),
             uptime: {
@@ -178,7 +184,7 @@ impl Site {
 pub(crate) fn node_setup(id: ServerId, peers: Vec<ServerId>, scenario: &Scenario) -> ServerSetup {
     let spec = &scenario.servers[id.index()];
     let is_on_same_lan = |peer: &ServerId| scenario.servers[peer.index()].lan.id() == spec.lan.id();
-    let near = peers.iter().copied().filter(is_on_same_lan).collect();
+    let same_lan_peers = peers.iter().copied().filter(is_on_same_lan).collect();
     let &ServerSpec { call_cost, waiting_room, dials, tries, .. } = &spec.spec;
     let retries = RetryPolicy {
         after_busy: spec.redial_after_busy,
@@ -189,7 +195,7 @@ pub(crate) fn node_setup(id: ServerId, peers: Vec<ServerId>, scenario: &Scenario
     };
     let next_peer = || peers.iter().copied().find(|&peer| peer > id).or(peers.first().copied());
     let proxy = spec.proxy.as_ref().map(Name::id).or_else(next_peer);
-    ServerSetup { id, peers, near, proxy, call_cost, waiting_room, retries }
+    ServerSetup { id, peers, near: same_lan_peers, proxy, call_cost, waiting_room, retries }
 }
 
 /// Builds the node configuration of every server.
@@ -200,8 +206,8 @@ pub(crate) fn node_setups(
 ) -> Vec<ServerSetup> {
     let knows_peers = rules.assumptions().knows_peers;
     let ids = (0..scenario.servers.len()).map(ServerId::from);
-    let peers = |id| if knows_peers { peers.peers_of(id) } else { Vec::new() };
-    ids.map(|id| node_setup(id, peers(id), scenario)).collect()
+    let known_peers_of = |id| if knows_peers { peers.peers_of(id) } else { Vec::new() };
+    ids.map(|id| node_setup(id, known_peers_of(id), scenario)).collect()
 }
 
 pub(crate) const fn server_capabilities(spec: &ServerSpec) -> Capabilities {

@@ -16,9 +16,11 @@ impl<O: Observer> Simulation<'_, O> {
         self.arm_timer_at_rate(server, timer, span, self.sites[server.index()].clock_rate);
     }
 
+    /// Arms `timer` to expire after `span` on a clock that runs at `clock_rate` times the speed of
+    /// simulated time.
     fn arm_timer_at_rate(&mut self, server: ServerId, timer: Timer, span: Span, clock_rate: f64) {
-        // A node knows only one retry interval for each cause. If the scenario lists several, the
-        // job holds the next one.
+        // A node knows only one retry interval for each way in which a call can fail. If the
+        // scenario lists several, the job holds the next one, which overrides `span`.
         let retry_interval = match timer {
             Timer::Redial(job) => self.faxes.get_mut(job).retry_interval.take(),
             _ => None,
@@ -26,20 +28,23 @@ impl<O: Observer> Simulation<'_, O> {
         let span = retry_interval.unwrap_or(span);
         if let Timer::Redial(job) = timer {
             let fax = self.faxes.get(job);
+            // Attribute the wait to the send time, to a full trunk, or to the ordinary delay
+            // between attempts.
             let cause = match fax.attribution {
                 _ if fax.due > self.now => Cause::Later,
-                Attribution { full: Some(_), failed: None, .. } => Cause::Channel,
+                Attribution { saturated: Some(_), failed: None, .. } => Cause::Channel,
                 _ => Cause::Pause,
             };
             self.set_time_cause_at(server, job, cause);
         }
         let at = self.now + adjust_for_clock(span, clock_rate);
         match timer {
+            // The timeout of the server's heartbeat group stands in for this timer.
             Timer::Silence(peer) if self.is_covered_by_group_timeout(server, peer, at) => {
                 return self.execute_output(server, Output::Disarm(timer));
             }
-            // Subscribe to the peer's heartbeats, which also report when a request is no longer
-            // open.
+            // The server needs the peer's heartbeats for either timer. For a lease, they report
+            // when the peer's request is no longer open.
             Timer::Silence(peer) | Timer::Lease { asker: peer, .. } => {
                 self.subscribe_to_heartbeats(server, peer);
             }
@@ -54,8 +59,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.dispatch_event(server, station::Event::TimerArmed(timer, key));
     }
 
-    /// Arms `timer` for its job's expiry or earliest send time, if the job has one. That is a
-    /// wall-clock time on which all servers agree, whatever their clock rates.
+    /// Arms `timer` for its job's expiry or earliest send time, if the job has one. Both are
+    /// wall-clock times on which all servers agree, so the server's clock rate does not apply.
     pub(super) fn arm_job_time_timer(&mut self, server: ServerId, timer: Timer) {
         let Some(job) = timer.job().map(|job| self.faxes.get(job)) else { return };
         let at = match timer {
@@ -68,6 +73,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     pub(crate) fn on_timer_elapsed(&mut self, server: ServerId, timer: Timer) {
+        // A timer that expires during a pause fires when the server resumes.
         if let Some(until) = self.sites[server.index()].paused_until() {
             let key = self.queue.push_cancellable(until, SimEvent::Timer { server, timer });
             return self.dispatch_event(server, station::Event::TimerArmed(timer, key));

@@ -1,5 +1,5 @@
-//! Attributes failed calls between servers and facsimiles to a cause: a failed part, or a working
-//! part at full capacity.
+//! Attributes failed calls between servers and facsimiles to a cause: a part (a component such as a
+//! server, a disk or a trunk) that has failed, or one that works but is at full capacity.
 
 use super::calls::{Call, CallKind, CallStage, RemoteEnd};
 use crate::ids::{JobId, Part, ServerId};
@@ -54,16 +54,17 @@ impl<O: Observer> Simulation<'_, O> {
             return;
         };
         let (server, job) = (call.server, self.faxes.get(call.job()));
-        let is_mirrored =
+        let is_copying_to_peer =
             job.handovers().iter().any(|it| it.header().purpose == HandoverPurpose::Mirror);
-        let lacks_copy = is_mirrored || job.time_account.cause() == Cause::SecondCopy;
+        let awaits_second_copy =
+            is_copying_to_peer || job.time_account.cause() == Cause::SecondCopy;
         let failed = self.part_if_down(Part::Storage(server)).or(job.time_account.blocked_by());
         let failed = failed.or_else(|| {
-            lacks_copy
+            awaits_second_copy
                 .then(|| self.failure_to_reach_some_peer(server).or(job.attribution.affected_by))?
         });
         let obstacle = match failed {
-            _ if lacks_copy => Obstacle::SecondCopy,
+            _ if awaits_second_copy => Obstacle::SecondCopy,
             Some(part) => Obstacle::Outage(part),
             None => Obstacle::Disk(server),
         };
@@ -78,7 +79,7 @@ impl<O: Observer> Simulation<'_, O> {
             job.failure_reason = None;
             return job.attribution.record_call(None, None);
         }
-        job.attribution.record_call(call.failed_part, job.attribution.full);
+        job.attribution.record_call(call.failed_part, job.attribution.saturated);
         if call.kind != CallKind::Incoming {
             return;
         }
@@ -109,14 +110,14 @@ impl<O: Observer> Simulation<'_, O> {
         self.emit_dial(id, first_server, outcome);
         self.emit_for_job(id, TraceEvent::NotAnswered { server: first_server, job: id });
         let (obstacle, failed) = self.obstacle_to_answer(id, first_server);
-        let (end, full) = match obstacle {
+        let (failure_reason, full) = match obstacle {
             Obstacle::Lines(server) => (FailureReason::CallerBusy, server.map(Part::Line)),
             Obstacle::Channels(trunk) => (FailureReason::CallerBusy, trunk.map(Part::Trunk)),
             _ => (FailureReason::CallerDown, None),
         };
         self.faxes.get_mut(id).attribution.record_call(failed, full);
         self.set_time_cause(id, Cause::Caller);
-        self.set_failure_reason(id, end);
+        self.set_failure_reason(id, failure_reason);
         self.annotate_unanswered_call(id, (first_server, outcome), self.now, obstacle);
     }
 
@@ -150,6 +151,7 @@ impl<O: Observer> Simulation<'_, O> {
         let is_working = |server: &&ServerId| self.failure_to_answer(**server).is_none();
         let tries_alternatives = self.scenario.failover || self.assumptions.one_dispatcher;
         let tried = if tries_alternatives { &alternatives[..] } else { &[] };
+        // The servers that the call tried and that were able to answer calls.
         let working = hunt_group.iter().chain(tried).filter(is_working);
         let Some(&server) = working.clone().next() else {
             let obstacle = match failed {
@@ -164,10 +166,14 @@ impl<O: Observer> Simulation<'_, O> {
             |server: &&ServerId| self.sites[server.index()].lines.can_take_incoming_call();
         let obstacle = match working.clone().find(has_line) {
             Some(&server) => Obstacle::Channels(self.telephony.trunks().first_working(server)),
+            // Name the server only if it is the only one that works.
             None => Obstacle::Lines(working.clone().nth(1).is_none().then_some(server)),
         };
         let failed = failed.or_else(|| tried.iter().find_map(|&it| self.failure_to_answer(it)));
-        (obstacle, failed.or_else(|| working.clone().find_map(|&it| self.cause_of_shortage(it))))
+        (
+            obstacle,
+            failed.or_else(|| working.clone().find_map(|&it| self.part_causing_line_shortage(it))),
+        )
     }
 
     /// Returns the failed part that prevents `server` from answering any call.

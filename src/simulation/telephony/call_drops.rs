@@ -1,5 +1,5 @@
 //! Random drops of calls between servers and facsimiles, before the first page or during a page.
-//! The random numbers depend only on the job and the attempt, not on the server that calls.
+//! The random numbers depend only on the job and the attempt, not on which server handles the call.
 
 use super::calls::{Call, CallKind, CallStage};
 use crate::simulation::Simulation;
@@ -24,7 +24,8 @@ impl DropPoint {
 }
 
 impl Call {
-    /// Returns the time until the first page or an earlier drop, and whether the call drops then.
+    /// Returns the time until the first page starts or the call drops, whichever comes first, and
+    /// whether it is the drop. `pages` is the length of the document.
     pub(crate) fn negotiation_time(&self, pages: u32) -> (Span, bool) {
         let span = self.times.before_first_page();
         match self.drop_point {
@@ -33,16 +34,16 @@ impl Call {
             Some(DropPoint { page: Some(page), fraction })
                 if self.times.upfront_duration().is_some() =>
             {
-                let sent = f64::from(page - self.pages_confirmed) + fraction;
+                let pages_sent = f64::from(page - self.pages_confirmed) + fraction;
                 let remaining = f64::from(pages - self.pages_confirmed);
-                (DropPoint { page: None, fraction: sent / remaining }.offset_in(span), true)
+                (DropPoint { page: None, fraction: pages_sent / remaining }.offset_in(span), true)
             }
             _ => (span, false),
         }
     }
 
-    /// Returns the time until the next page, which takes `span`, is sent or the call drops, and
-    /// whether it drops.
+    /// Returns the time until the next page has been sent or the call drops, whichever comes first,
+    /// and whether it is the drop. The whole page takes `span`.
     pub(crate) fn page_time(&self, span: Span) -> (Span, bool) {
         match self.drop_point.filter(|point| point.page == Some(self.pages_confirmed)) {
             Some(point) => (point.offset_in(span), true),
@@ -88,13 +89,14 @@ impl<O: Observer> Simulation<'_, O> {
             return None;
         }
         let mut stream = self.faxes.job_streams().call_failure.at(u64::from(job.id.0), job.dials);
-        let [before_page, in_page, fraction] = std::array::from_fn(|_| stream.unit_open());
+        let [before_page_sample, in_page_sample, fraction] =
+            std::array::from_fn(|_| stream.unit_open());
         stream.fold_into(&mut self.digest);
-        if before_page < spec.fails_before_page {
+        if before_page_sample < spec.fails_before_page {
             return Some(DropPoint { page: None, fraction });
         }
         // The number of pages sent before one fails is geometrically distributed.
-        let pages_done = libm::log(in_page) / libm::log1p(-spec.fails_in_page);
+        let pages_done = libm::log(in_page_sample) / libm::log1p(-spec.fails_in_page);
         let remaining = job.page_count() - call.pages_confirmed;
         let page = Some(call.pages_confirmed + pages_done.min(f64::from(remaining)) as u32);
         (pages_done < f64::from(remaining)).then_some(DropPoint { page, fraction })

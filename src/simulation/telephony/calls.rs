@@ -30,13 +30,14 @@ pub(crate) struct Call {
     /// The job whose document or message the call carries, or `None` for a heartbeat.
     job: Option<JobRef>,
     pub(crate) times: CallTimes,
-    /// The encoding of the transmitted pages. The fax unit (63 in the patent) transcodes pages that
-    /// the call cannot carry as stored.
+    /// The encoding of the transmitted pages. The fax modem (reference numeral 63 in the patent)
+    /// transcodes pages that the call cannot carry as stored.
     pub(crate) encoding: Coding,
     /// The called server for an incoming call, otherwise the calling server.
     pub(crate) server: ServerId,
     line: u32,
-    /// The trunk channels that the call occupies at each server.
+    /// The trunk channels that the call occupies: first at `server`, then at the peer if the call
+    /// is between servers.
     pub(crate) channels: [Option<ChannelGrant>; 2],
     pub(crate) remote: RemoteEnd,
     pub(crate) dialled_at: Time,
@@ -45,7 +46,7 @@ pub(crate) struct Call {
     /// The point at which the call will drop at random, if it will.
     pub(crate) drop_point: Option<DropPoint>,
     pub(crate) pages_confirmed: u32,
-    /// The part of `pages_confirmed` that earlier calls transmitted.
+    /// How many of `pages_confirmed` earlier calls transmitted.
     pub(crate) pages_from_earlier_calls: u32,
     /// Whether the call carries a complete document that the recipient already has from an earlier
     /// call.
@@ -102,7 +103,7 @@ pub(crate) enum CallKind {
     Incoming,
     /// A server sends a document to a facsimile.
     Outgoing,
-    /// A server hands a document over to another.
+    /// A server transfers a document to a peer.
     Handover(Message),
     /// A server sends a control message to a peer.
     Control(Message),
@@ -110,9 +111,9 @@ pub(crate) enum CallKind {
     Heartbeat,
 }
 
-/// How long a caller waits for an answer before it gives up: T0 of T.30, 60 s. (T1, 35 s, is how
-/// long two machines that are connected try to identify each other.)
-const T0: Span = Span::from_secs(60);
+/// How long a caller waits for an answer before it gives up: timer T0 of T.30. This is not T1 (35
+/// s), which limits how long two connected machines try to identify each other.
+const ANSWER_TIMEOUT: Span = Span::from_secs(60);
 
 /// The far end of a call.
 #[derive(Clone, Copy, Debug)]
@@ -127,7 +128,7 @@ pub(crate) enum RemoteEnd {
     Server(ServerId, Option<u32>),
 }
 
-/// The state of a facsimile, or of a group of identical ones.
+/// The state of a facsimile (a remote fax machine), or of a group of identical ones.
 #[derive(Debug)]
 pub(crate) struct FacsimileState {
     pub(crate) idle_lines: u32,
@@ -185,6 +186,8 @@ pub(crate) enum CallStage {
 }
 
 impl<O: Observer> Simulation<'_, O> {
+    /// Starts a call on `line` of `server` and returns its ID. The lines must already have been
+    /// seized; this function seizes the trunk channels.
     pub(crate) fn start_call(
         &mut self,
         kind: CallKind,
@@ -194,8 +197,8 @@ impl<O: Observer> Simulation<'_, O> {
         remote: RemoteEnd,
     ) -> u32 {
         let setup_time = self.scenario.setup_time;
-        let (stage, span) = match remote {
-            RemoteEnd::Absent => (CallStage::Unanswered, setup_time + T0),
+        let (stage, first_stage_time) = match remote {
+            RemoteEnd::Absent => (CallStage::Unanswered, setup_time + ANSWER_TIMEOUT),
             RemoteEnd::Rejected(end) => (CallStage::Rejected(end), setup_time),
             RemoteEnd::Facsimile(_, false) | RemoteEnd::Server(_, None) => {
                 (CallStage::BusyTone, setup_time)
@@ -204,7 +207,7 @@ impl<O: Observer> Simulation<'_, O> {
             RemoteEnd::Facsimile(..)
                 if self.sites[server.index()].lines.is_ringing_unanswered(line) =>
             {
-                (CallStage::Unanswered, setup_time + T0)
+                (CallStage::Unanswered, setup_time + ANSWER_TIMEOUT)
             }
             _ => (CallStage::Connecting, setup_time),
         };
@@ -219,12 +222,15 @@ impl<O: Observer> Simulation<'_, O> {
             }
             _ => None,
         };
-        let span = holding_time.map_or(span, |total| span.min(total));
+        let first_stage_time =
+            holding_time.map_or(first_stage_time, |total| first_stage_time.min(total));
         let encoding = capabilities.coding;
         let encoding = job.map_or(encoding, |job| self.faxes.get(job).coding.min(encoding));
         let mut times = CallTimes::new(Capabilities { coding: encoding, ..capabilities });
         if let (Some(total), Some(job)) = (holding_time, job) {
-            times = times.with_fixed_duration(Span::from_nanos(total.as_nanos() - span.as_nanos()));
+            times = times.with_fixed_duration(Span::from_nanos(
+                total.as_nanos() - first_stage_time.as_nanos(),
+            ));
             // A sender that resumes needs to know which pages got through, so divide the time among
             // the pages.
             if kind == CallKind::Incoming && self.caller_can_resume(job) {
@@ -242,7 +248,7 @@ impl<O: Observer> Simulation<'_, O> {
             }
             _ => [self.seize_channels(server, ChannelUse::Outgoing, job), None],
         };
-        let call = self.telephony.calls.add(Call {
+        let call_id = self.telephony.calls.add(Call {
             kind,
             job: job.map(|job| self.faxes.reference(job)),
             times,
@@ -265,17 +271,17 @@ impl<O: Observer> Simulation<'_, O> {
             confirmation_timeout: None,
         });
         if let (CallKind::Incoming | CallKind::Outgoing, Some(job)) = (kind, job) {
-            self.faxes.get_mut(job).call = Some(call);
+            self.faxes.get_mut(job).call = Some(call_id);
             self.emit_dial(job, server, remote.dial_outcome());
-            self.attribute_dial(call);
+            self.attribute_dial(call_id);
             if times.upfront_duration().is_some() {
                 self.annotate(
                     job,
-                    AnnotationKind::TimedCall(self.fax_departure(&self.telephony[call])),
+                    AnnotationKind::TimedCall(self.fax_departure(&self.telephony[call_id])),
                 );
             }
         }
-        if let Some(participants) = self.telephony.calls[call].participants() {
+        if let Some(participants) = self.telephony.calls[call_id].participants() {
             self.emit_for_job(participants.job, TraceEvent::CallBegins(participants));
         }
         // Control messages, and the second copy of an accepted fax, do not delay the job.
@@ -289,15 +295,15 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(job) = job.filter(|&job| !is_off_critical_path(job)) {
             self.set_time_cause(job, Cause::Call);
         }
-        self.schedule_call_step(call, span);
-        call
+        self.schedule_call_step(call_id, first_stage_time);
+        call_id
     }
 
     /// Returns the holding time for the next call of job `id`, if the scenario specifies one,
     /// scaled to the fraction of pages still to be sent.
     fn remaining_holding_time(&mut self, id: JobId, pages_done: u32) -> Option<Span> {
         let job = self.faxes.get(id);
-        let (total, pages) = (job.call_time, u64::from(job.page_count()));
+        let (total, page_count) = (job.call_time, u64::from(job.page_count()));
         let total = if let Some(total) = total {
             total
         } else {
@@ -309,8 +315,8 @@ impl<O: Observer> Simulation<'_, O> {
             self.faxes.get_mut(id).call_time = Some(total);
             total
         };
-        let pages_left = u128::from(pages - u64::from(pages_done));
-        let nanos = u128::from(total.as_nanos()) * pages_left / u128::from(pages);
+        let pages_left = u128::from(page_count - u64::from(pages_done));
+        let nanos = u128::from(total.as_nanos()) * pages_left / u128::from(page_count);
         Some(Span::from_nanos(nanos as u64))
     }
 
@@ -332,17 +338,17 @@ impl<O: Observer> Simulation<'_, O> {
         self.telephony.calls.next_id()
     }
 
-    /// Samples the facsimile's response to attempt number `dial` of `job`.
+    /// Samples the facsimile's response to dial number `attempt` of `job`.
     pub(crate) fn sample_far_end_response(
         &mut self,
         job: JobId,
-        dial: u32,
+        attempt: u32,
         spec: &FacsimileSpec,
     ) -> FarEndResponse {
         if spec.busy + spec.no_answer == 0.0 {
             return FarEndResponse::Answer;
         }
-        let mut stream = self.faxes.job_streams().far_end_busy.at(u64::from(job.0), dial);
+        let mut stream = self.faxes.job_streams().far_end_busy.at(u64::from(job.0), attempt);
         let sample = stream.unit_open();
         stream.fold_into(&mut self.digest);
         if sample < spec.busy {
@@ -426,7 +432,7 @@ impl<O: Observer> Simulation<'_, O> {
             let with_facsimile = matches!(call.kind, CallKind::Incoming | CallKind::Outgoing);
             with_facsimile && call.server == server && call.try_job() == Some(job)
         };
-        if let Some(&call) = self.telephony.calls.server_ids_where(server, is_target).first() {
+        if let Some(&call) = self.telephony.calls.ids_of_server_where(server, is_target).first() {
             self.attribute_drop(call);
             self.drop_call(call, CallEnd::Broken);
         }
@@ -435,16 +441,16 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Drops every call in which `server` takes part.
     pub(crate) fn drop_all_calls(&mut self, server: ServerId, end: CallEnd) {
-        for call in self.telephony.calls.server_ids_where(server, |_| true) {
+        for call in self.telephony.calls.ids_of_server_where(server, |_| true) {
             self.drop_call(call, end);
         }
         self.cancel_all_postponed_dials(server, end);
         self.dispatch_event(server, station::Event::AllCallsDropped(end));
     }
 
-    /// Drops a call. The fax still counts as complete if every page was confirmed: for the receiver
-    /// as soon as it confirms the last page, for the sender only once that confirmation has
-    /// arrived.
+    /// Drops a call. The fax still counts as complete if every page was confirmed. For an incoming
+    /// call, that is as soon as the server confirms the last page. For other calls, it is only once
+    /// that confirmation has reached the sender.
     pub(crate) fn drop_call(&mut self, call_id: u32, end: CallEnd) {
         let Some(call) = self.telephony.calls.get(call_id) else { return };
         let is_complete = match call.stage {
@@ -518,14 +524,17 @@ impl<O: Observer> Simulation<'_, O> {
         self.emit_if_counted(job.counted, TraceEvent::CallOver(record));
     }
 
-    /// Detaches `job` from the call `call_id`, unless another call already carries it.
+    /// Clears the current call of `job` if it is still `call_id`. A newer call may have replaced
+    /// it.
     pub(crate) fn detach_call(&mut self, call_id: u32, job: JobId) {
-        let call = &mut self.faxes.get_mut(job).call;
-        if *call == Some(call_id) {
-            *call = None;
+        let current_call = &mut self.faxes.get_mut(job).call;
+        if *current_call == Some(call_id) {
+            *current_call = None;
         }
     }
 
+    /// Notifies the server of the end of an incoming call. If the call failed, the caller redials
+    /// or gives up.
     pub(crate) fn on_incoming_call_ended(&mut self, call_id: u32, call: &Call, end: CallEnd) {
         let (server, job) = (call.server, call.job());
         self.detach_call(call_id, job);
@@ -547,7 +556,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     fn release_line(&mut self, server: ServerId, line: u32, call: u32) {
         let site = &self.sites[server.index()];
-        // A line that failed during its call does not become idle.
+        // A line that failed during its call, or gets stuck as the call ends, does not become idle.
         if site.lines.line(line) != LineState::Busy(call) || self.try_stick_line(server, line, call)
         {
             return;
@@ -557,7 +566,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.wake_destination_queue(server);
     }
 
-    /// Offers an idle line of `server` to a destination queue that is waiting for one.
+    /// Offers an idle line of `server` to a destination queue (the faxes queued for one number)
+    /// that is waiting for a line.
     pub(crate) fn wake_destination_queue(&mut self, server: ServerId) {
         if let Some(to) = self.controlling_site(server).station.destinations.first_awaiting_line() {
             self.follow_ups.push_back(FollowUp::DestinationFree(server, to));

@@ -45,7 +45,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Returns the outcome of an incoming call that no server answered.
+    /// Returns the outcome of an incoming call that no server answered. Among the servers that the
+    /// call tried, this is the outcome that came closest to an answer.
     pub(crate) fn unanswered_dial_outcome(&self, id: JobId) -> DialOutcome {
         let job = self.faxes.get(id);
         let hunt_group = &self.scenario.dialled_number(job.flow, job.terminal, job.dials).servers;

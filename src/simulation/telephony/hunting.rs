@@ -8,8 +8,9 @@ use crate::simulation::observer::Observer;
 
 impl<O: Observer> Simulation<'_, O> {
     /// Returns the server that `terminal` currently uses. If clients fail over, this is the first
-    /// in its list that accepts jobs; an ideal pool considers all servers. Defaults to the
-    /// terminal's home server.
+    /// in its list that accepts jobs. An ideal pool, where one dispatcher controls all servers,
+    /// also considers the servers outside that list. Defaults to the terminal's home server, the
+    /// first in its list.
     pub(crate) fn server_for_terminal(&self, terminal: TerminalId) -> ServerId {
         let servers = &self.scenario.terminals[terminal.index()].servers;
         let accepts_jobs = |server: &&ServerId| self.sites[server.index()].accepts_jobs();
@@ -56,8 +57,8 @@ impl<O: Observer> Simulation<'_, O> {
         peers
     }
 
-    /// Marks job `id` as stranded if it waits at its client for a `server` that accepts no jobs
-    /// while a peer does.
+    /// Marks job `id` as stranded if it is waiting at its client for `server`, which accepts no
+    /// jobs, although a peer would accept it.
     pub(crate) fn mark_if_stranded(&mut self, server: ServerId, id: JobId) {
         let is_stranded = !self.sites[server.index()].accepts_jobs()
             && self.submission_server(id) == server
@@ -74,9 +75,10 @@ impl<O: Observer> Simulation<'_, O> {
         preferred.iter().copied().chain(others.filter(|server| !preferred.contains(server)))
     }
 
-    /// Returns the server from which a terminal fetches the image of job `id`: the one that last
-    /// notified it, while that server is up. If clients do not track jobs, it is the server that
-    /// answered the call.
+    /// Returns the server from which a terminal fetches the image of job `id`. If clients do not
+    /// track jobs, it is the server that answered the call or received the submission. Otherwise it
+    /// is the server that last notified the terminal, provided that it is up and there is no shared
+    /// queue. Failing that, it is the server that the terminal currently uses.
     pub(crate) fn retrieval_server(&self, id: JobId) -> ServerId {
         let job = self.faxes.get(id);
         match job.notified_by {
@@ -98,26 +100,27 @@ impl<O: Observer> Simulation<'_, O> {
     /// Successive dials use successive numbers: the terminal's own, then the others listed for the
     /// traffic flow.
     pub(crate) fn hunt(&mut self, id: JobId, call_id: u32) -> Result<(ServerId, u32), ServerId> {
-        let mut without_channel = None;
-        let found = self.hunt_for_line(id, call_id, &mut without_channel);
-        if let (Err(_), Some(server)) = (found, without_channel) {
+        let mut server_without_channel = None;
+        let found = self.hunt_for_line(id, call_id, &mut server_without_channel);
+        if let (Err(_), Some(server)) = (found, server_without_channel) {
             self.record_blocked_call(server, id, false);
         }
         found
     }
 
-    /// Implements [`Self::hunt`]. Sets `without_channel` to the last server that had a line but no
-    /// trunk channel.
+    /// Implements [`Self::hunt`]. Sets `server_without_channel` to the last server that had a line
+    /// but no trunk channel.
     fn hunt_for_line(
         &mut self,
         id: JobId,
         call_id: u32,
-        without_channel: &mut Option<ServerId>,
+        server_without_channel: &mut Option<ServerId>,
     ) -> Result<(ServerId, u32), ServerId> {
         let job = self.faxes.get(id);
-        let number = self.scenario.dialled_number(job.flow, job.terminal, job.dials);
-        for &server in &number.servers {
-            if let Some(line) = self.try_seize_incoming_line(server, (id, call_id), without_channel)
+        let dialled_number = self.scenario.dialled_number(job.flow, job.terminal, job.dials);
+        for &server in &dialled_number.servers {
+            if let Some(line) =
+                self.try_seize_incoming_line(server, (id, call_id), server_without_channel)
             {
                 self.faxes.get_mut(id).home = server;
                 return Ok((server, line));
@@ -126,15 +129,15 @@ impl<O: Observer> Simulation<'_, O> {
         if self.assumptions.one_dispatcher {
             for server in (0..self.sites.len()).map(ServerId::from) {
                 if let Some(line) =
-                    self.try_seize_incoming_line(server, (id, call_id), without_channel)
+                    self.try_seize_incoming_line(server, (id, call_id), server_without_channel)
                 {
                     self.faxes.get_mut(id).home = server;
                     return Ok((server, line));
                 }
             }
         }
-        let first = number.servers[0];
-        if number.servers.iter().any(|&server| self.can_be_called(server)) {
+        let first = dialled_number.servers[0];
+        if dialled_number.servers.iter().any(|&server| self.can_be_called(server)) {
             return Err(first);
         }
         let mut peers = self.failover_peers(first, id);
@@ -144,7 +147,8 @@ impl<O: Observer> Simulation<'_, O> {
             return Err(first);
         }
         for server in peers {
-            if let Some(line) = self.try_seize_incoming_line(server, (id, call_id), without_channel)
+            if let Some(line) =
+                self.try_seize_incoming_line(server, (id, call_id), server_without_channel)
             {
                 self.faxes.get_mut(id).home = server;
                 return Ok((server, line));
@@ -164,7 +168,7 @@ impl<O: Observer> Simulation<'_, O> {
         &mut self,
         server: ServerId,
         (id, call_id): (JobId, u32),
-        without_channel: &mut Option<ServerId>,
+        server_without_channel: &mut Option<ServerId>,
     ) -> Option<u32> {
         let site = &self.sites[server.index()];
         if !site.accepts_jobs() || !site.can_call() || !site.lines.can_take_incoming_call() {
@@ -175,7 +179,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.sites[server.index()].lines.seize_incoming(self.now, call_id)
             }
             TrunkRoute::Full | TrunkRoute::Rejected(_) => {
-                *without_channel = Some(server);
+                *server_without_channel = Some(server);
                 None
             }
         }

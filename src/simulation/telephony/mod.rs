@@ -1,7 +1,8 @@
-//! The telephone network: trunks and their channels, calls, and the facsimiles at the far end.
+//! The telephone network: trunks and their channels, calls, and the facsimiles (remote fax
+//! machines) at the far end.
 //!
-//! `calls` holds the call state machine, and `send_path` the handlers for its normal stages.
-//! `hunting` selects the server that answers, `trunks` the trunk that carries a call, and
+//! `calls` holds the call state machine, and `simulation::send_path` the handlers for its normal
+//! stages. `hunting` selects the server that answers, `trunks` the trunk that carries a call, and
 //! `call_drops` the point at which a call drops at random.
 
 mod call_causes;

@@ -1,4 +1,5 @@
-//! Daily schedules: the send windows of faxes, and the operating hours of facsimiles.
+//! Daily schedules: the send windows of faxes (the hours in which they may be sent), and the
+//! operating hours of facsimiles.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +17,8 @@ use crate::units::Time;
 /// Dials postponed until their send window opens. Two servers may each have one for the same job.
 #[derive(Debug, Default)]
 pub(crate) struct PostponedDials {
-    /// Ordered by the opening time of the window, then by priority.
+    /// Keyed, and so ordered, by the opening time of the window, the priority, the job and the
+    /// server.
     queue: BTreeMap<(Time, u8, JobId, ServerId), JobRef>,
     /// The opening time for each job and server.
     opens_at: BTreeMap<(JobId, ServerId), Time>,
@@ -29,7 +31,7 @@ impl PostponedDials {
 }
 
 /// Returns when the send window of `job` next opens, or `None` if it may be sent now.
-pub(crate) fn next_window(scenario: &Scenario, job: &Job, now: Time) -> Option<Time> {
+pub(crate) fn next_window_opening(scenario: &Scenario, job: &Job, now: Time) -> Option<Time> {
     let next = scenario.traffic[job.flow as usize].hours.as_ref()?.next(scenario.start, now);
     (next > now).then_some(next)
 }
@@ -39,13 +41,14 @@ impl<O: Observer> Simulation<'_, O> {
     /// postponed dial occupies no line.
     pub(crate) fn postpone_if_outside_window(&mut self, server: ServerId, id: JobId) -> bool {
         let job = self.faxes.get(id);
-        let Some(at) = next_window(self.scenario, job, self.now) else { return false };
+        let Some(at) = next_window_opening(self.scenario, job, self.now) else { return false };
         let postponed = &mut self.telephony.postponed;
+        // One event serves all dials with the same opening time.
         let first = postponed.queue.range((at, 0, JobId(0), ServerId(0))..).next();
         if first.is_none_or(|(key, _)| key.0 != at) {
             self.queue.push(at, SimEvent::SendWindowOpens);
         }
-        postponed.queue.insert((at, job.handling.priority, id, server), self.faxes.reference(id));
+        postponed.queue.insert((at, job.options.priority, id, server), self.faxes.reference(id));
         postponed.opens_at.insert((id, server), at);
         self.set_time_cause_at(server, id, Cause::Later);
         self.dispatch_event(server, station::Event::Postponed(id));
@@ -69,7 +72,7 @@ impl<O: Observer> Simulation<'_, O> {
         let Some(at) = self.telephony.postponed.opens_at.remove(&(id, server)) else {
             return false;
         };
-        let priority = self.faxes.get(id).handling.priority;
+        let priority = self.faxes.get(id).options.priority;
         self.telephony.postponed.queue.remove(&(at, priority, id, server));
         true
     }
@@ -95,7 +98,9 @@ impl<O: Observer> Simulation<'_, O> {
         keys.filter(|key| key.3 == server).map(|key| key.2).collect()
     }
 
-    /// Returns or cancels all postponed dials of a server that can no longer call.
+    /// Removes all postponed dials of a server that can no longer call. They go back to its
+    /// protocol node if the protocol takes dials back, and otherwise end like calls with result
+    /// `end`.
     pub(crate) fn cancel_all_postponed_dials(&mut self, server: ServerId, end: CallEnd) {
         self.return_postponed_dials(server);
         for id in self.postponed_jobs(server) {
@@ -103,7 +108,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Returns the postponed dials of `server` to its node, if the protocol takes dials back.
+    /// Hands the postponed dials of `server` back to its protocol node as calls that were never
+    /// made, if the protocol supports that.
     pub(crate) fn return_postponed_dials(&mut self, server: ServerId) {
         if self.assumptions.takes_back_dials {
             for id in self.postponed_jobs(server) {

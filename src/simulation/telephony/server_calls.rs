@@ -1,4 +1,5 @@
-//! Calls between servers while the LAN is congested, for control messages and handovers.
+//! Calls between servers while the LAN is congested, for control messages and handovers (document
+//! transfers).
 
 use super::calls::{CallKind, RemoteEnd};
 use crate::ids::{JobId, ServerId};
@@ -9,8 +10,10 @@ use crate::simulation::observer::Observer;
 use crate::station::Event;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Seizes a line at each server and returns both ends of the call. Both servers must be able to
-    /// call and have a spare line; `to` may instead have a line reserved for `document`.
+    /// Seizes a line at each server and returns both ends of the call: the calling server with its
+    /// line, and the far end. Both servers must be able to call, and each needs a trunk channel and
+    /// an idle, unreserved line. `to` may instead use a line that it has reserved for the job
+    /// `document`.
     fn seize_lines_at_both_ends(
         &mut self,
         from: ServerId,
@@ -25,14 +28,15 @@ impl<O: Observer> Simulation<'_, O> {
             return None;
         }
         let reservations = &self.sites[to.index()].station.volatile.promises;
-        let reserved_for = document.filter(|&job| reservations.get(from, job).to_be_called);
+        let reserved_job = document.filter(|&job| reservations.get(from, job).to_be_called);
         let far_lines = &self.sites[to.index()].lines;
-        let far_idle = if reserved_for.is_some() { far_lines.idle() } else { far_lines.spare() };
-        if far_idle == 0 {
+        let far_available =
+            if reserved_job.is_some() { far_lines.idle() } else { far_lines.spare() };
+        if far_available == 0 {
             return None;
         }
         let line = self.sites[from.index()].lines.seize(now, call_id)?;
-        if let Some(job) = reserved_for {
+        if let Some(job) = reserved_job {
             self.dispatch_event(to, Event::PeerCallAnswered(from, job));
         }
         let far_line = self.sites[to.index()].lines.seize_lowest(now, call_id);

@@ -1,5 +1,8 @@
-//! Trunks: groups of PSTN channels shared by servers. Every call, incoming or outgoing, needs a
-//! trunk channel as well as a server line.
+//! Trunks: groups of PSTN channels shared by servers. If a server uses trunks, each of its calls,
+//! incoming or outgoing, needs a trunk channel as well as a server line.
+//!
+//! A server "tracks channels" if it knows when its trunks are full and then waits. Otherwise it
+//! dials regardless, and the network rejects the call.
 
 use smallvec::SmallVec;
 
@@ -63,11 +66,13 @@ pub(crate) struct TrunkTable {
 #[derive(Debug)]
 struct Trunk {
     channels: u32,
-    /// The number of channels reserved for incoming and for outgoing calls.
+    /// The number of channels reserved for incoming calls (index 0) and for outgoing calls (index
+    /// 1).
     reserved: [u32; 2],
     when_full: WhenFull,
     servers: Vec<ServerId>,
-    /// The round-robin position in `servers`, for nodes that do not reveal their next queued job.
+    /// The round-robin position in `servers`. It decides who gets an idle channel among servers
+    /// whose protocol cannot say which fax it would send next.
     next_server: usize,
     /// Channels in use, indexed by [`ChannelUse`].
     used: [u32; 3],
@@ -76,7 +81,7 @@ struct Trunk {
     busy: TimeWeighted,
     /// 1 while all channels are busy.
     all_busy: TimeWeighted,
-    /// The number of calls that found no idle channel.
+    /// The number of servers' calls that found no idle channel. Background calls are not counted.
     blocked: u64,
 }
 
@@ -97,7 +102,7 @@ pub(crate) struct TrunkMetrics {
     pub(crate) peak: u64,
     /// Nanoseconds during which all channels were busy.
     pub(crate) all_busy: u128,
-    /// The number of calls that found no idle channel.
+    /// The number of servers' calls that found no idle channel. Background calls are not counted.
     pub(crate) blocked: u64,
 }
 
@@ -118,7 +123,7 @@ impl Trunk {
 
     /// Whether the trunk is up and its servers wait for an idle channel instead of dialling
     /// blindly.
-    fn is_tracked(&self) -> bool {
+    fn makes_servers_wait(&self) -> bool {
         self.is_up && self.when_full == WhenFull::Wait
     }
 
@@ -174,12 +179,12 @@ impl TrunkTable {
 
     /// Whether `server` refrains from dialling when its trunks have no idle channel.
     fn tracks_channels(&self, server: ServerId) -> bool {
-        self.trunks_of(server).any(Trunk::is_tracked) || self.cut_off.contains(&server)
+        self.trunks_of(server).any(Trunk::makes_servers_wait) || self.cut_off.contains(&server)
     }
 
     /// Returns the number of channels available for calls from `server`, or `u32::MAX` if it does
     /// not track channels.
-    fn spare_channels(&self, server: ServerId) -> u32 {
+    fn idle_channels(&self, server: ServerId) -> u32 {
         if self.tracks_channels(server) {
             self.trunks_of(server).map(|trunk| trunk.idle(ChannelUse::Outgoing)).sum()
         } else {
@@ -231,11 +236,13 @@ impl TrunkTable {
 
     /// Whether both ends of a call from `from` to `to` can get a channel.
     fn has_channels_between(&self, from: ServerId, to: ServerId) -> bool {
-        let first = self.route(from, ChannelUse::Outgoing, 1);
-        let second = self.route(to, ChannelUse::Incoming, 1);
-        match (first, second) {
-            (TrunkRoute::Via(first), TrunkRoute::Via(second)) if first.trunk == second.trunk => {
-                let idle = |usage| self.trunks[first.trunk.index()].idle(usage);
+        let calling = self.route(from, ChannelUse::Outgoing, 1);
+        let called = self.route(to, ChannelUse::Incoming, 1);
+        match (calling, called) {
+            (TrunkRoute::Via(calling), TrunkRoute::Via(called))
+                if calling.trunk == called.trunk =>
+            {
+                let idle = |usage| self.trunks[calling.trunk.index()].idle(usage);
                 idle(ChannelUse::Outgoing).min(idle(ChannelUse::Incoming)) > 1
             }
             (
@@ -255,10 +262,10 @@ impl TrunkTable {
     fn release(&mut self, now: Time, ChannelGrant { trunk, usage, count }: ChannelGrant) -> bool {
         let max_per_call = self.max_channels_per_call;
         let trunk = &mut self.trunks[trunk.index()];
-        let was_short =
+        let may_have_waiters =
             trunk.when_full == WhenFull::Wait && trunk.idle(ChannelUse::Outgoing) < max_per_call;
         trunk.set_used(now, usage, trunk.used[usage as usize] - count);
-        was_short
+        may_have_waiters
     }
 
     /// Returns the metrics of each trunk up to `now`.
@@ -285,7 +292,7 @@ impl super::Telephony {
     /// Returns the number of channels available for calls from `server`, or `u32::MAX` if it does
     /// not track channels.
     pub(crate) fn idle_channels(&self, server: ServerId) -> u32 {
-        self.trunks.spare_channels(server)
+        self.trunks.idle_channels(server)
     }
 
     /// Whether `server` knows that its trunks are too full for a call that needs `channels`
@@ -296,10 +303,10 @@ impl super::Telephony {
 }
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Returns how many more calls `server` believes it can make. Each needs a line, and a channel
-    /// if the server tracks channels.
+    /// Returns how many more calls `server` believes it can make. Each needs an idle line that is
+    /// not reserved, and a channel if the server tracks channels.
     pub(crate) fn spare_lines(&self, server: ServerId) -> u32 {
-        self.sites[server.index()].lines.spare().min(self.telephony.trunks.spare_channels(server))
+        self.sites[server.index()].lines.spare().min(self.telephony.trunks.idle_channels(server))
     }
 
     /// Whether both ends of a call from `from` to `to` can get a channel.
@@ -339,7 +346,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Records that no trunk of `server` could carry a call for `job`. `waits` is true if the job
     /// waits for a channel instead of failing.
     pub(crate) fn record_blocked_call(&mut self, server: ServerId, job: JobId, waits: bool) {
-        // Charge the last trunk that the call would have tried.
+        // Count the call against the last trunk that it would have tried.
         let Some(&trunk) = self.telephony.trunks.by_server[server.index()].last() else { return };
         let last_trunk = &mut self.telephony.trunks.trunks[trunk.index()];
         last_trunk.blocked += 1;
@@ -360,23 +367,23 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Releases the channels of a finished call, and wakes any faxes that may be waiting for them.
-    pub(crate) fn release_channels(&mut self, grant: [Option<ChannelGrant>; 2]) {
-        for grant in grant.into_iter().flatten() {
+    pub(crate) fn release_channels(&mut self, grants: [Option<ChannelGrant>; 2]) {
+        for grant in grants.into_iter().flatten() {
             if self.telephony.trunks.release(self.now, grant) {
                 self.follow_ups.push_back(FollowUp::ChannelIdle(grant.trunk));
             }
         }
     }
 
-    /// Offers an idle line to the node of `server`, unless the server cannot call or has no spare
-    /// line.
+    /// Offers an idle line to the protocol node of `server`, unless the server cannot call or
+    /// [`Self::spare_lines`] is zero.
     pub(crate) fn offer_idle_line(&mut self, server: ServerId) {
         if !self.sites[server.index()].can_call() || self.spare_lines(server) == 0 {
             return;
         }
         let is_shared = |trunk: &&TrunkId| {
             let trunk = &self.telephony.trunks.trunks[trunk.index()];
-            trunk.servers.len() > 1 && trunk.is_tracked()
+            trunk.servers.len() > 1 && trunk.makes_servers_wait()
         };
         let trunks = self.telephony.trunks.by_server.get(server.index());
         let shared = trunks.and_then(|trunks| trunks.iter().find(is_shared)).copied();
@@ -391,13 +398,14 @@ impl<O: Observer> Simulation<'_, O> {
     /// Assigns the idle channels of trunk `id` to the faxes waiting at any of its servers, by
     /// priority and then in arrival order.
     pub(crate) fn assign_idle_channels(&mut self, id: TrunkId) {
-        let mut exhausted: SmallVec<[ServerId; 8]> = SmallVec::new();
+        // The servers whose queue did not shrink when they were offered a line.
+        let mut declined: SmallVec<[ServerId; 8]> = SmallVec::new();
         while self.telephony.trunks.trunks[id.index()].idle(ChannelUse::Outgoing) > 0 {
-            let Some(server) = self.next_server_for_channel(id, &exhausted) else { break };
+            let Some(server) = self.next_server_for_channel(id, &declined) else { break };
             let waiting_before = self.node(server).waiting_for_line();
             self.step_node(server, Input::Usable(Part::Line));
             if self.node(server).waiting_for_line() >= waiting_before {
-                exhausted.push(server);
+                declined.push(server);
             }
         }
         for index in 0..self.telephony.trunks.trunks[id.index()].servers.len() {
@@ -406,15 +414,15 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns the server whose fax gets the next channel of trunk `id`. Skips servers in
-    /// `exhausted` and those without an idle line.
-    fn next_server_for_channel(&mut self, id: TrunkId, exhausted: &[ServerId]) -> Option<ServerId> {
+    /// `declined` and those without an idle line.
+    fn next_server_for_channel(&mut self, id: TrunkId, declined: &[ServerId]) -> Option<ServerId> {
         let trunk = &self.telephony.trunks.trunks[id.index()];
         let is_candidate = |&(_, &server): &(usize, &ServerId)| {
             let site = &self.sites[server.index()];
             site.can_call()
                 && site.lines.spare() > 0
                 && self.node(server).waiting_for_line() != Some(0)
-                && !exhausted.contains(&server)
+                && !declined.contains(&server)
         };
         let rank = |&(index, &server): &(usize, &ServerId)| {
             let round_robin_offset =
@@ -429,8 +437,9 @@ impl<O: Observer> Simulation<'_, O> {
         Some(server)
     }
 
-    /// Returns the priority and ID of the job that would get the next line of `server`. If the node
-    /// does not reveal this, offers a line to a clone of the node to find out.
+    /// Returns the priority and ID of the job that would get the next line of `server`. If the
+    /// protocol cannot report this but dials by priority, offers a line to a clone of the node to
+    /// find out.
     fn next_job_for_line(&self, server: ServerId) -> Option<(u8, JobId)> {
         let node = self.node(server);
         node.next_for_line().or_else(|| {
@@ -438,7 +447,7 @@ impl<O: Observer> Simulation<'_, O> {
             let mut outputs = Vec::new();
             copy.step(Input::Usable(Part::Line), &mut outputs);
             let job = outputs.iter().find_map(Output::job)?;
-            Some((self.faxes.get(job).handling.priority, job))
+            Some((self.faxes.get(job).options.priority, job))
         })
     }
 
@@ -449,21 +458,22 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Recomputes which servers depend on a peer's trunk. Those that no longer do can dial again.
+    /// Recomputes `cut_off`: the servers whose trunks are all down while a peer can still call.
+    /// Servers that leave that list can dial again.
     fn update_cut_off_servers(&mut self) {
         let trunks = &self.telephony.trunks;
         let servers = || (0..self.scenario.servers.len()).map(ServerId::from);
-        let can_call = |server| trunks.first_if_all_down(server).is_none();
+        let has_trunk_access = |server| trunks.first_if_all_down(server).is_none();
         let has_peer_that_can_call = |server| {
             if self.assumptions.has_queue || self.assumptions.one_dispatcher {
-                servers().any(can_call)
+                servers().any(has_trunk_access)
             } else {
                 self.assumptions.knows_peers
-                    && self.peers.peers_of(server).into_iter().any(can_call)
+                    && self.peers.peers_of(server).into_iter().any(has_trunk_access)
             }
         };
         let cut_off = servers()
-            .filter(|&server| !can_call(server) && has_peer_that_can_call(server))
+            .filter(|&server| !has_trunk_access(server) && has_peer_that_can_call(server))
             .collect();
         for server in std::mem::replace(&mut self.telephony.trunks.cut_off, cut_off) {
             self.offer_all_idle_lines(server);
@@ -515,11 +525,13 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let mean = self.scenario.trunks[id.index()].other_call_time.as_secs_f64();
         let background = trunk.background.as_mut().expect("the trunk has background traffic");
-        let span = Distribution::Exponential { mean }.sample(&mut background.stream);
+        let holding_secs = Distribution::Exponential { mean }.sample(&mut background.stream);
         let grant = ChannelGrant { trunk: id, usage: ChannelUse::Background, count: 1 };
         self.telephony.trunks.seize(self.now, grant);
-        self.queue
-            .push(self.now + Span::from_secs_f64(span), SimEvent::BackgroundCallEnd { trunk: id });
+        self.queue.push(
+            self.now + Span::from_secs_f64(holding_secs),
+            SimEvent::BackgroundCallEnd { trunk: id },
+        );
     }
 
     pub(crate) fn on_background_call_end(&mut self, id: TrunkId) {

@@ -1,4 +1,5 @@
-//! Tests that splitting a run into batches preserves its totals.
+//! Tests that splitting a run into batches preserves its totals, and tests the bridge utilisation
+//! metric.
 
 use super::super::{run, run_in_batches};
 use super::scenario_options::{OUTGOING, office_scenario};
@@ -18,7 +19,7 @@ fn batches_add_up_to_the_run() {
     let batches = run_in_batches(&scenario, BATCHES, &mut |_| true).unwrap();
     assert_eq!(batches.len(), BATCHES as usize);
     let sum = |metric: &dyn Fn(&Record) -> f64| batches.iter().map(metric).sum::<f64>();
-    let counts: [&dyn Fn(&Record) -> f64; 6] = [
+    let totals: [&dyn Fn(&Record) -> f64; 6] = [
         &|run| run.outgoing.offered as f64,
         &|run| run.outgoing.delivered as f64,
         &|run| run.delivery_time.all.count as f64,
@@ -26,8 +27,8 @@ fn batches_add_up_to_the_run() {
         &|run| run.messages_lan as f64,
         &|run| run.events as f64,
     ];
-    for count in counts {
-        assert_near(sum(count), count(&full_run));
+    for total in totals {
+        assert_near(sum(total), total(&full_run));
     }
     // All batches have the same length, so a time average is the mean of the batch averages.
     let means: [&dyn Fn(&Record) -> f64; 3] =
@@ -43,7 +44,8 @@ fn batches_add_up_to_the_run() {
     assert!(batches.windows(2).all(|pair| pair[0] != pair[1]));
 }
 
-/// All traffic on the terminal's LAN crosses the bridge.
+/// The terminal is moved to the second LAN, away from its server, so all traffic on that LAN
+/// crosses the bridge.
 #[test]
 fn bridge_utilisation_is_relative_to_the_bridge_rate() {
     let utilisations = |overrides: &[&str]| {

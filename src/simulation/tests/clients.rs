@@ -1,4 +1,8 @@
-//! Tests of terminals: they keep a document until it is accepted, and ignore repeated results.
+//! Tests of terminals (client PCs): they keep a document until it is accepted, ignore repeated
+//! results, and acknowledge notifications.
+//!
+//! `OUTGOING_JOB` is an outgoing job and `INCOMING_JOB` an incoming one. `S14` and `S15` are
+//! servers. `Input::Told` tells a server that the terminal has acknowledged its message.
 
 use super::*;
 use crate::protocol::CallResult;
@@ -8,10 +12,10 @@ fn document_is_accepted_only_on_the_accept_output() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    assert_eq!(script.holders(SENT), [S14]);
-    assert!(!script.sim.faxes.get(SENT).accepted);
-    script.execute(S14, Output::Accept(SENT));
-    assert!(script.sim.faxes.get(SENT).accepted);
+    assert_eq!(script.holders(OUTGOING_JOB), [S14]);
+    assert!(!script.sim.faxes.get(OUTGOING_JOB).accepted);
+    script.execute(S14, Output::Accept(OUTGOING_JOB));
+    assert!(script.sim.faxes.get(OUTGOING_JOB).accepted);
     script.inputs.clear();
     script.fail(scenario::Part::Server(S14));
     script.repair(scenario::Part::Server(S14));
@@ -28,19 +32,19 @@ fn unaccepted_document_is_resubmitted_after_a_crash() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    let octets = script.stored_octets(S14, SENT);
+    let octets = script.stored_octets(S14, OUTGOING_JOB);
     script.inputs.clear();
     script.fail(scenario::Part::Server(S14));
     script.run_until(30);
     script.repair(scenario::Part::Server(S14));
-    script.execute(S14, Output::Discard(SENT));
-    assert_eq!(script.stored_octets(S14, SENT), 0);
+    script.execute(S14, Output::Discard(OUTGOING_JOB));
+    assert_eq!(script.stored_octets(S14, OUTGOING_JOB), 0);
     script.run_until(60);
     let is_resubmission = |(to, input): &(ServerId, Input)| {
         *to == S14 && matches!(input, Input::Received { from: Node::Terminal(_), .. })
     };
     assert_eq!(script.take_inputs().iter().filter(|input| is_resubmission(input)).count(), 1);
-    assert_eq!(script.stored_octets(S14, SENT), octets);
+    assert_eq!(script.stored_octets(S14, OUTGOING_JOB), octets);
 }
 
 #[test]
@@ -50,10 +54,10 @@ fn unaccepted_document_is_resubmitted_after_a_disk_failure() {
     script.run_until(20);
     script.fail(scenario::Part::Storage(S14));
     script.run_until(30);
-    assert_eq!(script.stored_octets(S14, SENT), 0);
+    assert_eq!(script.stored_octets(S14, OUTGOING_JOB), 0);
     script.repair(scenario::Part::Storage(S14));
     script.run_until(60);
-    assert_eq!(script.holders(SENT), [S14]);
+    assert_eq!(script.holders(OUTGOING_JOB), [S14]);
 }
 
 #[test]
@@ -65,17 +69,18 @@ fn unaccepted_document_is_not_lost_with_its_server() {
     script.sim.sites[0].is_permanently_down = true;
     script.sim.unpin_journal_jobs(S14);
     script.sim.settle_lost_jobs();
-    assert_eq!(script.sim.faxes.get(SENT).outcome, None);
+    assert_eq!(script.sim.faxes.get(OUTGOING_JOB).outcome, None);
 }
 
-fn send_result(result: CallResult) -> Output {
-    let message = Message::Result { job: SENT, round: 0, result };
+/// Returns the output with which a server reports `result` for job `OUTGOING_JOB` to the terminal.
+fn report_result(result: CallResult) -> Output {
+    let message = Message::Result { job: OUTGOING_JOB, round: 0, result };
     Output::Send { to: Node::Terminal(PC), message, way: Medium::Lan }
 }
 
 fn duplicate_count(script: &ScriptedRun) -> usize {
     let events = script.sim.observer.0.iter();
-    events.filter(|event| **event == TraceEvent::Doubled(SENT)).count()
+    events.filter(|event| **event == TraceEvent::Doubled(OUTGOING_JOB)).count()
 }
 
 #[test]
@@ -83,17 +88,17 @@ fn repeated_result_counts_once() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.execute(S14, Output::Accept(SENT));
+    script.execute(S14, Output::Accept(OUTGOING_JOB));
     script.inputs.clear();
     for at in [30, 40] {
-        script.execute(S14, send_result(CallResult::Sent));
+        script.execute(S14, report_result(CallResult::Sent));
         script.run_until(at);
-        assert_eq!(script.take_inputs(), [(S14, Input::Told(SENT))]);
+        assert_eq!(script.take_inputs(), [(S14, Input::Told(OUTGOING_JOB))]);
     }
-    script.execute(S15, send_result(CallResult::Sent));
+    script.execute(S15, report_result(CallResult::Sent));
     script.run_until(50);
     assert_eq!(duplicate_count(&script), 0, "the same result from another server is ignored");
-    script.execute(S14, send_result(CallResult::Busy));
+    script.execute(S14, report_result(CallResult::Busy));
     script.run_until(60);
     assert_eq!(duplicate_count(&script), 1, "a different result counts as a duplicate");
 }
@@ -103,13 +108,13 @@ fn unknown_result_is_counted() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.execute(S14, Output::Accept(SENT));
-    script.execute(S14, Output::InDoubt(SENT));
-    script.execute(S14, send_result(CallResult::Unknown));
+    script.execute(S14, Output::Accept(OUTGOING_JOB));
+    script.execute(S14, Output::InDoubt(OUTGOING_JOB));
+    script.execute(S14, report_result(CallResult::Unknown));
     script.run_until(30);
     let events = &script.sim.observer.0;
-    assert!(events.contains(&TraceEvent::InDoubt { server: S14, job: SENT }));
-    assert!(events.contains(&TraceEvent::GivenUp(SENT)));
+    assert!(events.contains(&TraceEvent::InDoubt { server: S14, job: OUTGOING_JOB }));
+    assert!(events.contains(&TraceEvent::GivenUp(OUTGOING_JOB)));
 }
 
 #[test]
@@ -120,24 +125,26 @@ fn terminal_acknowledges_a_received_fax_notification() {
     script.run_until(300);
     script.inputs.clear();
     let to = Node::Terminal(PC);
-    let message = Message::ImageReceived(RECEIVED);
+    let message = Message::ImageReceived(INCOMING_JOB);
     script.execute(S15, Output::Send { to, message, way: Medium::Lan });
     script.run_until(310);
-    assert_eq!(script.take_inputs(), [(S15, Input::Told(RECEIVED))]);
+    assert_eq!(script.take_inputs(), [(S15, Input::Told(INCOMING_JOB))]);
 }
 
+/// The journal (durable log) of a stopped server may mention any job, so the simulator keeps the
+/// job until that server has restarted.
 #[test]
 fn job_stays_alive_while_a_journal_may_mention_it() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.execute(S14, Output::Accept(SENT));
-    script.execute(S14, send_result(CallResult::Sent));
+    script.execute(S14, Output::Accept(OUTGOING_JOB));
+    script.execute(S14, report_result(CallResult::Sent));
     script.run_until(30);
-    script.sim.record_delivery(SENT);
+    script.sim.record_delivery(OUTGOING_JOB);
     script.fail(scenario::Part::Server(S15));
-    script.execute(S14, Output::Discard(SENT));
-    assert!(script.sim.faxes.is_alive(SENT));
+    script.execute(S14, Output::Discard(OUTGOING_JOB));
+    assert!(script.sim.faxes.is_alive(OUTGOING_JOB));
     script.repair(scenario::Part::Server(S15));
-    assert!(!script.sim.faxes.is_alive(SENT));
+    assert!(!script.sim.faxes.is_alive(OUTGOING_JOB));
 }

@@ -12,7 +12,8 @@ at = "20 s"
 repair-after = "1 min"
 "#;
 
-fn digest(scenario: &Scenario, rules: Rules) -> String {
+/// Runs `scenario` under the protocol `rules`, and returns the run's digest and job counts as text.
+fn run_summary(scenario: &Scenario, rules: Rules) -> String {
     let run = Simulation::with_rules(scenario, rules, ())
         .run(&mut |_| true)
         .expect("the run was not cancelled");
@@ -22,16 +23,16 @@ fn digest(scenario: &Scenario, rules: Rules) -> String {
 
 #[test]
 fn wrapped_protocol_runs_like_the_built_in_one() {
-    for rules in ["shared-queue", "ideal-pool"] {
+    for policy_name in ["shared-queue", "ideal-pool"] {
         for scenario in [
-            network(&[&format!("rules={rules}")]),
-            network_with(&[&format!("rules={rules}")], SERVER_FAULT),
+            network(&[&format!("rules={policy_name}")]),
+            network_with(&[&format!("rules={policy_name}")], SERVER_FAULT),
         ] {
-            let built_in = scenario.rules_of(rules).unwrap();
+            let built_in = scenario.rules_of(policy_name).unwrap();
             assert_eq!(
-                digest(&scenario, wrap_as_registered(built_in)),
-                digest(&scenario, built_in),
-                "{rules}"
+                run_summary(&scenario, wrap_as_registered(built_in)),
+                run_summary(&scenario, built_in),
+                "{policy_name}"
             );
         }
     }

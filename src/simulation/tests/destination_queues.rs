@@ -1,6 +1,6 @@
 //! Tests of faxes queued for a number that the server is already calling.
 
-use super::{FAX, S14, SENT, ScriptedRun, network_with};
+use super::{FAX, OUTGOING_JOB, S14, ScriptedRun, network_with};
 use crate::ids::JobId;
 use crate::protocol::{CallEnd, Input, Output, Part};
 
@@ -20,11 +20,11 @@ fn line_is_offered_again_after_skipping_an_expired_fax() {
     let scenario = network_with(&["facsimiles.fax57.lines=1"], TRAFFIC);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(40);
-    script.execute(S14, Output::Dial { job: SENT, to: FAX });
+    script.execute(S14, Output::Dial { job: OUTGOING_JOB, to: FAX });
     script.execute(S14, Output::Dial { job: EXPIRING, to: FAX });
     script.inputs.clear();
     script.run_until(300);
-    let end = (S14, Input::CallEnded { job: EXPIRING, end: CallEnd::NotDialled });
-    let next_input = script.inputs.iter().skip_while(|input| **input != end).nth(1);
+    let expired_dial_ended = (S14, Input::CallEnded { job: EXPIRING, end: CallEnd::NotDialled });
+    let next_input = script.inputs.iter().skip_while(|input| **input != expired_dial_ended).nth(1);
     assert_eq!(next_input, Some(&(S14, Input::Usable(Part::Line))), "{:?}", script.inputs);
 }

@@ -3,21 +3,26 @@
 use super::*;
 use crate::scenario::MessageFault;
 
+/// Returns the test network with a disturbance from 30 s to 50 s. `disturbance` holds its other
+/// TOML keys; by default it loses messages.
 fn disturbed_network(disturbance: &str) -> Scenario {
     network_with(&[], &format!("[[disturbances]]\nat = \"30 s\"\nfor = \"20 s\"\n{disturbance}"))
 }
 
-/// Sends a control message from server 14 to `to`, identified by `round`.
+/// Sends a control message from server 14 to `to`. The tests use `round` only to tell the messages
+/// apart.
 fn send_message(script: &mut ScriptedRun, to: ServerId, round: HandoverId) {
-    let message = Message::ReceptionComplete { job: SENT, round };
+    let message = Message::ReceptionComplete { job: OUTGOING_JOB, round };
     script.execute(S14, Output::Send { to: Node::Server(to), message, way: Medium::Lan });
 }
 
+/// Returns the input with which `to` receives the message that [`send_message`] sent.
 fn received_by(to: ServerId, round: HandoverId) -> (ServerId, Input) {
-    let message = Message::ReceptionComplete { job: SENT, round };
+    let message = Message::ReceptionComplete { job: OUTGOING_JOB, round };
     (to, Input::Received { from: Node::Server(S14), message })
 }
 
+/// Returns a run advanced to `seconds`, with the inputs so far discarded.
 fn script_at(scenario: &Scenario, seconds: u64) -> ScriptedRun<'_> {
     let mut script = ScriptedRun::new(scenario);
     script.run_until(seconds);
@@ -31,7 +36,7 @@ fn message_loss_affects_one_direction_only() {
     let mut script = script_at(&scenario, 35);
     send_message(&mut script, S15, 1);
     send_message(&mut script, S16, 1);
-    let message = Message::ReceptionComplete { job: SENT, round: 2 };
+    let message = Message::ReceptionComplete { job: OUTGOING_JOB, round: 2 };
     script.execute(S15, Output::Send { to: Node::Server(S14), message, way: Medium::Lan });
     script.run_until(60);
     let reply = (S14, Input::Received { from: Node::Server(S15), message });
@@ -49,7 +54,7 @@ fn message_loss_affects_one_direction_only() {
 }
 
 #[test]
-fn only_the_first_messages_are_lost() {
+fn disturbance_stops_at_its_message_limit() {
     let scenario = disturbed_network("messages = 2");
     let mut script = script_at(&scenario, 35);
     for round in 1..5 {
@@ -94,12 +99,12 @@ fn lost_document_breaks_its_session() {
     script.receive_all_but(0);
     script.run_until(300);
     script.take_inputs();
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
     script.run_until(600);
     let inputs = script.take_inputs();
-    assert!(inputs.contains(&(S14, transfer_ended(S15, RECEIVED, 1, false))), "{inputs:?}");
-    assert!(inputs.contains(&(S15, transfer_ended(S14, RECEIVED, 1, false))), "{inputs:?}");
-    assert_eq!(script.holders(RECEIVED), [S14]);
+    assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, false))), "{inputs:?}");
+    assert!(inputs.contains(&(S15, transfer_ended(S14, INCOMING_JOB, 1, false))), "{inputs:?}");
+    assert_eq!(script.holders(INCOMING_JOB), [S14]);
     assert_eq!(script.sim.sites[1].station.storage.used().get(), 0);
 }
 
@@ -124,12 +129,13 @@ fn slow_disk_delays_transfer_completion() {
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(0);
     script.run_until(300);
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
-    let octets = script.stored_octets(S14, RECEIVED);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
+    let octets = script.stored_octets(S14, INCOMING_JOB);
+    // The disk writes 1 kbit/s, which is 125 octets per second.
     script.run_until(300 + octets / 125);
-    assert_eq!(script.holders(RECEIVED), [S14], "{octets} octets at 125 per second");
+    assert_eq!(script.holders(INCOMING_JOB), [S14], "{octets} octets at 125 per second");
     script.run_until(300 + octets / 125 + 2);
-    assert_eq!(script.holders(RECEIVED), [S14, S15]);
+    assert_eq!(script.holders(INCOMING_JOB), [S14, S15]);
 }
 
 #[test]
@@ -138,21 +144,21 @@ fn transfer_can_be_aborted_while_being_written() {
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(0);
     script.run_until(300);
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
     script.run_until(310);
-    script.execute(S14, Output::Abort { job: RECEIVED, to: S15 });
-    script.send_document(S14, S15, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
+    script.execute(S14, Output::Abort { job: INCOMING_JOB, to: S15 });
+    script.send_document(S14, S15, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     script.run_until(20_000);
     let inputs = script.take_inputs();
-    assert!(inputs.contains(&(S14, transfer_ended(S15, RECEIVED, 1, false))), "{inputs:?}");
-    assert!(inputs.contains(&(S14, transfer_ended(S15, RECEIVED, 2, true))), "{inputs:?}");
+    assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, false))), "{inputs:?}");
+    assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 2, true))), "{inputs:?}");
 }
 
 #[test]
 fn fast_clock_shortens_timers() {
     let scenario = network_with(&["server15.clock=4"], "");
     let mut script = script_at(&scenario, 20);
-    let (timer, span) = (Timer::Redial(SENT), Span::from_secs(100));
+    let (timer, span) = (Timer::Redial(OUTGOING_JOB), Span::from_secs(100));
     for server in [S14, S15] {
         script.execute(server, Output::Arm { timer, span });
     }

@@ -1,12 +1,16 @@
 //! Tests of document transfers between servers, including concurrent transfers of one job.
+//!
+//! A `Help` transfer hands a job over to a helper, and a `Mirror` transfer gives a peer a second
+//! copy. The number that accompanies the purpose identifies the transfer. The last argument of
+//! `transfer_ended` says whether the transfer completed.
 
 use super::*;
-/// Returns a run at 300 s in which server 14 holds all of job 1.
+/// Returns a run at 300 s in which server 14 holds the complete document of job `INCOMING_JOB`.
 fn script_with_document(scenario: &Scenario) -> ScriptedRun<'_> {
     let mut script = ScriptedRun::new(scenario);
     script.receive_all_but(0);
     script.run_until(300);
-    assert_eq!(script.holders(RECEIVED), [S14]);
+    assert_eq!(script.holders(INCOMING_JOB), [S14]);
     script.inputs.clear();
     script
 }
@@ -15,19 +19,19 @@ fn script_with_document(scenario: &Scenario) -> ScriptedRun<'_> {
 fn mirroring_and_handover_run_concurrently() {
     let scenario = network(&["lan11.rate=100 kbit/s"]);
     let mut script = script_with_document(&scenario);
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Mirror), Medium::Lan);
-    script.send_document(S14, S16, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
-    assert_eq!(script.sim.faxes.get(RECEIVED).handovers().len(), 2);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Mirror), Medium::Lan);
+    script.send_document(S14, S16, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
+    assert_eq!(script.sim.faxes.get(INCOMING_JOB).handovers().len(), 2);
     assert_eq!(
         script.take_inputs(),
-        [(S15, arriving(S14, RECEIVED, 1)), (S16, arriving(S14, RECEIVED, 2)),]
+        [(S15, arriving(S14, INCOMING_JOB, 1)), (S16, arriving(S14, INCOMING_JOB, 2)),]
     );
     script.run_until(400);
     let inputs = script.take_inputs();
-    assert!(inputs.contains(&(S14, transfer_ended(S15, RECEIVED, 1, true))));
-    assert!(inputs.contains(&(S14, transfer_ended(S16, RECEIVED, 2, true))));
-    assert_eq!(script.stored_octets(S15, RECEIVED), script.stored_octets(S14, RECEIVED));
-    let mirrored = TraceEvent::Mirrored { from: S14, to: S15, job: RECEIVED };
+    assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, true))));
+    assert!(inputs.contains(&(S14, transfer_ended(S16, INCOMING_JOB, 2, true))));
+    assert_eq!(script.stored_octets(S15, INCOMING_JOB), script.stored_octets(S14, INCOMING_JOB));
+    let mirrored = TraceEvent::Mirrored { from: S14, to: S15, job: INCOMING_JOB };
     assert!(script.sim.observer.0.contains(&mirrored));
 }
 
@@ -35,39 +39,39 @@ fn mirroring_and_handover_run_concurrently() {
 fn aborting_one_transfer_leaves_the_other_running() {
     let scenario = network(&["lan11.rate=10 kbit/s"]);
     let mut script = script_with_document(&scenario);
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Mirror), Medium::Lan);
-    script.send_document(S14, S16, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Mirror), Medium::Lan);
+    script.send_document(S14, S16, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     script.inputs.clear();
-    script.execute(S14, Output::Abort { job: RECEIVED, to: S16 });
+    script.execute(S14, Output::Abort { job: INCOMING_JOB, to: S16 });
     assert_eq!(
         script.take_inputs(),
         [
-            (S14, transfer_ended(S16, RECEIVED, 2, false)),
-            (S16, transfer_ended(S14, RECEIVED, 2, false)),
+            (S14, transfer_ended(S16, INCOMING_JOB, 2, false)),
+            (S16, transfer_ended(S14, INCOMING_JOB, 2, false)),
         ]
     );
     assert_eq!(script.sim.sites[2].station.storage.used().get(), 0);
     script.run_until(900);
-    assert_eq!(script.holders(RECEIVED), [S14, S15]);
+    assert_eq!(script.holders(INCOMING_JOB), [S14, S15]);
 }
 
 #[test]
 fn stored_copy_survives_an_aborted_newer_transfer() {
     let scenario = network(&["lan11.rate=10 kbit/s"]);
     let mut script = script_with_document(&scenario);
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Mirror), Medium::Lan);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Mirror), Medium::Lan);
     script.run_until(900);
-    let octets = script.stored_octets(S15, RECEIVED);
-    script.send_document(S14, S15, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
+    let octets = script.stored_octets(S15, INCOMING_JOB);
+    script.send_document(S14, S15, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(
         script.sim.sites[1].station.storage.used().get(),
         2 * octets,
         "both copies use space"
     );
-    script.execute(S14, Output::Abort { job: RECEIVED, to: S15 });
+    script.execute(S14, Output::Abort { job: INCOMING_JOB, to: S15 });
     assert_eq!(script.sim.sites[1].station.storage.used().get(), octets);
-    assert_eq!(script.holders(RECEIVED), [S14, S15]);
-    script.send_document(S14, S15, RECEIVED, (3, HandoverPurpose::Help), Medium::Lan);
+    assert_eq!(script.holders(INCOMING_JOB), [S14, S15]);
+    script.send_document(S14, S15, INCOMING_JOB, (3, HandoverPurpose::Help), Medium::Lan);
     script.run_until(1_800);
     assert_eq!(
         script.sim.sites[1].station.storage.used().get(),
@@ -81,33 +85,33 @@ fn stopped_server_refuses_a_transfer_immediately() {
     let scenario = network(&[]);
     let mut script = script_with_document(&scenario);
     script.fail(scenario::Part::Server(S15));
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Pstn);
-    assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, RECEIVED, 1, false))]);
-    assert!(script.sim.faxes.get(RECEIVED).handovers().is_empty());
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Pstn);
+    assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, INCOMING_JOB, 1, false))]);
+    assert!(script.sim.faxes.get(INCOMING_JOB).handovers().is_empty());
 }
 
 #[test]
 fn crash_aborts_transfers_and_notifies_the_surviving_end() {
     let scenario = network(&["lan11.rate=10 kbit/s"]);
     let mut script = script_with_document(&scenario);
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
-    script.send_document(S14, S16, RECEIVED, (2, HandoverPurpose::Mirror), Medium::Lan);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
+    script.send_document(S14, S16, INCOMING_JOB, (2, HandoverPurpose::Mirror), Medium::Lan);
     script.inputs.clear();
     script.fail(scenario::Part::Server(S15));
-    assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, RECEIVED, 1, false))]);
+    assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, INCOMING_JOB, 1, false))]);
     script.fail(scenario::Part::Server(S14));
-    assert_eq!(script.take_inputs(), [(S16, transfer_ended(S14, RECEIVED, 2, false))]);
+    assert_eq!(script.take_inputs(), [(S16, transfer_ended(S14, INCOMING_JOB, 2, false))]);
 }
 
 #[test]
 fn document_lost_in_a_disk_failure_is_not_sent() {
     let scenario = network(&[]);
     let mut script = script_with_document(&scenario);
-    let _reference = script.sim.faxes.reference(RECEIVED);
+    let _reference = script.sim.faxes.reference(INCOMING_JOB);
     script.fail(scenario::Part::Storage(S14));
     script.inputs.clear();
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
-    assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, RECEIVED, 1, false))]);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
+    assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, INCOMING_JOB, 1, false))]);
 }
 
 #[test]
@@ -119,46 +123,47 @@ fn oversized_document_is_refused_and_others_wait_for_space() {
         "server16.low-water=1 KiB",
     ]);
     let mut script = script_with_document(&scenario);
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
-    assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, RECEIVED, 1, false))]);
-    script.reserve(S16, S15, SENT, RequestTopic::Trouble(Part::Storage), 1 << 14);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
+    assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, INCOMING_JOB, 1, false))]);
+    // Reserve 16 KiB on server 16, so that the document fits its disk but not its free space.
+    script.reserve(S16, S15, OUTGOING_JOB, RequestTopic::Trouble(Part::Storage), 1 << 14);
     script.inputs.clear();
-    script.send_document(S14, S16, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
+    script.send_document(S14, S16, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     script.run_until(400);
     assert_eq!(script.take_inputs(), [], "the document waits for space");
-    script.execute(S16, Output::Free { asker: S15, job: SENT });
+    script.execute(S16, Output::Free { asker: S15, job: OUTGOING_JOB });
     script.run_until(500);
-    assert_eq!(script.holders(RECEIVED), [S14, S16]);
+    assert_eq!(script.holders(INCOMING_JOB), [S14, S16]);
 }
 
 #[test]
 fn job_is_lost_with_its_last_copy() {
     let scenario = network(&[]);
     let mut script = script_with_document(&scenario);
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Mirror), Medium::Lan);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Mirror), Medium::Lan);
     script.run_until(400);
     script.fail(scenario::Part::Storage(S14));
-    assert!(!script.sim.faxes.get(RECEIVED).has_no_copy(), "the second copy is complete");
+    assert!(!script.sim.faxes.get(INCOMING_JOB).has_no_copy(), "the second copy is complete");
     script.fail(scenario::Part::Storage(S15));
-    let settled = script.sim.observer.0.iter().any(|event| {
-        matches!(event, TraceEvent::Settled(end) if end.job == RECEIVED
-            && end.outcome == Some(crate::simulation::Outcome::Lost))
+    let is_settled_as_lost = script.sim.observer.0.iter().any(|event| {
+        matches!(event, TraceEvent::Settled(settlement) if settlement.job == INCOMING_JOB
+            && settlement.outcome == Some(crate::simulation::Outcome::Lost))
     });
-    assert!(settled);
+    assert!(is_settled_as_lost);
 }
 
 #[test]
 fn handover_call_drops_when_the_helper_fails() {
     let scenario = network(&[]);
     let mut script = script_with_document(&scenario);
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Pstn);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Pstn);
     script.run_until(330);
-    assert_eq!(script.take_inputs(), [(S15, arriving(S14, RECEIVED, 1))]);
+    assert_eq!(script.take_inputs(), [(S15, arriving(S14, INCOMING_JOB, 1))]);
     assert!(script.sim.sites[1].lines.busy() == 1);
     script.fail(scenario::Part::Unit(S15));
     let inputs = script.take_inputs();
-    assert!(inputs.contains(&(S14, transfer_ended(S15, RECEIVED, 1, false))), "{inputs:?}");
-    assert!(inputs.contains(&(S15, transfer_ended(S14, RECEIVED, 1, false))), "{inputs:?}");
+    assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, false))), "{inputs:?}");
+    assert!(inputs.contains(&(S15, transfer_ended(S14, INCOMING_JOB, 1, false))), "{inputs:?}");
     assert!(script.sim.sites[1].station.storage.used().get() == 0);
 }
 
@@ -167,22 +172,29 @@ fn peer_document_is_admitted_before_a_terminal_submission() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    let capacity_kib = script.stored_octets(S14, SENT) / 1024 + 1;
-    let terminal = "[terminals.pc53]\nlan = \"lan12\"\nserver = \"server16\"\n\
+    // Size the disk of server 16 to hold just one submitted document.
+    let capacity_kib = script.stored_octets(S14, OUTGOING_JOB) / 1024 + 1;
+    let second_terminal_toml = "[terminals.pc53]\nlan = \"lan12\"\nserver = \"server16\"\n\
                     [[traffic]]\nfrom = \"pc53\"\nto = \"fax57\"\ndocuments = \"letter\"\nat = \"400 s\"";
     let storage = format!("server16.storage={capacity_kib} KiB");
-    let scenario = network_with(&[&storage, "server16.low-water=1 KiB"], terminal);
+    let scenario = network_with(&[&storage, "server16.low-water=1 KiB"], second_terminal_toml);
     let mut script = script_with_document(&scenario);
-    script.reserve(S16, S15, SENT, RequestTopic::Trouble(Part::Storage), 1 << 14);
+    script.reserve(S16, S15, OUTGOING_JOB, RequestTopic::Trouble(Part::Storage), 1 << 14);
     script.run_until(410);
     assert_eq!(script.stored_octets(S16, JobId(3)), 0, "the submission does not fit");
-    script.reserve(S16, S14, SENT, RequestTopic::Trouble(Part::Storage), (capacity_kib - 40) << 10);
-    script.send_document(S14, S16, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
-    assert_eq!(script.stored_octets(S16, RECEIVED), 0, "the handover does not fit");
-    script.execute(S16, Output::Free { asker: S15, job: SENT });
-    script.execute(S16, Output::Free { asker: S14, job: SENT });
+    script.reserve(
+        S16,
+        S14,
+        OUTGOING_JOB,
+        RequestTopic::Trouble(Part::Storage),
+        (capacity_kib - 40) << 10,
+    );
+    script.send_document(S14, S16, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
+    assert_eq!(script.stored_octets(S16, INCOMING_JOB), 0, "the handover does not fit");
+    script.execute(S16, Output::Free { asker: S15, job: OUTGOING_JOB });
+    script.execute(S16, Output::Free { asker: S14, job: OUTGOING_JOB });
     script.run_until(500);
-    assert_eq!(script.holders(RECEIVED), [S14, S16]);
+    assert_eq!(script.holders(INCOMING_JOB), [S14, S16]);
     assert_eq!(script.stored_octets(S16, JobId(3)), 0, "the handover took the freed space");
 }
 
@@ -192,10 +204,10 @@ fn moved_job_is_removed_with_its_last_copy() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.execute(S14, Output::Accept(SENT));
-    script.sim.move_document(SENT, S14);
+    script.execute(S14, Output::Accept(OUTGOING_JOB));
+    script.sim.move_document(OUTGOING_JOB, S14);
     script.run_follow_ups();
-    assert_eq!(script.holders(SENT), [S15]);
-    script.execute(S15, Output::Discard(SENT));
-    assert!(!script.sim.faxes.is_alive(SENT));
+    assert_eq!(script.holders(OUTGOING_JOB), [S15]);
+    script.execute(S15, Output::Discard(OUTGOING_JOB));
+    assert!(!script.sim.faxes.is_alive(OUTGOING_JOB));
 }

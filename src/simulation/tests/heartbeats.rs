@@ -13,12 +13,13 @@ fn heartbeat_count(script: &ScriptedRun) -> usize {
     events.filter(|event| matches!(event, TraceEvent::Heartbeat { .. })).count()
 }
 
+/// Returns the input that server 15 gets when a heartbeat from server 14 arrives.
 fn heartbeat_received() -> (ServerId, Input) {
     (S15, Input::Received { from: Node::Server(S14), message: Message::Heartbeat { open_from: 0 } })
 }
 
-/// Returns a network without traffic. Its disturbance, far in the future, disables heartbeat
-/// batching.
+/// Returns a network without traffic. It has a message disturbance far in the future, only because
+/// that makes the simulator deliver each heartbeat individually instead of in batches.
 fn idle_network(overrides: &[&str]) -> Scenario {
     let no_traffic = ["traffic.traffic1.at=20 h", "traffic.traffic2.at=20 h"];
     let disturbance = "[[disturbances]]\nat = \"20 h\"\nfor = \"1 s\"\neffect = \"lost\"";
@@ -26,17 +27,17 @@ fn idle_network(overrides: &[&str]) -> Scenario {
 }
 
 #[test]
-fn heartbeat_is_not_traced_as_a_departure() {
+fn heartbeat_is_not_traced_or_digested_as_an_ordinary_message() {
     let scenario = idle_network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    let (before, digest) =
+    let (heartbeats_before, digest_before) =
         (heartbeat_count(&script), script.sim.digest.get(crate::engine::DigestLevel::Messages));
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
     script.run_until(21);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
-    assert_eq!(heartbeat_count(&script), before + 1);
-    assert_eq!(script.sim.digest.get(crate::engine::DigestLevel::Messages), digest);
+    assert_eq!(heartbeat_count(&script), heartbeats_before + 1);
+    assert_eq!(script.sim.digest.get(crate::engine::DigestLevel::Messages), digest_before);
     let is_departure = |event: &&TraceEvent| matches!(event, TraceEvent::Departure(_));
     assert_eq!(script.sim.observer.0.iter().filter(is_departure).count(), 0);
 }
@@ -61,9 +62,9 @@ fn heartbeats_do_not_pile_up_while_the_lan_is_down() {
 
 #[test]
 fn delayed_heartbeat_neither_blocks_others_nor_lets_them_pile_up() {
-    let late = "[[disturbances]]\nat = \"30 s\"\nfor = \"20 s\"\neffect = \"late\"\nby = \"10 s\"\nmessages = 1";
+    let delay_one_message = "[[disturbances]]\nat = \"30 s\"\nfor = \"20 s\"\neffect = \"late\"\nby = \"10 s\"\nmessages = 1";
     let no_traffic = ["traffic.traffic1.at=20 h", "traffic.traffic2.at=20 h"];
-    let scenario = network_with(&no_traffic, late);
+    let scenario = network_with(&no_traffic, delay_one_message);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(35);
     script.inputs.clear();
@@ -118,7 +119,8 @@ fn queued_heartbeat_arrives_only_if_the_peer_is_up() {
     }
 }
 
-/// Makes server 14 call server 15, and returns the result and the duration in seconds.
+/// Makes server 14 place a heartbeat call to server 15. Returns how the call ended, and its
+/// duration in whole seconds. The simulation must be at second 20.
 fn heartbeat_call(script: &mut ScriptedRun) -> (CallEnd, u64) {
     let started_at = script.sim.now;
     script.inputs.clear();
@@ -161,7 +163,7 @@ fn failed_peer_does_not_answer() {
 }
 
 #[test]
-fn peer_without_an_idle_line_is_busy() {
+fn peer_without_an_idle_line_gives_a_busy_signal() {
     let scenario = idle_network(&["server15.lines=1"]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);

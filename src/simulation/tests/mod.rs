@@ -29,7 +29,9 @@ fn simulation_is_send() {
     assert_send::<Simulation<'static, ()>>();
 }
 
-/// Three servers on two LANs, a terminal and a facsimile. Job 1 is received, job 2 is sent.
+/// Three servers on two LANs, a terminal (a client PC) and a facsimile (a remote fax machine). Job
+/// 1 is an incoming fax and job 2 an outgoing one, each of three pages. The policy `seed` is the
+/// patent's protocol.
 const NETWORK: &str = r#"
 rules = "seed"
 length = "1 d"
@@ -77,8 +79,9 @@ documents = "letter"
 at = "10 s"
 "#;
 
-const RECEIVED: JobId = JobId(1);
-const SENT: JobId = JobId(2);
+const INCOMING_JOB: JobId = JobId(1);
+const OUTGOING_JOB: JobId = JobId(2);
+// The servers `server14` to `server16`, named after their reference numerals in the patent.
 const S14: ServerId = ServerId(0);
 const S15: ServerId = ServerId(1);
 const S16: ServerId = ServerId(2);
@@ -91,7 +94,7 @@ fn network(overrides: &[&str]) -> Scenario {
 
 /// Parses [`NETWORK`] plus the TOML `tables`, with `overrides` applied.
 fn network_with(overrides: &[&str], tables: &str) -> Scenario {
-    let overrides = overrides.iter().map(|&path| path.to_owned()).collect();
+    let overrides = overrides.iter().map(|&assignment| assignment.to_owned()).collect();
     let text = format!("{NETWORK}\n{tables}");
     let loaded = scenario::parse("script.toml", &text, &Overrides { seed: None, set: overrides });
     loaded.unwrap_or_else(|problem| panic!("{problem}")).scenario
@@ -107,7 +110,8 @@ impl Observer for EventLog {
     }
 }
 
-/// A simulation in which the test plays the role of the servers' nodes.
+/// A simulation in which the test plays the role of each server's node (its protocol state
+/// machine).
 struct ScriptedRun<'s> {
     sim: Simulation<'s, EventLog>,
     /// The inputs sent to servers since the test last took them.
@@ -115,6 +119,7 @@ struct ScriptedRun<'s> {
 }
 
 impl<'s> ScriptedRun<'s> {
+    /// Creates the simulation and runs it to second 10, when both jobs are offered.
     fn new(scenario: &'s Scenario) -> Self {
         let rules = Rules::Hardened(HardenedSettings::default());
         let sim = Simulation::with_rules(
@@ -135,6 +140,9 @@ impl<'s> ScriptedRun<'s> {
         self.run_follow_ups();
     }
 
+    /// Runs the work that is queued for the current instant. Inputs for nodes are recorded instead
+    /// of delivered, except that heartbeat timers and inputs for stopped servers are dropped. Then
+    /// audits the accounting of disks and reservations.
     fn run_follow_ups(&mut self) {
         while let Some(follow_up) = self.sim.follow_ups.pop_front() {
             match follow_up {
@@ -185,17 +193,19 @@ impl<'s> ScriptedRun<'s> {
         self.sim.sites[server.index()].station.storage.stored_size(job).get()
     }
 
+    /// Returns the servers that hold the complete document of `job`.
     fn holders(&self, job: JobId) -> Vec<ServerId> {
         self.sim.faxes.get(job).holders.to_vec()
     }
 
-    /// Answers the call for job 1, then stores and confirms all but the last `pages_left` pages.
+    /// Makes server 14 answer the call for job 1, and then store and confirm all but the last
+    /// `pages_left` pages.
     fn receive_all_but(&mut self, pages_left: u32) {
         self.run_until(20);
-        self.execute(S14, Output::Answer(RECEIVED));
+        self.execute(S14, Output::Answer(INCOMING_JOB));
         for _ in pages_left..3 {
             self.await_page();
-            self.execute(S14, Output::Store { job: RECEIVED, confirm: true });
+            self.execute(S14, Output::Store { job: INCOMING_JOB, confirm: true });
         }
     }
 
@@ -204,11 +214,11 @@ impl<'s> ScriptedRun<'s> {
         for _ in 0..600 {
             let second = self.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
             self.run_until(second + 1);
-            let page = self.inputs.iter().find_map(|(_, input)| match *input {
+            let is_last_page = self.inputs.iter().find_map(|(_, input)| match *input {
                 Input::Page { last, .. } => Some(last),
                 _ => None,
             });
-            if let Some(last) = page {
+            if let Some(last) = is_last_page {
                 self.inputs.retain(|(_, input)| !matches!(input, Input::Page { .. }));
                 return last;
             }
@@ -222,16 +232,18 @@ impl<'s> ScriptedRun<'s> {
         from: ServerId,
         to: ServerId,
         job: JobId,
-        header: (HandoverId, HandoverPurpose),
+        handover: (HandoverId, HandoverPurpose),
         medium: Medium,
     ) {
-        let (round, purpose) = header;
+        let (round, purpose) = handover;
         let header = Header { round, purpose, ..Header::of_client(PC) };
-        let request = if job == SENT { Request::Send(FAX) } else { Request::Keep(PC) };
+        let request = if job == OUTGOING_JOB { Request::Send(FAX) } else { Request::Keep(PC) };
         let message = Message::Image { job, request, header };
         self.execute(from, Output::Send { to: Node::Server(to), message, way: medium });
     }
 
+    /// Makes `server` try to reserve what `requester` needs for `job`, including `space` octets of
+    /// disk. Then runs to the next full second, so that the check of the server's parts can finish.
     fn reserve(
         &mut self,
         server: ServerId,
@@ -251,11 +263,13 @@ impl<'s> ScriptedRun<'s> {
     }
 }
 
+/// Builds the input that tells the receiver that a handover's document has started to arrive.
 fn arriving(from: ServerId, job: JobId, round: HandoverId) -> Input {
     Input::Arriving { from, job, round }
 }
 
-/// Builds the input that reports the end of a transfer, assuming that server 14 is the sender.
+/// Builds the input that reports the end of a transfer with `peer` at the other end. Assumes that
+/// server 14 is the sender.
 fn transfer_ended(peer: ServerId, job: JobId, round: HandoverId, is_complete: bool) -> Input {
     let side = if peer == S14 { HandoverSide::Taker } else { HandoverSide::Giver };
     Input::TransferEnded { peer, job, round, side, whole: is_complete }

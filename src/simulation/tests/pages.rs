@@ -1,5 +1,5 @@
-//! Tests of the pages of an incoming call: storing or relaying them before confirmation, and
-//! resending them after a redial.
+//! Tests of the pages of an incoming call: storing them, or relaying them to a peer, before they
+//! are confirmed to the caller; and resending them after a redial.
 
 use super::*;
 use crate::protocol::CallEnd;
@@ -10,16 +10,16 @@ fn stored_page_waits_for_confirmation() {
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(1);
     assert!(script.await_page());
-    let before = script.stored_octets(S14, RECEIVED);
-    script.execute(S14, Output::Store { job: RECEIVED, confirm: false });
-    assert!(script.stored_octets(S14, RECEIVED) > before);
-    assert_eq!(script.holders(RECEIVED), [S14], "every page is stored");
-    assert!(!script.sim.faxes.get(RECEIVED).accepted, "the last page is not confirmed yet");
-    let held = TraceEvent::Held { server: S14, job: RECEIVED };
+    let octets_before = script.stored_octets(S14, INCOMING_JOB);
+    script.execute(S14, Output::Store { job: INCOMING_JOB, confirm: false });
+    assert!(script.stored_octets(S14, INCOMING_JOB) > octets_before);
+    assert_eq!(script.holders(INCOMING_JOB), [S14], "every page is stored");
+    assert!(!script.sim.faxes.get(INCOMING_JOB).accepted, "the last page is not confirmed yet");
+    let held = TraceEvent::Held { server: S14, job: INCOMING_JOB };
     assert!(script.sim.observer.0.contains(&held));
-    script.execute(S14, Output::Confirm(RECEIVED));
-    assert!(script.sim.faxes.get(RECEIVED).accepted);
-    assert_eq!(script.holders(RECEIVED), [S14]);
+    script.execute(S14, Output::Confirm(INCOMING_JOB));
+    assert!(script.sim.faxes.get(INCOMING_JOB).accepted);
+    assert_eq!(script.holders(INCOMING_JOB), [S14]);
 }
 
 #[test]
@@ -28,27 +28,31 @@ fn redial_resends_only_unconfirmed_pages() {
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(1);
     script.await_page();
-    script.execute(S14, Output::Store { job: RECEIVED, confirm: false });
-    let octets = script.stored_octets(S14, RECEIVED);
+    script.execute(S14, Output::Store { job: INCOMING_JOB, confirm: false });
+    let octets_before_redial = script.stored_octets(S14, INCOMING_JOB);
     script.inputs.clear();
-    script.execute(S14, Output::HangUp(RECEIVED));
+    script.execute(S14, Output::HangUp(INCOMING_JOB));
     assert_eq!(
         script.take_inputs(),
-        [(S14, Input::CallEnded { job: RECEIVED, end: CallEnd::Broken })]
+        [(S14, Input::CallEnded { job: INCOMING_JOB, end: CallEnd::Broken })]
     );
-    let at = script.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
-    script.run_until(at + 70);
+    let now_secs = script.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+    script.run_until(now_secs + 70);
     assert!(matches!(script.take_inputs()[..], [(S14, Input::Ringing { .. })]));
-    script.execute(S14, Output::Answer(RECEIVED));
+    script.execute(S14, Output::Answer(INCOMING_JOB));
     assert!(script.await_page(), "the call resumes at the last page");
-    script.execute(S14, Output::Store { job: RECEIVED, confirm: true });
-    assert_eq!(script.stored_octets(S14, RECEIVED), octets, "no octet is counted twice");
-    script.run_until(at + 300);
+    script.execute(S14, Output::Store { job: INCOMING_JOB, confirm: true });
+    assert_eq!(
+        script.stored_octets(S14, INCOMING_JOB),
+        octets_before_redial,
+        "no octet is counted twice"
+    );
+    script.run_until(now_secs + 300);
     assert_eq!(
         script.take_inputs(),
-        [(S14, Input::CallEnded { job: RECEIVED, end: CallEnd::Complete })]
+        [(S14, Input::CallEnded { job: INCOMING_JOB, end: CallEnd::Complete })]
     );
-    assert!(script.sim.faxes.get(RECEIVED).accepted);
+    assert!(script.sim.faxes.get(INCOMING_JOB).accepted);
 }
 
 #[test]
@@ -56,17 +60,17 @@ fn redial_resends_all_pages_if_none_were_kept() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(1);
-    script.execute(S14, Output::HangUp(RECEIVED));
-    script.execute(S14, Output::Discard(RECEIVED));
-    let at = script.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
-    script.run_until(at + 70);
+    script.execute(S14, Output::HangUp(INCOMING_JOB));
+    script.execute(S14, Output::Discard(INCOMING_JOB));
+    let now_secs = script.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+    script.run_until(now_secs + 70);
     script.inputs.clear();
-    script.execute(S14, Output::Answer(RECEIVED));
+    script.execute(S14, Output::Answer(INCOMING_JOB));
     for last in [false, false, true] {
         assert_eq!(script.await_page(), last);
-        script.execute(S14, Output::Store { job: RECEIVED, confirm: true });
+        script.execute(S14, Output::Store { job: INCOMING_JOB, confirm: true });
     }
-    assert_eq!(script.holders(RECEIVED), [S14]);
+    assert_eq!(script.holders(INCOMING_JOB), [S14]);
 }
 
 #[test]
@@ -75,25 +79,25 @@ fn page_relayed_over_the_lan_waits_for_explicit_confirmation() {
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(1);
     script.await_page();
-    let stored_locally = script.stored_octets(S14, RECEIVED);
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
+    let stored_locally = script.stored_octets(S14, INCOMING_JOB);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
     script.inputs.clear();
-    script.execute(S14, Output::Relay { job: RECEIVED, confirm: false });
-    let at = script.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
-    script.run_until(at + 5);
+    script.execute(S14, Output::Relay { job: INCOMING_JOB, confirm: false });
+    let now_secs = script.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+    script.run_until(now_secs + 5);
     let inputs = script.take_inputs();
-    assert_eq!(inputs[0], (S14, Input::Relayed(RECEIVED)));
-    assert_eq!(inputs[1], (S14, transfer_ended(S15, RECEIVED, 1, true)));
+    assert_eq!(inputs[0], (S14, Input::Relayed(INCOMING_JOB)));
+    assert_eq!(inputs[1], (S14, transfer_ended(S15, INCOMING_JOB, 1, true)));
     assert!(matches!(inputs[2], (S15, Input::Received { .. })));
     assert_eq!(
-        script.stored_octets(S14, RECEIVED),
+        script.stored_octets(S14, INCOMING_JOB),
         stored_locally,
         "a relayed page is not stored locally"
     );
-    assert_eq!(script.holders(RECEIVED), [S15]);
-    assert!(!script.sim.faxes.get(RECEIVED).accepted);
-    script.execute(S14, Output::Confirm(RECEIVED));
-    assert!(script.sim.faxes.get(RECEIVED).accepted);
+    assert_eq!(script.holders(INCOMING_JOB), [S15]);
+    assert!(!script.sim.faxes.get(INCOMING_JOB).accepted);
+    script.execute(S14, Output::Confirm(INCOMING_JOB));
+    assert!(script.sim.faxes.get(INCOMING_JOB).accepted);
 }
 
 #[test]
@@ -101,17 +105,17 @@ fn pages_are_relayed_in_a_handover_call() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(2);
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Pstn);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Pstn);
     for last in [false, true] {
         assert_eq!(script.await_page(), last);
         script.inputs.clear();
-        script.execute(S14, Output::Relay { job: RECEIVED, confirm: false });
-        let at = script.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
-        script.run_until(at + 50);
-        assert!(script.take_inputs().contains(&(S14, Input::Relayed(RECEIVED))), "{last}");
-        script.execute(S14, Output::Confirm(RECEIVED));
+        script.execute(S14, Output::Relay { job: INCOMING_JOB, confirm: false });
+        let now_secs = script.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+        script.run_until(now_secs + 50);
+        assert!(script.take_inputs().contains(&(S14, Input::Relayed(INCOMING_JOB))), "{last}");
+        script.execute(S14, Output::Confirm(INCOMING_JOB));
     }
-    assert_eq!(script.holders(RECEIVED), [S15]);
+    assert_eq!(script.holders(INCOMING_JOB), [S15]);
 }
 
 #[test]
@@ -120,12 +124,12 @@ fn page_stays_pending_when_its_relay_is_aborted() {
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(1);
     script.await_page();
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
-    script.execute(S14, Output::Relay { job: RECEIVED, confirm: false });
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
+    script.execute(S14, Output::Relay { job: INCOMING_JOB, confirm: false });
     script.fail(scenario::Part::Server(S15));
-    assert!(script.take_inputs().contains(&(S14, transfer_ended(S15, RECEIVED, 1, false))));
-    script.execute(S14, Output::Store { job: RECEIVED, confirm: true });
-    assert_eq!(script.holders(RECEIVED), [S14]);
+    assert!(script.take_inputs().contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, false))));
+    script.execute(S14, Output::Store { job: INCOMING_JOB, confirm: true });
+    assert_eq!(script.holders(INCOMING_JOB), [S14]);
 }
 
 #[test]
@@ -138,14 +142,15 @@ fn diagnosed_size_counts_the_pending_page_once() {
     let mut sizes = Vec::new();
     for _ in 0..2 {
         script.inputs.clear();
-        script.execute(S14, Output::Diagnose { parts, subject: DiagnosisReason::Job(RECEIVED) });
-        let at = script.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
-        script.run_until(at + 1);
+        script
+            .execute(S14, Output::Diagnose { parts, subject: DiagnosisReason::Job(INCOMING_JOB) });
+        let now_secs = script.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+        script.run_until(now_secs + 1);
         sizes.extend(script.take_inputs().iter().filter_map(|(_, input)| match input {
             Input::Diagnosed { findings, .. } => Some(findings.size.get()),
             _ => None,
         }));
-        script.execute(S14, Output::Store { job: RECEIVED, confirm: false });
+        script.execute(S14, Output::Store { job: INCOMING_JOB, confirm: false });
     }
-    assert_eq!(sizes, [script.stored_octets(S14, RECEIVED); 2]);
+    assert_eq!(sizes, [script.stored_octets(S14, INCOMING_JOB); 2]);
 }

@@ -4,6 +4,8 @@
 use super::*;
 use crate::protocol::{CallEnd, DiagnosisResult};
 
+/// Takes the recorded inputs, and returns the result of the first diagnosis (a server's check of
+/// its parts) among them.
 fn take_findings(script: &mut ScriptedRun) -> DiagnosisResult {
     let found = script.take_inputs().into_iter().find_map(|(_, input)| match input {
         Input::Diagnosed { findings, .. } => Some(findings),
@@ -12,23 +14,25 @@ fn take_findings(script: &mut ScriptedRun) -> DiagnosisResult {
     found.expect("a diagnosis has finished")
 }
 
-const LINE: RequestTopic = RequestTopic::Trouble(Part::Line);
+const LINE_SHORTAGE: RequestTopic = RequestTopic::Trouble(Part::Line);
 
 #[test]
 fn reserved_resources_are_unavailable_to_other_jobs() {
     let scenario =
         network(&["server15.lines=1", "server15.storage=1 MiB", "server15.low-water=1 KiB"]);
     let mut script = ScriptedRun::new(&scenario);
-    script.reserve(S15, S14, SENT, LINE, 700_000);
+    script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
     let first = take_findings(&mut script);
     assert!(first.unusable.is_empty());
     assert_eq!((first.free.lines, first.free.memory.get()), (1, 1 << 20));
-    script.reserve(S15, S14, RECEIVED, LINE, 700_000);
+    script.reserve(S15, S14, INCOMING_JOB, LINE_SHORTAGE, 700_000);
     let second = take_findings(&mut script);
     assert_eq!(second.unusable, Parts::of(&[Part::Storage, Part::Line]));
     assert_eq!((second.free.lines, second.free.memory.get()), (0, (1 << 20) - 700_000));
-    let diagnose =
-        Output::Diagnose { parts: Parts::of(&[Part::Line]), subject: DiagnosisReason::Job(SENT) };
+    let diagnose = Output::Diagnose {
+        parts: Parts::of(&[Part::Line]),
+        subject: DiagnosisReason::Job(OUTGOING_JOB),
+    };
     script.execute(S15, diagnose);
     script.run_until(20);
     assert!(
@@ -43,7 +47,7 @@ fn reserved_resources_are_unavailable_to_other_jobs() {
 fn reservation_is_all_or_nothing() {
     let scenario = network(&["server15.storage=1 MiB"]);
     let mut script = ScriptedRun::new(&scenario);
-    script.reserve(S15, S14, SENT, LINE, 2_000_000);
+    script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 2_000_000);
     assert_eq!(take_findings(&mut script).unusable, Parts::of(&[Part::Storage]));
     assert_eq!(script.sim.sites[1].lines.spare(), 2);
 }
@@ -54,24 +58,24 @@ fn new_reservation_replaces_the_previous_one() {
         network(&["server15.lines=1", "server15.storage=1 MiB", "server15.low-water=1 KiB"]);
     let mut script = ScriptedRun::new(&scenario);
     for _ in 0..2 {
-        script.reserve(S15, S14, SENT, LINE, 700_000);
+        script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
         assert!(take_findings(&mut script).unusable.is_empty());
     }
     assert_eq!(script.sim.sites[1].station.storage.free().get(), (1 << 20) - 700_000);
 }
 
 #[test]
-fn release_frees_resources_and_notifies_the_node() {
+fn release_frees_resources_and_notifies_the_protocol() {
     let scenario = network(&["server15.lines=1"]);
     let mut script = ScriptedRun::new(&scenario);
-    script.reserve(S15, S14, SENT, LINE, 700_000);
+    script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
     script.inputs.clear();
-    script.execute(S15, Output::Free { asker: S14, job: SENT });
+    script.execute(S15, Output::Free { asker: S14, job: OUTGOING_JOB });
     assert_eq!(script.inputs, [(S15, Input::Usable(Part::Line))]);
     assert_eq!(script.sim.sites[1].lines.spare(), 1);
     assert_eq!(script.sim.sites[1].station.storage.free(), scenario.servers[1].storage);
     script.inputs.clear();
-    script.execute(S15, Output::Free { asker: S14, job: SENT });
+    script.execute(S15, Output::Free { asker: S14, job: OUTGOING_JOB });
     assert_eq!(script.inputs, [], "a second release has no effect");
 }
 
@@ -79,8 +83,8 @@ fn release_frees_resources_and_notifies_the_node() {
 fn crash_ends_every_reservation() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
-    script.reserve(S15, S14, SENT, LINE, 700_000);
-    script.reserve(S15, S14, SENT, RequestTopic::LineUse, 0);
+    script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
+    script.reserve(S15, S14, OUTGOING_JOB, RequestTopic::LineUse, 0);
     assert_eq!(script.sim.sites[1].lines.spare(), 0);
     script.fail(scenario::Part::Server(S15));
     assert_eq!(script.sim.sites[1].lines.spare(), 2);
@@ -91,7 +95,7 @@ fn crash_ends_every_reservation() {
 fn disk_failure_ends_only_space_reservations() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
-    script.reserve(S15, S14, SENT, LINE, 700_000);
+    script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
     script.fail(scenario::Part::Storage(S15));
     script.repair(scenario::Part::Storage(S15));
     assert_eq!(script.sim.sites[1].lines.spare(), 1);
@@ -102,12 +106,12 @@ fn disk_failure_ends_only_space_reservations() {
 fn reserved_line_is_used_only_to_dial_its_job() {
     let scenario = network(&["server15.lines=1"]);
     let mut script = ScriptedRun::new(&scenario);
-    script.reserve(S15, S14, SENT, LINE, 0);
+    script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 0);
     script.inputs.clear();
-    script.execute(S15, Output::Dial { job: RECEIVED, to: FAX });
-    let not_dialled = Input::CallEnded { job: RECEIVED, end: CallEnd::NotDialled };
+    script.execute(S15, Output::Dial { job: INCOMING_JOB, to: FAX });
+    let not_dialled = Input::CallEnded { job: INCOMING_JOB, end: CallEnd::NotDialled };
     assert_eq!(script.take_inputs(), [(S15, not_dialled)]);
-    script.execute(S15, Output::Dial { job: SENT, to: FAX });
+    script.execute(S15, Output::Dial { job: OUTGOING_JOB, to: FAX });
     assert_eq!(script.take_inputs(), []);
     assert_eq!((script.sim.sites[1].lines.busy(), script.sim.sites[1].lines.spare()), (1, 0));
     assert!(script.sim.sites[1].station.volatile.promises.is_empty());
@@ -119,17 +123,17 @@ fn handover_call_uses_its_reserved_line() {
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(0);
     script.run_until(300);
-    script.reserve(S15, S14, RECEIVED, RequestTopic::LineUse, 0);
+    script.reserve(S15, S14, INCOMING_JOB, RequestTopic::LineUse, 0);
     assert!(script.sim.sites[1].lines.spare() == 0);
-    script.send_document(S14, S15, RECEIVED, (1, HandoverPurpose::Help), Medium::Pstn);
+    script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Pstn);
     assert_eq!(script.sim.sites[1].lines.busy(), 1);
     script.inputs.clear();
     script.run_until(600);
     let inputs = script.take_inputs();
-    assert_eq!(inputs[0], (S15, arriving(S14, RECEIVED, 1)));
-    assert_eq!(inputs[1], (S14, transfer_ended(S15, RECEIVED, 1, true)));
+    assert_eq!(inputs[0], (S15, arriving(S14, INCOMING_JOB, 1)));
+    assert_eq!(inputs[1], (S14, transfer_ended(S15, INCOMING_JOB, 1, true)));
     assert!(matches!(inputs[2], (S15, Input::Received { .. })));
-    assert_eq!(script.holders(RECEIVED), [S14, S15]);
+    assert_eq!(script.holders(INCOMING_JOB), [S14, S15]);
 }
 
 #[test]
@@ -138,12 +142,12 @@ fn document_uses_its_reserved_space() {
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(0);
     script.run_until(300);
-    let octets = script.stored_octets(S14, RECEIVED);
-    script.reserve(S15, S14, RECEIVED, LINE, octets);
-    script.reserve(S15, S14, SENT, LINE, 600 * 1024 - octets - 2_000);
-    script.send_document(S14, S16, RECEIVED, (1, HandoverPurpose::Help), Medium::Lan);
-    script.send_document(S14, S15, RECEIVED, (2, HandoverPurpose::Help), Medium::Lan);
+    let octets = script.stored_octets(S14, INCOMING_JOB);
+    script.reserve(S15, S14, INCOMING_JOB, LINE_SHORTAGE, octets);
+    script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 600 * 1024 - octets - 2_000);
+    script.send_document(S14, S16, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
+    script.send_document(S14, S15, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     script.run_until(320);
-    assert_eq!(script.holders(RECEIVED), [S14, S15, S16]);
+    assert_eq!(script.holders(INCOMING_JOB), [S14, S15, S16]);
     assert_eq!(script.sim.sites[1].station.storage.free().get(), 2_000);
 }

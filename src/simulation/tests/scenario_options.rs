@@ -1,6 +1,6 @@
 //! Tests of the scenario options that exist for comparison with queueing theory: holding times,
-//! ideal LANs, arrival processes, repair crews and reserved lines. These are full runs with real
-//! protocols.
+//! ideal LANs, arrival processes, repair crews and lines kept for a server's own clients. These are
+//! full runs with real protocols. In the overrides, `rules=seed` selects the patent's protocol.
 
 use super::super::observer::{Observer, TraceEvent};
 use crate::record::Record;
@@ -8,6 +8,8 @@ use crate::scenario::{self, Overrides, Scenario};
 use crate::simulation;
 use crate::units::Time;
 
+/// Two servers, a client PC and a remote fax machine. Every call takes 60 s, and the LAN and image
+/// processing take practically no time.
 const OFFICE: &str = r#"
 length = "1 h"
 setup-time = "4 s"
@@ -32,6 +34,7 @@ pages = ["itu1", "itu4"]
 holding-time = "60 s"
 "#;
 
+/// The start of a traffic table. Each test appends the keys that define the arrivals.
 pub(super) const OUTGOING: &str =
     "[[traffic]]\nname = \"out\"\nfrom = \"pc\"\nto = \"fax\"\ndocuments = \"call\"\n";
 const INCOMING: &str =
@@ -66,9 +69,9 @@ impl Observer for ArrivalTimes {
     }
 }
 
-/// Returns the arrival times, in seconds, of the traffic described by `source`.
-fn arrival_times(source: &str, overrides: &[&str]) -> Vec<u64> {
-    let scenario = office_scenario(&format!("{OUTGOING}{source}"), overrides);
+/// Returns the arrival times, in seconds, of outgoing traffic whose table ends with `arrival_keys`.
+fn arrival_times(arrival_keys: &str, overrides: &[&str]) -> Vec<u64> {
+    let scenario = office_scenario(&format!("{OUTGOING}{arrival_keys}"), overrides);
     let mut arrivals = ArrivalTimes::default();
     simulation::run(&scenario, &mut arrivals, &mut |_| true).expect("the run was not cancelled");
     arrivals.0
@@ -91,7 +94,7 @@ fn call_occupies_its_line_for_the_holding_time_including_dialling() {
 }
 
 #[test]
-fn busy_call_occupies_the_line_only_during_setup() {
+fn call_to_a_busy_number_occupies_the_line_only_during_setup() {
     let overrides = ["fax.busy=1", "s0.dials=1"];
     let record = run_office(&format!("{OUTGOING}at = \"10 s\"\n"), &overrides);
     assert_near(record.servers[0].lines_busy_mean, 4.0 / 3_600.0);
@@ -99,14 +102,14 @@ fn busy_call_occupies_the_line_only_during_setup() {
 
 #[test]
 fn ideal_lan_takes_no_time_unless_it_is_down() {
-    let source = format!("{OUTGOING}at = \"10 s\"\n");
-    assert_near(run_office(&source, &[]).mean_outgoing_delivery_time(), 60.0);
-    let slow = run_office(&source, &["lan.ideal=false", "lan.rate=1 Mbit/s"])
+    let traffic = format!("{OUTGOING}at = \"10 s\"\n");
+    assert_near(run_office(&traffic, &[]).mean_outgoing_delivery_time(), 60.0);
+    let slow_lan_delivery_time = run_office(&traffic, &["lan.ideal=false", "lan.rate=1 Mbit/s"])
         .mean_outgoing_delivery_time();
-    assert!(slow > 64.0, "{slow}");
+    assert!(slow_lan_delivery_time > 64.0, "{slow_lan_delivery_time}");
     let fault = "[[faults]]\npart = \"lan\"\nat = \"5 s\"\nrepair-after = \"1 min\"\n";
     assert_near(
-        run_office(&format!("{source}{fault}"), &[]).mean_outgoing_delivery_time(),
+        run_office(&format!("{traffic}{fault}"), &[]).mean_outgoing_delivery_time(),
         55.0 + 60.0,
     );
 }
@@ -139,11 +142,11 @@ fn finite_source_has_one_document_in_flight() {
 
 #[test]
 fn caller_redials_with_the_configured_probability() {
-    let source = format!("{INCOMING}at = [\"10 s\", \"20 s\"]\nredial-after = \"1 min\"\n");
-    let redials = run_office(&source, &[]);
-    assert_eq!((redials.jobs().delivered, redials.blocked), (2, 0));
-    let gives_up = run_office(&source, &["in.redial-chance=0"]);
-    assert_eq!((gives_up.jobs().delivered, gives_up.blocked), (1, 1));
+    let traffic = format!("{INCOMING}at = [\"10 s\", \"20 s\"]\nredial-after = \"1 min\"\n");
+    let with_redial = run_office(&traffic, &[]);
+    assert_eq!((with_redial.jobs().delivered, with_redial.blocked), (2, 0));
+    let without_redial = run_office(&traffic, &["in.redial-chance=0"]);
+    assert_eq!((without_redial.jobs().delivered, without_redial.blocked), (1, 1));
 }
 
 #[test]
@@ -166,25 +169,25 @@ fn single_crew_repairs_parts_sequentially() {
 
 #[test]
 fn server_keeps_lines_for_its_own_clients() {
-    let source = format!("{OUTGOING}at = [\"10 s\", \"11 s\", \"12 s\"]\n");
+    let traffic = format!("{OUTGOING}at = [\"10 s\", \"11 s\", \"12 s\"]\n");
     let overrides = |own_lines| {
         ["rules=seed".to_owned(), "s1.lines=2".to_owned(), format!("s1.own-lines={own_lines}")]
     };
-    let helped = |own_lines: u32| {
+    let faxes_taken_by_peer = |own_lines: u32| {
         let overrides = overrides(own_lines);
-        let record = run_office(&source, &overrides.each_ref().map(String::as_str));
+        let record = run_office(&traffic, &overrides.each_ref().map(String::as_str));
         record.servers[1].helped
     };
-    assert_eq!([0, 1, 2].map(helped), [2, 1, 0]);
+    assert_eq!([0, 1, 2].map(faxes_taken_by_peer), [2, 1, 0]);
 }
 
 #[test]
 fn full_queue_overflows_to_a_peer_and_then_blocks() {
-    // The five faxes get the home line, the peer's line, the home queue slot, the peer's queue
-    // slot, and nothing.
-    let source = format!("{OUTGOING}at = [\"1 s\", \"2 s\", \"3 s\", \"4 s\", \"5 s\"]\n");
+    // In order, the five faxes get: the line of their own server, the peer's line, the queue slot
+    // of their own server, and the peer's queue slot. The fifth is blocked.
+    let traffic = format!("{OUTGOING}at = [\"1 s\", \"2 s\", \"3 s\", \"4 s\", \"5 s\"]\n");
     let overrides = ["rules=seed", "s0.waiting-room=1", "s1.waiting-room=1"];
-    let record = run_office(&source, &overrides);
+    let record = run_office(&traffic, &overrides);
     assert_eq!((record.blocked, record.servers[1].helped, record.waited), (1, 2, 2));
     assert_eq!(record.servers.iter().map(|it| it.sent).collect::<Vec<_>>(), [2, 2]);
     assert_near(record.servers[1].waiting_mean.expect("the peer has a queue"), 58.0 / 3_600.0);
@@ -193,12 +196,12 @@ fn full_queue_overflows_to_a_peer_and_then_blocks() {
 
 #[test]
 fn documents_join_the_shortest_queue() {
-    let source = format!("{OUTGOING}at = [\"1 s\", \"2 s\", \"3 s\", \"4 s\"]\n");
-    let helped = |waits_at: &str| {
-        let overrides = format!("settings.seed.waits-at={waits_at}");
-        run_office(&source, &["rules=seed", &overrides]).servers[1].helped
+    let traffic = format!("{OUTGOING}at = [\"1 s\", \"2 s\", \"3 s\", \"4 s\"]\n");
+    let faxes_taken_by_peer = |waits_at: &str| {
+        let queue_override = format!("settings.seed.waits-at={waits_at}");
+        run_office(&traffic, &["rules=seed", &queue_override]).servers[1].helped
     };
-    assert_eq!((helped("home"), helped("shortest-queue")), (1, 2));
+    assert_eq!((faxes_taken_by_peer("home"), faxes_taken_by_peer("shortest-queue")), (1, 2));
 }
 
 #[test]
@@ -212,9 +215,9 @@ fn crash_is_detected_by_missed_heartbeats() {
 
 #[test]
 fn first_disk_shortage_is_recorded() {
-    let source = format!("{OUTGOING}at = \"10 min\"\nbatch = 2\n");
+    let traffic = format!("{OUTGOING}at = \"10 min\"\nbatch = 2\n");
     let overrides = ["s0.storage=1 GiB", "s0.low-water=1048000 KiB"];
-    let record = run_office(&source, &overrides);
+    let record = run_office(&traffic, &overrides);
     assert_near(record.servers[0].storage_first_short.expect("the disk ran low"), 600.0);
-    assert!(run_office(&source, &["s0.storage=1 GiB"]).servers[0].storage_first_short.is_none());
+    assert!(run_office(&traffic, &["s0.storage=1 GiB"]).servers[0].storage_first_short.is_none());
 }

@@ -10,6 +10,8 @@ fn run_time_series(tables: &str) -> TimeSeries {
     run_with_time_series(&scenario, &mut (), &mut |_| true).expect("the run was not cancelled").1
 }
 
+/// Returns each outage as (server, kind, start, end). Times are in seconds, and the end is `None`
+/// if the outage outlasts the run.
 fn outages(series: &TimeSeries) -> Vec<(&str, &str, f64, Option<f64>)> {
     series.outages.iter().map(|it| (it.of.as_str(), it.what, it.from, it.until)).collect()
 }
@@ -31,10 +33,10 @@ fn slow_imaging_is_recorded_as_an_outage() {
 
 #[test]
 fn the_first_outages_are_kept_and_the_others_counted() {
-    let at: Vec<_> = (0..250).map(|number| format!("\"{} s\"", 10 * number + 1)).collect();
+    let fault_times: Vec<_> = (0..250).map(|number| format!("\"{} s\"", 10 * number + 1)).collect();
     let faults = format!(
         "[[faults]]\npart = \"s1.line\"\nat = [{}]\nrepair-after = \"5 s\"\n",
-        at.join(", ")
+        fault_times.join(", ")
     );
     let series = run_time_series(&faults);
     assert_eq!((series.outages.len(), series.more_outages), (200, 50));

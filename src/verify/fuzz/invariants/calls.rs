@@ -11,7 +11,7 @@ pub(super) fn find_call_outside_window(
     job: &JobFacts<'_>,
 ) -> Option<String> {
     let server =
-        run.caller_outside_window(job.id).filter(|_| run.observer().guarantees.send_times)?;
+        run.caller_outside_send_window(job.id).filter(|_| run.observer().guarantees.send_times)?;
     Some(format!(
         "{} dials job {} before its `send-at` time or outside its `hours`",
         run.name_of(server),
