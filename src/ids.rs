@@ -1,5 +1,5 @@
-//! IDs of the parts and jobs of a fax network: small integers, assigned in scenario order (parts)
-//! or in order of arrival (jobs). Numbers in parentheses are the patent's reference numerals.
+//! IDs of the components and jobs of a fax network. Components are numbered in scenario order, and
+//! jobs in order of arrival. Reference numerals are those of the patent's drawings.
 
 use serde::{Deserialize, Serialize};
 
@@ -26,23 +26,25 @@ macro_rules! id {
 }
 
 id! {
-    /// Identifies a fax server (14, 15, 16, 58).
+    /// Identifies a fax server (reference numerals 14, 15, 16 and 58 in the patent).
     ServerId
 }
 id! {
-    /// Identifies a client of a fax server: a PC or workstation (52 to 55).
+    /// Identifies a client of a fax server: a PC or workstation (reference numerals 52 to 55 in the
+    /// patent).
     TerminalId
 }
 id! {
-    /// Identifies a remote fax machine, or a group of identical ones, on the PSTN (57).
+    /// Identifies a remote fax machine, or a group of identical ones, on the PSTN (reference
+    /// numeral 57 in the patent).
     FacsimileId
 }
 id! {
-    /// Identifies a LAN (11, 12, 51).
+    /// Identifies a LAN (reference numerals 11, 12 and 51 in the patent).
     LanId
 }
 id! {
-    /// Identifies a bridge or router (13).
+    /// Identifies a bridge or router (reference numeral 13 in the patent).
     BridgeId
 }
 id! {
@@ -54,10 +56,10 @@ id! {
     JobId
 }
 
-/// A part of the network that can fail.
+/// A component of the network that can fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Part {
-    /// A server's fax board (the patent's FAX communication control, 63).
+    /// A server's fax board (the "FAX communication control", reference numeral 63 in the patent).
     #[doc(alias = "fax_board")]
     Unit(ServerId),
     /// A server's telephone lines. A fault hits the lowest-numbered lines that are in service.
@@ -65,11 +67,12 @@ pub enum Part {
     /// A line stuck off-hook: the next line of the server to end a call stays busy.
     #[doc(alias = "stuck_line")]
     Hook(ServerId),
-    /// The disk (64) of a server or of the shared queue.
+    /// The disk of a server (reference numeral 64 in the patent) or of the shared queue.
     Storage(ServerId),
-    /// A server's image processor (62).
+    /// A server's image processor (reference numeral 62 in the patent).
     Imaging(ServerId),
-    /// A whole server, or the shared queue, whose ID follows the last server's.
+    /// A whole server or, if the policy uses one, the queue that all servers share. That queue has
+    /// the ID after the last server's.
     Server(ServerId),
     /// A LAN.
     Lan(LanId),

@@ -2,7 +2,8 @@
 
 use std::process::ExitCode;
 
-/// Search threads constantly free memory that other threads allocated, which mimalloc handles well.
+/// The model checker's threads constantly free memory that other threads allocated, which mimalloc
+/// handles well.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

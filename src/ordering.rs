@@ -8,7 +8,8 @@ use std::cmp::Ordering;
 
 use smallvec::SmallVec;
 
-/// Stable sorts that share one instantiation, which sorts indices.
+/// Stable sorting for slices. All element types share one instantiation of the standard sort, which
+/// sorts indices rather than elements.
 pub(crate) trait StableSort<T> {
     /// Like [`slice::sort_by`].
     fn stable_sort_by(&mut self, compare: impl FnMut(&T, &T) -> Ordering);
@@ -25,8 +26,8 @@ impl<T> StableSort<T> for [T] {
             return;
         }
         let swaps = sorting_swaps(self.len(), &mut |i, j| compare(&self[i], &self[j]));
-        for (index, &j) in swaps.iter().enumerate() {
-            self.swap(index, j);
+        for (index, &partner) in swaps.iter().enumerate() {
+            self.swap(index, partner);
         }
     }
 }
@@ -40,8 +41,9 @@ fn sorting_swaps(len: usize, compare: &mut dyn FnMut(usize, usize) -> Ordering) 
     let mut order: Indices = (0..len).collect();
     order.sort_by(|&a, &b| compare(a, b));
     for index in 0..len {
-        // An element that was before `index` has already been swapped away, so follow it to its new
-        // position.
+        // `order[index]` is the original position of the element that belongs at `index`. If that
+        // position is before `index`, an earlier swap has moved the element, so follow the swaps to
+        // find it.
         let mut source = order[index];
         while source < index {
             source = order[source];
@@ -73,11 +75,11 @@ mod tests {
     proptest! {
         #[test]
         fn order_matches_the_standard_stable_sort(keys in vec(0..8_u8, 0..100)) {
-            let mut ours: Vec<_> = keys.into_iter().enumerate().collect();
-            let mut expected = ours.clone();
-            ours.stable_sort_by_key(|&(_, key)| key);
+            let mut actual: Vec<_> = keys.into_iter().enumerate().collect();
+            let mut expected = actual.clone();
+            actual.stable_sort_by_key(|&(_, key)| key);
             expected.sort_by_key(|&(_, key)| key);
-            prop_assert_eq!(ours, expected);
+            prop_assert_eq!(actual, expected);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Declares protocol settings in one place. The [`settings`] macro generates a struct from a table
-//! of fields. The defaults, the validation of scenario files, the schema, `explain` and the
-//! reference all derive from that table.
+//! of fields. The defaults, the validation of scenario files, the JSON schema, the output of the
+//! `explain` command and the reference documentation all derive from that table.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;

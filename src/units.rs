@@ -29,8 +29,8 @@ pub struct Octets(u64);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct BitRate(u64);
 
-/// A mean rate of events, in millionths of an event per day. That is fine enough to represent "20
-/// /h" and "0.5 /min" exactly.
+/// A mean rate of events, in millionths of an event per day. This resolution represents rates such
+/// as `20 /h` and `0.5 /min` exactly.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct EventRate(u64);
 
@@ -190,9 +190,12 @@ impl Erlangs {
 
     /// Returns the rate of calls that produces this traffic, given their mean `holding_time`.
     pub fn call_rate(self, holding_time: Span) -> EventRate {
-        let per_day = u128::from(self.0) * u128::from(86_400 * NANOS_PER_SECOND);
+        // The rate is the traffic divided by the holding time. Scaling by the nanoseconds in a day
+        // gives millionths of a call per day.
+        let scaled_traffic = u128::from(self.0) * u128::from(86_400 * NANOS_PER_SECOND);
         EventRate(
-            u64::try_from(per_day / u128::from(holding_time.as_nanos().max(1))).unwrap_or(u64::MAX),
+            u64::try_from(scaled_traffic / u128::from(holding_time.as_nanos().max(1)))
+                .unwrap_or(u64::MAX),
         )
     }
 }

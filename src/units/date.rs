@@ -13,7 +13,7 @@ use super::{NANOS_PER_SECOND, Span};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Date(NaiveDateTime);
 
-/// `MM/DD/YY HH:MM`; years are those from 1970 to 2069, as in `xferfaxstats`.
+/// `MM/DD/YY HH:MM`. The two-digit year stands for 1970 to 2069, as in HylaFAX's `xferfaxstats`.
 const FORMAT: &str = "%m/%d/%y %H:%M";
 
 impl Date {

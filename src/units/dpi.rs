@@ -37,8 +37,12 @@ impl fmt::Display for DotsPerInch {
     /// Formats the resolution as "72 dpi", or as "300x600 dpi" if the horizontal and vertical
     /// values differ.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { horizontal: across, vertical: down } = self;
-        if across == down { write!(f, "{across} dpi") } else { write!(f, "{across}x{down} dpi") }
+        let Self { horizontal, vertical } = self;
+        if horizontal == vertical {
+            write!(f, "{horizontal} dpi")
+        } else {
+            write!(f, "{horizontal}x{vertical} dpi")
+        }
     }
 }
 

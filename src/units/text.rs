@@ -36,8 +36,9 @@ pub trait Quantity: Copy + Ord + fmt::Display + FromStr<Err = QuantityError> {
     const WHAT: &'static str;
     /// A valid example for error messages.
     const EXAMPLE: &'static str;
-    /// The units, as (symbol, size in base units). If two units print a value equally briefly, the
-    /// later one is used. Zero is printed in the first unit.
+    /// The units, as (symbol, size in base units). The base unit is what the type counts
+    /// internally, such as the nanosecond for a duration. If two units print a value equally
+    /// briefly, the later one is used. Zero is printed in the first unit.
     const UNITS: &'static [(&'static str, u64)];
     /// The unit to suggest when a number has none.
     #[doc(alias = "SUGGESTED_UNIT")]
@@ -213,18 +214,19 @@ fn parse<Q: Quantity>(text: &str) -> Result<u64, QuantityError> {
         Some(rest) => (rest, true),
         None => (text, false),
     };
-    let mut base = 0_u64;
+    let mut base_units = 0_u64;
     let mut rest = Some(text);
     while let Some(text) = rest {
         let starts_next_part = |&(index, _): &(usize, &str)| {
             text[index + 1..].starts_with(|c: char| c.is_ascii_digit())
         };
-        let next = text.match_indices(' ').find(starts_next_part).filter(|_| Q::IN_PARTS);
-        let part = next.map_or(text, |(index, _)| &text[..index]);
-        base = base.checked_add(parse_part::<Q>(part)?).ok_or(QuantityError::TooLarge)?;
-        rest = next.map(|(index, _)| &text[index + 1..]);
+        let next_separator = text.match_indices(' ').find(starts_next_part).filter(|_| Q::IN_PARTS);
+        let part = next_separator.map_or(text, |(index, _)| &text[..index]);
+        base_units =
+            base_units.checked_add(parse_part::<Q>(part)?).ok_or(QuantityError::TooLarge)?;
+        rest = next_separator.map(|(index, _)| &text[index + 1..]);
     }
-    if negative && base > 0 { Err(QuantityError::Negative) } else { Ok(base) }
+    if negative && base_units > 0 { Err(QuantityError::Negative) } else { Ok(base_units) }
 }
 
 /// Parses one number and its unit into base units.
@@ -239,32 +241,33 @@ fn parse_part<Q: Quantity>(text: &str) -> Result<u64, QuantityError> {
     if unit.is_empty() {
         return Err(QuantityError::NoUnit(number.to_owned()));
     }
-    let Some(&(_, size)) = Q::UNITS.iter().find(|(name, _)| *name == unit) else {
+    let Some(&(_, unit_size)) = Q::UNITS.iter().find(|(name, _)| *name == unit) else {
         return Err(QuantityError::WrongUnit(unit.to_owned()));
     };
-    to_base_units(integer_part, decimals.trim_end_matches('0'), size)
+    to_base_units(integer_part, decimals.trim_end_matches('0'), unit_size)
 }
 
-/// Returns the decimal number `integer_part.decimals` multiplied by `size`, exactly.
-fn to_base_units(integer_part: &str, decimals: &str, size: u64) -> Result<u64, QuantityError> {
+/// Returns the decimal number `integer_part.decimals` multiplied by `unit_size`, exactly.
+fn to_base_units(integer_part: &str, decimals: &str, unit_size: u64) -> Result<u64, QuantityError> {
     if decimals.len() > MAX_DECIMALS {
         return Err(QuantityError::TooFine);
     }
     let integer_part: u64 = integer_part.parse().map_err(|_| QuantityError::TooLarge)?;
     let numerator = decimals.bytes().fold(0, |sum, digit| sum * 10 + u128::from(digit - b'0'));
     let scale = 10_u128.pow(decimals.len() as u32);
-    if !(numerator * u128::from(size)).is_multiple_of(scale) {
+    if !(numerator * u128::from(unit_size)).is_multiple_of(scale) {
         return Err(QuantityError::TooFine);
     }
-    let base = u128::from(integer_part) * u128::from(size) + numerator * u128::from(size) / scale;
-    u64::try_from(base).map_err(|_| QuantityError::TooLarge)
+    let base_units = u128::from(integer_part) * u128::from(unit_size)
+        + numerator * u128::from(unit_size) / scale;
+    u64::try_from(base_units).map_err(|_| QuantityError::TooLarge)
 }
 
-/// Formats `base / size` as a decimal number, or returns `None` if it has too many decimals to be
-/// exact.
-fn format_in_unit(base: u64, size: u64) -> Option<String> {
-    let mut text = (base / size).to_string();
-    let mut remainder = u128::from(base % size);
+/// Formats `base_units / unit_size` as a decimal number, or returns `None` if it has too many
+/// decimals to be exact.
+fn format_in_unit(base_units: u64, unit_size: u64) -> Option<String> {
+    let mut text = (base_units / unit_size).to_string();
+    let mut remainder = u128::from(base_units % unit_size);
     if remainder > 0 {
         text.push('.');
     }
@@ -273,21 +276,22 @@ fn format_in_unit(base: u64, size: u64) -> Option<String> {
             return Some(text);
         }
         remainder *= 10;
-        text.push(char::from(b'0' + (remainder / u128::from(size)) as u8));
-        remainder %= u128::from(size);
+        text.push(char::from(b'0' + (remainder / u128::from(unit_size)) as u8));
+        remainder %= u128::from(unit_size);
     }
     None
 }
 
-/// Writes `base` base units of `Q` in the shortest exact form.
-fn write<Q: Quantity>(base: u64, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+/// Writes a value of `Q`, given in base units, in the shortest exact form.
+fn write<Q: Quantity>(base_units: u64, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     let forms =
-        Q::UNITS.iter().filter_map(|&(unit, size)| Some((format_in_unit(base, size)?, unit)));
+        Q::UNITS.iter().filter_map(|&(unit, size)| Some((format_in_unit(base_units, size)?, unit)));
     let (number, unit) = forms
         .enumerate()
-        .min_by_key(|(rank, (number, _))| {
-            let preference = if base == 0 { *rank } else { Q::UNITS.len() - rank };
-            (number.len(), number.contains('.'), preference)
+        .min_by_key(|(unit_index, (number, _))| {
+            let tie_breaker =
+                if base_units == 0 { *unit_index } else { Q::UNITS.len() - unit_index };
+            (number.len(), number.contains('.'), tie_breaker)
         })
         .expect("the base unit itself is always exact")
         .1;
@@ -373,12 +377,12 @@ mod tests {
     #[test]
     fn unix_timestamp_given_as_duration_gets_a_hint() {
         let message = |number: &str| QuantityError::NoUnit(number.to_owned()).explain::<Span>();
-        let date = "the number 1772460300 has no unit; as a Unix timestamp it would be 2026-03-02 \
+        let expected_prefix = "the number 1772460300 has no unit; as a Unix timestamp it would be 2026-03-02 \
              14:05; ";
-        assert!(message("1772460300").starts_with(date), "{}", message("1772460300"));
+        assert!(message("1772460300").starts_with(expected_prefix), "{}", message("1772460300"));
         assert!(message("30").ends_with("such as \"30 s\""));
-        let octets = QuantityError::NoUnit("1772460300".to_owned()).explain::<Octets>();
-        assert!(octets.ends_with("such as \"1772460300 KiB\""), "{octets}");
+        let size_message = QuantityError::NoUnit("1772460300".to_owned()).explain::<Octets>();
+        assert!(size_message.ends_with("such as \"1772460300 KiB\""), "{size_message}");
     }
 
     #[test]
@@ -428,11 +432,11 @@ mod tests {
 
     proptest! {
         #[test]
-        fn quantities_round_trip_through_text(base: u64) {
-            prop_assert_eq!(Span(base).to_string().parse(), Ok(Span(base)));
-            prop_assert_eq!(Octets(base).to_string().parse(), Ok(Octets(base)));
-            prop_assert_eq!(BitRate(base).to_string().parse(), Ok(BitRate(base)));
-            prop_assert_eq!(EventRate(base).to_string().parse(), Ok(EventRate(base)));
+        fn quantities_round_trip_through_text(base_units: u64) {
+            prop_assert_eq!(Span(base_units).to_string().parse(), Ok(Span(base_units)));
+            prop_assert_eq!(Octets(base_units).to_string().parse(), Ok(Octets(base_units)));
+            prop_assert_eq!(BitRate(base_units).to_string().parse(), Ok(BitRate(base_units)));
+            prop_assert_eq!(EventRate(base_units).to_string().parse(), Ok(EventRate(base_units)));
         }
 
         #[test]
