@@ -22,10 +22,11 @@ pub enum DigestLevel {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Digest([u64; 4]);
 
-/// 2^64 divided by the golden ratio, odd: spreads a number's bits upwards (Knuth, TAOCP 6.4).
+/// 2^64 divided by the golden ratio. It is odd, so multiplying by it is invertible, and it spreads
+/// a number's bits upwards (Knuth, TAOCP 6.4).
 const GOLDEN_RATIO_MULTIPLIER: u64 = 0x9E37_79B9_7F4A_7C15;
 
-/// The first multiplier of `MurmurHash3`'s 64-bit finaliser, odd (Appleby).
+/// The first multiplier of `MurmurHash3`'s 64-bit finaliser (Appleby). It is also odd.
 const MURMUR_MULTIPLIER: u64 = 0xFF51_AFD7_ED55_8CCD;
 
 impl Digest {
@@ -41,8 +42,9 @@ impl Digest {
     /// states.
     #[inline]
     pub fn fold(&mut self, level: DigestLevel, value: u64) {
-        // Both steps are invertible, so only the 64-bit width of the state loses information. The
-        // rotation moves the well-mixed upper bits down before the next multiplication.
+        // Both the mixing of `value` and the update of the hash are invertible, so collisions arise
+        // only from the hash's 64-bit width. The rotation moves the well-mixed upper bits down
+        // before the next multiplication.
         let mixed = value.wrapping_mul(GOLDEN_RATIO_MULTIPLIER);
         let word = &mut self.0[level as usize];
         *word = (*word ^ mixed ^ (mixed >> 32)).rotate_left(27).wrapping_mul(MURMUR_MULTIPLIER);

@@ -66,8 +66,8 @@ pub enum Distribution {
     },
 }
 
-/// The smallest uniform sample is 2^-53, so a product of 16 is at least 2^-848 and does not
-/// underflow.
+/// The number of uniform samples that are multiplied before a logarithm is taken. The smallest
+/// sample is 2^-53, so a product of 16 is at least 2^-848 and does not underflow.
 const STAGES_PER_LOGARITHM: u32 = 16;
 
 impl Distribution {
@@ -85,15 +85,16 @@ impl Distribution {
                 // Balanced means: each branch gives half of the mean (Tijms, Stochastic Models,
                 // 1994, B).
                 let cv_squared = cv * cv;
-                let p_common = f64::midpoint(1.0, ((cv_squared - 1.0) / (cv_squared + 1.0)).sqrt());
+                let p_frequent =
+                    f64::midpoint(1.0, ((cv_squared - 1.0) / (cv_squared + 1.0)).sqrt());
                 let p_branch =
-                    if stream.unit_open() < p_common { p_common } else { 1.0 - p_common };
+                    if stream.unit_open() < p_frequent { p_frequent } else { 1.0 - p_frequent };
                 -mean / (2.0 * p_branch) * libm::log(stream.unit_open())
             }
             Self::Lognormal { mean, cv } => {
-                let variance = libm::log1p(cv * cv);
+                let log_variance = libm::log1p(cv * cv);
                 let normal = normal::quantile(stream.unit_open());
-                mean * libm::exp(variance.sqrt() * normal - variance / 2.0)
+                mean * libm::exp(log_variance.sqrt() * normal - log_variance / 2.0)
             }
             Self::Weibull { shape, mean } => {
                 let scale = mean / libm::tgamma(1.0 + 1.0 / shape);

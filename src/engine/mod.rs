@@ -3,8 +3,8 @@
 //!
 //! The engine is independent of the fax domain: an event is any small value, and a stream can have
 //! any name. A run is a pure function of its model and seed, because events are totally ordered (by
-//! time, then by insertion) and every random number comes from a stream that draws elsewhere cannot
-//! shift.
+//! time, then priority, then insertion) and every random number comes from a seeded stream. Drawing
+//! from one stream never affects another.
 
 mod digest;
 mod distribution;

@@ -12,7 +12,9 @@ use crate::units::Time;
 /// effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EventKey {
+    /// An index into the queue's `generations`. Slots are reused.
     slot: u32,
+    /// The slot's generation when this key was issued.
     generation: u32,
 }
 
@@ -20,13 +22,14 @@ pub struct EventKey {
 const NO_SLOT: u32 = u32::MAX;
 
 /// The number of cancelled entries below which a sweep is not worth its cost.
-const MIN_DEAD_FOR_SWEEP: usize = 64;
+const MIN_CANCELLED_FOR_SWEEP: usize = 64;
 
 /// One bucket for each bit position that can be the highest in which a time differs from `now`.
 const BUCKETS: usize = 64;
 
 #[derive(Clone, Copy, Debug)]
 struct Entry<E> {
+    /// The event's time, in nanoseconds.
     at: u64,
     key: EventKey,
     has_priority: bool,
@@ -49,6 +52,7 @@ struct Entry<E> {
 /// entries start out empty. Two entries with the same time therefore never overtake each other.
 #[derive(Clone, Debug)]
 pub struct EventQueue<E> {
+    /// The current time, in nanoseconds.
     now: u64,
     /// Entries due at `now`: priority entries at index 0, all others at index 1.
     due: [VecDeque<Entry<E>>; 2],
@@ -61,9 +65,9 @@ pub struct EventQueue<E> {
     generations: Vec<u32>,
     free_slots: Vec<u32>,
     /// The number of pending entries that have not been cancelled.
-    live: usize,
+    live_count: usize,
     /// The number of cancelled entries still stored in `due` or `later`.
-    dead: usize,
+    cancelled_count: usize,
 }
 
 impl<E: Copy> EventQueue<E> {
@@ -76,8 +80,8 @@ impl<E: Copy> EventQueue<E> {
             occupied: 0,
             generations: Vec::new(),
             free_slots: Vec::new(),
-            live: 0,
-            dead: 0,
+            live_count: 0,
+            cancelled_count: 0,
         }
     }
 
@@ -88,12 +92,12 @@ impl<E: Copy> EventQueue<E> {
 
     /// Returns the number of pending events, excluding cancelled ones.
     pub const fn len(&self) -> usize {
-        self.live
+        self.live_count
     }
 
     /// Returns whether no event is pending.
     pub const fn is_empty(&self) -> bool {
-        self.live == 0
+        self.live_count == 0
     }
 
     /// Schedules `event` at time `at`. Panics if `at` is in the past, which is a bug in the model.
@@ -132,9 +136,10 @@ impl<E: Copy> EventQueue<E> {
             return false;
         }
         self.release_slot(key.slot);
-        self.live -= 1;
-        self.dead += 1;
-        if self.dead > self.live && self.dead >= MIN_DEAD_FOR_SWEEP {
+        self.live_count -= 1;
+        self.cancelled_count += 1;
+        if self.cancelled_count > self.live_count && self.cancelled_count >= MIN_CANCELLED_FOR_SWEEP
+        {
             self.sweep();
         }
         true
@@ -148,19 +153,19 @@ impl<E: Copy> EventQueue<E> {
             return None;
         }
         loop {
-            let [first, others] = &mut self.due;
-            while let Some(entry) = first.pop_front().or_else(|| others.pop_front()) {
+            let [priority, others] = &mut self.due;
+            while let Some(entry) = priority.pop_front().or_else(|| others.pop_front()) {
                 if is_live(&self.generations, &entry) {
                     return Some(self.finish_pop(&entry));
                 }
-                self.dead -= 1;
+                self.cancelled_count -= 1;
             }
             if self.occupied == 0 {
                 return None;
             }
             let bucket = self.occupied.trailing_zeros() as usize;
-            let Some(first) = self.prune_and_find_earliest(bucket) else { continue };
-            let entry = self.later[bucket][first];
+            let Some(earliest_index) = self.prune_and_find_earliest(bucket) else { continue };
+            let entry = self.later[bucket][earliest_index];
             if entry.at > limit {
                 return None;
             }
@@ -171,7 +176,7 @@ impl<E: Copy> EventQueue<E> {
                 self.occupied &= !(1 << bucket);
                 self.now = entry.at;
             } else {
-                self.advance(bucket, first);
+                self.advance(bucket, earliest_index);
             }
             return Some(self.finish_pop(&entry));
         }
@@ -192,21 +197,21 @@ impl<E: Copy> EventQueue<E> {
     }
 
     /// Drops the cancelled entries of `bucket`. Returns the index of the remaining entry that must
-    /// be popped first.
+    /// be popped first. If none remains, marks the bucket as unoccupied and returns `None`.
     fn prune_and_find_earliest(&mut self, bucket: usize) -> Option<usize> {
         let (entries, generations) = (&mut self.later[bucket], &self.generations);
-        if self.dead > 0 {
-            // Most buckets have one entry.
+        if self.cancelled_count > 0 {
+            // Fast path: most buckets have one entry.
             if let [entry] = entries[..] {
                 if is_live(generations, &entry) {
                     return Some(0);
                 }
                 entries.clear();
-                self.dead -= 1;
+                self.cancelled_count -= 1;
             } else {
                 let len_before = entries.len();
                 entries.retain(|entry| is_live(generations, entry));
-                self.dead -= len_before - entries.len();
+                self.cancelled_count -= len_before - entries.len();
             }
         }
         let Some(&(mut earliest)) = entries.first() else {
@@ -215,7 +220,7 @@ impl<E: Copy> EventQueue<E> {
         };
         let mut earliest_index = 0;
         for (index, entry) in entries.iter().enumerate().skip(1) {
-            // On a tie, the entry that was pushed first wins.
+            // At equal times, a priority entry wins, and otherwise the entry that was pushed first.
             if entry.at < earliest.at
                 || (entry.at == earliest.at && entry.has_priority && !earliest.has_priority)
             {
@@ -225,14 +230,17 @@ impl<E: Copy> EventQueue<E> {
         Some(earliest_index)
     }
 
+    /// Adds a new event to the queue.
     fn insert(&mut self, at: Time, key: EventKey, has_priority: bool, event: E) {
         let at = at.as_nanos();
         assert!(at >= self.now, "event at {at} ns is in the past: it is already {} ns", self.now);
-        self.push_entry(Entry { at, key, has_priority, event });
-        self.live += 1;
+        self.place_entry(Entry { at, key, has_priority, event });
+        self.live_count += 1;
     }
 
-    fn push_entry(&mut self, entry: Entry<E>) {
+    /// Stores a new or redistributed entry in `due` or in the bucket for its time, without counting
+    /// it.
+    fn place_entry(&mut self, entry: Entry<E>) {
         let difference = entry.at ^ self.now;
         if difference == 0 {
             self.due[usize::from(!entry.has_priority)].push_back(entry);
@@ -253,7 +261,7 @@ impl<E: Copy> EventQueue<E> {
         self.now = entries[earliest_index].at;
         for (index, &entry) in entries.iter().enumerate() {
             if index != earliest_index {
-                self.push_entry(entry);
+                self.place_entry(entry);
             }
         }
         // All entries moved to lower buckets. Put the empty `Vec` back to reuse its capacity.
@@ -266,7 +274,7 @@ impl<E: Copy> EventQueue<E> {
         if entry.key.slot != NO_SLOT {
             self.release_slot(entry.key.slot);
         }
-        self.live -= 1;
+        self.live_count -= 1;
         (Time::from_nanos(entry.at), entry.event)
     }
 
@@ -286,7 +294,7 @@ impl<E: Copy> EventQueue<E> {
         for due in &mut self.due {
             let len_before = due.len();
             due.retain(|entry| is_live(&self.generations, entry));
-            self.dead -= len_before - due.len();
+            self.cancelled_count -= len_before - due.len();
         }
         let mut unswept = self.occupied;
         while unswept != 0 {
@@ -302,6 +310,7 @@ impl<E: Copy> Default for EventQueue<E> {
     }
 }
 
+/// Returns whether `entry` has not been cancelled.
 fn is_live<E>(generations: &[u32], entry: &Entry<E>) -> bool {
     entry.key.slot == NO_SLOT || generations[entry.key.slot as usize] == entry.key.generation
 }

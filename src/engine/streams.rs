@@ -15,7 +15,8 @@ use super::digest::{Digest, DigestLevel};
 /// changes.
 const KEY_DERIVATION_CONTEXT: &str = "faxsim stream v1";
 
-/// Base-2 logarithm of the number of 32-bit words reserved for each attempt at an item.
+/// Base-2 logarithm of the number of 32-bit words that [`KeyedStreams::at`] reserves for each
+/// attempt within an item's stream.
 const LOG2_WORDS_PER_ATTEMPT: u32 = 32;
 
 /// The factory for all random streams of one run.
@@ -59,6 +60,8 @@ impl RandomStreams {
         KeyedStreams { key: self.derive_key(b'k', name) }
     }
 
+    /// Derives the generator's key. `kind` separates plain named streams (`n`) from keyed streams
+    /// (`k`).
     fn derive_key(&self, kind: u8, name: &str) -> [u8; 32] {
         let mut hasher = blake3::Hasher::new_derive_key(KEY_DERIVATION_CONTEXT);
         hasher.update(&[kind]);
@@ -71,7 +74,8 @@ impl RandomStreams {
 }
 
 impl KeyedStreams {
-    /// Returns the stream for the given `attempt` at `item`, positioned at its start.
+    /// Returns the stream for the given `attempt` at `item`, such as one try at sending a job. The
+    /// stream is positioned at the start of that attempt's numbers.
     pub fn at(&self, item: u64, attempt: u32) -> RandomStream {
         let mut generator = ChaCha8Rng::from_seed(self.key);
         generator.set_stream(item);
@@ -119,8 +123,8 @@ impl RandomStream {
     }
 
     /// Folds the stream's state into `digest` at level [`DigestLevel::Draws`]. The key, the item
-    /// and the position determine every draw so far, so they are folded once instead of each draw.
-    /// Call this at the end of the run, or after an item's last draw.
+    /// and the position determine every draw so far, so folding them once is enough and individual
+    /// draws need not be folded. Call this at the end of the run, or after an item's last draw.
     pub fn fold_into(&self, digest: &mut Digest) {
         let key = self.generator.get_seed();
         let key_prefix = key.first_chunk().expect("a key has 32 bytes");
@@ -300,7 +304,7 @@ mod tests {
 
     #[test]
     #[should_panic(expected = "cannot choose from an empty range")]
-    fn below_zero_panics() {
+    fn below_panics_on_empty_range() {
         RandomStreams::new(0, 0).stream("x").below(0);
     }
 

@@ -7,7 +7,8 @@ use crate::engine::streams::RandomStreams;
 
 const SAMPLES: u32 = 200_000;
 
-/// Returns test cases as (name, distribution, mean, variance).
+/// Returns test cases as (name, distribution, mean, variance). A name also seeds its case's random
+/// stream.
 fn known_distributions() -> Vec<(&'static str, Distribution, f64, f64)> {
     let weibull_variance = |shape: f64, mean: f64| {
         let unit_scale_mean = libm::tgamma(1.0 + 1.0 / shape);
@@ -92,8 +93,8 @@ fn samples_pass_kolmogorov_smirnov_test() {
         1.0 - libm::exp(-libm::pow(x / scale, 1.5))
     };
     let erlang = |x: f64| {
-        let stage = x / 2.0;
-        1.0 - libm::exp(-stage) * (1.0 + stage + stage * stage / 2.0)
+        let scaled = x / 2.0;
+        1.0 - libm::exp(-scaled) * (1.0 + scaled + scaled * scaled / 2.0)
     };
     let distributions: [(Distribution, &dyn Fn(f64) -> f64); 4] = [
         (Distribution::Exponential { mean: 3.0 }, &|x| 1.0 - libm::exp(-x / 3.0)),
@@ -168,7 +169,7 @@ proptest! {
         cv in 0.0_f64..=1000.0,
         shape in 0.01_f64..=1000.0,
         stages in 1_u32..=1000,
-        weights in prop::collection::vec((0.0_f64..1e9, 1e-3_f64..1e9), 1..5),
+        weighted_values in prop::collection::vec((0.0_f64..1e9, 1e-3_f64..1e9), 1..5),
     ) {
         let distributions = [
             Distribution::Constant(mean),
@@ -178,7 +179,7 @@ proptest! {
             Distribution::Lognormal { mean, cv },
             Distribution::Weibull { shape, mean },
             Distribution::Geometric { mean: 1.0 + mean },
-            Distribution::Empirical { values: weights },
+            Distribution::Empirical { values: weighted_values },
         ];
         for distribution in distributions {
             let value = distribution.sample(&mut RandomStreams::new(seed, 0).stream("x"));

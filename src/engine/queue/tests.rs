@@ -23,6 +23,7 @@ enum Operation {
     Cancel {
         index: usize,
     },
+    /// Pops an event if one is due within `horizon` nanoseconds from now.
     Pop {
         horizon: u64,
     },
@@ -147,9 +148,9 @@ fn unsuccessful_pop_does_not_advance_the_clock() {
     assert_eq!(queue.now(), at(0));
     queue.push(at(3), 'a');
     queue.push(at(99), 'b');
-    let out: Vec<char> =
+    let popped: Vec<char> =
         std::iter::from_fn(|| queue.pop_until(at(100))).map(|(_, event)| event).collect();
-    assert_eq!(out, ['a', 'b', 'c']);
+    assert_eq!(popped, ['a', 'b', 'c']);
     assert_eq!(queue.pop_until(at(7)), None, "a limit in the past pops nothing");
 }
 
@@ -198,9 +199,9 @@ fn cancelled_timers_do_not_accumulate_memory() {
         assert!(queue.pop_until(Time::MAX).is_some());
     }
     let capacity = queue.due[1].capacity() + queue.later.iter().map(Vec::capacity).sum::<usize>();
-    assert!(capacity <= 64 * MIN_DEAD_FOR_SWEEP, "{capacity} entries for one pending event");
+    assert!(capacity <= 64 * MIN_CANCELLED_FOR_SWEEP, "{capacity} entries for one pending event");
     assert!(queue.generations.len() <= 1);
-    assert!(queue.is_empty() && queue.dead < MIN_DEAD_FOR_SWEEP);
+    assert!(queue.is_empty() && queue.cancelled_count < MIN_CANCELLED_FOR_SWEEP);
 }
 
 #[test]
