@@ -1,6 +1,6 @@
-//! Space accounting for a server's disk (64 in the patent): stored documents by job, documents
-//! still being received, and space reserved for them. An image shared by several documents is
-//! stored once.
+//! Space accounting for a server's disk (reference numeral 64 in the patent): stored documents by
+//! job, documents still being received, and space reserved for them. A page image that several
+//! documents share, as in a broadcast, is stored once.
 //!
 //! Only sizes are tracked, never content.
 
@@ -29,7 +29,7 @@ pub enum SpaceLevel {
 /// sends it).
 pub type IncomingKey = (JobId, Option<ServerId>);
 
-/// The space accounting of one server's disk (64 in the patent).
+/// The space accounting of one server's disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Storage {
     capacity: Octets,
@@ -50,7 +50,8 @@ pub struct Storage {
 }
 
 /// The size of each document. This must suit both a simulation, where one disk can hold very many
-/// documents, and a state-space search, where very many disks hold a few each.
+/// documents, and a state-space search, where very many disks hold a few each. It is therefore a
+/// hash map, which is sorted only when its order matters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct DocumentSizes(FastMap<JobId, Octets>);
 
@@ -140,7 +141,7 @@ impl Storage {
         self.has(job) || !self.incoming.is_empty() && is_receiving()
     }
 
-    /// Returns the jobs that have a document, or part of one, in ascending order.
+    /// Returns the jobs for which a document, or part of one, is stored, in ascending order.
     pub fn jobs(&self) -> impl Iterator<Item = JobId> {
         self.documents.sorted_jobs().into_iter()
     }
@@ -256,7 +257,8 @@ impl Storage {
         self.replace(job, octets);
     }
 
-    /// Discards a partly received document and returns the number of bytes that had arrived.
+    /// Discards a partly received document and returns the number of bytes that had arrived. The
+    /// rest of its reservation is kept.
     pub fn abort_incoming(&mut self, document: IncomingKey) -> Octets {
         let octets = self.incoming.remove(&document).unwrap_or_default();
         self.used -= octets;
@@ -313,8 +315,9 @@ impl Storage {
         self.images.get(&image).map_or(job, |image| image.holder)
     }
 
-    /// Returns the size of the document of `job` including its image, or zero if there is no such
-    /// document.
+    /// Returns the full size of the document of `job`, or zero if there is no such document. Unlike
+    /// [`Self::stored_size`], this counts the shared `image` even if another job's document stores
+    /// it.
     pub fn size(&self, image: JobId, job: JobId) -> Octets {
         if self.documents.0.contains_key(&job) {
             self.stored_size(self.image_holder(image, job))
@@ -348,8 +351,9 @@ impl Storage {
         }
     }
 
-    /// Registers the complete document of `job` as a user of `image`. If the image is already
-    /// stored, shrinks the document to its `header`. Returns whether that freed any space.
+    /// Registers the complete document of `job` as a user of `image`. `is_encoded` says whether
+    /// this document's copy of the image is encoded. If another job already stores the image,
+    /// shrinks this document to the size `header`. Returns whether the document was shrunk.
     pub fn share_image(
         &mut self,
         image: JobId,
@@ -364,13 +368,13 @@ impl Storage {
             return false;
         }
         shared.sharers.insert(job);
-        let is_first_encoded = is_encoded && !shared.is_encoded;
+        let is_first_encoded_copy = is_encoded && !shared.is_encoded;
         let octets = self.stored_size(job);
         if octets <= header {
             return false;
         }
         self.replace(job, header);
-        if is_first_encoded {
+        if is_first_encoded_copy {
             // The encoded form replaces the bitmap.
             self.mark_encoded(image);
             self.replace(holder, octets);
@@ -378,8 +382,9 @@ impl Storage {
         true
     }
 
-    /// Unregisters the document of `job` before it is deleted. If that document stores `image`, the
-    /// image moves to another document that shares it.
+    /// Unregisters the document of `job` as a user of `image`, before the document is deleted. If
+    /// that document stores the image, the image moves to another document that shares it, and the
+    /// document of `job` shrinks to the size `header`.
     pub fn unshare_image(&mut self, image: JobId, job: JobId, header: Octets) {
         let Some(shared) = self.images.get_mut(&image) else { return };
         if shared.holder != job {

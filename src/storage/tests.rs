@@ -4,6 +4,7 @@ use super::*;
 
 const JOB: JobId = JobId(1);
 
+/// Returns an empty disk of 100 octets, with a low-water mark of 20.
 fn storage() -> Storage {
     Storage::new(Octets::new(100), Octets::new(20))
 }
@@ -170,6 +171,7 @@ proptest! {
     ) {
         const FROM: ServerId = ServerId(9);
         let mut storage = storage();
+        // The reference model: the octets stored, being received and reserved for each of six jobs.
         let (mut expected, mut incoming, mut reserved) = ([0u64; 6], [0u64; 6], [0u64; 6]);
         for (kind, job, octets) in steps {
             let (id, size) = (JobId(job), Octets::new(octets));
