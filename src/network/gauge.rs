@@ -12,6 +12,7 @@ pub struct TimeWeighted {
     level: u64,
     peak: u64,
     changed_at: Time,
+    /// The integral up to `changed_at`, in level times nanoseconds.
     integral: u128,
 }
 

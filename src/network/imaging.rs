@@ -1,5 +1,5 @@
-//! Models a server's image processor (62 in the patent), which renders pages to bitmaps one at a
-//! time.
+//! Models a server's image processor (reference numeral 62 in the patent), which renders pages to
+//! bitmaps one at a time.
 //!
 //! A task is an opaque token with a bitmap size. Tasks of equal priority finish in the order of
 //! submission.
@@ -12,7 +12,7 @@ use crate::units::{BitRate, Octets, Span, Time};
 #[doc(hidden)]
 pub use crate::compat::network_imaging::*;
 
-/// A server's image processor (62 in the patent).
+/// A server's image processor.
 ///
 /// When a method returns a time, that is when the current task ends. The caller must call
 /// [`finish`](Self::finish) at that time, unless the processor [fails](Self::fail) first or a later
@@ -26,8 +26,9 @@ pub struct ImageProcessor {
     /// processor has failed.
     queue: VecDeque<(u32, Octets, u8)>,
     /// The time at which the current task ends.
-    end: Time,
+    task_end: Time,
     failed: bool,
+    /// 1 while a task is in progress, otherwise 0.
     busy: TimeWeighted,
 }
 
@@ -38,7 +39,7 @@ impl ImageProcessor {
             nominal_rate: rate,
             rate,
             queue: VecDeque::new(),
-            end: Time::ZERO,
+            task_end: Time::ZERO,
             failed: false,
             busy: TimeWeighted::default(),
         }
@@ -99,10 +100,11 @@ impl ImageProcessor {
         if self.failed || self.queue.is_empty() {
             return None;
         }
-        let remaining = u128::from(self.end.since(now).as_nanos()) * old_rate;
-        let remaining = remaining.div_ceil(u128::from(self.rate.get()));
-        self.end = now + Span::from_nanos(u64::try_from(remaining).unwrap_or(u64::MAX));
-        Some(self.end)
+        // Work is measured in bits per second times nanoseconds.
+        let remaining_work = u128::from(self.task_end.since(now).as_nanos()) * old_rate;
+        let remaining_nanos = remaining_work.div_ceil(u128::from(self.rate.get()));
+        self.task_end = now + Span::from_nanos(u64::try_from(remaining_nanos).unwrap_or(u64::MAX));
+        Some(self.task_end)
     }
 
     /// Returns whether the processor has failed.
@@ -125,12 +127,14 @@ impl ImageProcessor {
         self.busy.reset(now);
     }
 
+    /// Starts the first queued task and returns its end time. Returns `None` if the queue is empty
+    /// or the processor has failed.
     fn start_next(&mut self, now: Time) -> Option<Time> {
         let first = if self.failed { None } else { self.queue.front() };
         self.busy.set(now, first.is_some().into());
         let octets = first?.1;
-        self.end = now + self.rate.time_for(octets);
-        Some(self.end)
+        self.task_end = now + self.rate.time_for(octets);
+        Some(self.task_end)
     }
 }
 
@@ -186,9 +190,9 @@ mod tests {
     #[test]
     fn current_task_continues_at_the_new_rate() {
         let mut imaging = imaging();
-        assert_eq!(imaging.slow_to(at(0), 0.5), None, "nothing to do");
+        assert_eq!(imaging.slow_to(at(0), 0.5), None, "no task is in progress");
         assert_eq!(imaging.submit(at(0), 1, Octets::new(10)), Some(at(20)));
-        assert_eq!(imaging.slow_to(at(10), 0.25), Some(at(30)), "half is left");
+        assert_eq!(imaging.slow_to(at(10), 0.25), Some(at(30)), "half of the task remains");
         assert!(!imaging.is_healthy() && !imaging.is_failed());
         assert_eq!(imaging.submit(at(11), 2, Octets::new(10)), None);
         assert_eq!(imaging.slow_to(at(22), 1.0), Some(at(24)));

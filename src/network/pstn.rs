@@ -1,8 +1,10 @@
 //! Models the lines that connect a server or a remote fax machine to the public telephone network
 //! (PSTN).
 //!
-//! A line is idle, busy with one call, stuck after a call, hung, or out of service. Lines can be
-//! reserved for expected calls. A reservation holds back one idle line, but not a particular one.
+//! A line is idle, busy with one call, stuck after a call, hung, or out of service. A call is
+//! identified by an opaque number, its *token*. Lines can be reserved for expected calls. A
+//! reservation holds back one idle line, but not a particular one. A *spare* line is an idle line
+//! that is not reserved.
 
 use crate::units::Time;
 
@@ -30,6 +32,7 @@ pub struct TrunkGroup {
     lines: Vec<LineState>,
     /// One bit per line, set while the line is idle.
     idle_mask: Vec<u64>,
+    /// The number of lines that are neither out of service nor hung.
     in_service: u32,
     stuck: u32,
     /// The number of reservations. It can exceed the number of idle lines, because lines can fail.
@@ -71,7 +74,7 @@ impl TrunkGroup {
             busy: 0,
             usage: LineUsage::default(),
         };
-        (0..lines).for_each(|line| group.set_idle(line, true));
+        (0..lines).for_each(|line| group.set_idle_bit(line, true));
         group
     }
 
@@ -89,14 +92,16 @@ impl TrunkGroup {
     /// Like [`seize`](Self::seize), but for an incoming call. The exchange routes the call to the
     /// lowest line that is not busy, even if that line's modem is hung.
     pub(crate) fn seize_incoming(&mut self, now: Time, token: u32) -> Option<u32> {
-        let hung = self.lowest_hung();
-        let idle = self.lowest_idle().filter(|_| self.spare() > 0);
-        let Some(line) = hung.filter(|&line| idle.is_none_or(|idle| line < idle)) else {
+        let lowest_hung = self.lowest_hung();
+        let lowest_spare = self.lowest_idle().filter(|_| self.spare() > 0);
+        let Some(line) =
+            lowest_hung.filter(|&line| lowest_spare.is_none_or(|idle_line| line < idle_line))
+        else {
             return self.seize(now, token);
         };
         self.lines[line as usize] = LineState::Busy(token);
         self.ringing.push(line);
-        self.set_busy(now, self.busy + 1);
+        self.set_busy_count(now, self.busy + 1);
         Some(line)
     }
 
@@ -113,7 +118,8 @@ impl TrunkGroup {
         self.lines.iter().position(|&line| line == LineState::Hangs).map(|line| line as u32)
     }
 
-    /// Marks the failed `line` as hung: it still receives incoming calls, but never answers them.
+    /// Marks `line`, which must be out of service, as hung: it still receives incoming calls, but
+    /// never answers them.
     pub(crate) fn hang_line(&mut self, line: u32) {
         self.lines[line as usize] = LineState::Hangs;
     }
@@ -127,15 +133,15 @@ impl TrunkGroup {
     /// Like [`seize`](Self::seize), but ignores reservations.
     pub(crate) fn seize_lowest(&mut self, now: Time, token: u32) -> Option<u32> {
         let line = self.lowest_idle()?;
-        self.set_idle(line, false);
+        self.set_idle_bit(line, false);
         self.lines[line as usize] = LineState::Busy(token);
-        self.set_busy(now, self.busy + 1);
+        self.set_busy_count(now, self.busy + 1);
         Some(line)
     }
 
     fn lowest_idle(&self) -> Option<u32> {
-        let word = self.idle_mask.iter().position(|&word| word != 0)?;
-        Some(word as u32 * u64::BITS + self.idle_mask[word].trailing_zeros())
+        let word_index = self.idle_mask.iter().position(|&word| word != 0)?;
+        Some(word_index as u32 * u64::BITS + self.idle_mask[word_index].trailing_zeros())
     }
 
     /// Reserves a line if an unreserved idle line exists. Returns whether it did.
@@ -163,11 +169,11 @@ impl TrunkGroup {
             return self.end_call(now, line, token, LineState::Hangs);
         }
         self.end_call(now, line, token, LineState::Idle);
-        self.set_idle(line, true);
+        self.set_idle_bit(line, true);
     }
 
-    /// Ends the call `token` on `line`, but leaves the line stuck. Panics if the line does not
-    /// carry that call.
+    /// Ends the call `token` on `line`, but leaves the line stuck off-hook. Panics if the line does
+    /// not carry that call.
     pub fn stick(&mut self, now: Time, line: u32, token: u32) {
         self.end_call(now, line, token, LineState::Stuck);
         self.stuck += 1;
@@ -178,16 +184,18 @@ impl TrunkGroup {
         if self.line(line) == LineState::Stuck {
             self.lines[line as usize] = LineState::Idle;
             self.stuck -= 1;
-            self.set_idle(line, true);
+            self.set_idle_bit(line, true);
         }
     }
 
-    fn set_busy(&mut self, now: Time, busy: u32) {
+    /// Sets the number of busy lines from `now` on, and updates the usage statistics.
+    fn set_busy_count(&mut self, now: Time, busy: u32) {
         self.usage = self.usage_until(now);
         self.usage.peak = self.usage.peak.max(busy);
         self.busy = busy;
     }
 
+    /// Returns the usage statistics, brought up to `now`.
     fn usage_until(&self, now: Time) -> LineUsage {
         let elapsed = now.since(self.usage.changed_at).as_nanos();
         let busy = u64::from(self.busy);
@@ -210,7 +218,7 @@ impl TrunkGroup {
     fn end_call(&mut self, now: Time, line: u32, token: u32, new_state: LineState) {
         assert_eq!(self.line(line), LineState::Busy(token), "the call released on line {line}");
         self.lines[line as usize] = new_state;
-        self.set_busy(now, self.busy - 1);
+        self.set_busy_count(now, self.busy - 1);
     }
 
     /// Takes `line` out of service and returns the token of the dropped call, if any. Does nothing
@@ -222,10 +230,10 @@ impl TrunkGroup {
         }
         self.lines[line as usize] = LineState::OutOfService;
         self.in_service -= 1;
-        self.set_idle(line, false);
+        self.set_idle_bit(line, false);
         match old_state {
             LineState::Busy(token) => {
-                self.set_busy(now, self.busy - 1);
+                self.set_busy_count(now, self.busy - 1);
                 Some(token)
             }
             LineState::Stuck => {
@@ -236,16 +244,16 @@ impl TrunkGroup {
         }
     }
 
-    /// Returns a failed `line` to service. Does nothing if the line is in service.
+    /// Returns a failed or hung `line` to service. Does nothing if the line is in service.
     pub fn repair_line(&mut self, line: u32) {
         if let Some(index) = self.ringing.iter().position(|&it| it == line) {
-            // The line becomes idle when its ringing call ends.
+            // The line is hung and has a call ringing on it. It becomes idle when that call ends.
             self.ringing.swap_remove(index);
             self.in_service += 1;
         } else if matches!(self.line(line), LineState::OutOfService | LineState::Hangs) {
             self.lines[line as usize] = LineState::Idle;
             self.in_service += 1;
-            self.set_idle(line, true);
+            self.set_idle_bit(line, true);
         }
     }
 
@@ -265,6 +273,7 @@ impl TrunkGroup {
 
     /// Returns the number of idle lines.
     pub const fn idle(&self) -> u32 {
+        // A ringing hung line counts as busy but not as in service, so it is added back.
         self.in_service + self.ringing.len() as u32 - self.stuck - self.busy()
     }
 
@@ -283,7 +292,7 @@ impl TrunkGroup {
         self.busy
     }
 
-    /// Returns the number of lines in service.
+    /// Returns the number of lines in service: those that are neither out of service nor hung.
     pub const fn in_service(&self) -> u32 {
         self.in_service
     }
@@ -320,7 +329,8 @@ impl TrunkGroup {
         self.usage = LineUsage { peak: self.busy, changed_at: now, ..LineUsage::default() };
     }
 
-    fn set_idle(&mut self, line: u32, idle: bool) {
+    /// Updates the bit of `line` in `idle_mask`, without changing its entry in `lines`.
+    fn set_idle_bit(&mut self, line: u32, idle: bool) {
         let word = &mut self.idle_mask[(line / u64::BITS) as usize];
         let bit = 1 << (line % u64::BITS);
         if idle {

@@ -11,7 +11,7 @@ use crate::units::{Octets, Time};
 #[doc(hidden)]
 pub use crate::compat::network_storage::*;
 
-/// A server's disk (64 in the patent), with occupancy metrics.
+/// A server's disk (reference numeral 64 in the patent), with occupancy metrics.
 #[derive(Clone, Debug)]
 pub struct MeteredStorage {
     inner: storage::Storage,
@@ -61,8 +61,8 @@ impl Deref for MeteredStorage {
 }
 
 impl MeteredStorage {
-    /// Creates an empty disk of size `capacity`. Space counts as low when `low_water` or less is
-    /// free.
+    /// Creates an empty disk of size `capacity`. Space counts as low when the unused space,
+    /// ignoring reservations, is `low_water` or less.
     pub fn new(capacity: Octets, low_water: Octets) -> Self {
         Self { inner: storage::Storage::new(capacity, low_water), occupancy: Occupancy::default() }
     }

@@ -1,8 +1,9 @@
-//! Models the TCP sessions between servers, and between terminals and servers. Sessions are
-//! connected in advance, with one port per peer (patent \[0022\]).
+//! Models the TCP sessions between servers, and between terminals (client PCs) and servers.
+//! Sessions are connected in advance, with one port per peer (paragraph \[0022\] of the patent).
 //!
 //! A session sends its messages in order, one at a time, so a short message waits behind a long
-//! document. Messages are opaque tokens, and sessions do not depend on the underlying network.
+//! document. Each message is represented by an opaque number, its *token*. Sessions do not depend
+//! on the underlying network.
 
 use smallvec::SmallVec;
 
@@ -49,8 +50,8 @@ impl Transport {
         self.queues.entry(direction).or_default().tokens.push(token);
     }
 
-    /// Inserts `token` ahead of the trailing tokens for which `can_overtake` is true, but never
-    /// ahead of the first token.
+    /// Queues `token`, moving it forward from the back of the queue past each token for which
+    /// `can_overtake` is true. It never overtakes the first token.
     pub(crate) fn put_ahead_of(
         &mut self,
         direction: Direction,
@@ -101,7 +102,7 @@ impl Transport {
         let Some(index) = queue.pending().iter().position(|&other| other == token) else {
             return false;
         };
-        let was_sent = index == 0 && std::mem::take(&mut queue.is_sending);
+        let was_in_flight = index == 0 && std::mem::take(&mut queue.is_sending);
         if index == 0 {
             queue.pop();
         } else {
@@ -110,7 +111,7 @@ impl Transport {
         if queue.tokens.is_empty() {
             self.queues.remove(&direction);
         }
-        was_sent
+        was_in_flight
     }
 }
 

@@ -95,8 +95,8 @@ impl Modem {
         matches!(self, Self::V17At14400 | Self::V17At12000 | Self::V17At9600 | Self::V17At7200)
     }
 
-    /// Returns whether a machine whose fastest modem is `self` also supports `modem`. It supports
-    /// every slower one, except that V.17 rates require `self` to be V.17.
+    /// Returns whether a machine whose fastest modem is `self` also supports `modem`. A machine
+    /// supports every slower modem too, except that only a V.17 machine supports the V.17 rates.
     fn supports(self, modem: Self) -> bool {
         self <= modem && (self.is_v17() || !modem.is_v17())
     }

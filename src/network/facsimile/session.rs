@@ -20,7 +20,7 @@ impl Session {
     pub fn dcs(self) -> String {
         let Capabilities { modem, ecm, coding } = self.capabilities;
         // Bits 11 to 14.
-        let rate = match modem {
+        let rate_bits = match modem {
             Modem::V27terAt2400 => 0b0000,
             Modem::V27terAt4800 => 0b0100,
             Modem::V29At9600 => 0b1000,
@@ -31,8 +31,9 @@ impl Session {
             Modem::V17At7200 => 0b1101,
         };
         let fine = u8::from(self.resolution == Resolution::Fine);
-        // Bit 10: receive; bits 15 and 16: 7.7 lines a millimetre, two-dimensional coding.
-        let second = 1 << 6 | rate << 2 | fine << 1 | u8::from(coding == Coding::Mr);
+        // Bit 10: receive; bit 15: fine resolution (7.7 lines per mm); bit 16: two-dimensional
+        // coding.
+        let second = 1 << 6 | rate_bits << 2 | fine << 1 | u8::from(coding == Coding::Mr);
         // Bits 21 to 23: minimum scan line time; bit 24: an octet follows.
         let third = 0b111 << 1 | u8::from(ecm);
         // Bit 27: error correction; bit 31: T.6 coding.
@@ -48,7 +49,7 @@ impl Session {
     /// `Class2Params::encode` in HylaFAX 4.3 and later; `xferfaxstats` decodes this layout.
     pub fn params(self) -> u32 {
         let Capabilities { modem, ecm, coding } = self.capabilities;
-        let rate = match modem.rate().get() {
+        let rate_code = match modem.rate().get() {
             2_400 => 0,
             4_800 => 1,
             7_200 => 2,
@@ -62,7 +63,7 @@ impl Session {
             Coding::Mmr => 3,
         };
         let fine = u32::from(self.resolution == Resolution::Fine);
-        fine | rate << 3 | format << 14 | u32::from(ecm) << 16 | 1 << 21
+        fine | rate_code << 3 | format << 14 | u32::from(ecm) << 16 | 1 << 21
     }
 }
 
@@ -93,6 +94,7 @@ mod tests {
         let new = session(Modem::V17At14400, true, Coding::Mmr, Resolution::Standard);
         assert_eq!(new.params(), 2_211_880);
         let fine = session(Modem::V17At14400, false, Coding::Mh, Resolution::Fine);
+        // Add the page length and scan line time, which `params` always leaves at zero.
         assert_eq!(fine.params() | 2 << 12 | 5 << 18, 3_416_105);
         let slow = session(Modem::V27terAt4800, false, Coding::Mr, Resolution::Standard);
         assert_eq!(slow.params(), 1 << 21 | 1 << 14 | 1 << 3);

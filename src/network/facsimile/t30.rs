@@ -26,11 +26,12 @@ const CONFIRMATION: Span = Span::from_millis(1_150);
 /// Disconnect: DCN.
 const DISCONNECT: Span = Span::from_millis(1_178);
 
-/// How long a sender waits for a response: T4 of an automatic unit (T.30 §5.4, 3 s +-15 %).
+/// How long a sender waits for a response: timer T4 of an automatic unit (T.30 §5.4, 3 s +-15 %).
 const T4_TIMEOUT: Span = Span::from_secs(3);
 /// How many times a command is sent before the sender gives up (T.30 §5.4).
 const MAX_COMMAND_ATTEMPTS: u64 = 3;
-/// How long a busy receiver may hold the sender by RNR: T5 (T.30 §A.5.4.1, 60 s +-5 s).
+/// How long a busy receiver may keep the sender waiting with RNR (receive not ready): timer T5
+/// (T.30 §A.5.4.1, 60 s +-5 s).
 const T5_TIMEOUT: Span = Span::from_secs(60);
 
 /// Octets of page data per frame, the size that the sender selects in DCS (T.4 Annex A).
@@ -64,8 +65,8 @@ impl CallTimes {
     }
 
     /// Fixes the call's duration from the answer, regardless of what is sent. The whole duration
-    /// elapses before the first page; after that, the call takes longer only if the receiver holds
-    /// it.
+    /// elapses before the first page. The call takes longer only if the receiver delays a
+    /// confirmation (see [`Self::longest_hold`]).
     #[must_use]
     pub fn with_fixed_duration(self, fixed_duration: Span) -> Self {
         Self { fixed_duration: Some(fixed_duration), ..self }
@@ -137,7 +138,7 @@ impl CallTimes {
     }
 
     /// Returns the time from the answer to the end of a server-to-server call that carries a
-    /// control message and no page: CED, CSI, DIS; TSI and a frame in place of DCS; CFR; DCN.
+    /// control message and no page: CED, CSI, DIS; TSI and the message in place of DCS; CFR; DCN.
     pub fn setup_only() -> Span {
         ANSWER + SELECT_MODE + CONFIRM_TO_RECEIVE + DISCONNECT
     }
@@ -159,11 +160,13 @@ impl CallTimes {
     /// Returns the time for one frame, including HDLC bit stuffing (ISO 3309). The stuffing
     /// overhead depends on the data; these ratios were measured on ITU-T test charts 1 and 2.
     fn frame_time(self) -> Span {
+        // The number of bits on the line for every 10,000 bits before stuffing.
         let stuffed_per_10_000 = match self.capabilities.coding {
             Coding::Mh => 10_120,
             Coding::Mr => 10_175,
             Coding::Mmr => 10_150,
         };
+        // The factor is 10^9 nanoseconds per second, divided by the 10,000 above.
         let nanos_times_rate = FRAME_BITS * stuffed_per_10_000 * 100_000;
         Span::from_nanos(nanos_times_rate / self.capabilities.modem.rate().get())
     }
@@ -259,13 +262,18 @@ mod tests {
                 .map(|octets| Octets::new(octets.parse().unwrap()))
                 .collect();
             assert_eq!(pages.len().to_string(), field("pages"));
-            let pages = pages.iter().map(|&octets| times.page(octets) + times.confirmation());
-            let total = pages.fold(times.before_first_page(), |sum, page| sum + page);
+            let page_times = pages.iter().map(|&octets| times.page(octets) + times.confirmation());
+            let total = page_times.fold(times.before_first_page(), |sum, page| sum + page);
             let total = total + times.disconnect();
-            let confirmed = total.saturating_sub(times.disconnect());
+            let until_last_confirmation = total.saturating_sub(times.disconnect());
             let tolerance_per_10_000 = if ecm { 80 } else { 10 };
             assert_close(total, field("call_end_s"), tolerance_per_10_000, &call);
-            assert_close(confirmed, field("last_mcf_end_s"), tolerance_per_10_000, &call);
+            assert_close(
+                until_last_confirmation,
+                field("last_mcf_end_s"),
+                tolerance_per_10_000,
+                &call,
+            );
             calls += 1;
         }
         assert_eq!(calls, 180);

@@ -1,23 +1,29 @@
-//! Congestion detection by a LAN interface (61 in the patent), with hysteresis in both level and
-//! time.
+//! Congestion detection by a LAN interface (reference numeral 61 in the patent), with hysteresis in
+//! both level and time.
 //!
-//! The monitored quantity is the rate that a new transfer would get. That rate is constant between
-//! changes, so one timer per LAN gives exact results.
+//! The monitored quantity is the rate that a new transfer would get. That rate changes only at
+//! discrete events, so no sampling is needed: one timer per LAN gives exact results.
 
 use super::{LanConfig, LanEvent, LanEventSink};
 use crate::ids::LanId;
 use crate::network::gauge::TimeWeighted;
 use crate::units::{Span, Time};
 
-/// Tracks whether one LAN is congested.
+/// Tracks whether one LAN is congested. `K` is the simulation's handle for a scheduled event.
 #[derive(Clone, Debug)]
 pub(super) struct CongestionMonitor<K> {
     lan: LanId,
+    /// The rate below which congestion starts, in bits per second.
     congested_below: u64,
+    /// The rate above which congestion clears, in bits per second.
     clear_above: u64,
+    /// How long the rate must stay below `congested_below`.
     congested_after: Span,
+    /// How long the rate must stay above `clear_above`.
     clear_after: Span,
+    /// The scheduled state change, while the rate is past the threshold.
     timer: Option<K>,
+    /// 1 while the LAN is congested, otherwise 0.
     congested: TimeWeighted,
 }
 

@@ -1,5 +1,8 @@
 //! A flow group: the transfers on one path. They cross the same LANs and bridges and run at the
 //! same rate, so the cost of a rate change does not depend on their number.
+//!
+//! *Work* is the amount of data transferred, in billionths of a bit (bits per second times
+//! nanoseconds).
 
 use std::collections::VecDeque;
 
@@ -11,11 +14,11 @@ use crate::units::{Octets, Span, Time};
 pub(super) struct FlowGroup {
     /// The rate of each transfer, in bits per second.
     rate: u64,
-    /// The work that a transfer would have done by `updated_at`, had it been in the group from the
-    /// start.
+    /// The work that one transfer would have done by `updated_at`, had it been running ever since
+    /// the group was last empty.
     virtual_work: u128,
     updated_at: Time,
-    /// Sorted by end, then by start.
+    /// Sorted by `finish_work`, then by the order in which they were started.
     transfers: VecDeque<Transfer>,
 }
 
@@ -58,8 +61,8 @@ impl FlowGroup {
     /// Returns the total work that the transfers do between the last update and `now`.
     pub(super) fn progress(&self, now: Time) -> u128 {
         let virtual_work = self.virtual_work_at(now);
-        // A transfer can end partway through a nanosecond, but `virtual_work` counts whole
-        // nanoseconds.
+        // A transfer can end partway through a nanosecond, but `virtual_work` advances by whole
+        // nanoseconds. Subtract the work that this would credit to transfers after their end.
         let finished =
             self.transfers.iter().take_while(|transfer| transfer.finish_work < virtual_work);
         let overshoot: u128 = finished
@@ -117,7 +120,8 @@ mod tests {
         Time::from_nanos(nanos)
     }
 
-    /// Returns a group at 3 bit/s with two transfers of size `octets`, started 10 ns apart.
+    /// Returns a group of two transfers of size `octets`, started 10 ns apart, each running at 3
+    /// bit/s.
     fn group_of_two(octets: u64) -> FlowGroup {
         let mut group = FlowGroup::default();
         group.start(7, 0, Octets::new(octets));
@@ -140,17 +144,18 @@ mod tests {
     #[test]
     fn transfers_end_in_order_without_excess_work() {
         let mut group = group_of_two(1);
-        let first = group.next_end().expect("a transfer is running");
-        assert_eq!(first, at((8 * NANOS_PER_SECOND).div_ceil(3)));
-        let mut total_work = 30 + group.advance(first);
+        let first_end = group.next_end().expect("a transfer is running");
+        assert_eq!(first_end, at((8 * NANOS_PER_SECOND).div_ceil(3)));
+        // The first transfer did 30 units of work (3 bit/s for 10 ns) before the second started.
+        let mut total_work = 30 + group.advance(first_end);
         assert_eq!(group.pop_done().map(|transfer| transfer.token), Some(7));
         assert!(group.pop_done().is_none());
-        let second = group.next_end().expect("a transfer is running");
-        assert_eq!(second, at(first.as_nanos() + 10));
-        total_work += group.advance(second);
+        let second_end = group.next_end().expect("a transfer is running");
+        assert_eq!(second_end, at(first_end.as_nanos() + 10));
+        total_work += group.advance(second_end);
         assert_eq!(total_work, 2 * octets_to_work(Octets::new(1)));
         assert_eq!(
-            group.advance(at(second.as_nanos() + 5)),
+            group.advance(at(second_end.as_nanos() + 5)),
             0,
             "a complete transfer does no more work"
         );

@@ -43,7 +43,8 @@ pub use crate::compat::network_lan_fluid::*;
 /// (RFC 791 §3.1) and TCP (RFC 793 §3.1) headers.
 pub const MAX_SEGMENT_SIZE: Octets = Octets::new(1_460);
 
-/// Background traffic always leaves at least a LAN's rate divided by this number.
+/// Background traffic always leaves at least 1/`MIN_CAPACITY_DIVISOR` of a LAN's wire rate for
+/// transfers.
 const MIN_CAPACITY_DIVISOR: u64 = 1_000;
 
 /// The LANs and bridges of a network. `K` is the simulation's handle for a scheduled event.
@@ -53,10 +54,11 @@ const MIN_CAPACITY_DIVISOR: u64 = 1_000;
 pub struct FluidNetwork<K> {
     lan_rates: Vec<LanRates>,
     monitors: Vec<CongestionMonitor<K>>,
-    /// LANs, then bridges.
+    /// The bandwidth sharing state of all LANs, followed by that of all bridges. A *resource* or
+    /// *hop* number is an index into this list.
     resources: Vec<SharedResource>,
     paths: PathTable,
-    /// The running or stalled transfers, grouped by path and indexed by path index.
+    /// The running or stalled transfers, grouped by path. A group has the same index as its path.
     groups: Vec<FlowGroup>,
     /// For each resource, the non-empty groups that cross it.
     groups_by_resource: Vec<Vec<u32>>,
@@ -65,7 +67,7 @@ pub struct FluidNetwork<K> {
     group_ends: BTreeSet<(Time, u32)>,
     /// The times in `group_ends`, indexed by group.
     end_by_group: Vec<Option<Time>>,
-    /// The resources whose shares may have changed.
+    /// The resources whose bandwidth shares may have changed since the last rebalancing.
     dirty: Vec<u32>,
     /// The group of each running or stalled transfer.
     group_by_token: FastMap<u32, u32>,
@@ -84,26 +86,33 @@ pub struct FluidNetwork<K> {
 /// The rates of a LAN in bits per second.
 #[derive(Clone, Copy, Debug)]
 struct LanRates {
+    /// Whether messages arrive instantly.
     ideal: bool,
-    rate: u64,
+    /// The bit rate on the wire.
+    wire: u64,
+    /// The part of the wire rate that is available for payload.
     payload: u64,
 }
 
-/// A message that fits in one segment, or a message of any size on an ideal LAN, where it takes no
-/// time.
+/// A message that does not take part in the bandwidth sharing. It either fits in one segment, or is
+/// sent from an ideal LAN, where a message of any size takes no time.
 #[derive(Clone, Copy, Debug)]
 struct ShortMessage {
     token: u32,
+    /// The index of the message's path.
     path: u32,
     octets: Octets,
     /// The number of identical messages that travel together.
     count: u32,
+    /// Whether the message is sent from an ideal LAN.
     ideal: bool,
 }
 
+/// A fully transmitted transfer or message that has not reached its receiver yet.
 #[derive(Clone, Copy, Debug)]
 struct InFlight<K> {
     token: u32,
+    /// The handle of the scheduled arrival event.
     key: K,
 }
 
@@ -113,14 +122,14 @@ impl LanRates {
         assert!(efficiency > 0.0 && efficiency <= 1.0, "invalid LAN efficiency {efficiency}");
         let rate = config.rate.get();
         let payload = (rate as f64 * efficiency).round() as u64;
-        Self { ideal: config.ideal, rate, payload }
+        Self { ideal: config.ideal, wire: rate, payload }
     }
 
     /// Returns the payload rate that remains when background traffic uses `fraction` of the wire
     /// rate.
     fn available_payload(self, fraction: f64) -> u64 {
-        let background = (self.rate as f64 * fraction).round() as u64;
-        let min_payload = self.payload.min(self.rate / MIN_CAPACITY_DIVISOR);
+        let background = (self.wire as f64 * fraction).round() as u64;
+        let min_payload = self.payload.min(self.wire / MIN_CAPACITY_DIVISOR);
         self.payload.saturating_sub(background).max(min_payload)
     }
 }
@@ -133,13 +142,13 @@ impl<K: Copy> FluidNetwork<K> {
     /// `clear_above`, or if a bridge joins a LAN that does not exist.
     pub fn new(lans: &[LanConfig], bridges: &[BridgeConfig]) -> Self {
         let lan_rates: Vec<LanRates> = lans.iter().map(LanRates::new).collect();
-        let monitor = |(index, config)| CongestionMonitor::new(LanId::from(index), config);
+        let new_monitor = |(index, config)| CongestionMonitor::new(LanId::from(index), config);
         let capacities = lan_rates.iter().map(|rates| rates.payload);
         let capacities = capacities.chain(bridges.iter().map(|bridge| bridge.rate.get()));
         let resources: Vec<SharedResource> = capacities.map(SharedResource::new).collect();
         let paths = PathTable::new(lans, bridges);
         Self {
-            monitors: lans.iter().enumerate().map(monitor).collect(),
+            monitors: lans.iter().enumerate().map(new_monitor).collect(),
             groups: vec![FlowGroup::default(); paths.len()],
             groups_by_resource: vec![Vec::new(); resources.len()],
             group_ends: BTreeSet::new(),
@@ -257,7 +266,8 @@ impl<K: Copy> FluidNetwork<K> {
         }
     }
 
-    /// Removes one message from the batch `token`, unless the batch has already been sent.
+    /// Removes one message from the batch `token` while that batch is waiting for its path to come
+    /// up. Does nothing if the batch has already been sent.
     #[deprecated(note = "identical messages are sent as one batch")]
     pub fn one_less(&mut self, token: u32) {
         if let Some(message) = self.waiting.iter_mut().find(|message| message.token == token) {
@@ -302,7 +312,7 @@ impl<K: Copy> FluidNetwork<K> {
         up: bool,
         sink: &mut impl LanEventSink<Key = K>,
     ) {
-        self.set_up(now, lan.index(), up, sink);
+        self.set_resource_up(now, lan.index(), up, sink);
     }
 
     /// Marks a bridge as up or down.
@@ -313,7 +323,7 @@ impl<K: Copy> FluidNetwork<K> {
         up: bool,
         sink: &mut impl LanEventSink<Key = K>,
     ) {
-        self.set_up(now, self.lan_rates.len() + bridge.index(), up, sink);
+        self.set_resource_up(now, self.lan_rates.len() + bridge.index(), up, sink);
     }
 
     /// Handles an event that the model scheduled earlier.
@@ -332,7 +342,7 @@ impl<K: Copy> FluidNetwork<K> {
         }
     }
 
-    /// Returns whether the LAN interfaces (61 in the patent) on `lan` consider it congested.
+    /// Returns whether the LAN interfaces on `lan` consider it congested.
     pub fn is_congested(&self, lan: LanId) -> bool {
         self.monitors[lan.index()].is_congested()
     }
@@ -373,7 +383,9 @@ impl<K: Copy> FluidNetwork<K> {
         self.monitors.iter_mut().for_each(|monitor| monitor.reset_measures(now));
     }
 
-    fn set_up(
+    /// Marks the LAN or bridge `resource` as up or down. Stalls or resumes the transfers that cross
+    /// it, and sends the waiting messages whose path is now up.
+    fn set_resource_up(
         &mut self,
         now: Time,
         resource: usize,
@@ -381,6 +393,8 @@ impl<K: Copy> FluidNetwork<K> {
         sink: &mut impl LanEventSink<Key = K>,
     ) {
         self.complete_due_transfers(now, sink);
+        // Only transfers whose whole path is up hold shares. Release the shares under the old state
+        // and acquire them again under the new one.
         let groups = std::mem::take(&mut self.groups_by_resource[resource]);
         for &group in &groups {
             release_shares(
@@ -393,7 +407,7 @@ impl<K: Copy> FluidNetwork<K> {
         self.dirty.push(resource as u32);
         for &group in &groups {
             let path = self.paths.get(group);
-            claim_shares(path, self.groups[group as usize].len(), &mut self.resources);
+            acquire_shares(path, self.groups[group as usize].len(), &mut self.resources);
             self.dirty.extend(&path.hops);
         }
         self.groups_by_resource[resource] = groups;
@@ -409,6 +423,8 @@ impl<K: Copy> FluidNetwork<K> {
         });
     }
 
+    /// Returns the bytes that `resource` has carried up to `now`, including the progress of running
+    /// transfers.
     fn carried(&self, resource: usize, now: Time) -> Octets {
         let groups = self.groups_by_resource[resource].iter();
         let in_progress = groups.map(|&group| self.groups[group as usize].progress(now));
@@ -442,7 +458,7 @@ impl<K: Copy> FluidNetwork<K> {
         group.start(token, self.next_sequence, octets);
         self.next_sequence += 1;
         self.group_by_token.insert(token, path_index);
-        claim_shares(path, 1, &mut self.resources);
+        acquire_shares(path, 1, &mut self.resources);
         self.dirty.extend(&path.hops);
     }
 
@@ -492,13 +508,14 @@ impl<K: Copy> FluidNetwork<K> {
                 self.update_rate(self.groups_by_resource[resource as usize][index], now);
             }
         }
-        let next = self.group_ends.first().map(|&(at, _)| at);
-        if self.completion.map(|(at, _)| at) != next {
+        let next_end = self.group_ends.first().map(|&(at, _)| at);
+        if self.completion.map(|(at, _)| at) != next_end {
             if let Some((_, key)) = self.completion {
                 sink.cancel(key);
             }
-            self.completion = next.map(|at| (at, sink.at(at, LanEvent::Completion)));
+            self.completion = next_end.map(|at| (at, sink.at(at, LanEvent::Completion)));
         }
+        // Only LANs have congestion monitors, and they precede the bridges in the sorted list.
         for &resource in
             dirty.iter().take_while(|&&resource| (resource as usize) < self.lan_rates.len())
         {
@@ -511,8 +528,8 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Recomputes the rate of `group` and the time at which its next transfer ends.
     fn update_rate(&mut self, group: u32, now: Time) {
-        let shares = self.paths.get(group).hops.iter();
-        let shares = shares.map(|&hop| self.resources[hop as usize].share());
+        let hops = self.paths.get(group).hops.iter();
+        let shares = hops.map(|&hop| self.resources[hop as usize].share());
         let rate = shares.min().expect("a path has at least one hop");
         if rate != self.groups[group as usize].rate() {
             self.advance_group(group, now);
@@ -521,6 +538,8 @@ impl<K: Copy> FluidNetwork<K> {
         self.set_end(group, self.groups[group as usize].next_end());
     }
 
+    /// Records when the next transfer of `group` ends, keeping `group_ends` and `end_by_group` in
+    /// step.
     fn set_end(&mut self, group: u32, end: Option<Time>) {
         let previous = std::mem::replace(&mut self.end_by_group[group as usize], end);
         if previous == end {
@@ -534,6 +553,7 @@ impl<K: Copy> FluidNetwork<K> {
         }
     }
 
+    /// Cancels `token` if it is a running or stalled transfer. Returns whether it was.
     fn drop_transfer(&mut self, now: Time, token: u32) -> bool {
         let Some(&group) = self.group_by_token.get(&token) else { return false };
         self.advance_group(group, now);
@@ -542,12 +562,14 @@ impl<K: Copy> FluidNetwork<K> {
         true
     }
 
+    /// Cancels `token` if it is a short message whose path is down. Returns whether it was.
     fn drop_waiting(&mut self, token: u32) -> bool {
         let len_before = self.waiting.len();
         self.waiting.retain(|message| message.token != token);
         self.waiting.len() < len_before
     }
 
+    /// Cancels `token` if only its propagation delay remains. Returns whether it did.
     fn drop_in_flight(&mut self, token: u32, sink: &mut impl LanEventSink<Key = K>) -> bool {
         let found = self.in_flight.iter().find(|(_, entry)| entry.token == token);
         let Some((slot, &InFlight { key, .. })) = found else {
@@ -564,7 +586,7 @@ fn is_up(path: &LanPath, resources: &[SharedResource]) -> bool {
 }
 
 /// Adds `count` transfers to each hop of `path`, unless the path is down.
-fn claim_shares(path: &LanPath, count: u64, resources: &mut [SharedResource]) {
+fn acquire_shares(path: &LanPath, count: u64, resources: &mut [SharedResource]) {
     if is_up(path, resources) {
         path.hops.iter().for_each(|&hop| resources[hop as usize].add_transfers(count));
     }

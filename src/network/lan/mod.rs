@@ -1,8 +1,10 @@
-//! Models of LANs (11, 12, 51 in the patent) and the bridges (13) between them.
+//! Models of LANs and the bridges between them (in the patent, reference numerals 11, 12 and 51 for
+//! LANs, and 13 for a bridge).
 //!
 //! This module defines their configuration ([`LanConfig`], [`BridgeConfig`]) and their interface to
 //! the simulation: the events that they schedule, and the [`LanEventSink`] that receives their
-//! output. A LAN carries opaque tokens with a size.
+//! output. The models never see message contents, only a size and a *token*: a number by which the
+//! caller identifies a transfer.
 
 mod congestion;
 mod flow_group;
@@ -54,11 +56,12 @@ pub struct BridgeConfig {
 /// An event that the LAN model schedules for itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LanEvent {
-    /// The earliest running transfer has put its last bit on the wire.
+    /// The running transfer that ends first has put its last bit on the wire.
     Completion,
     /// The transfer or message in this slot of the model's in-flight list reaches its receiver.
     Arrival(u32),
-    /// The LAN has been beyond its congestion threshold long enough to change state.
+    /// The rate on this LAN has been past its threshold for long enough that congestion starts or
+    /// clears.
     Congestion(LanId),
 }
 
@@ -78,7 +81,6 @@ pub trait LanEventSink {
     /// Reports that the transfer `token` has completely reached its receiver.
     fn arrived(&mut self, token: u32);
 
-    /// Reports that the LAN interfaces (61 in the patent) on `lan` have detected the start or end
-    /// of congestion.
+    /// Reports that the LAN interfaces on `lan` have detected the start or end of congestion.
     fn congestion(&mut self, lan: LanId, congested: bool);
 }

@@ -11,7 +11,8 @@ use crate::units::Span;
 /// The path from one LAN to another: alternating LANs and bridges, including both ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LanPath {
-    /// Indices into the model's resources, which list the LANs first and then the bridges.
+    /// The LANs and bridges on the path, in order. A LAN is given by its index, and a bridge by the
+    /// number of LANs plus its index.
     pub(super) hops: Box<[u32]>,
     delay: Span,
 }
@@ -27,6 +28,7 @@ impl LanPath {
 #[derive(Clone, Debug)]
 pub(super) struct PathTable {
     lan_count: usize,
+    /// Indexed by `from * lan_count + to`. `None` if the two LANs are not connected.
     by_pair: Vec<Option<LanPath>>,
 }
 
@@ -75,18 +77,18 @@ impl PathTable {
 /// For each LAN, the bridge and the previous LAN through which the search first reached it.
 type Predecessors = Vec<Option<(BridgeId, LanId)>>;
 
-/// Searches from `from`, visiting bridges and LANs in ID order. `bridged_lans` holds the sorted
+/// Searches from `from`, visiting bridges and LANs in ID order. `lans_by_bridge` holds the sorted
 /// LANs of each bridge.
 fn breadth_first_search(
     from: LanId,
     lan_count: usize,
-    bridged_lans: &[Vec<LanId>],
+    lans_by_bridge: &[Vec<LanId>],
 ) -> Predecessors {
     let mut predecessors: Predecessors = vec![None; lan_count];
     let mut frontier = VecDeque::from([from]);
-    let mut is_crossed = vec![false; bridged_lans.len()];
+    let mut is_crossed = vec![false; lans_by_bridge.len()];
     while let Some(lan) = frontier.pop_front() {
-        for (bridge, bridged_lans) in bridged_lans.iter().enumerate() {
+        for (bridge, bridged_lans) in lans_by_bridge.iter().enumerate() {
             // A bridge that was crossed has already led to all its LANs.
             if is_crossed[bridge] || bridged_lans.binary_search(&lan).is_err() {
                 continue;
@@ -168,6 +170,7 @@ mod tests {
         let lans = [lan(1), lan(2), lan(4)];
         let paths = PathTable::new(&lans, &[bridge(&[0, 1]), bridge(&[1, 2])]);
         let path = paths.get(paths.index_of(LanId(0), LanId(2)));
+        // The bridges are numbered after the three LANs, so they are hops 3 and 4.
         assert_eq!(&*path.hops, [0, 3, 1, 4, 2]);
         assert_eq!(path.delay(), Span::from_millis(207));
     }
@@ -175,7 +178,8 @@ mod tests {
     #[test]
     fn path_prefers_fewest_bridges_then_lowest_ids() {
         let lans = [lan(1), lan(1), lan(1), lan(1)];
-        // A square 0-1-3-2-0, with a second bridge parallel to 0-1.
+        // A square of LANs 0-1-3-2-0, with a second bridge parallel to 0-1. The bridges are hops 4
+        // to 8.
         let square = [bridge(&[2, 0]), bridge(&[3, 2]), bridge(&[0, 1]), bridge(&[1, 3])];
         let paths = PathTable::new(&lans, &[&square[..], &[bridge(&[1, 0])]].concat());
         assert_eq!(hops(&paths, 0, 3), Some(&[0, 4, 2, 5, 3][..]));

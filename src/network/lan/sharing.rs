@@ -17,11 +17,13 @@ pub(super) fn work_to_octets(work: u128) -> Octets {
 /// A LAN or bridge whose bandwidth is shared by transfers.
 #[derive(Clone, Debug)]
 pub(super) struct SharedResource {
+    /// The bits per second available to all transfers together.
     capacity: u64,
     up: bool,
     transfer_count: u64,
     share: u64,
     new_transfer_rate: u64,
+    /// The work carried since the last reset.
     carried: u128,
 }
 
@@ -88,8 +90,8 @@ impl SharedResource {
         self.update_rates();
     }
 
-    /// While the resource is up, each transfer gets at least 1 bit/s, so overload cannot stall it
-    /// forever.
+    /// Recomputes `share` and `new_transfer_rate`. While the resource is up, each transfer gets at
+    /// least 1 bit/s, so that overload cannot stall a transfer forever.
     fn update_rates(&mut self) {
         if self.up {
             self.share = (self.capacity / self.transfer_count.max(1)).max(1);

@@ -13,12 +13,12 @@ pub const NAMES: [&str; 8] = ["itu1", "itu2", "itu3", "itu4", "itu5", "itu6", "i
 /// Returns the sizes of the chart called `name`, or `None` if there is no such chart.
 pub fn lookup(name: &str, resolution: Resolution) -> Option<PageSizes> {
     let index = NAMES.iter().position(|&chart| chart == name)?;
-    let (lines, [mh, mr, mmr]) = match resolution {
+    let (scan_lines, [mh, mr, mmr]) = match resolution {
         Resolution::Standard => (FINE_LINES / 2, ENCODED_SIZES[index].0),
         Resolution::Fine => (FINE_LINES, ENCODED_SIZES[index].1),
     };
     Some(PageSizes {
-        raw: Octets::new(lines * LINE_PELS / 8),
+        raw: Octets::new(scan_lines * LINE_PELS / 8),
         mh: Octets::new(mh),
         mr: Octets::new(mr),
         mmr: Octets::new(mmr),
@@ -91,14 +91,17 @@ mod tests {
         }
     }
 
-    /// Compares charts 1 and 2 with spandsp's encoder. Its sizes differ only by padding at the end:
-    /// sometimes one byte less for MH and MR, and one or two bytes more for MMR.
+    /// Compares charts 1 and 2 with the output of spandsp, an open-source fax library. Its sizes
+    /// differ only by padding at the end: sometimes one byte less for MH and MR, and one or two
+    /// bytes more for MMR.
     #[test]
     fn sizes_match_spandsp_within_two_bytes() {
         let mut reader = csv::Reader::from_reader(MEASURED_CALLS.as_bytes());
         let mut pages = 0;
         for call in reader.records() {
             let call = call.unwrap();
+            // The columns used are 0 (document, whose first character is the chart number), 1
+            // (resolution), 4 (encoding) and 7 (the size of each page, separated by semicolons).
             let name = format!("itu{}", &call[0][..1]);
             let resolution = match &call[1] {
                 "std" => Resolution::Standard,
@@ -106,12 +109,18 @@ mod tests {
                 other => panic!("unknown resolution {other}"),
             };
             let coding = Coding::ALL.into_iter().find(|it| it.name() == &call[4]).unwrap();
-            let ours = lookup(&name, resolution).unwrap().encoded(coding).get();
-            for theirs in call[7].split(';') {
-                let theirs: u64 = theirs.parse().unwrap();
-                let allowed =
-                    if coding == Coding::Mmr { ours + 1..=ours + 2 } else { ours - 1..=ours };
-                assert!(allowed.contains(&theirs), "{theirs}, not {ours}, in {call:?}");
+            let our_size = lookup(&name, resolution).unwrap().encoded(coding).get();
+            for size_text in call[7].split(';') {
+                let spandsp_size: u64 = size_text.parse().unwrap();
+                let allowed = if coding == Coding::Mmr {
+                    our_size + 1..=our_size + 2
+                } else {
+                    our_size - 1..=our_size
+                };
+                assert!(
+                    allowed.contains(&spandsp_size),
+                    "{spandsp_size}, not {our_size}, in {call:?}"
+                );
                 pages += 1;
             }
         }

@@ -1,5 +1,5 @@
-//! Computes the size of a received bitmap after the image processor (62) has scaled it to the
-//! resolution of a display or printer (patent \[0007\]).
+//! Computes the size of a received bitmap after the image processor has scaled it to the resolution
+//! of a display or printer (paragraph \[0007\] of the patent).
 //!
 //! Only sizes are scaled. A bitmap has one bit per pel, so its size is proportional to the number
 //! of pels per unit area.
@@ -28,9 +28,10 @@ impl Resolution {
 /// Densities are counted in pels per 100 inches, which makes the fax resolutions whole numbers.
 const DENSITY_SCALE: u64 = 100;
 
+/// Scales the size `bitmap` between two (horizontal, vertical) pel densities, rounding up.
 fn scale(bitmap: Octets, from: (u64, u64), to: (u64, u64)) -> Octets {
-    let area = |(across, down)| u128::from(across) * u128::from(down);
-    let octets = (u128::from(bitmap.get()) * area(to)).div_ceil(area(from));
+    let pels_per_area = |(across, down)| u128::from(across) * u128::from(down);
+    let octets = (u128::from(bitmap.get()) * pels_per_area(to)).div_ceil(pels_per_area(from));
     Octets::new(u64::try_from(octets).unwrap_or(u64::MAX))
 }
 
@@ -78,11 +79,11 @@ mod tests {
             octets in 1..1_u64 << 30,
             extra in 0..1_000_u64,
             (across, down) in (1..=DotsPerInch::MAX, 1..=DotsPerInch::MAX),
-            (wider, longer) in (1..=DotsPerInch::MAX, 1..=DotsPerInch::MAX),
+            (other_across, other_down) in (1..=DotsPerInch::MAX, 1..=DotsPerInch::MAX),
             from in resolution(),
         ) {
             let coarse = DotsPerInch::new(across, down).unwrap();
-            let dense = DotsPerInch::new(across.max(wider), down.max(longer)).unwrap();
+            let dense = DotsPerInch::new(across.max(other_across), down.max(other_down)).unwrap();
             let bitmap = Octets::new(octets);
             let scaled = from.scale(bitmap, coarse);
             prop_assert!(scaled >= Octets::new(1));
@@ -95,13 +96,13 @@ mod tests {
             octets in 1..1_u64 << 30,
             source in resolution(),
         ) {
-            let (bitmap, larger) = (Octets::new(octets), (60_000, 60_000));
-            let back = scale(
-                scale(bitmap, source.pels_per_100_inches(), larger),
-                larger,
+            let (bitmap, higher_density) = (Octets::new(octets), (60_000, 60_000));
+            let round_trip = scale(
+                scale(bitmap, source.pels_per_100_inches(), higher_density),
+                higher_density,
                 source.pels_per_100_inches(),
             );
-            prop_assert!(back >= bitmap && back.get() <= bitmap.get() + 1);
+            prop_assert!(round_trip >= bitmap && round_trip.get() <= bitmap.get() + 1);
         }
     }
 }

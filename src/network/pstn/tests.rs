@@ -162,15 +162,18 @@ fn time_with_all_lines_busy_is_measured() {
 proptest! {
     #[test]
     fn every_line_is_idle_busy_stuck_or_out_of_service(
-        lines in 1..200u32,
+        line_count in 1..200u32,
         steps in prop::collection::vec((0..8u8, any::<u32>()), 1..400),
     ) {
-        let mut group = TrunkGroup::new(lines);
-        let mut expected = vec![LineState::Idle; lines as usize];
-        for (kind, number) in steps {
-            let line = number % lines;
+        let mut group = TrunkGroup::new(line_count);
+        let mut expected = vec![LineState::Idle; line_count as usize];
+        // `number` selects the line and is also the token of a new call. Operation 0 fails the
+        // line. Operations 1 and 2 both restore a stuck or failed line; on a busy line, 1 makes it
+        // stuck and 2 releases it. All other operations start a call.
+        for (operation, number) in steps {
+            let line = number % line_count;
             let state = &mut expected[line as usize];
-            match (kind, *state) {
+            match (operation, *state) {
                 (0, LineState::Busy(token)) => {
                     prop_assert_eq!(group.fail_line(NOW, line), Some(token));
                     *state = LineState::OutOfService;
@@ -205,8 +208,8 @@ proptest! {
                 }
             }
             prop_assert_eq!(&group.lines, &expected);
-            let count = |wanted: fn(&LineState) -> bool| {
-                expected.iter().filter(|&line| wanted(line)).count() as u32
+            let count = |predicate: fn(&LineState) -> bool| {
+                expected.iter().filter(|&line| predicate(line)).count() as u32
             };
             prop_assert_eq!(group.idle(), count(|&line| line == LineState::Idle));
             prop_assert_eq!(group.in_service(), count(|&line| line != LineState::OutOfService));

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use super::*;
 
+/// The handle of a scheduled event: its time, and a sequence number that breaks ties.
 type TestKey = (Time, u64);
 
 /// Holds the pending events in order, and records the model's output.
@@ -14,9 +15,9 @@ struct TestDriver {
     pending: BTreeMap<TestKey, LanEvent>,
     scheduled_count: u64,
     now: Time,
-    /// (time in nanoseconds, token)
+    /// Each arrival, as (time in nanoseconds, token).
     arrivals: Vec<(u64, u32)>,
-    /// (time in nanoseconds, LAN, whether it is congested)
+    /// Each start or end of congestion, as (time in nanoseconds, LAN, whether it is now congested).
     congestion_changes: Vec<(u64, u32, bool)>,
 }
 
@@ -49,6 +50,7 @@ struct Harness {
     driver: TestDriver,
 }
 
+/// One millisecond, in nanoseconds.
 const MS: u64 = 1_000_000;
 const SECOND: u64 = 1_000 * MS;
 const A: LanId = LanId(0);
@@ -177,7 +179,8 @@ fn short_message_gets_new_transfer_rate_on_each_hop() {
     let mut harness = Harness::two_lans();
     harness.start(1, A, B, 1_000);
     harness.run_until(SECOND);
-    // 1 ms at 8 Mbit/s twice, 10 ms at 800 kbit/s, 12 ms of delay.
+    // Transmission takes 1 ms on each of the two LANs and 10 ms on the bridge. The delays add 12
+    // ms.
     assert_eq!(harness.driver.arrivals, [(24 * MS, 1)]);
     harness.start(2, A, A, 1_000_000);
     harness.start(3, A, A, 1_000);
@@ -191,6 +194,7 @@ fn short_message_sent_as_transfer_ends_gets_full_rate() {
     let mut harness = Harness::two_lans();
     harness.start(1, A, A, 1_000_000);
     harness.run_until(SECOND - 1);
+    // Move the clock to the end of the transfer without handling its completion event.
     harness.driver.now = Time::from_nanos(SECOND);
     harness.start(2, A, A, 1_000);
     harness.run_until(3 * SECOND);
@@ -213,7 +217,8 @@ fn background_traffic_leaves_at_least_a_thousandth() {
     harness.run_until(500 * MS);
     harness.set_background(A, 1.0);
     harness.run_until(100 * SECOND);
-    // Half is carried in 0.5 s at 4 Mbit/s; the rest, 2 Mbit, at 10 kbit/s.
+    // Half is carried in the first 0.5 s, at 4 Mbit/s. The remaining 99,500 ms run at 10 kbit/s,
+    // which is 1,250 bytes per second.
     assert_eq!(harness.carried(A), 250_000 + 99_500 * 1_250 / 1_000);
     harness.set_background(A, 0.0);
     harness.run_until(1_000 * SECOND);
@@ -279,8 +284,8 @@ fn transfer_can_be_cancelled_in_every_state() {
         assert!(!harness.cancel(token));
     }
     harness.set_bridge_up(true);
-    // Transfer 1 shares the LAN for 1 ms and then runs alone, so it is fully transmitted at 1.0005
-    // s.
+    // Transfer 1 shares the LAN for 1 ms and then runs alone, so it is fully transmitted after
+    // 1,000.5 ms. It is cancelled below during its propagation delay.
     harness.run_until(SECOND + MS);
     assert!(harness.cancel(1));
     harness.run_until(10 * SECOND);
@@ -297,7 +302,10 @@ fn congestion_has_hysteresis_in_level_and_time() {
         harness.start(token, A, A, 10_000_000);
     }
     harness.run_until(200 * MS);
-    assert!(harness.driver.pending.len() == 1, "2 Mbit/s is not below 2 Mbit/s");
+    assert!(
+        harness.driver.pending.len() == 1,
+        "no congestion timer runs, because 2 Mbit/s is not below the threshold"
+    );
     harness.start(4, A, A, 10_000_000);
     harness.run_until(299 * MS);
     harness.cancel(4);
@@ -319,9 +327,10 @@ fn congestion_has_hysteresis_in_level_and_time() {
 }
 
 #[test]
-fn congestion_with_zero_delay_is_reported_immediately() {
-    let without_delay = LanConfig { congested_after: Span::ZERO, clear_after: Span::ZERO, ..lan() };
-    let mut harness = Harness::new(&[lan(), without_delay], &[]);
+fn congestion_with_zero_hold_time_is_reported_immediately() {
+    let without_hold_time =
+        LanConfig { congested_after: Span::ZERO, clear_after: Span::ZERO, ..lan() };
+    let mut harness = Harness::new(&[lan(), without_hold_time], &[]);
     harness.set_background(B, 0.7);
     assert_eq!(harness.driver.congestion_changes, [(0, 1, true)]);
     harness.set_background(B, 0.3);

@@ -7,11 +7,17 @@ use proptest::prelude::*;
 
 use super::*;
 
-/// A step of a random history.
+/// One operation in a random test history. LANs are given by their index.
 #[derive(Clone, Debug)]
 enum Step {
-    Start { from: u32, to: u32, octets: u64 },
+    Start {
+        from: u32,
+        to: u32,
+        octets: u64,
+    },
+    /// Cancels the transfer with this token. A transfer's token is the index of its `Start` step.
     Cancel(u32),
+    /// Sets the background traffic on a LAN to this fraction of its rate.
     Background(u32, f64),
     LanUp(u32, bool),
     BridgeUp(bool),
@@ -30,6 +36,7 @@ fn step(with_cancel: bool) -> impl Strategy<Value = Step> {
     ]
 }
 
+/// Generates steps, each paired with the nanoseconds that pass before it.
 fn history(with_cancel: bool) -> impl Strategy<Value = Vec<(u64, Step)>> {
     prop::collection::vec((0..400 * MS, step(with_cancel)), 1..40)
 }
@@ -49,14 +56,14 @@ fn run_history(history: &[(u64, Step)], extra_updates: bool) -> RunResult {
     let harness = Harness::new(&[lan(), lan(), lan()], &[bridge(), second_bridge]);
     let mut result = RunResult { harness, started: BTreeMap::new(), cancelled: Vec::new() };
     let harness = &mut result.harness;
-    for (token, (pause, step)) in (0..).zip(history) {
-        let start = harness.driver.now.as_nanos();
+    for (token, (gap_nanos, step)) in (0..).zip(history) {
+        let previous_step_nanos = harness.driver.now.as_nanos();
         if extra_updates {
-            harness.run_until(start + pause / 2);
+            harness.run_until(previous_step_nanos + gap_nanos / 2);
             // Cancelling an unknown token only brings the model's state up to date.
             harness.cancel(u32::MAX);
         }
-        harness.run_until(start + pause);
+        harness.run_until(previous_step_nanos + gap_nanos);
         match *step {
             Step::Start { from, to, octets } => {
                 harness.start(token, LanId(from), LanId(to), octets);
