@@ -1,6 +1,6 @@
 //! Lag-1 autocorrelation: whether consecutive values of a sequence are similar, as batch means are
-//! when the batches are too short. Correlated values vary less than independent ones, which makes
-//! confidence intervals too narrow.
+//! when the batches are too short. Treating positively correlated values as independent
+//! underestimates the variance of their mean, which makes confidence intervals too narrow.
 
 use statrs::distribution::{ContinuousCDF, Normal};
 
@@ -23,7 +23,7 @@ pub struct Correlation {
     /// The estimated correlation between a value and the next: 0 if they are independent, and 1 if
     /// each equals its predecessor.
     pub value: f64,
-    /// Whether the correlation is statistically significant.
+    /// Whether the correlation is significantly greater than zero (a one-sided test).
     #[doc(alias = "is_significant")]
     pub is_told: bool,
 }

@@ -5,9 +5,9 @@ use statrs::distribution::{Binomial, DiscreteCDF};
 #[doc(hidden)]
 pub use crate::compat::statistics_binomial::*;
 
-/// Returns the upper quantile of the binomial distribution: the smallest number of failures that
-/// `checks` independent checks exceed with a probability of at most `risk`. Each check fails with
-/// `failure_probability`.
+/// Returns how many of `checks` independent checks may fail by chance alone, if each fails with
+/// `failure_probability`. This is the upper quantile of the binomial distribution: the smallest
+/// count that is exceeded with a probability of at most `risk`.
 pub fn max_chance_failures(checks: usize, failure_probability: f64, risk: f64) -> usize {
     let distribution = Binomial::new(failure_probability, checks as u64)
         .expect("the probability is between 0 and 1");
@@ -24,8 +24,8 @@ mod tests {
         // For n = 20 and p = 0.05, P(X > 3) = 0.0159 and P(X > 4) = 0.0026.
         assert_eq!(max_chance_failures(20, 0.05, 0.02), 3);
         assert_eq!(max_chance_failures(20, 0.05, 0.01), 4);
-        // For p = 0.01, one check may not fail at all. Of 300 checks, 8 may: P(X > 8) = 0.0038 and
-        // P(X > 7) = 0.0118.
+        // For p = 0.01, no failure is allowed in a single check. In 300 checks, 8 are allowed:
+        // P(X > 8) = 0.0038 and P(X > 7) = 0.0118.
         assert_eq!(max_chance_failures(1, 0.01, 0.01), 0);
         assert_eq!(max_chance_failures(300, 0.01, 0.01), 8);
         assert_eq!(max_chance_failures(0, 0.01, 0.01), 0);

@@ -8,8 +8,8 @@ pub use crate::compat::statistics_erlang::*;
 /// lines, when blocked calls are cleared. Computed by recursion over the number of lines. Holds for
 /// any distribution of holding times.
 pub fn loss(lines: u32, offered: f64) -> f64 {
-    (1..=lines).fold(1.0, |blocked, line| {
-        let overflow = offered * blocked;
+    (1..=lines).fold(1.0, |blocking_probability, line| {
+        let overflow = offered * blocking_probability;
         overflow / (f64::from(line) + overflow)
     })
 }
@@ -21,21 +21,26 @@ pub fn delay(lines: u32, offered: f64) -> f64 {
     if offered >= n {
         return 1.0;
     }
-    let blocked = loss(lines, offered);
-    n * blocked / (n - offered * (1.0 - blocked))
+    let blocking_probability = loss(lines, offered);
+    n * blocking_probability / (n - offered * (1.0 - blocking_probability))
 }
 
-/// Returns the fraction of calls that wait longer than `wait`, which is in mean holding times.
+/// Erlang C: returns the fraction of calls that wait longer than `wait`, which is in mean holding
+/// times.
 pub fn delay_beyond(lines: u32, offered: f64, wait: f64) -> f64 {
-    let spare = f64::from(lines) - offered;
-    if spare <= 0.0 { 1.0 } else { delay(lines, offered) * libm::exp(-spare * wait) }
+    let spare_erlangs = f64::from(lines) - offered;
+    if spare_erlangs <= 0.0 {
+        1.0
+    } else {
+        delay(lines, offered) * libm::exp(-spare_erlangs * wait)
+    }
 }
 
 /// Returns the mean wait over all calls, in mean holding times, or `None` if the lines cannot carry
 /// the traffic.
 pub fn mean_wait(lines: u32, offered: f64) -> Option<f64> {
-    let spare = f64::from(lines) - offered;
-    (spare > 0.0).then(|| delay(lines, offered) / spare)
+    let spare_erlangs = f64::from(lines) - offered;
+    (spare_erlangs > 0.0).then(|| delay(lines, offered) / spare_erlangs)
 }
 
 /// Returns the smallest number of lines in `1..=max_lines` that satisfies `is_enough`. The

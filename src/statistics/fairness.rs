@@ -5,8 +5,8 @@
 /// non-zero. Returns `None` if there is no load.
 pub fn jain(loads: &[f64]) -> Option<f64> {
     let sum: f64 = loads.iter().sum();
-    let squares: f64 = loads.iter().map(|load| load * load).sum();
-    (squares > 0.0).then(|| sum * sum / (loads.len() as f64 * squares))
+    let sum_of_squares: f64 = loads.iter().map(|load| load * load).sum();
+    (sum_of_squares > 0.0).then(|| sum * sum / (loads.len() as f64 * sum_of_squares))
 }
 
 /// Returns the standard deviation of the loads divided by their mean: 0 if all are equal, and
@@ -29,7 +29,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn variation_and_peak_to_mean_match_known_values() {
+    fn coefficient_of_variation_and_peak_to_mean_match_known_values() {
         assert_eq!(coefficient_of_variation(&[2.0; 4]), Some(0.0));
         assert_eq!(coefficient_of_variation(&[5.0, 0.0, 0.0, 0.0, 0.0]), Some(2.0));
         assert_eq!(largest_to_mean(&[2.0; 4]), Some(1.0));

@@ -6,7 +6,8 @@ use std::collections::BTreeMap;
 #[doc(hidden)]
 pub use crate::compat::statistics_quantiles::*;
 
-/// The number of values that are stored individually. Beyond that, all values go into buckets.
+/// The maximum number of values that are stored individually. When another value is added, the
+/// stored ones are moved into buckets.
 pub const MAX_EXACT_VALUES: usize = 1 << 17;
 
 /// The number of leading significant bits that determine a value's bucket.
@@ -90,11 +91,13 @@ impl QuantileSketch {
         }
         sketch.flush_to_buckets();
         basis_points.map(|level| {
+            // `offset` starts as the zero-based rank, and ends as the position within the bucket
+            // found.
             let mut offset = rank(level).max(1) - 1;
             let contains_rank = |bucket: &&Bucket| {
-                let contains_rank = offset < bucket.count;
-                offset -= if contains_rank { 0 } else { bucket.count };
-                contains_rank
+                let is_in_bucket = offset < bucket.count;
+                offset -= if is_in_bucket { 0 } else { bucket.count };
+                is_in_bucket
             };
             let bucket =
                 sketch.buckets.values().find(contains_rank).expect("the rank is at most the count");
@@ -153,14 +156,14 @@ mod tests {
     #[test]
     fn large_sample_quantiles_are_close_and_exact_for_equal_values() {
         let count = 2 * MAX_EXACT_VALUES + 7;
-        let combined = sketch_of(scattered(count));
+        let added_one_by_one = sketch_of(scattered(count));
         let mut merged = sketch_of(scattered(count).take(MAX_EXACT_VALUES + 1));
         merged.add_all(&sketch_of(scattered(count).skip(MAX_EXACT_VALUES + 1)));
         let mut sorted: Vec<_> = scattered(count).collect();
         sorted.sort_unstable();
         for basis_points in [1, 100, 5_000, 9_500, 9_999, 10_000] {
             let exact = sorted[(count * basis_points).div_ceil(10_000) - 1] as f64;
-            for sketch in [&combined, &merged] {
+            for sketch in [&added_one_by_one, &merged] {
                 let [estimate] = sketch.quantiles([basis_points as u32]);
                 assert!(
                     (estimate as f64 - exact).abs() <= exact * MAX_RELATIVE_ERROR,
@@ -168,7 +171,7 @@ mod tests {
                 );
             }
         }
-        assert_eq!((combined.count(), merged.count()), (count as u64, count as u64));
+        assert_eq!((added_one_by_one.count(), merged.count()), (count as u64, count as u64));
         let equal = sketch_of(std::iter::repeat_n(30_000_000_000, count));
         assert_eq!(equal.quantiles([5_000, 9_900]), [30_000_000_000; 2]);
     }

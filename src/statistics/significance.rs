@@ -42,8 +42,9 @@ pub fn difference(moments: &Moments, confidence: f64, family_size: usize) -> Opt
     let alpha = (1.0 - confidence) / family_size.max(1) as f64;
     let interval = interval::mean_from_moments(moments, 1.0 - alpha).and_then(|mean| mean.interval);
     let is_significant = match interval {
-        // With zero variance, the t interval is meaningless. Use a sign test instead: the
-        // probability that all differences have the same sign by chance.
+        // With zero variance, the t interval is meaningless, so use a sign test instead. Its
+        // p-value is the probability that all n differences have the same sign by chance, 2^(1 -
+        // n).
         Some(Interval { low, high }) if low.total_cmp(&high).is_eq() => {
             libm::ldexp(1.0, 1 - moments.count().min(1_000) as i32) <= alpha
         }

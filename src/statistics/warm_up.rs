@@ -20,18 +20,19 @@ pub fn mser5(observations: &[f64]) -> Option<usize> {
         .map(|batch| batch.iter().sum::<f64>() / BATCH_SIZE as f64)
         .collect();
     // Iterate backwards, so that each step adds one batch mean to the sums.
-    let (mut sum, mut squares) = (0.0, 0.0);
+    let (mut sum, mut sum_of_squares) = (0.0, 0.0);
     let mut best = None;
-    let shift = means.last()?;
+    let last_mean = means.last()?;
     for (discarded, mean) in means.iter().enumerate().rev() {
-        let value = mean - shift;
+        // Subtracting a constant leaves the variance unchanged and reduces rounding error.
+        let value = mean - last_mean;
         sum += value;
-        squares += value * value;
+        sum_of_squares += value * value;
         let count = (means.len() - discarded) as f64;
         if discarded <= means.len() / 2 {
-            let error = (squares - sum * sum / count) / (count * count);
-            if best.is_none_or(|(_, best_error)| error <= best_error) {
-                best = Some((discarded, error));
+            let squared_std_error = (sum_of_squares - sum * sum / count) / (count * count);
+            if best.is_none_or(|(_, best_error)| squared_std_error <= best_error) {
+                best = Some((discarded, squared_std_error));
             }
         }
     }
@@ -65,7 +66,7 @@ mod tests {
         }
         let decaying: Vec<_> = noise(1_000)
             .zip(0..)
-            .map(|(noise, at)| noise + 10.0 * libm::pow(0.97, f64::from(at)))
+            .map(|(noise, index)| noise + 10.0 * libm::pow(0.97, f64::from(index)))
             .collect();
         let discarded = mser5(&decaying).unwrap();
         assert!((60..250).contains(&discarded), "{discarded}");
@@ -78,7 +79,7 @@ mod tests {
         assert_eq!(mser5(&[3.0; 100]), Some(0));
         // This resembles the delivery times of a network with almost no queueing.
         let nearly_constant: Vec<_> =
-            (0..1_000).map(|at| if at % 97 == 3 { 9.0 } else { 3.0 }).collect();
+            (0..1_000).map(|index| if index % 97 == 3 { 9.0 } else { 3.0 }).collect();
         assert!(mser5(&nearly_constant).unwrap() < 100);
     }
 
