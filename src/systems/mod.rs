@@ -1,5 +1,6 @@
 //! The policies that a scenario can select with its `rules` key, and the nodes that each one
-//! creates. The protocols themselves are implemented in [`protocol`].
+//! creates. A node is the protocol state machine of one server, queue or dispatcher. The protocols
+//! themselves are implemented in [`protocol`].
 //!
 //! `registry` lists all policies, including those that downstream code adds by implementing
 //! [`protocol::Protocol`]. `node` provides a type-erased node of any protocol.
@@ -111,12 +112,13 @@ impl Rules {
         }
     }
 
-    /// Returns the injected bug, which is used to test the invariant checks.
+    /// Returns the bug that is injected to test the invariant checks, if there is one.
     pub(crate) fn mutant(&self) -> Option<Mutant> {
         self.hardened().and_then(|settings| settings.mutant)
     }
 
-    /// Returns whether the policy follows the patent's text literally.
+    /// Returns whether the policy follows the patent's text literally: `conventional` (its prior
+    /// art) or `seed` (its invention).
     pub const fn are_literal(&self) -> bool {
         use protocol::Rules::{Conventional, Seed};
         matches!(self, Self::Servers(Conventional | Seed(_)))
@@ -141,8 +143,8 @@ impl Rules {
         }
     }
 
-    /// Returns whether a single dispatcher sees all servers and moves documents between them
-    /// without delay.
+    /// Returns whether the policy is an ideal pool: a single dispatcher sees all servers and moves
+    /// documents between them without delay.
     pub const fn are_ideal(&self) -> bool {
         match self {
             Self::Servers(_) | Self::SharedQueue(_) => false,

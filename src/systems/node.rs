@@ -1,5 +1,6 @@
-//! A type-erased protocol node, bundled with its settings. The rest of the crate calls a node's
-//! [`Protocol`] methods only through this module.
+//! A type-erased protocol node (the state machine of one server, queue or dispatcher), bundled with
+//! its settings. The rest of the crate calls a node's [`Protocol`] methods only through this
+//! module.
 
 use std::any::Any;
 use std::fmt;
@@ -39,29 +40,39 @@ struct ConfiguredNode<P: Protocol> {
 pub trait AnyNode: Any + Send + Sync {
     fn step(&mut self, input: Input, out: &mut dyn Outbox);
     fn step_for(&mut self, server: ServerId, input: Input, out: &mut dyn Outbox);
+    /// Warns a dispatcher that `part` of `server` is about to fail; `None` means the whole server.
     fn foresee(&mut self, server: ServerId, part: Option<Part>, out: &mut dyn Outbox);
     fn view(&self) -> NodeView;
     fn view_of(&self, server: ServerId) -> NodeView;
     fn waiting_for_line(&self) -> Option<usize>;
+    /// Returns the priority and job of the next document that is waiting for a line.
     fn next_for_line(&self) -> Option<(u8, JobId)>;
+    /// Returns the peer that this node believes to hold the replica of `job`.
     fn counts_on(&self, job: JobId) -> Option<ServerId>;
 
     // Used by the exhaustive search.
 
     fn heartbeat(&self) -> Option<Message>;
+    /// Returns whether handling `heartbeat` would do more than restart the peer's silence timer.
     fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool;
     fn owns(&self, job: JobId) -> bool;
+    /// Returns whether `message`, which has no effect now, can never have one later.
     fn stays_idle(&self, from: ServerId, message: &Message, is_named: bool) -> bool;
+    /// Lets a permanently failed node return to its initial state.
     fn begin_anew(&mut self);
+    /// Lets a crashed node drop its volatile state.
     fn forget(&mut self);
+    /// Returns the latest round (handover number) seen from `peer`.
     fn heard(&self, peer: ServerId) -> HandoverId;
     fn forget_heard(&mut self, peer: ServerId);
     fn ignores_call_to(&self, peer: ServerId) -> bool;
+    /// Returns whether the search may renumber the rounds.
     fn renumbers(&self) -> bool;
     fn rounds(&self, own_id: ServerId, visit: &mut dyn FnMut(ServerId, &HandoverId));
     fn rounds_mut(&mut self, own_id: ServerId, visit: &mut dyn FnMut(ServerId, &mut HandoverId));
     fn last_round(&self) -> Option<HandoverId>;
     fn last_round_mut(&mut self) -> Option<&mut HandoverId>;
+    /// Replaces this node with a copy of `other` in which server IDs are mapped by `map_id`.
     fn take_place_of(&mut self, other: &DynNode, map_id: &dyn Fn(ServerId) -> ServerId);
     fn terms(&self, visit: &mut dyn FnMut(Term));
 

@@ -68,8 +68,8 @@ impl RegisteredProtocol {
 
     /// Returns the protocol with its settings normalized for the exhaustive search, which has no
     /// clock.
-    pub(super) fn timeless(self) -> Self {
-        self.0.protocol.timeless()
+    pub(super) fn without_timing(self) -> Self {
+        self.0.protocol.without_timing()
     }
 
     pub(super) fn with_default_settings(self) -> Self {
@@ -118,7 +118,8 @@ impl Hash for RegisteredProtocol {
 /// A type-erased protocol with its settings.
 trait AnyProtocol: Send + Sync {
     fn nodes(&'static self, layout: &ClusterLayout<'_>) -> Vec<DynNode>;
-    fn timeless(&self) -> RegisteredProtocol;
+    /// Returns the protocol with its settings normalized for the exhaustive search.
+    fn without_timing(&self) -> RegisteredProtocol;
     fn with_default_settings(&self) -> RegisteredProtocol;
 }
 
@@ -134,13 +135,13 @@ where
     fn nodes(&'static self, layout: &ClusterLayout<'_>) -> Vec<DynNode> {
         let nodes = DynNode::create_all::<P>(&self.settings, layout);
         let Assumptions { has_queue, one_dispatcher, .. } = P::assumptions(&self.settings);
-        let expected =
+        let expected_count =
             if one_dispatcher { 1 } else { layout.servers.len() + usize::from(has_queue) };
-        assert_eq!(nodes.len(), expected, "`{}` must create one node per server", self.name);
+        assert_eq!(nodes.len(), expected_count, "`{}` must create one node per server", self.name);
         nodes
     }
 
-    fn timeless(&self) -> RegisteredProtocol {
+    fn without_timing(&self) -> RegisteredProtocol {
         RegisteredProtocol::new::<P>(self.name, P::timeless(self.settings.clone()))
     }
 

@@ -21,6 +21,7 @@ use crate::protocol::{
 #[derive(Clone, Copy, Debug)]
 pub struct Entry {
     info: PolicyInfo,
+    /// Builds the policy from its name and its settings, or returns an error message.
     build: fn(&'static str, &Json) -> Result<Rules, String>,
     key_descriptions: &'static [(&'static str, &'static str)],
 }
@@ -132,8 +133,8 @@ pub fn entries() -> impl Iterator<Item = &'static Entry> {
     BUILT_IN.iter().chain(added())
 }
 
-/// Returns the entries created with [`Entry::new`], whose settings are described only by their
-/// serde type.
+/// Returns the entries created with [`Entry::new`], as opposed to those with their own variant of
+/// [`Rules`]. All that is known about their settings is how they serialize.
 pub(crate) fn generic_entries() -> impl Iterator<Item = &'static Entry> {
     entries().filter(|entry| matches!(entry.default_rules(), Rules::Registered(_)))
 }
@@ -150,7 +151,7 @@ pub fn added() -> &'static [Entry] {
 ///
 /// Panics if the registry has already been used, or if two protocols have the same name.
 pub fn register(entries: &[Entry]) {
-    // Scenarios may also call the `seed` policy `patent`.
+    // `patent` is taken too: scenarios may use it as an alias of the policy named `seed`.
     let built_in_names = || BUILT_IN.iter().map(Entry::name).chain(["patent"]);
     let names = || built_in_names().chain(entries.iter().map(Entry::name));
     for (index, name) in names().enumerate() {
@@ -177,16 +178,16 @@ impl Rules {
         }
         match intern(&INTERNED_RULES, Box::new(*self)) {
             Self::Servers(rules) => DynNode::create_all::<patent::PatentServer>(rules, layout),
-            Self::SharedQueue(it) => {
-                DynNode::create_all::<shared_queue::SharedQueueNode>(it, layout)
+            Self::SharedQueue(settings) => {
+                DynNode::create_all::<shared_queue::SharedQueueNode>(settings, layout)
             }
             Self::IdealPool => DynNode::create_all::<ideal_pool::Dispatcher>(&(), layout),
             Self::Registered(protocol) => protocol.nodes(layout),
         }
     }
 
-    /// Returns the policy normalized for the exhaustive search, which has no clock. All spans are
-    /// made equal, so that no two states differ only in spans.
+    /// Returns the policy normalized for the exhaustive search, which has no clock. All durations
+    /// in the settings are made equal, so that no two states differ only in a duration.
     #[must_use]
     pub fn timeless(self) -> Self {
         if let Some(settings) = self.full_hardened_settings() {
@@ -196,13 +197,14 @@ impl Rules {
             Self::SharedQueue(settings) => {
                 Self::SharedQueue(shared_queue::SharedQueueNode::timeless(settings))
             }
-            Self::Registered(protocol) => Self::Registered(protocol.timeless()),
+            Self::Registered(protocol) => Self::Registered(protocol.without_timing()),
             Self::Servers(_) | Self::IdealPool => self,
         }
     }
 
-    /// Returns the name used in scenarios, without the selection strategy.
+    /// Returns the name used in scenarios, without the strategy for selecting a helper.
     pub const fn name(&self) -> &'static str {
+        // The index into `BUILT_IN_POLICIES`.
         let index = match self {
             Self::Servers(ServerRules::Conventional) => 0,
             Self::Servers(ServerRules::Seed(_)) => 1,
@@ -217,7 +219,8 @@ impl Rules {
         BUILT_IN_POLICIES[index].name
     }
 
-    /// Returns the strategy for selecting a helper, if the policy asks peers for help.
+    /// Returns the strategy for selecting a helper (the peer that takes over a fax), if the policy
+    /// asks peers for help.
     pub const fn choose(&self) -> Option<SelectionStrategy> {
         match self {
             Self::Servers(ServerRules::Seed(settings)) => Some(settings.choose),
@@ -253,7 +256,7 @@ impl Rules {
         let entry = entries().find(|entry| entry.name() == self.name());
         let rules = entry.map_or(Ok(*self), |entry| entry.rules(&merged))?;
         Ok(match (rules, self.choose()) {
-            (Self::Servers(rules), Some(choose)) => Self::Servers(rules.with_strategy(choose)),
+            (Self::Servers(rules), Some(strategy)) => Self::Servers(rules.with_strategy(strategy)),
             (rules, _) => rules,
         })
     }

@@ -1,5 +1,6 @@
-//! Tests of the registry, and a property test that nodes accept any input in any state: no step
-//! panics, whatever the order of inputs, and every action refers to an existing node.
+//! Tests of the registry, and a property test of the nodes (protocol state machines) of the shared
+//! queue and the ideal pool. These must accept any input in any state: no step panics, whatever the
+//! order of inputs, and every action refers to an existing node.
 
 use proptest::prelude::*;
 
@@ -52,6 +53,7 @@ fn any_job() -> impl Strategy<Value = JobId> {
     (1..4_u32).prop_map(JobId)
 }
 
+/// Generates the ID of a server or of the shared queue, which follows the servers.
 fn any_node() -> impl Strategy<Value = ServerId> {
     (0..=SERVERS).prop_map(ServerId)
 }
@@ -143,10 +145,11 @@ fn any_input() -> impl Strategy<Value = Input> {
     ]
 }
 
-/// Generates an event at a node: `Ok` is an input, and `Err` is a warning of an imminent fault.
+/// Generates an event at a node. The `Result` serves as an either type: `Ok` is an input, and `Err`
+/// is a warning that a part is about to fail (the whole server for `None`).
 fn any_event() -> impl Strategy<Value = (ServerId, Result<Input, Option<Part>>)> {
-    let foreseen = prop::option::of(any_part());
-    (any_node(), prop_oneof![9 => any_input().prop_map(Ok), 1 => foreseen.prop_map(Err)])
+    let failing_part = prop::option::of(any_part());
+    (any_node(), prop_oneof![9 => any_input().prop_map(Ok), 1 => failing_part.prop_map(Err)])
 }
 
 #[test]
@@ -164,8 +167,10 @@ fn every_built_in_policy_is_in_the_registry() {
         );
         assert!(entry.rules(&json!({ "no-setting": 1 })).is_err(), "{}", entry.name());
     }
-    let misses = |misses: u32| entries().nth(2).unwrap().rules(&json!({ "misses": misses }));
-    assert_eq!(misses(7).unwrap().hardened().unwrap().misses, 7);
+    let hardened_with_misses = |hardened_with_misses: u32| {
+        entries().nth(2).unwrap().rules(&json!({ "misses": hardened_with_misses }))
+    };
+    assert_eq!(hardened_with_misses(7).unwrap().hardened().unwrap().misses, 7);
 }
 
 #[test]
@@ -177,7 +182,7 @@ fn registered_protocols_compare_by_their_settings() {
     assert_eq!(queue(3), queue(3));
     assert_ne!(queue(3), queue(4));
     assert_eq!(queue(4).with_default_settings(), queue(3));
-    assert_eq!(queue(4).timeless(), queue(5).timeless());
+    assert_eq!(queue(4).without_timing(), queue(5).without_timing());
 }
 
 proptest! {
@@ -186,19 +191,19 @@ proptest! {
         for rules in [Rules::SharedQueue(SharedQueueSettings::default()), Rules::IdealPool] {
             let mut nodes = create_nodes(&rules);
             let node_index = |node: u32| if rules.are_ideal() { 0 } else { node as usize };
-            let sites = SERVERS + u32::from(rules.have_queue());
-            for &(node, event) in events.iter().filter(|(node, _)| node.0 < sites) {
-                let mut acts = RecordingOutbox::default();
+            let id_count = SERVERS + u32::from(rules.have_queue());
+            for &(node, event) in events.iter().filter(|(node, _)| node.0 < id_count) {
+                let mut outbox = RecordingOutbox::default();
                 match event {
-                    Ok(input) => nodes[node_index(node.0)].step_for(node, input, &mut acts),
-                    Err(part) => nodes[node_index(node.0)].foresee(node, part, &mut acts),
+                    Ok(input) => nodes[node_index(node.0)].step_for(node, input, &mut outbox),
+                    Err(part) => nodes[node_index(node.0)].foresee(node, part, &mut outbox),
                 }
-                for act in acts.0 {
+                for action in outbox.0 {
                     let (DispatcherAction::At(at, _) | DispatcherAction::Move { from: at, .. }) =
-                        act;
-                    prop_assert!(at.0 < sites, "{:?}", act);
+                        action;
+                    prop_assert!(at.0 < id_count, "{:?}", action);
                 }
-                (0..sites).for_each(|node| {
+                (0..id_count).for_each(|node| {
                     assert!(nodes[node_index(node)].view_of(ServerId(node)).jobs <= 3);
                 });
             }

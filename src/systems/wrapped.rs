@@ -1,5 +1,5 @@
-//! A test protocol written as downstream code would write one. It overrides every method of
-//! [`Protocol`].
+//! A test protocol that wraps a built-in one, so that tests can register it as downstream code
+//! would. It forwards every method of [`Protocol`].
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{
@@ -17,9 +17,9 @@ struct DelegatingNode<P>(P);
 /// added it.
 pub(crate) fn wrap_as_registered(rules: Rules) -> Rules {
     Rules::Registered(match rules {
-        Rules::SharedQueue(it) => {
-            RegisteredProtocol::new::<DelegatingNode<shared_queue::SharedQueueNode>>("queue", it)
-        }
+        Rules::SharedQueue(settings) => RegisteredProtocol::new::<
+            DelegatingNode<shared_queue::SharedQueueNode>,
+        >("queue", settings),
         _ => RegisteredProtocol::new::<DelegatingNode<ideal_pool::Dispatcher>>("pool", ()),
     })
 }
