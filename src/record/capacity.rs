@@ -2,7 +2,8 @@
 //! its targets, how many it needs, and how certain that is. Does not depend on how runs are
 //! executed.
 //!
-//! "Capacity" means the number of lines or channels throughout this module.
+//! "Capacity" means the number of lines or channels throughout this module. A "situation" is a
+//! condition under which the targets must hold, such as normal operation, higher load or an outage.
 
 use super::causes::Cause;
 use super::findings::Component;
@@ -36,7 +37,7 @@ pub(crate) struct OutageSpec {
     pub(crate) at: Time,
     /// The duration, or `None` if the part is never repaired.
     pub(crate) duration: Option<Span>,
-    /// The portion of the outage that lies within the measured time.
+    /// The portion of the outage that lies within the measured part of the run.
     pub(crate) window: Window,
 }
 
@@ -60,9 +61,10 @@ pub(crate) struct CapacityPlan {
     pub(crate) servers: u32,
     /// The capacity in the scenario file.
     pub(crate) current: u32,
+    /// The baseline comes first.
     pub(crate) situations: Vec<SituationResult>,
-    /// The busy hour. Has several entries if several hours are equally busy, and none if the
-    /// arrival rate is constant.
+    /// The start and end of the busy hour. Has several entries if several hours are equally busy,
+    /// and none if the arrival rate is constant.
     pub(crate) busy_hours: Vec<(Time, Time)>,
     /// Whether the arrival rate is constant.
     pub(crate) has_constant_rate: bool,
@@ -77,8 +79,8 @@ pub(crate) struct CapacityPlan {
     /// The analytical estimate for the first target that has a formula.
     pub(crate) formula: Option<FormulaEstimate>,
     /// The metric name and value of the fraction of calls that get a busy signal. Set when a target
-    /// limits blocked faxes and callers redial, because such a target does not count calls that
-    /// succeed on a redial.
+    /// limits blocked faxes and callers redial. Such a target hides busy signals, because a fax
+    /// that gets through on a redial does not count as blocked.
     pub(crate) call_blocking: Option<(String, f64)>,
     /// The cost analysis, if prices are given.
     pub(crate) costs: Option<CostAnalysis>,
@@ -89,12 +91,12 @@ pub(crate) struct CapacityPlan {
 pub(crate) struct SituationResult {
     pub(crate) kind: SituationKind,
     /// The assessment of the current capacity.
-    pub(crate) present: Assessment,
+    pub(crate) at_current_capacity: Assessment,
     /// The capacity that meets all targets.
     pub(crate) needed: RequiredCapacity,
     /// The index of the limiting target, which rules out any smaller capacity.
     pub(crate) limiting_target: usize,
-    /// The limiting target's metric as a function of capacity.
+    /// Pairs of a capacity and the value of the limiting target's metric at that capacity.
     pub(crate) curve: Vec<(u32, f64)>,
     /// The other change that is required if no capacity is enough.
     pub(crate) remedy: Option<Remedy>,
@@ -104,15 +106,15 @@ pub(crate) struct SituationResult {
     pub(crate) expected_faxes: f64,
 }
 
-/// The results for one capacity in one situation. All fields except `targets` describe the worst
-/// case.
+/// The results for one capacity in one situation. An outage of each server or trunk in turn has one
+/// case per failed part. All fields except `targets` describe the worst case.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Assessment {
     /// The worst verdict of all targets.
-    pub(crate) met: TargetVerdict,
+    pub(crate) verdict: TargetVerdict,
     pub(crate) targets: Vec<TargetResult>,
     /// The part that is down in the worst case.
-    pub(crate) failed: Option<Component>,
+    pub(crate) failed_part: Option<Component>,
     /// The busy hours within an outage in which the targets were also evaluated.
     pub(crate) busy_hours: Vec<Window>,
     pub(crate) blind_spots: Vec<BlindSpot>,
@@ -120,7 +122,7 @@ pub(crate) struct Assessment {
     pub(crate) counts: Counters,
     /// The most common kind of wait among outbound faxes, or `None` if hardly any fax waits.
     pub(crate) main_wait: Option<Counter>,
-    /// The mean and the peak number of lines or channels in use in each hour, both averaged over
+    /// For each hour, `[mean, peak]` of the number of lines or channels in use, both averaged over
     /// the runs.
     pub(crate) in_use: Vec<[f64; 2]>,
     /// The number of runs.
@@ -128,7 +130,8 @@ pub(crate) struct Assessment {
 }
 
 impl Assessment {
-    /// Returns whether no target applies to any offered traffic.
+    /// Returns whether there is nothing to assess, because none of the traffic that the targets
+    /// concern is offered.
     pub(crate) fn is_vacuous(&self) -> bool {
         self.targets.iter().all(|result| !result.applies)
     }
@@ -139,24 +142,25 @@ impl Assessment {
     }
 }
 
-/// Harm that none of the user's targets counts.
+/// Poor service that none of the user's targets measures.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct BlindSpot {
-    /// A metric that would reveal the harm.
+    /// A metric that would reveal the problem.
     pub(crate) metric: &'static str,
     /// The fraction of calls that are not answered, or of outbound faxes that are not delivered in
     /// time.
     pub(crate) fraction: f64,
     pub(crate) window: Option<Window>,
-    pub(crate) failed: Option<Component>,
+    pub(crate) failed_part: Option<Component>,
 }
 
 /// The reason why a target is missed.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Bottleneck {
-    /// A single point of failure: this is the only part that fails, and nothing can replace it.
+    /// A single point of failure: this is the only part that fails, and no other part can stand in
+    /// for it.
     SinglePoint(Component),
-    /// Nothing can replace this failed part, but other parts fail as well.
+    /// No other part can stand in for this failed part, but it is not the only part that fails.
     Outage(Component),
     /// A peer is up, but `failover` is off.
     NoFailover,
@@ -178,11 +182,11 @@ pub(crate) enum Bottleneck {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Remedy {
     pub(crate) bottleneck: Bottleneck,
-    /// The current and the required capacity, from runs with the bottleneck removed. They refer to
-    /// the bottleneck resource or, for [`Bottleneck::NoFailover`], to the resource being sized.
+    /// The current and the required capacity, from runs with the bottleneck removed. Both count the
+    /// bottleneck resource or, for [`Bottleneck::NoFailover`], the resource being sized.
     pub(crate) capacities: Option<(u32, RequiredCapacity)>,
     /// The bottleneck that remains in those runs.
-    pub(crate) next: Option<Bottleneck>,
+    pub(crate) next_bottleneck: Option<Bottleneck>,
 }
 
 /// A bound that a metric must satisfy.
@@ -204,14 +208,15 @@ pub(crate) struct TargetResult {
     /// Whether any traffic that the target concerns is offered.
     pub(crate) applies: bool,
     pub(crate) mean: Option<MeanEstimate>,
-    pub(crate) met: TargetVerdict,
-    /// Only a mean within this distance of the limit is undecided.
+    pub(crate) verdict: TargetVerdict,
+    /// The sampling error: the verdict is undecided only if the mean is within this distance of the
+    /// limit.
     pub(crate) margin: Option<f64>,
     /// The metric that was measured. Within a window, a busy-hour metric is replaced by its
     /// all-hours counterpart.
     pub(crate) metric: String,
     pub(crate) window: Option<Window>,
-    pub(crate) failed: Option<Component>,
+    pub(crate) failed_part: Option<Component>,
 }
 
 /// The outcome of the search for the smallest sufficient capacity.
@@ -268,14 +273,14 @@ pub(crate) struct CostAnalysis {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct CostEstimate {
     pub(crate) capacity: u32,
-    pub(crate) capacity_price: f64,
+    pub(crate) capacity_cost: f64,
     /// The expected number of lost faxes.
     pub(crate) lost_faxes: f64,
     /// The cost of the lost faxes.
-    pub(crate) loss_price: f64,
+    pub(crate) loss_cost: f64,
 }
 
-/// How far an input can change before the verdict does, as factors of its present value.
+/// How far an input can change before the verdict does, as factors of its current value.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Headroom {
     pub(crate) input: PlanningInput,
@@ -305,11 +310,11 @@ pub(crate) struct FormulaEstimate {
     /// The number of calls in the busy hour, or in a bulk mailing.
     pub(crate) calls: f64,
     /// The length of a call, in seconds.
-    pub(crate) seconds: f64,
+    pub(crate) call_seconds: f64,
     /// For a bulk mailing, the time in which all of it must be delivered.
-    pub(crate) within: Option<Span>,
-    /// The capacity that the formula requires. This is per server if several servers have the same
-    /// capacity.
+    pub(crate) bulk_deadline: Option<Span>,
+    /// The capacity that the formula requires. If each of several servers has the stated capacity,
+    /// this is per server.
     pub(crate) required: u32,
     /// The number of separate line groups among which the calls are divided.
     pub(crate) groups: usize,
@@ -320,7 +325,7 @@ pub(crate) struct FormulaEstimate {
 impl FormulaEstimate {
     /// Returns the offered traffic in the busy hour, in erlangs.
     pub(crate) fn erlangs(&self) -> f64 {
-        self.calls * self.seconds / 3_600.0
+        self.calls * self.call_seconds / 3_600.0
     }
 }
 
@@ -329,9 +334,9 @@ impl FormulaEstimate {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Counter {
     /// Faxes whose callers gave up.
-    GaveUp,
-    /// The subset of `GaveUp` whose call was dropped by the failure.
-    CutOff,
+    CallerGaveUp,
+    /// The subset of `CallerGaveUp` whose call was dropped by the outage.
+    CallerDropped,
     /// Outbound faxes that were rejected or abandoned.
     SendFailed,
     /// The subset of `SendFailed` that expired.
@@ -346,16 +351,16 @@ pub(crate) enum Counter {
     Duplicates,
     /// Faxes that an outage delayed, and that did not fail.
     Delayed,
-    /// Outbound faxes offered. The `HeldBy*` counters are subsets of these.
-    Sent,
+    /// Outbound faxes offered. The `Waited*` counters are subsets of these.
+    OutboundOffered,
     /// Faxes that waited for a busy destination or for a retry.
-    HeldByNumber,
+    WaitedForDestination,
     /// Faxes that waited for an idle line or channel.
-    HeldByLines,
+    WaitedForLine,
     /// Faxes that waited because of an outage.
-    HeldByOutage,
+    WaitedForOutage,
     /// Faxes that waited for image processing or disk space.
-    HeldByServer,
+    WaitedForServer,
     /// Faxes in the whole run that were never delivered, or were still waiting for a line or
     /// channel at its end.
     Undelivered,
@@ -364,15 +369,19 @@ pub(crate) enum Counter {
     /// The subset of `IncomingCalls` that did not get through.
     Unanswered,
     /// Calls in the whole run that transmitted a complete fax.
-    Calls,
-    /// The total length of `Calls`, in seconds.
+    CompletedCalls,
+    /// The total length of `CompletedCalls`, in seconds.
     CallSeconds,
 }
 
 impl Counter {
     /// The counters for the kinds of wait.
-    pub(crate) const WAITS: [Self; 4] =
-        [Self::HeldByNumber, Self::HeldByLines, Self::HeldByOutage, Self::HeldByServer];
+    pub(crate) const WAITS: [Self; 4] = [
+        Self::WaitedForDestination,
+        Self::WaitedForLine,
+        Self::WaitedForOutage,
+        Self::WaitedForServer,
+    ];
 }
 
 /// A value for each [`Counter`].
@@ -397,6 +406,6 @@ impl Counters {
 
     /// Returns the mean length of a call, in seconds.
     pub(crate) fn mean_call_seconds(&self) -> f64 {
-        self.get(Counter::CallSeconds) / self.get(Counter::Calls)
+        self.get(Counter::CallSeconds) / self.get(Counter::CompletedCalls)
     }
 }

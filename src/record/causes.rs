@@ -1,5 +1,5 @@
-//! Attributes a fax's time in the system to causes. Every moment from its offer to its outcome has
-//! exactly one cause.
+//! Attributes a fax's time in the system to causes. Every moment from its offer (its submission, or
+//! its first call if inbound) to its outcome has exactly one cause.
 
 use std::ops::AddAssign;
 
@@ -32,7 +32,7 @@ macro_rules! causes {
                 }
             }
 
-            /// Returns the wording used in stories.
+            /// Returns the wording used in stories, the event logs in sentences.
             pub(crate) const fn story_words(self) -> &'static str {
                 match self {
                     $(Self::$cause => $story_text,)*
@@ -52,7 +52,7 @@ causes! {
     Later "later" "the send window",
     /// The server is waiting between two call attempts.
     Pause "pauses" "retry intervals",
-    /// The server's own calls are occupying the destination number.
+    /// Other calls from the same server are occupying the destination number.
     Number "number" "other calls to the same number",
     /// A part that the fax needs is down. This includes the retries that the outage causes, and the
     /// backlog that it leaves.
@@ -69,7 +69,8 @@ causes! {
     Reader "reader" "its reader",
     /// The caller is waiting to redial, or for a line of its own.
     Caller "caller" "the caller's redials",
-    /// The server is waiting for a peer to store a second copy before it accepts the fax.
+    /// The server is waiting for a peer to store a second copy (a replica) before it accepts the
+    /// fax.
     SecondCopy "copy" "a second copy",
 }
 
@@ -90,7 +91,7 @@ macro_rules! failure_reasons {
                 }
             }
 
-            /// Returns the wording used in stories.
+            /// Returns the wording used in stories, the event logs in sentences.
             pub(crate) const fn story_words(self) -> &'static str {
                 match self {
                     $(Self::$reason => $story_text,)*
@@ -110,7 +111,7 @@ failure_reasons! {
     Broken "dropped" "the calls were dropped (`tries`)",
     /// No line was idle, and the queue was full.
     NoLine "queue_full" "no line was idle, and the queue was full (`waiting-room`)",
-    /// The fax is larger than a storage on its route.
+    /// The fax is larger than a disk on its route.
     TooLarge "too_large" "too large for the disk (`storage`)",
     /// The fax was lost in a storage failure.
     StorageFailed "disk_failed" "a disk failed",
@@ -135,7 +136,8 @@ failure_reasons! {
 }
 
 impl Cause {
-    /// Returns a description of what the fax was doing or waiting for.
+    /// Returns a description of what the fax was doing or waiting for. For some causes, it differs
+    /// from the wording in the event log.
     pub const fn description(self) -> &'static str {
         match self {
             Self::Coding => "rendering",
@@ -194,7 +196,7 @@ impl TimeByCause {
     }
 
     /// Returns the times that explain why a fax took longer than `allowed`. Outage time is excluded
-    /// if the fax would have been late without it.
+    /// if the fax would have been late even without it.
     pub(crate) fn lateness_causes(self, allowed: Span) -> Self {
         let mut without_outage = self;
         without_outage.0[Cause::Down as usize] = Span::ZERO;
@@ -227,19 +229,20 @@ impl AddAssign for TimeByCause {
 pub struct LatencyBreakdown {
     /// The time by cause from the fax's offer until its outcome, or until the end of the run.
     pub spent: TimeByCause,
-    /// The reason why the fax was refused, abandoned or lost. The reason for some losses is not
-    /// known.
+    /// The reason why the fax was refused, abandoned or lost. `None` if it did not fail, and for
+    /// losses whose reason is not known.
     #[doc(alias = "failure_reason")]
     pub end: Option<FailureReason>,
     /// The time by cause until the fax reached the remote machine or a server's disk. `None` if it
     /// never did.
-    pub(crate) until_arrival: Option<TimeByCause>,
+    pub(crate) spent_until_destination: Option<TimeByCause>,
     /// The earliest time at which the fax was allowed to be sent.
     pub(crate) due: Time,
     /// The failed part that is the root cause of the fax's failure, or else of its longest delay.
     pub(crate) failed_part: Option<Part>,
-    /// The working lines or trunk that the fax's last call found full.
-    pub(crate) full_part: Option<Part>,
+    /// The server's lines or the trunk, if the fax's last call found them working but fully
+    /// occupied.
+    pub(crate) saturated_part: Option<Part>,
     /// The delay caused by outages, if any.
     pub(crate) outage: Option<OutageDelay>,
 }
@@ -252,9 +255,9 @@ pub(crate) struct OutageDelay {
     /// The portion of the delay spent behind the outage's backlog.
     pub(crate) in_backlog: Span,
     /// Whether the backlog waited for channels rather than lines.
-    pub(crate) lacked_channel: bool,
+    pub(crate) backlog_lacked_channel: bool,
     /// Whether the outage left no server to store the fax's second copy.
-    pub(crate) lacked_copy: bool,
+    pub(crate) lacked_second_copy: bool,
 }
 
 /// The total time by cause, and the failure reasons, of many faxes.
@@ -301,21 +304,30 @@ pub(crate) struct CauseTracker {
     cause: Cause,
     /// The failed part that currently blocks the fax.
     blocked_by: Option<Part>,
+    /// The time up to which `spent` is complete.
     since: Time,
     /// The earliest time at which the fax may be sent. An outage before this time does not delay
     /// it.
     due: Time,
     outage: Option<OutageDelay>,
-    /// The lead of the part in `outage` over all other parts, in the majority vote of
-    /// [`Self::add_outage`].
-    lead: Span,
+    /// The counter of the weighted majority vote in [`Self::add_outage`]: by how much delay the
+    /// part in `outage` leads the other parts.
+    vote_lead: Span,
 }
 
 impl CauseTracker {
     /// Starts tracking a fax that is offered at `now`.
     pub(crate) fn new(now: Time, due: Time, cause: Cause) -> Self {
         let spent = TimeByCause::default();
-        Self { spent, cause, blocked_by: None, since: now, due, outage: None, lead: Span::ZERO }
+        Self {
+            spent,
+            cause,
+            blocked_by: None,
+            since: now,
+            due,
+            outage: None,
+            vote_lead: Span::ZERO,
+        }
     }
 
     /// Returns the fax's current activity or wait, whether or not an outage is behind it.
@@ -342,7 +354,7 @@ impl CauseTracker {
 
     /// Attributes the time since the last change to the current cause or outage.
     fn accrue(&mut self, now: Time) {
-        // If the second copy was made promptly, it did not need the failed peer.
+        // If the second copy was stored promptly, the peer's outage did not delay the fax.
         let blocked_by = self.blocked_by.filter(|_| {
             self.cause != Cause::SecondCopy || now.since(self.since) >= MIN_NOTICEABLE_DELAY
         });
@@ -350,32 +362,38 @@ impl CauseTracker {
         let Some(part) = blocked_by else {
             return self.spent.0[self.cause as usize] += now.since(since);
         };
-        let from = self.due.clamp(since, now);
-        self.spent.0[Cause::Later as usize] += from.since(since);
-        if now > from {
-            self.add_outage(part, now.since(from)).lacked_copy |= self.cause == Cause::SecondCopy;
+        let blocked_from = self.due.clamp(since, now);
+        self.spent.0[Cause::Later as usize] += blocked_from.since(since);
+        if now > blocked_from {
+            self.add_outage(part, now.since(blocked_from)).lacked_second_copy |=
+                self.cause == Cause::SecondCopy;
         }
     }
 
-    /// Attributes `span` to an outage of `part`. A weighted majority vote (Boyer and Moore 1981)
-    /// finds the part responsible for more than half of the delay.
+    /// Attributes `span` to an outage of `part`. If several parts delay the fax, a weighted
+    /// majority vote (Boyer and Moore 1981) finds the one responsible for more than half of the
+    /// delay, if there is one.
     fn add_outage(&mut self, part: Part, span: Span) -> &mut OutageDelay {
         self.spent.0[Cause::Down as usize] += span;
-        let first =
-            OutageDelay { part, in_backlog: Span::ZERO, lacked_channel: false, lacked_copy: false };
+        let first = OutageDelay {
+            part,
+            in_backlog: Span::ZERO,
+            backlog_lacked_channel: false,
+            lacked_second_copy: false,
+        };
         let outage = self.outage.get_or_insert(first);
         if outage.part == part {
-            self.lead += span;
-        } else if span > self.lead {
-            (outage.part, self.lead) = (part, span.saturating_sub(self.lead));
+            self.vote_lead += span;
+        } else if span > self.vote_lead {
+            (outage.part, self.vote_lead) = (part, span.saturating_sub(self.vote_lead));
         } else {
-            self.lead = self.lead.saturating_sub(span);
+            self.vote_lead = self.vote_lead.saturating_sub(span);
         }
         outage
     }
 
-    /// Reattributes the fax's queueing time to the outage of `part`, up to a cumulative total of
-    /// `backlog`.
+    /// Reattributes the fax's queueing time to the outage of `part`. Repeated calls together
+    /// reattribute no more than `backlog`.
     pub(crate) fn charge_backlog(&mut self, now: Time, part: Part, backlog: Span) {
         self.accrue(now);
         let charged = self.outage.map_or(Span::ZERO, |outage| outage.in_backlog);
@@ -386,7 +404,7 @@ impl CauseTracker {
             if span > Span::ZERO {
                 self.spent.0[cause as usize] = self.spent.on(cause).saturating_sub(span);
                 let outage = self.add_outage(part, span);
-                (outage.in_backlog, outage.lacked_channel) =
+                (outage.in_backlog, outage.backlog_lacked_channel) =
                     (outage.in_backlog + span, lacks_channel);
                 remaining = remaining.saturating_sub(span);
             }
@@ -428,7 +446,7 @@ mod tests {
 
     #[test]
     fn blocked_time_counts_for_the_part_that_caused_most_of_it() {
-        let at = |seconds| Time::ZERO + Span::from_secs(seconds);
+        let at = |times| Time::ZERO + Span::from_secs(times);
         let [first, second] = [0_usize, 1].map(|it| Part::Server(it.into()));
         let mut tracker = CauseTracker::new(at(0), at(10), Cause::Later);
         tracker.switch_cause(at(4), Cause::Later, Some(first));
@@ -437,8 +455,8 @@ mod tests {
         tracker.charge_backlog(at(28), second, Span::from_secs(4));
         tracker.charge_backlog(at(28), second, Span::from_secs(4));
         let (spent, outage) = tracker.totals_at(at(28));
-        let seconds = [Cause::Later, Cause::Down, Cause::Line].map(|cause| spent.on(cause));
-        assert_eq!(seconds, [10, 12, 6].map(Span::from_secs));
+        let times = [Cause::Later, Cause::Down, Cause::Line].map(|cause| spent.on(cause));
+        assert_eq!(times, [10, 12, 6].map(Span::from_secs));
         assert_eq!(outage.map(|it| (it.part, it.in_backlog)), Some((second, Span::from_secs(4))));
     }
 }

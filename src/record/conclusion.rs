@@ -1,6 +1,9 @@
 //! The overall conclusion of a study: its worst cases, and which policy beats the baseline in the
 //! worst variation. The conclusion is computed once from the study's findings; the console, HTML
 //! and JSON outputs only format it.
+//!
+//! A finding is the result for one metric, in one variation of the scenario, under one policy. A
+//! harm is a bad outcome for a fax, such as being lost or late.
 
 use super::metrics::Better;
 use super::study::{Finding, StudyPlan};
@@ -8,11 +11,14 @@ use crate::ordering::StableSort as _;
 use crate::statistics::interval::Interval;
 use crate::statistics::significance::PairedVerdict;
 
-/// The idealised reference policy. No real server could implement it, so it is never recommended.
+/// The idealised reference policy. No real server could implement it, so it is not recommended over
+/// other alternatives to the baseline.
 pub(crate) const IDEAL_POLICY: &str = "ideal-pool";
 
-/// The last name segments of the metrics that count harm, from most to least severe.
-const HARMS: [&str; 7] = ["lost", "doubled", "refused", "abandoned", "given_up", "blocked", "late"];
+/// The metrics that count harm, from most to least severe. Each is matched against the part of a
+/// metric's name after the last dot.
+const HARM_METRICS: [&str; 7] =
+    ["lost", "doubled", "refused", "abandoned", "given_up", "blocked", "late"];
 
 /// The indices of a finding's variation, policy and metric, in that order.
 pub(crate) type FindingIndex = [usize; 3];
@@ -22,12 +28,12 @@ pub(crate) type FindingIndex = [usize; 3];
 pub(crate) struct Conclusion {
     /// The finding with the worst mean for each kind of harm that occurs, most severe first. If no
     /// harm occurs, the worst finding of the first metric that varies.
-    pub(crate) worst: Vec<FindingIndex>,
+    pub(crate) worst_findings: Vec<FindingIndex>,
     /// The worst variation, ranked by the most severe harm. Where confidence intervals overlap, the
     /// next harm decides.
-    pub(crate) variation: usize,
+    pub(crate) worst_variation: usize,
     /// Other variations that may be as bad: their confidence intervals overlap those of the worst
-    /// variation in all metrics of `worst`.
+    /// variation in all metrics of `worst_findings`.
     pub(crate) near_worst: Vec<usize>,
     /// `None` if there is only one policy.
     pub(crate) comparison: Option<Comparison>,
@@ -36,21 +42,24 @@ pub(crate) struct Conclusion {
 /// How the other policies compare with the baseline.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Comparison {
-    /// A policy is significantly better. `at` is the best mean of the most severe metric in which
-    /// any policy is, preferring the worst variation. `worse` lists the findings in which the same
+    /// A policy is significantly better. `at` is the finding that shows this best. In order of
+    /// precedence, it is in the worst variation, comes with no increase in a more severe harm, has
+    /// the most severe metric, and has the best mean. `worse` lists the findings in which the same
     /// policy is significantly worse.
     Better { at: FindingIndex, worse: Vec<FindingIndex> },
-    /// No policy is significantly better anywhere. The listed findings are significantly worse, or
-    /// differ in a metric that has no preferred direction.
+    /// No policy that can be recommended is significantly better anywhere. Lists the findings that
+    /// differ significantly all the same, such as worse ones and those of a metric without a
+    /// preferred direction.
     Different(Vec<FindingIndex>),
-    /// No difference is significant. Holds the metric that needs the fewest replications to show a
-    /// difference, and that number of replications.
+    /// No difference is significant. Holds the index of the metric that needs the fewest
+    /// replications to show a difference, and that number of replications.
     NotSignificant(Option<(usize, f64)>),
     /// Every run of every variation had the same results under all policies.
     Identical,
 }
 
-/// The findings of a study with its plan.
+/// The findings of a study with its plan. Each finding's `at` is a [`FindingIndex`]:
+/// `[variation, policy, metric]`.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FindingsTable<'a> {
     pub(crate) plan: &'a StudyPlan,
@@ -91,10 +100,10 @@ impl<'a> FindingsTable<'a> {
 
     /// Returns a sort key for `metric`: harms by severity, then metrics with a preferred direction,
     /// then the rest.
-    fn rank(&self, metric: usize) -> (usize, bool, usize) {
+    fn severity_key(&self, metric: usize) -> (usize, bool, usize) {
         let study_metric = &self.plan.metrics[metric];
         (
-            harm_rank(&study_metric.name).unwrap_or(HARMS.len()),
+            harm_rank(&study_metric.name).unwrap_or(HARM_METRICS.len()),
             study_metric.better.is_none(),
             metric,
         )
@@ -110,8 +119,9 @@ impl<'a> FindingsTable<'a> {
             .map(|(finding, _)| finding)
     }
 
-    /// Returns the worst variation according to `metrics`, and the other variations that may be as
-    /// bad.
+    /// Returns the worst variation, and the other variations that may be as bad. Each of `metrics`
+    /// in turn eliminates the variations whose confidence interval does not overlap that of the
+    /// worst remaining one.
     fn worst_variation(&self, metrics: &mut dyn Iterator<Item = usize>) -> (usize, Vec<usize>) {
         let mut candidates: Vec<_> = (0..self.plan.variations.len()).collect();
         let mut variation = None;
@@ -129,11 +139,11 @@ impl<'a> FindingsTable<'a> {
                         first.low <= other.high && other.low <= first.high
                     })
             };
-            let before = candidates.len();
+            let count_before = candidates.len();
             candidates.retain(|&candidate| {
                 self.worst_finding(metric, &|it| it == candidate).is_some_and(overlaps)
             });
-            if variation.is_none() || candidates.len() < before {
+            if variation.is_none() || candidates.len() < count_before {
                 variation = Some(worst.at[0]);
             }
         }
@@ -142,17 +152,18 @@ impl<'a> FindingsTable<'a> {
         (variation, candidates)
     }
 
+    /// Returns the findings for [`Conclusion::worst_findings`].
     fn worst_findings(&self) -> Vec<FindingIndex> {
         let mut metrics: Vec<_> = (0..self.plan.metrics.len()).collect();
-        metrics.stable_sort_by_key(|&metric| self.rank(metric));
+        metrics.stable_sort_by_key(|&metric| self.severity_key(metric));
         let worst_by_metric =
             || metrics.iter().filter_map(|&metric| self.worst_finding(metric, &|_| true));
         let harms = worst_by_metric().filter(|it| self.badness(it) > Some(0.0));
-        let kinds =
+        let worst_by_harm =
             harms.filter_map(|it| Some((harm_rank(&self.plan.metrics[it.at[2]].name)?, it.at)));
-        let mut kinds: Vec<_> = kinds.collect();
-        kinds.dedup_by_key(|(kind, _)| *kind);
-        if kinds.is_empty() {
+        let mut worst_by_harm: Vec<_> = worst_by_harm.collect();
+        worst_by_harm.dedup_by_key(|(kind, _)| *kind);
+        if worst_by_harm.is_empty() {
             return worst_by_metric()
                 .find(|it| self.varies(it.at[2]))
                 .or_else(|| worst_by_metric().next())
@@ -160,10 +171,11 @@ impl<'a> FindingsTable<'a> {
                 .into_iter()
                 .collect();
         }
-        kinds.into_iter().map(|(_, index)| index).collect()
+        worst_by_harm.into_iter().map(|(_, index)| index).collect()
     }
 
-    /// Returns the findings of the policies that could be chosen instead of the baseline.
+    /// Returns the findings of the policies that could be chosen instead of the baseline. The ideal
+    /// policy counts only if it is the sole other policy.
     fn alternatives(&self) -> impl Iterator<Item = &'a Finding> + Clone {
         let plan = self.plan;
         let is_alternative = move |it: usize| {
@@ -177,13 +189,14 @@ impl<'a> FindingsTable<'a> {
         let better = self.alternatives().filter(|it| self.is_better(it) == Some(true));
         let sort_key = |&Finding { at: [variation, policy, metric], .. }: &Finding| {
             // A gain does not make up for an increase in a more severe harm.
-            let does_harm = worse().any(|it| {
-                it.at[..2] == [variation, policy] && self.rank(it.at[2]).0 < self.rank(metric).0
+            let worsens_severer_harm = worse().any(|it| {
+                it.at[..2] == [variation, policy]
+                    && self.severity_key(it.at[2]).0 < self.severity_key(metric).0
             });
             (
                 variation != worst_variation,
-                does_harm,
-                self.rank(metric),
+                worsens_severer_harm,
+                self.severity_key(metric),
                 std::cmp::Reverse(variation),
             )
         };
@@ -200,7 +213,8 @@ impl<'a> FindingsTable<'a> {
         let mut significant: Vec<_> =
             others().filter(|it| is_significant(it)).map(|it| it.at).collect();
         if !significant.is_empty() {
-            significant.stable_sort_by_key(|at| (self.rank(at[2]), at[0] != worst_variation));
+            significant
+                .stable_sort_by_key(|at| (self.severity_key(at[2]), at[0] != worst_variation));
             return Comparison::Different(significant);
         }
         if others().all(|it| it.difference.is_none_or(|it| it.verdict == PairedVerdict::Same)) {
@@ -216,13 +230,13 @@ impl Conclusion {
         let worst = table.worst_findings();
         let (variation, near_worst) = table.worst_variation(&mut worst.iter().map(|at| at[2]));
         let comparison = (table.plan.rules.len() > 1).then(|| table.compare_policies(variation));
-        Self { worst, variation, near_worst, comparison }
+        Self { worst_findings: worst, worst_variation: variation, near_worst, comparison }
     }
 }
 
 /// Returns the severity rank of the harm that `metric` counts, where 0 is the most severe.
 pub(crate) fn harm_rank(metric: &str) -> Option<usize> {
-    HARMS.iter().position(|harm| metric.rsplit('.').next() == Some(harm))
+    HARM_METRICS.iter().position(|harm| metric.rsplit('.').next() == Some(harm))
 }
 
 /// Returns whether `finding` differs significantly from the baseline.
@@ -250,6 +264,6 @@ pub fn constant_value(findings: &[&Finding]) -> Option<f64> {
         (low.total_cmp(&high).is_eq()).then_some(mean.value)
     };
     let first = findings.first().and_then(single_value)?;
-    let is_first = |value: f64| value.total_cmp(&first).is_eq();
-    findings.iter().all(|finding| single_value(finding).is_some_and(is_first)).then_some(first)
+    let equals_first = |value: f64| value.total_cmp(&first).is_eq();
+    findings.iter().all(|finding| single_value(finding).is_some_and(equals_first)).then_some(first)
 }

@@ -1,4 +1,7 @@
 //! The trace events of a run, which observers receive and from which reports are built.
+//!
+//! A job is one fax, a terminal is a client PC, and a facsimile is a remote fax machine. A helper
+//! is a peer that takes over a job from a server that lacks a part, such as a line or disk space.
 
 use super::causes::Cause;
 use crate::ids::{FacsimileId, JobId, Part as FailingPart, ServerId, TerminalId, TrunkId};
@@ -57,8 +60,8 @@ pub enum MessageFault {
 }
 
 /// An event in the trace of a run. Job events are reported only for jobs offered after the warm-up,
-/// except for [`TraceEvent::Departure`]. Heartbeats concern no job and are not reported as
-/// departures.
+/// except for [`TraceEvent::Departure`]. Heartbeats are reported as [`TraceEvent::Heartbeat`]
+/// rather than as departures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TraceEvent {
     /// A message is sent.
@@ -79,7 +82,7 @@ pub enum TraceEvent {
     FirstDialled {
         /// The index of the job's traffic source.
         flow: u32,
-        /// The time for which the document had been ready to send.
+        /// How long the document had been ready to send.
         waited: Span,
     },
     /// A document has reached its destination. Holds the time since it was first offered.
@@ -87,10 +90,10 @@ pub enum TraceEvent {
     /// The client has been notified of the result of an outbound fax, or of the arrival of a
     /// received one. Holds the time since the job was first offered.
     Result(Direction, Span),
-    /// A delivered or lost job has no result report. Holds the time for which its client has
-    /// waited.
+    /// The client of a delivered or lost job has not been notified of the result. Holds how long
+    /// the client has waited.
     NoResult(Span),
-    /// A terminal has received an image. Holds the time since its first request.
+    /// A terminal has received an image. Holds the time since the terminal first requested it.
     Shown(Span),
     /// A duplicate delivery or result report for the job.
     #[doc(alias = "Duplicated")]
@@ -137,8 +140,8 @@ pub enum TraceEvent {
         job: JobId,
         /// Whether the trunk is out of service.
         is_down: bool,
-        /// Whether the server knows and the document waits for a channel. Otherwise the call was
-        /// rejected.
+        /// Whether the server detects the blocking, so that the document waits for a channel.
+        /// Otherwise the call was rejected.
         waits: bool,
     },
     /// A call for a job begins.
@@ -175,8 +178,8 @@ pub enum TraceEvent {
         /// The one-based page number.
         page: u32,
     },
-    /// A server delays the confirmation of a facsimile's page beyond the time of its diagnosis
-    /// (T.30 RNR).
+    /// A server keeps a facsimile waiting for the confirmation of a page (T.30 RNR), for longer
+    /// than it takes to check for disk space.
     Held {
         /// The server that delays the confirmation.
         server: ServerId,
@@ -226,8 +229,8 @@ pub enum TraceEvent {
         /// The document's job.
         job: JobId,
     },
-    /// A document has moved instantly from one storage to another, which only happens in an ideal
-    /// pool.
+    /// A document has moved instantly from one server's disk to another's, which happens only under
+    /// the `ideal-pool` policy.
     Moved {
         /// The document's job.
         job: JobId,
@@ -277,7 +280,8 @@ pub enum TraceEvent {
         /// The medium over which the server believes the peer reachable, or `None` if it considers
         /// the peer dead.
         way: Option<Medium>,
-        /// Whether a call could be made now, and the peer is up and would answer or be busy.
+        /// The ground truth: whether the peer could be called now. It must be up, and either answer
+        /// or be busy.
         answers: bool,
     },
     /// A fault affects a LAN message as it reaches its receiver.
@@ -326,8 +330,8 @@ pub enum TraceEvent {
     FaultBegins {
         /// The affected part.
         part: FailingPart,
-        /// For a line, its zero-based number. For a whole server, `Some` means a pause and `None` a
-        /// stop.
+        /// For a line, its zero-based number. For a whole server, this field is a flag instead:
+        /// `Some` means that the server freezes, and `None` that it stops.
         line: Option<u32>,
     },
     /// The server's image processing slows down.
@@ -338,8 +342,8 @@ pub enum TraceEvent {
     Repaired {
         /// The repaired part.
         part: FailingPart,
-        /// For a line, its zero-based number. For a whole server, `Some` means a pause and `None` a
-        /// stop.
+        /// For a line, its zero-based number. For a whole server, this field is a flag instead:
+        /// `Some` means that the server was frozen, and `None` that it was stopped.
         line: Option<u32>,
     },
     /// A planned drain of the server begins: it gets no new jobs.
@@ -371,9 +375,10 @@ pub struct Annotation(pub(crate) AnnotationKind);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum AnnotationKind {
+    /// An inbound call did not get through.
     Unanswered(UnansweredCall),
-    /// A call with a fixed length begins. The departure of its fax is reported only when that time
-    /// has passed.
+    /// A call of predetermined length begins. The [`TraceEvent::Departure`] of its fax is reported
+    /// only when that time has passed.
     TimedCall(Departure),
     /// A fax is accepted without its second copy.
     OneCopy,
@@ -383,7 +388,7 @@ pub(crate) enum AnnotationKind {
     Duplicate {
         direction: Direction,
         /// Whether only the result report was duplicated.
-        is_result: bool,
+        is_result_only: bool,
         /// A part that was down while the fax was in flight.
         failed_part: Option<FailingPart>,
     },
@@ -404,7 +409,7 @@ pub(crate) enum Obstacle {
     Lines(Option<ServerId>),
     /// All working channels are busy. Names the trunk if it is known.
     Channels(Option<TrunkId>),
-    /// This part is down, and nothing can replace it.
+    /// This part is down, and no other part can stand in for it.
     Outage(FailingPart),
     /// A peer is up, but `failover` is off.
     NoFailover,
@@ -532,7 +537,8 @@ pub struct Takeover {
     pub asker: ServerId,
     /// The server that takes over.
     pub helper: ServerId,
-    /// The part that the requester lacked, or `None` if the call is merely cheaper from the helper.
+    /// The part that the requester lacked, or `None` if the helper can merely make the call more
+    /// cheaply.
     pub cause: Option<Part>,
     /// The medium over which the document is transferred.
     pub way: Medium,
@@ -561,9 +567,10 @@ pub struct Settlement {
     pub has_result: bool,
     /// The index of the job's traffic source.
     pub flow: u32,
-    /// Whether the job was refused, or abandoned because no line was idle and the queue was full.
+    /// Whether the job was either refused, or abandoned because no line was idle and the queue was
+    /// full.
     pub blocked: bool,
-    /// The time at which the document became ready to dial, if it did.
+    /// The time at which the document was encoded and ready to send, if it got that far.
     pub coded: Option<Time>,
     /// The time since which a server has stored the complete document, if any has.
     pub stored: Option<Time>,

@@ -1,5 +1,6 @@
-//! The findings of one run: the harm done, its root causes, the outages, and where the time went.
-//! They are computed once; the console, HTML and JSON outputs only format them.
+//! The findings of one run: the harm done (faxes that were lost, duplicated, failed or late), its
+//! root causes, the outages, and where the time went. The findings are computed once; the console,
+//! HTML and JSON outputs only format them.
 
 use super::Record;
 use super::causes::{Cause, FailureReason};
@@ -68,9 +69,10 @@ pub(crate) struct Harm {
     pub(crate) count: u64,
     pub(crate) reason: HarmReason,
     /// The failed component that is the root cause, if any.
-    pub(crate) failed: Option<Component>,
-    /// The working lines or trunk that were full, if they are the same for all faxes in the group.
-    pub(crate) full: Option<Component>,
+    pub(crate) failed_component: Option<Component>,
+    /// The lines or the trunk that were working but fully occupied, if they are the same for all
+    /// faxes in the group.
+    pub(crate) saturated_component: Option<Component>,
 }
 
 /// The kinds of harm, from most to least severe.
@@ -120,6 +122,7 @@ impl HarmReason {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Component {
     pub(crate) part: Part,
+    /// The name of the server, trunk or LAN.
     pub(crate) owner: String,
     /// Whether the owner is the shared queue rather than a server.
     pub(crate) is_queue: bool,
@@ -148,7 +151,7 @@ pub(crate) struct OutageFinding {
     /// The total delay of those faxes, in seconds.
     pub(crate) delay: f64,
     /// The number of delayed faxes for which no server could store the second copy.
-    pub(crate) lacked_copy: u64,
+    pub(crate) lacked_second_copy: u64,
 }
 
 /// A summary of the periods in which a part was impaired.
@@ -169,7 +172,7 @@ pub(crate) struct Downtime {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PartState {
     Down,
-    /// The server froze but never stopped.
+    /// The server was frozen for a while, but did not crash.
     Paused,
     Drained,
     Slow,
@@ -191,7 +194,8 @@ pub(crate) struct TimeBreakdown {
 const MIN_NOTABLE_FRACTION: f64 = 0.1;
 
 impl RunFindings {
-    /// Returns the largest delay of the delivered faxes, if it is a notable fraction of their time.
+    /// Returns the cause, other than calls, that took most of the delivered faxes' time, if it took
+    /// a notable fraction of that time.
     pub(crate) fn main_delay(&self) -> Option<Cause> {
         let seconds = |cause: Cause| {
             let total_seconds = |times: &TimeBreakdown| times.seconds(cause) * times.faxes as f64;
@@ -206,7 +210,7 @@ impl RunFindings {
     /// Returns the outages that delayed or harmed a fax.
     pub(crate) fn harmful_outages(&self) -> impl Iterator<Item = &OutageFinding> {
         self.outages.iter().filter(|outage| {
-            let is_cause = |harm: &Harm| harm.failed.as_ref() == Some(&outage.component);
+            let is_cause = |harm: &Harm| harm.failed_component.as_ref() == Some(&outage.component);
             outage.delayed != [0; 3] || self.harms.iter().any(is_cause)
         })
     }

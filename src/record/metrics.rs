@@ -1,6 +1,9 @@
-//! The metrics by name. Tables, CSV files and all other outputs use these names only. Each metric
-//! has one row in `table`, which defines its properties, so that they need not be derived from its
-//! name.
+//! Defines the metrics and looks them up by name. Tables, CSV files and all other outputs use these
+//! names only. Each metric has one row in `table`, which defines its properties, so that they need
+//! not be derived from its name.
+//!
+//! In this module, a "part" is a server, LAN, bridge, trunk or traffic source that has metrics of
+//! its own.
 
 mod table;
 
@@ -20,8 +23,8 @@ pub use crate::compat::record_metrics::*;
 /// A metric's name, unit and definition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Metric {
-    /// The name. `SERVER`, `DEFAULT_LAN`, `BRIDGE`, `TRUNK` and `TRAFFIC` are placeholders for a
-    /// part's name, and `SPAN` for a duration.
+    /// The name. `SERVER`, `LAN`, `BRIDGE`, `TRUNK` and `TRAFFIC` are placeholders for a part's
+    /// name, and `SPAN` for a duration.
     pub name: &'static str,
     /// The unit, such as `s`, `B` or `erlang`; `1` for a count or a ratio.
     pub unit: &'static str,
@@ -59,8 +62,8 @@ pub(crate) enum ValueKind {
     Fraction,
     /// A ratio that is not a fraction, such as a fairness index.
     Index,
-    /// A duration. The text is appended to the metric's label, and says which faxes it covers if
-    /// not all.
+    /// A duration. The text is a suffix for the metric's label that says which faxes it covers, or
+    /// is empty if the label has no suffix.
     Time(&'static str),
     Octets,
     Erlang,
@@ -81,6 +84,7 @@ impl ValueKind {
 #[derive(Clone, Copy, Debug)]
 enum Accessor {
     Run(fn(MetricSource<'_, Record>) -> Option<f64>),
+    /// One delivery time limit, as in `within(5 min)`.
     Within(fn(&ServiceLevel) -> Option<f64>),
     Server(fn(MetricSource<'_, ServerRecord>) -> Option<f64>),
     Lan(fn(&LanRecord) -> Option<f64>),
@@ -161,8 +165,8 @@ pub(crate) fn is_fraction(name: &str) -> bool {
     MetricSpec::find(name).is_some_and(|spec| spec.kind == ValueKind::Fraction)
 }
 
-/// Returns the label suffix that says which faxes a time metric covers. Empty if it covers all
-/// faxes.
+/// Returns the label suffix that says which faxes a time metric covers, or an empty string if the
+/// metric has none.
 pub(crate) fn population_suffix(name: &str) -> &'static str {
     match MetricSpec::find(name).map(|spec| spec.kind) {
         Some(ValueKind::Time(suffix)) => suffix,
@@ -180,30 +184,33 @@ pub fn is_about_jobs(name: &str) -> bool {
 /// source, those of a direction, or all.
 pub(crate) fn offered_metric(name: &str) -> String {
     const OFFERED: &str = "offered";
-    let Some((part, rest)) = name.split_once('.') else { return OFFERED.to_owned() };
-    let scoped = format!("{part}.{OFFERED}");
+    let Some((scope, rest)) = name.split_once('.') else { return OFFERED.to_owned() };
+    let scoped_name = format!("{scope}.{OFFERED}");
     let is_source_metric =
         MetricSpec::find(name).is_some_and(|it| it.placeholder() == Some("TRAFFIC"));
-    let is_direction_metric = METRICS.iter().any(|it| it.metric.name == scoped);
+    let is_direction_metric = METRICS.iter().any(|it| it.metric.name == scoped_name);
     if rest != OFFERED && (is_source_metric || is_direction_metric) {
-        scoped
+        scoped_name
     } else {
         OFFERED.to_owned()
     }
 }
 
-/// Returns the name of the count that is a fraction's denominator, if that count is a metric. It is
-/// used to give more weight to runs with more calls or faxes.
+/// Returns the name of the count that is a fraction's denominator, if that count is a metric. The
+/// count is used to give more weight to runs with more calls or faxes.
 pub(crate) fn denominator(name: &str) -> Option<String> {
     if !is_fraction(name) {
         return None;
     }
-    let whole_run = without_busy_hour(name);
-    if let Some((calls, _)) = whole_run.rsplit_once('.').filter(|_| name.contains("calls.")) {
+    let all_hours_name = without_busy_hour(name);
+    if let Some((calls_prefix, _)) =
+        all_hours_name.rsplit_once('.').filter(|_| name.contains("calls."))
+    {
         // Servers, trunks and traffic sources have call counts only for the whole run, not for the
         // busy hour.
-        let hour_suffix = if name.starts_with("calls.") { &name[whole_run.len()..] } else { "" };
-        return Some(format!("{calls}.made{hour_suffix}"));
+        let hour_suffix =
+            if name.starts_with("calls.") { &name[all_hours_name.len()..] } else { "" };
+        return Some(format!("{calls_prefix}.made{hour_suffix}"));
     }
     let job_fractions = ["blocked", "accessibility", "wait.share", "wait.too_long"];
     (span(name).is_some() || job_fractions.iter().any(|it| name.ends_with(it)))
@@ -217,7 +224,7 @@ pub(crate) fn without_busy_hour(name: &str) -> &str {
 
 /// Returns the direction of the calls or faxes that a metric covers, if it covers only one.
 pub(crate) fn direction(name: &str) -> Option<Direction> {
-    let has_segment = |word: &str| name.split('.').any(|part| part == word);
+    let has_segment = |word: &str| name.split('.').any(|segment| segment == word);
     let is_outbound_wait = has_segment("wait") && !is_count(name);
     let named = Direction::ALL.into_iter().find(|direction| has_segment(direction.name()));
     named.or(is_outbound_wait.then_some(Direction::Outgoing))
@@ -281,6 +288,8 @@ fn collect_values(
 ) -> Vec<MetricValue> {
     let empty = ExtendedMetrics::default();
     let mut values = Vec::new();
+    // Adds the metrics of one scope. `get` returns `None` for a metric of another scope, and
+    // `Some(None)` for a metric without a value.
     let mut add = |placeholder: &str, name: &str, get: &dyn Fn(Accessor) -> Option<Option<f64>>| {
         values.extend(METRICS.iter().filter_map(|spec| {
             let value = get(spec.accessor)?;
@@ -288,44 +297,44 @@ fn collect_values(
             Some(MetricValue { name: template.replace(placeholder, name), unit, value })
         }));
     };
-    add("", "", &|get| match get {
+    add("", "", &|accessor| match accessor {
         Accessor::Run(get) => Some(get(MetricSource { base: record, extended: run })),
         _ => None,
     });
-    for within in &record.within {
-        add("SPAN", &within.limit.to_string(), &|get| match get {
-            Accessor::Within(get) => Some(get(within)),
+    for service_level in &record.within {
+        add("SPAN", &service_level.limit.to_string(), &|accessor| match accessor {
+            Accessor::Within(get) => Some(get(service_level)),
             _ => None,
         });
     }
     for (index, server) in record.servers.iter().enumerate() {
         let extended = servers.get(index).unwrap_or(&empty);
-        add("SERVER", &server.name, &|get| match get {
+        add("SERVER", &server.name, &|accessor| match accessor {
             Accessor::Server(get) => Some(get(MetricSource { base: server, extended })),
             _ => None,
         });
     }
     for lan in &record.lans {
-        add("LAN", &lan.name, &|get| match get {
+        add("LAN", &lan.name, &|accessor| match accessor {
             Accessor::Lan(get) => Some(get(lan)),
             _ => None,
         });
     }
     for bridge in &record.bridges {
-        add("BRIDGE", &bridge.name, &|get| match get {
+        add("BRIDGE", &bridge.name, &|accessor| match accessor {
             Accessor::Bridge(get) => Some(get(bridge)),
             _ => None,
         });
     }
     for trunk in &record.trunks {
-        add("TRUNK", &trunk.name, &|get| match get {
+        add("TRUNK", &trunk.name, &|accessor| match accessor {
             Accessor::Trunk(get) => Some(get(trunk)),
             _ => None,
         });
     }
     for (index, source) in record.traffic.iter().enumerate() {
         let extended = traffic.get(index).unwrap_or(&empty);
-        add("TRAFFIC", &source.name, &|get| match get {
+        add("TRAFFIC", &source.name, &|accessor| match accessor {
             Accessor::Traffic(get) => Some(get(MetricSource { base: source, extended })),
             _ => None,
         });
@@ -343,10 +352,10 @@ mod tests {
         names.sort_unstable();
         assert!(names.windows(2).all(|pair| pair[0] != pair[1]), "{names:?}");
         for spec in specs() {
-            let Some(part) = spec.placeholder() else { continue };
+            let Some(placeholder) = spec.placeholder() else { continue };
             let (first, rest) =
                 spec.metric.name.split_once('.').expect("the name starts with a placeholder");
-            assert_eq!(first, part);
+            assert_eq!(first, placeholder);
             // Looking up `x.pages` must work without knowing what kind of part `x` is.
             let found = MetricSpec::find(&format!("x.{rest}")).expect("the metric exists");
             let properties = |it: &MetricSpec| (it.kind, it.better, it.needs_jobs);
@@ -364,9 +373,10 @@ mod tests {
         assert!(is_fraction("server14.lines_busy.share") && !is_fraction("fairness.traffic.jain"));
         assert_eq!(population_suffix("letters.wait.mean"), ", dialled faxes only");
         assert!(is_about_jobs("late") && !is_about_jobs("server14.running"));
-        let counts = ["letters.blocked", "incoming.lost", "server14.pages", "letters.offered"];
+        let metric_names =
+            ["letters.blocked", "incoming.lost", "server14.pages", "letters.offered"];
         let offered = ["letters.offered", "incoming.offered", "offered", "offered"];
-        assert_eq!(counts.map(super::offered_metric), offered);
+        assert_eq!(metric_names.map(super::offered_metric), offered);
     }
 
     #[test]

@@ -1,5 +1,8 @@
 //! The results of runs and studies, as plain data. Does not depend on the code that produces or
 //! formats them.
+//!
+//! A job is one fax, a terminal is a client PC, and a facsimile is a remote fax machine. In a
+//! takeover, a server that lacks a part, such as a line, hands a job over to a peer, the helper.
 
 pub(crate) mod capacity;
 pub mod causes;
@@ -58,7 +61,7 @@ pub struct Record {
     pub delivery_time: TimesByDirection,
     /// The time from a job's offer until its client was notified.
     pub result_time: TimesByDirection,
-    /// Jobs that were refused, or abandoned because no line was idle and the queue was full.
+    /// Jobs that were either refused, or abandoned because no line was idle and the queue was full.
     pub blocked: u64,
     /// Jobs whose client or caller found its server down while another server was up.
     pub stranded: u64,
@@ -80,7 +83,7 @@ pub struct Record {
     pub under_repair_mean: f64,
     /// The time-averaged number of servers that were up.
     pub servers_up_mean: f64,
-    /// The fractions of the time in which no, one and all servers were up.
+    /// The fractions of the time in which no server, exactly one server and all servers were up.
     pub servers_up: ServersUp,
     /// The time from the end of the warm-up until all servers were first down at once, in seconds.
     pub first_outage: Option<f64>,
@@ -104,7 +107,7 @@ pub struct Record {
     pub messages_pstn: u64,
     /// Heartbeats between servers. They are not counted as messages.
     pub heartbeats: u64,
-    /// Second copies that arrived at a mirror.
+    /// Second copies (replicas) of documents that arrived at a peer.
     pub mirrored: u64,
     /// The number of times that no server could tell whether the facsimile had received a document.
     pub in_doubt: u64,
@@ -276,7 +279,7 @@ pub struct ServerRecord {
     pub pages: u64,
     /// Inbound calls that the server did not answer.
     pub not_answered: u64,
-    /// Rounds in which the server asked its peers for help.
+    /// The number of times that the server asked its peers for help.
     pub asked: u64,
     /// The subset of `asked` in which no peer offered to help.
     pub unhelped: u64,
@@ -303,8 +306,8 @@ pub struct ServerRecord {
     pub waiting_mean: Option<f64>,
     /// Availability: the fraction of the time in which the server was up.
     pub running: f64,
-    /// The fraction of the time in which documents left no more than `low-water` of the storage
-    /// free.
+    /// The fraction of the time in which the server was low on disk space: documents left no more
+    /// than the scenario's `low-water` amount free.
     pub storage_short: f64,
     /// The time from the end of the warm-up until free space first fell to `low-water`, in seconds.
     pub storage_first_short: Option<f64>,
@@ -325,7 +328,7 @@ pub struct TrafficRecord {
     pub offered: u64,
     /// Jobs whose document reached its destination.
     pub delivered: u64,
-    /// Jobs that were refused, or abandoned because no line was idle and the queue was full.
+    /// Jobs that were either refused, or abandoned because no line was idle and the queue was full.
     pub blocked: u64,
     /// Handovers to helpers that were started.
     pub takeovers: u64,
@@ -387,8 +390,9 @@ pub struct TrunkRecord {
 pub struct CallStats {
     /// Calls in the whole run.
     pub all: CallCounts,
-    /// Calls in the busy hour of the run or part: the 60 minutes in which the scenario offers the
-    /// most documents. If several hours are equally busy, all of them are included.
+    /// Calls in the busy hour: the 60 minutes in which the scenario offers the most documents to
+    /// the run, server, trunk or source being measured. If several hours are equally busy, all of
+    /// them are included.
     pub busiest_hour: CallCounts,
 }
 

@@ -5,7 +5,8 @@ use super::causes::CauseTotals;
 use super::findings::RunFindings;
 use super::{CallStats, Record, TimeStats};
 
-/// A run's record, together with the extended metrics of the run and its parts.
+/// A run's record, together with the extended metrics of the run, its servers and its traffic
+/// sources.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Results {
@@ -19,30 +20,32 @@ pub struct Results {
     pub traffic: Vec<ExtendedMetrics>,
 }
 
-/// The metrics of a run, a server or a traffic source that have no field in the [`Record`].
+/// The metrics of a run, a server or a traffic source that have no field in the [`Record`]. Fields
+/// marked "runs only" are not set for a server or a traffic source.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct ExtendedMetrics {
-    /// Runs only: the time by cause of outbound, inbound and internal faxes.
+    /// Runs only: the time by cause of outbound, inbound and internal faxes, in that order.
     pub causes: [CauseTotals; 3],
     /// Runs only: the time from the first call of an inbound fax until a server has stored all of
     /// it.
     pub stored_time: TimeStats,
-    /// Calls between servers and facsimiles. For a server, these are the calls that it makes and
-    /// the calls to numbers that it answers.
+    /// Calls between servers and facsimiles (remote fax machines). For a server, these are its
+    /// outbound calls and the calls to the numbers that it answers.
     pub calls: CallStats,
     /// The inbound subset of `calls`.
     pub incoming_calls: CallStats,
-    /// Runs only: faxes that arrived. An inbound fax has arrived once a server has it, whether or
-    /// not it has been read.
+    /// Runs only: faxes that reached their destination. An inbound fax counts once a server has it,
+    /// whether or not it has been read.
     pub arrived: u64,
-    /// Only for a server that answers its number alone: callers who gave up after getting a busy
-    /// signal on every attempt.
+    /// Only for a server that shares its number with no other server: callers who gave up after
+    /// getting a busy signal on every attempt.
     pub always_busy: u64,
     /// Runs only: faxes that were accepted without a second copy.
     pub(crate) with_one_copy: u64,
     /// Runs only: referrals of clients to a peer with disk space.
     pub(crate) referred: u64,
-    /// Runs only: harm, outages and their causes.
+    /// Runs only: the faxes that were lost, duplicated, failed or late, the outages, and their
+    /// causes.
     pub(crate) findings: RunFindings,
 }

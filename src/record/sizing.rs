@@ -18,7 +18,7 @@ pub struct Sizing {
     pub path: String,
     /// The values tried, in order, with one entry per target.
     pub tried: Vec<SizingTrial>,
-    /// The smallest value known to meet the target.
+    /// The result: the smallest value known to meet the target, if any.
     pub answer: Option<String>,
     /// Smaller values for which the runs are inconclusive.
     pub undecided: Vec<String>,
@@ -26,7 +26,7 @@ pub struct Sizing {
     pub misses: Option<String>,
     /// The server outage during which the target must also be met, if any.
     pub outage: Option<ServerOutage>,
-    /// The estimates of other methods, if lines are being sized.
+    /// The estimates of formulas and rules of thumb, if lines are being sized.
     pub others: Option<AnalyticEstimates>,
 }
 
@@ -58,7 +58,7 @@ pub struct SizingTrial {
     pub target: String,
     /// The unit of the target's metric.
     pub unit: &'static str,
-    /// The server whose outage is worst for the target, if there is an outage.
+    /// If there is an outage, the server whose failure is worst for the target.
     pub without: Option<String>,
     /// The metric's mean over the runs in which it has a value.
     pub mean: Option<MeanEstimate>,
@@ -81,11 +81,11 @@ pub enum TargetVerdict {
 /// the warm-up.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AnalyticEstimates {
-    /// The server whose lines are sized. For a group this reads "each server of" the group, and all
-    /// figures are per server.
+    /// The name of the server whose lines are sized. For a group of servers, the name is preceded
+    /// by "each server of", and all figures are per server.
     pub server: String,
-    /// The number of lines per server with which the traffic was measured: more than any server
-    /// ever needs.
+    /// The number of lines per server in the runs that measured the traffic. It is more than any
+    /// server ever needs.
     pub with: String,
     /// The mean traffic offered to this server's lines, in erlangs.
     pub own: f64,

@@ -7,7 +7,8 @@ use crate::units::Span;
 /// A sample of durations, stored in nanoseconds.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SpanSample {
-    sample: QuantileSketch,
+    sketch: QuantileSketch,
+    /// The sum of the durations, in nanoseconds.
     total: u128,
     longest: Span,
     /// The sum of the squared durations, in seconds squared.
@@ -19,23 +20,24 @@ const CDF_STEPS: usize = 200;
 
 impl SpanSample {
     pub(crate) fn record(&mut self, span: Span) {
-        self.sample.add(span.as_nanos());
+        self.sketch.add(span.as_nanos());
         self.total += u128::from(span.as_nanos());
         self.longest = self.longest.max(span);
         self.sum_of_squares += span.as_secs_f64() * span.as_secs_f64();
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.sample.count() == 0
+        self.sketch.count() == 0
     }
 
     pub(crate) fn statistics(&self) -> TimeStats {
-        let count = self.sample.count();
+        let count = self.sketch.count();
         if count == 0 {
             return TimeStats::default();
         }
         let mean = self.total as f64 / 1e9 / count as f64;
-        let quantiles = self.sample.quantiles([0, 5_000, 9_500, 9_900]);
+        // The quantile levels are in basis points (hundredths of a percent).
+        let quantiles = self.sketch.quantiles([0, 5_000, 9_500, 9_900]);
         let [min, p50, p95, p99] = quantiles.map(nanos_to_seconds);
         TimeStats {
             count,
@@ -49,12 +51,12 @@ impl SpanSample {
         }
     }
 
-    /// Returns the cumulative distribution: durations in seconds, each with the fraction of the
-    /// sample that is no longer.
+    /// Returns the cumulative distribution: pairs of a duration in seconds and the fraction of the
+    /// sample that is at most that long.
     pub(crate) fn cdf(&self) -> Vec<(f64, f64)> {
         let basis_points: [u32; CDF_STEPS + 1] =
             std::array::from_fn(|point| (point * 10_000 / CDF_STEPS) as u32);
-        let quantiles = self.sample.quantiles(basis_points).map(nanos_to_seconds);
+        let quantiles = self.sketch.quantiles(basis_points).map(nanos_to_seconds);
         quantiles.into_iter().zip(basis_points.map(|level| f64::from(level) / 10_000.0)).collect()
     }
 }
@@ -63,15 +65,16 @@ fn nanos_to_seconds(nanos: u64) -> f64 {
     Span::from_nanos(nanos).as_secs_f64()
 }
 
-/// Returns the statistics for each direction, and for all directions combined.
-pub(crate) fn by_direction(spans: &[SpanSample; 3]) -> TimesByDirection {
-    let [outgoing, incoming, internal] = spans.each_ref().map(SpanSample::statistics);
+/// Returns the statistics for each direction, and for all directions combined. `samples` holds the
+/// outgoing, incoming and internal durations, in that order.
+pub(crate) fn by_direction(samples: &[SpanSample; 3]) -> TimesByDirection {
+    let [outgoing, incoming, internal] = samples.each_ref().map(SpanSample::statistics);
     let mut combined = SpanSample::default();
-    for spans in spans {
-        combined.sample.add_all(&spans.sample);
-        combined.total += spans.total;
-        combined.longest = combined.longest.max(spans.longest);
-        combined.sum_of_squares += spans.sum_of_squares;
+    for sample in samples {
+        combined.sketch.add_all(&sample.sketch);
+        combined.total += sample.total;
+        combined.longest = combined.longest.max(sample.longest);
+        combined.sum_of_squares += sample.sum_of_squares;
     }
     TimesByDirection { all: combined.statistics(), outgoing, incoming, internal }
 }

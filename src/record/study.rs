@@ -1,4 +1,6 @@
-//! The plan and the findings of a study, as plain data. Does not depend on how runs are executed.
+//! The plan and the findings of a study, as plain data. A study compares policies over replicated
+//! runs of one or more variations of a scenario. This module does not depend on how runs are
+//! executed.
 
 use super::metrics::Better;
 use crate::statistics::autocorrelation::Correlation;
@@ -20,8 +22,8 @@ pub struct Variation {
 impl Variation {
     /// Returns the `(path, value)` overrides that appear in the variation's name.
     pub fn varied(&self) -> impl Iterator<Item = (&str, &str)> {
-        let options = self.set.iter().filter_map(|option| option.split_once('='));
-        options.map(|(path, value)| (path.trim(), value.trim().trim_matches('"'))).filter(
+        let overrides = self.set.iter().filter_map(|assignment| assignment.split_once('='));
+        overrides.map(|(path, value)| (path.trim(), value.trim().trim_matches('"'))).filter(
             |(path, value)| {
                 let pair = format!("{path}={value}");
                 let mut matches = self.name.match_indices(&pair);
@@ -69,8 +71,8 @@ pub struct ExactValues {
 }
 
 impl StudyPlan {
-    /// Returns the paths of the varied values if all variations vary the same paths, and otherwise
-    /// nothing.
+    /// Returns the paths of the varied values, or an empty list if the variations do not all vary
+    /// the same paths.
     pub fn varied(&self) -> Vec<&str> {
         let paths = |variation: &'_ Variation| {
             variation.varied().map(|(path, _)| path.to_owned()).collect::<Vec<_>>()
@@ -85,8 +87,8 @@ impl StudyPlan {
         &self.rules[self.baseline]
     }
 
-    /// Returns the number of comparisons with the baseline: one for each metric, variation and
-    /// other policy.
+    /// Returns the number of comparisons with the baseline: one for each combination of a metric, a
+    /// variation and a policy other than the baseline.
     pub fn comparisons(&self) -> usize {
         self.variations.len() * (self.rules.len() - 1) * self.metrics.len()
     }
@@ -107,20 +109,21 @@ impl StudyPlan {
     /// Returns the swept quantity, if the variations are ascending values of one quantity in one
     /// unit.
     pub fn scale(&self) -> Option<SweepAxis> {
-        let values = self.variations.iter().map(|variation| {
+        let parsed = self.variations.iter().map(|variation| {
             let (path, value) = variation.name.split_once('=')?;
-            let end = value.find(|c: char| !c.is_ascii_digit() && c != '.' && c != '-');
-            let (number, unit) = value.split_at(end.unwrap_or(value.len()));
+            let number_end = value.find(|c: char| !c.is_ascii_digit() && c != '.' && c != '-');
+            let (number, unit) = value.split_at(number_end.unwrap_or(value.len()));
             Some((path, number.parse::<f64>().ok()?, unit))
         });
-        let values: Vec<_> = values.collect::<Option<_>>()?;
-        let (path, _, unit) = *values.first()?;
-        let is_one_quantity = values.iter().all(|it| (it.0, it.2) == (path, unit));
-        let is_ascending = values.len() > 1 && values.windows(2).all(|pair| pair[0].1 < pair[1].1);
+        // Each point is `(path, number, unit)`.
+        let points: Vec<_> = parsed.collect::<Option<_>>()?;
+        let (path, _, unit) = *points.first()?;
+        let is_one_quantity = points.iter().all(|it| (it.0, it.2) == (path, unit));
+        let is_ascending = points.len() > 1 && points.windows(2).all(|pair| pair[0].1 < pair[1].1);
         (is_one_quantity && is_ascending && !unit.contains('=')).then(|| SweepAxis {
             path: path.to_owned(),
             unit: unit.to_owned(),
-            values: values.iter().map(|it| it.1).collect(),
+            values: points.iter().map(|it| it.1).collect(),
         })
     }
 }
@@ -133,7 +136,7 @@ pub type ReplicationValues = Vec<Vec<Option<f64>>>;
 /// The result for one metric in one variation under one policy.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Finding {
-    /// The indices of the variation, the policy and the metric in the plan.
+    /// The position in the plan, as the indices `[variation, policy, metric]`.
     pub at: [usize; 3],
     /// The mean over the replications in which the metric has a value.
     pub mean: Option<MeanEstimate>,

@@ -21,7 +21,7 @@ pub struct TimeSeries {
     pub trunks: Vec<TrunkSeries>,
     /// The mean number of unfinished jobs in each interval.
     pub in_system: Vec<f64>,
-    /// The first failures and drains, in chronological order.
+    /// The earliest failures and drains, in chronological order. Their number is limited.
     pub outages: Vec<OutagePeriod>,
     /// The number of further outages omitted from `outages`.
     pub more_outages: u64,
@@ -80,12 +80,13 @@ pub struct TrunkSeries {
 pub struct OutagePeriod {
     /// The name of the affected server, LAN or bridge.
     pub of: String,
-    /// The kind of outage: `drain`, or the failed part (`server`, `storage`, `line`, `unit`,
-    /// `imaging`, `DEFAULT_LAN` or `bridge`).
+    /// The kind of outage: `drain`, or the failed part, such as `server`, `storage`, `line`, `unit`
+    /// (the modem), `imaging`, `LAN` or `bridge`.
     pub what: &'static str,
     /// The start, in seconds since the start of the run.
     pub from: f64,
-    /// The end, or `None` if the outage lasted until the end of the run.
+    /// The end, in seconds since the start of the run, or `None` if the outage lasted until the end
+    /// of the run.
     pub until: Option<f64>,
 }
 
@@ -121,7 +122,7 @@ pub struct NetworkLayout {
     pub lans: Vec<(String, Vec<String>, usize)>,
     /// For each bridge: its name and the LANs that it joins.
     pub bridges: Vec<(String, Vec<String>)>,
-    /// The number of facsimiles on the PSTN.
+    /// The number of facsimiles (remote fax machines) on the PSTN.
     pub facsimiles: usize,
 }
 

@@ -7,9 +7,9 @@ use super::causes::Cause;
 /// Classifies a fax by whether and how quickly it was delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DeliveryClass {
-    /// Delivered within [`SLOW_AFTER_SECS`].
+    /// Delivered in at most [`SLOW_AFTER_SECS`].
     Fast,
-    /// Delivered after [`SLOW_AFTER_SECS`].
+    /// Delivered, but took longer than [`SLOW_AFTER_SECS`].
     Slow,
     /// Not delivered, or the outcome is unknown.
     Failed,
@@ -30,8 +30,8 @@ pub(crate) struct RunTimeline {
     pub(crate) servers: Vec<ServerTimeline>,
     /// Every call on a server's line; `None` if there are too many to show.
     pub(crate) calls: Option<Vec<LineOccupancy>>,
-    /// The delivery times of outbound faxes, and the times until inbound faxes were stored on a
-    /// server.
+    /// Two histograms: first the delivery times of outbound faxes, then the times until inbound
+    /// faxes were stored on a server.
     pub(crate) latencies: [LatencyHistogram; 2],
 }
 
@@ -70,7 +70,8 @@ pub(crate) struct LatencyHistogram {
     /// The number of faxes that were not delivered.
     pub(crate) failed: u64,
     /// The count and total time by cause of the delivered faxes, in logarithmic buckets that are
-    /// 2 % wide.
+    /// 2 % wide. A key is the natural logarithm of the bucket's upper bound in seconds, times
+    /// [`BUCKETS_PER_LOG_UNIT`].
     buckets: BTreeMap<i32, (u64, SecondsByCause)>,
 }
 
@@ -91,15 +92,16 @@ impl LatencyHistogram {
     }
 
     /// Returns the cumulative distribution: ascending times in seconds, each with the fraction of
-    /// all faxes delivered by then.
+    /// faxes delivered by then. Failed faxes count in the denominator, so the fraction may stay
+    /// below 1.
     pub(crate) fn cdf(&self) -> Vec<(f64, f64)> {
         let total = (self.delivered_count() + self.failed).max(1) as f64;
-        let mut sum = 0;
-        let buckets = self.buckets.iter().map(|(bucket, (count, _))| {
-            sum += count;
-            (libm::exp(f64::from(*bucket) / BUCKETS_PER_LOG_UNIT), sum as f64 / total)
+        let mut cumulative_count = 0;
+        let points = self.buckets.iter().map(|(bucket, (count, _))| {
+            cumulative_count += count;
+            (libm::exp(f64::from(*bucket) / BUCKETS_PER_LOG_UNIT), cumulative_count as f64 / total)
         });
-        buckets.collect()
+        points.collect()
     }
 
     /// Returns the mean time by cause of the slowest `1 / one_in` of the delivered faxes, or `None`

@@ -1,4 +1,6 @@
-//! The results of a scenario's checks, as plain data. Does not depend on what is checked.
+//! The results of a scenario's checks, as plain data. A check compares an expectation, which the
+//! scenario file states, with the simulated behaviour. This module does not depend on what is
+//! checked.
 
 #[doc(hidden)]
 pub use crate::compat::record_verdict::*;
@@ -37,7 +39,7 @@ impl CheckVerdict {
 pub struct CheckRecord {
     /// The scenario's file.
     pub file: String,
-    /// The one-based line that requests the check, if there is one.
+    /// The one-based number of the line in `file` that requests the check, if there is one.
     pub line: Option<usize>,
     /// The check's name, which is unique within the file.
     pub name: String,
@@ -47,7 +49,7 @@ pub struct CheckRecord {
     pub seen: String,
     /// A detailed multi-line report, if the check did not pass.
     pub report: String,
-    /// The exact value and the mean, if the check compares these.
+    /// The theoretical value and the simulated mean, if the check compares these.
     pub exact: Option<ExactComparison>,
 }
 

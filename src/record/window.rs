@@ -25,10 +25,11 @@ impl Window {
     }
 }
 
-/// A metric restricted to the calls and faxes offered in a window, or taken over the whole run.
+/// A metric restricted to the calls and faxes offered in a window, or taken over the whole run if
+/// `window` is `None`.
 ///
-/// Counts also include the faxes in flight when the window opens, because an outage harms those
-/// first.
+/// Metrics that count faxes also include those in flight when the window opens, because an outage
+/// affects those first.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct WindowedMetric {
     pub(crate) metric: String,
@@ -36,7 +37,8 @@ pub(crate) struct WindowedMetric {
 }
 
 impl WindowedMetric {
-    /// Returns the name used in a study's journal, such as `calls.busy@900s-4500s`.
+    /// Returns the name under which a study stores the metric's values, such as
+    /// `calls.busy@900s-4500s`.
     pub(crate) fn name(&self) -> String {
         let Some(Window { from, until }) = self.window else { return self.metric.clone() };
         format!("{}@{}s-{}s", self.metric, from.as_secs_f64(), until.as_secs_f64())

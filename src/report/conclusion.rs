@@ -47,7 +47,7 @@ impl<'a> StudySummary<'a> {
     pub(crate) fn best_policy(&self) -> Option<(usize, usize)> {
         match self.conclusion.comparison {
             Some(Comparison::Better { at: [variation, policy, metric], .. }) => {
-                (variation == self.conclusion.variation).then_some((policy, metric))
+                (variation == self.conclusion.worst_variation).then_some((policy, metric))
             }
             _ => None,
         }
@@ -76,7 +76,8 @@ impl<'a> StudySummary<'a> {
 
     /// Returns the headline and the supporting details.
     pub(crate) fn sentences(&self) -> [String; 2] {
-        let Conclusion { worst, comparison, variation, .. } = &self.conclusion;
+        let Conclusion { worst_findings: worst, comparison, worst_variation: variation, .. } =
+            &self.conclusion;
         // The comparison sentence already gives the baseline's value in the worst variation.
         let compared =
             self.best_policy().map(|(_, metric)| [*variation, self.plan.baseline, metric]);
@@ -147,7 +148,8 @@ impl<'a> StudySummary<'a> {
     }
 
     fn describe_near_worst(&self) -> Option<String> {
-        let Conclusion { near_worst, variation, worst, .. } = &self.conclusion;
+        let Conclusion { near_worst, worst_variation: variation, worst_findings: worst, .. } =
+            &self.conclusion;
         let name = |variation: &usize| self.plan.variations[*variation].name.clone();
         let near = join_truncated(near_worst.iter().map(name).collect());
         let near = near.filter(|_| worst.iter().any(|at| self.table.varies(at[2])))?;
@@ -286,7 +288,7 @@ impl<'a> StudySummary<'a> {
         let (plan, sentence) = (self.plan, self.compare_with_baseline(at));
         match plan.variations.len() {
             1 => sentence,
-            _ if variation == self.conclusion.variation => {
+            _ if variation == self.conclusion.worst_variation => {
                 format!("In the worst variation ({}), {sentence}", plan.variations[variation].name)
             }
             _ => format!("With {}, {sentence}", plan.variations[variation].name),

@@ -120,7 +120,14 @@ fn describe_down_or_paused(part: &Component, findings: &RunFindings) -> String {
 }
 
 fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
-    let Harm { kind, direction, count, reason, failed, full } = harm;
+    let Harm {
+        kind,
+        direction,
+        count,
+        reason,
+        failed_component: failed,
+        saturated_component: full,
+    } = harm;
     let (adjective, late_after) = (direction.name(), findings.late_after);
     let faxes = pluralise(*count, &format!("{adjective} fax"), &format!("{adjective} faxes"));
     let verb = if *count == 1 { "was" } else { "were" };
@@ -188,7 +195,8 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
 }
 
 fn describe_outage(outage: &OutageFinding, record: &Record) -> String {
-    let OutageFinding { component, downtime, delayed, delay, lacked_copy } = outage;
+    let OutageFinding { component, downtime, delayed, delay, lacked_second_copy: lacked_copy } =
+        outage;
     let state = match downtime.state {
         PartState::Down => "down",
         PartState::Paused => "paused",

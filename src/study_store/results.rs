@@ -85,8 +85,8 @@ pub(crate) fn write_report<E: From<StoreError>>(
         after_figure(&path, &figure.svg)?;
     }
     let found = StudySummary::new(plan, found);
-    let variation = found.conclusion.variation as u32;
-    let shown = 1..=replications[found.conclusion.variation].min(MAX_RUNS_SHOWN);
+    let variation = found.conclusion.worst_variation as u32;
+    let shown = 1..=replications[found.conclusion.worst_variation].min(MAX_RUNS_SHOWN);
     let outcomes = shown.map(|replication| journal.outcome(WorkUnit { variation, replication }));
     let runs = page::run_charts(&found, &outcomes.collect::<Result<Vec<_>, _>>()?);
     for (_, chart) in &runs {

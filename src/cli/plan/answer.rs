@@ -141,7 +141,8 @@ fn candidate_counts(axis: &Axis) -> Result<Vec<u32>, Failure> {
 /// Succeeds if the required capacity is known for every situation with traffic, like a search that
 /// finds its minimum.
 fn check_conclusive(answer: &CapacityPlan) -> Result<(), Failure> {
-    let evaluated = answer.situations.iter().filter(|situation| !situation.present.is_vacuous());
+    let evaluated =
+        answer.situations.iter().filter(|situation| !situation.at_current_capacity.is_vacuous());
     let mut unknown = evaluated
         .map(|situation| &situation.needed)
         .filter(|needed| needed.min_sufficient.is_none());

@@ -310,8 +310,8 @@ fn headline_names_the_cheapest_number_of_lines() {
     let by_count = &worth_it.costs.as_ref().unwrap().by_capacity;
     let [four, ten] =
         [8, 10].map(|number| by_count.iter().find(|cost| cost.capacity == number).unwrap());
-    assert_eq!((four.capacity_price, four.lost_faxes, four.loss_price), (72.0, 20.0, 20.0));
-    assert_eq!((ten.capacity_price, ten.lost_faxes, ten.loss_price), (90.0, 0.0, 0.0));
+    assert_eq!((four.capacity_cost, four.lost_faxes, four.loss_cost), (72.0, 20.0, 20.0));
+    assert_eq!((ten.capacity_cost, ten.lost_faxes, ten.loss_cost), (90.0, 0.0, 0.0));
     assert_eq!(headline(&cost(11.0, "redials = 0"))[0], "1 line costs least.");
     assert_eq!(costs::redial_note(worth_it.costs.as_ref().unwrap()), None);
     assert!(costs::redial_note(cost(9.0, "redials = 1").costs.as_ref().unwrap()).is_some());

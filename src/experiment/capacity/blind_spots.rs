@@ -107,7 +107,7 @@ impl BlindSpotProbes {
                 metric,
                 fraction: failure_fraction,
                 window,
-                failed,
+                failed_part: failed,
             })
         };
         let worst = |metric: &str| {

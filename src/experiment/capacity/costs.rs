@@ -66,9 +66,9 @@ impl<E> Planner<'_, '_, E> {
             let faxes = runs_per_period * lost.iter().sum::<f64>() / lost.len() as f64;
             rows.push(CostEstimate {
                 capacity,
-                capacity_price: line_cost(capacity),
+                capacity_cost: line_cost(capacity),
                 lost_faxes: faxes,
-                loss_price: faxes * prices.per_lost_fax,
+                loss_cost: faxes * prices.per_lost_fax,
             });
         }
         let callers_redial = scenario.traffic.iter().any(has_redials);

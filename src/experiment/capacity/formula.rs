@@ -31,7 +31,7 @@ pub(super) fn analytic_estimate(
     for traffic in scenario.traffic.iter().filter(|traffic| traffic.active) {
         let seconds = traffic
             .mean_call_secs(scenario)
-            .unwrap_or_else(|| baseline.present.counts.mean_call_seconds());
+            .unwrap_or_else(|| baseline.at_current_capacity.counts.mean_call_seconds());
         let per_hour = 3_600.0 / hour.length().as_secs_f64();
         let stream = |(servers, calls): (Vec<usize>, f64)| CallStream {
             servers,
@@ -55,8 +55,8 @@ pub(super) fn analytic_estimate(
     Some(FormulaEstimate {
         name,
         calls,
-        seconds,
-        within: None,
+        call_seconds: seconds,
+        bulk_deadline: None,
         required,
         groups: groups.len(),
         ignored_features: ignored,
@@ -157,7 +157,7 @@ fn broadcast_estimate(
     let (calls, seconds) = (baseline.expected_faxes, traffic.mean_call_secs(scenario)?);
     let is_single_batch =
         matches!(&traffic.arrivals, Arrivals::At { instants, .. } if instants.len() == 1);
-    let target = &baseline.present.targets[baseline.limiting_target].target;
+    let target = &baseline.at_current_capacity.targets[baseline.limiting_target].target;
     let within =
         metrics::span(&target.metric).filter(|_| is_single_batch && !target.is_upper_bound)?;
     let lines = (calls * seconds * target.limit / within.as_secs_f64()).ceil() as u32;
@@ -166,8 +166,8 @@ fn broadcast_estimate(
     Some(FormulaEstimate {
         name: "Arithmetic",
         calls,
-        seconds,
-        within,
+        call_seconds: seconds,
+        bulk_deadline: within,
         required,
         groups: 1,
         ignored_features: ignored,

@@ -190,8 +190,8 @@ mod tests {
         let (preliminary, is_final) = planner.answer();
         assert_eq!(
             (
-                preliminary.situations[0].present.met,
-                preliminary.situations[0].present.runs,
+                preliminary.situations[0].at_current_capacity.verdict,
+                preliminary.situations[0].at_current_capacity.runs,
                 is_final
             ),
             (TargetVerdict::Undecided, 1, false)

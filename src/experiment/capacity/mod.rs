@@ -82,7 +82,7 @@ pub(crate) fn assess<E>(
 ) -> Result<(Assessment, Option<Bottleneck>), E> {
     let mut trial = Trial::new(situation, &|_| {});
     let assessment = trial.run_and_assess(max_runs, executor, "causes")?;
-    let missed = assessment.targets.iter().position(|result| result.met == TargetVerdict::No);
+    let missed = assessment.targets.iter().position(|result| result.verdict == TargetVerdict::No);
     let bottleneck =
         missed.and_then(|target| remedy::find_bottleneck(&trial, target)).filter(|bottleneck| {
             !situation
@@ -172,6 +172,6 @@ pub(crate) mod tests {
         assert!((formula.erlangs() - 9.0).abs() < 1e-9, "{}", formula.erlangs());
         let needed = &answer.situations[0].needed;
         assert!(needed.min_sufficient == Some(15) || needed.undecided.contains(&15), "{needed:?}");
-        assert_eq!(answer.situations[0].present.met, TargetVerdict::Yes);
+        assert_eq!(answer.situations[0].at_current_capacity.verdict, TargetVerdict::Yes);
     }
 }

@@ -148,7 +148,7 @@ impl CapacityObserver {
 
     fn on_call_over(&mut self, now: Time, call: &FinishedCall) {
         if call.is_complete() {
-            self.counts.add(Counter::Calls, 1.0);
+            self.counts.add(Counter::CompletedCalls, 1.0);
             self.counts.add(Counter::CallSeconds, now.since(call.dialled).as_secs_f64());
         }
     }
@@ -162,7 +162,7 @@ impl CapacityObserver {
                 Counter::Unread
             }
             Some(Outcome::Lost) => Counter::Lost,
-            Some(Outcome::Refused | Outcome::Abandoned) if is_incoming => Counter::GaveUp,
+            Some(Outcome::Refused | Outcome::Abandoned) if is_incoming => Counter::CallerGaveUp,
             Some(Outcome::Refused | Outcome::Abandoned) => Counter::SendFailed,
             Some(Outcome::Delivered) | None
                 if breakdown.spent.on(Cause::Down) >= MIN_NOTICEABLE_DELAY =>
@@ -174,7 +174,7 @@ impl CapacityObserver {
         self.counts.add(category, 1.0);
         let is_cut_off =
             breakdown.end == Some(FailureReason::CallerBroken) && breakdown.failed_part.is_some();
-        self.count_if(Counter::CutOff, is_cut_off);
+        self.count_if(Counter::CallerDropped, is_cut_off);
         for (count, end) in [
             (Counter::Expired, FailureReason::Expired),
             (Counter::TooLarge, FailureReason::TooLarge),
@@ -188,20 +188,20 @@ impl CapacityObserver {
             causes.iter().fold(Span::ZERO, |sum, &it| sum + breakdown.spent.on(it))
         };
         let at_server = spent(&[Cause::Coding, Cause::Storage, Cause::SecondCopy]);
-        self.counts.add(Counter::Sent, 1.0);
+        self.counts.add(Counter::OutboundOffered, 1.0);
         self.count_if(
-            Counter::HeldByNumber,
+            Counter::WaitedForDestination,
             spent(&[Cause::Pause, Cause::Number]) >= MIN_NOTICEABLE_DELAY,
         );
         self.count_if(
-            Counter::HeldByLines,
+            Counter::WaitedForLine,
             spent(&[Cause::Line, Cause::Channel]) >= MIN_NOTICEABLE_DELAY,
         );
-        self.count_if(Counter::HeldByOutage, spent(&[Cause::Down]) >= MIN_NOTICEABLE_DELAY);
+        self.count_if(Counter::WaitedForOutage, spent(&[Cause::Down]) >= MIN_NOTICEABLE_DELAY);
         // Every fax is rendered, so time at the server counts as a wait only if it is at least a
         // tenth of the call time.
         self.count_if(
-            Counter::HeldByServer,
+            Counter::WaitedForServer,
             at_server >= MIN_NOTICEABLE_DELAY && at_server * 10 >= spent(&[Cause::Call]),
         );
     }
@@ -214,7 +214,7 @@ fn find_obstacle(
     breakdown: &LatencyBreakdown,
     deadline: Span,
 ) -> Option<Obstacle> {
-    let spent = breakdown.until_arrival.as_ref().unwrap_or(&breakdown.spent);
+    let spent = breakdown.spent_until_destination.as_ref().unwrap_or(&breakdown.spent);
     let has_failed = matches!(job.outcome, Some(Outcome::Refused | Outcome::Abandoned));
     if !has_failed && job.arrived + spent.total() <= breakdown.due + deadline {
         return None;
@@ -232,9 +232,13 @@ fn find_obstacle(
     Some(match (cause, breakdown.outage) {
         (Cause::Caller | Cause::Down, _) if job.direction == Direction::Incoming => return None,
         (Cause::Call, _) if has_failed => return None,
-        (Cause::Down, Some(outage)) if outage.lacked_copy => Obstacle::SecondCopy,
+        (Cause::Down, Some(outage)) if outage.lacked_second_copy => Obstacle::SecondCopy,
         (Cause::Down, Some(outage)) if outage.in_backlog * 2 > spent.on(Cause::Down) => {
-            if outage.lacked_channel { Obstacle::Channels(None) } else { Obstacle::Lines(None) }
+            if outage.backlog_lacked_channel {
+                Obstacle::Channels(None)
+            } else {
+                Obstacle::Lines(None)
+            }
         }
         (Cause::Down, _) if job.stranded => Obstacle::NoFailover,
         (Cause::Down, Some(outage)) => Obstacle::Outage(outage.part),
@@ -280,7 +284,7 @@ impl Observer for CapacityObserver {
                     self.record_obstacle(Affected::Call, call.obstacle);
                 }
             }
-            AnnotationKind::Duplicate { is_result: false, failed_part: during, .. } => {
+            AnnotationKind::Duplicate { is_result_only: false, failed_part: during, .. } => {
                 self.count_if(
                     Counter::Duplicates,
                     window.contains(now) || failed.is_some() && during == failed,

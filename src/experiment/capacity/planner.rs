@@ -88,15 +88,16 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         )?;
         let worst_case = trial.samples.worst_case();
         let mut found = SituationResult::for_current_capacity(situation, assessment, current);
-        if found.present.is_vacuous() {
+        if found.at_current_capacity.is_vacuous() {
             return Ok(found);
         }
-        found.needed = self.find_required_capacity(index, found.present.met)?;
+        found.needed = self.find_required_capacity(index, found.at_current_capacity.verdict)?;
         let too_few =
             found.needed.max_insufficient.map(|capacity| &self.trials[&(index, capacity)]);
         let missed = too_few.and_then(|trial| trial.samples.missed_target());
-        found.limiting_target =
-            missed.or_else(|| found.present.targets.iter().position(|it| it.applies)).unwrap_or(0);
+        found.limiting_target = missed
+            .or_else(|| found.at_current_capacity.targets.iter().position(|it| it.applies))
+            .unwrap_or(0);
         if found.needed.is_out_of_reach() {
             found.remedy =
                 self.find_remedy(index, found.needed.max_tried, found.limiting_target)?;
@@ -105,7 +106,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             found.curve = self.compute_curve(index, &found)?;
         }
         if request.varies_other_inputs && found.remedy.is_none() {
-            let verdict_and_faxes = (found.present.met, found.expected_faxes);
+            let verdict_and_faxes = (found.at_current_capacity.verdict, found.expected_faxes);
             found.headroom = find_headroom(
                 (situation, worst_case),
                 verdict_and_faxes,
@@ -193,7 +194,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         }
         let Some(resource) = relaxed.resource.clone().filter(|_| request.varies_other_inputs)
         else {
-            return Ok(Some(Remedy { bottleneck, capacities: None, next: None }));
+            return Ok(Some(Remedy { bottleneck, capacities: None, next_bottleneck: None }));
         };
         let candidates = if bottleneck == Bottleneck::NoFailover {
             request.candidates.clone()
@@ -213,7 +214,11 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         let mut planner = Planner::new(&request, &mut *self.executor);
         let SituationResult { needed, remedy, .. } = planner.evaluate_situation(0)?;
         let next = remedy.map(|it| it.bottleneck).filter(|next| *next != bottleneck);
-        Ok(Some(Remedy { bottleneck, capacities: Some((planner.current_capacity, needed)), next }))
+        Ok(Some(Remedy {
+            bottleneck,
+            capacities: Some((planner.current_capacity, needed)),
+            next_bottleneck: next,
+        }))
     }
 
     /// Returns the limiting target's metric at capacities around the required and the current one.
@@ -254,7 +259,7 @@ impl SituationResult {
     ) -> Self {
         Self {
             kind: situation.kind.clone(),
-            present: assessment,
+            at_current_capacity: assessment,
             needed: RequiredCapacity {
                 min_sufficient: None,
                 undecided: Vec::new(),

@@ -164,7 +164,7 @@ fn check_against_erlang(seed: u64) -> [bool; 2] {
     let TestSite { text, target, extra_situation, capacity, allowed, exact, tolerance, samples } =
         &site;
     let found = plan_last_situation(text, target.as_deref(), extra_situation.as_deref(), MAX_RUNS);
-    let result = &found.present.targets[0];
+    let result = &found.at_current_capacity.targets[0];
     let context =
         format!("seed {seed}: {} fail where {allowed} may\n{text}\n{found:#?}", exact(*capacity));
     let is_clear = |number: u32| {
@@ -172,7 +172,7 @@ fn check_against_erlang(seed: u64) -> [bool; 2] {
         let is_far = !(allowed / CLEAR_FACTOR..allowed * CLEAR_FACTOR).contains(&exact(number));
         is_far && (exact(number) - allowed).abs() > CLEAR_STD_ERRORS * error
     };
-    if found.present.met == TargetVerdict::Undecided {
+    if found.at_current_capacity.verdict == TargetVerdict::Undecided {
         let distance = (result.mean.unwrap().value - result.target.limit).abs();
         assert!(
             distance <= result.margin.unwrap() && !is_clear(*capacity),
@@ -186,8 +186,8 @@ fn check_against_erlang(seed: u64) -> [bool; 2] {
         !found.needed.undecided.iter().copied().any(is_clear),
         "a clear case is inconclusive, {context}"
     );
-    let present = [(found.present.met != TargetVerdict::Undecided)
-        .then_some((*capacity, found.present.met == TargetVerdict::Yes))];
+    let present = [(found.at_current_capacity.verdict != TargetVerdict::Undecided)
+        .then_some((*capacity, found.at_current_capacity.verdict == TargetVerdict::Yes))];
     let verdicts = present
         .into_iter()
         .chain([Some((required, true)), found.needed.max_insufficient.map(|it| (it, false))]);
@@ -264,7 +264,8 @@ fn assert_total_outage_misses_targets(seed: u64) {
     );
     let found = plan_last_situation(&text, None, Some(&extra_situation), 30);
     assert!(
-        found.present.met == TargetVerdict::No && found.needed.min_sufficient.is_none(),
+        found.at_current_capacity.verdict == TargetVerdict::No
+            && found.needed.min_sufficient.is_none(),
         "seed {seed}: {extra_situation}\n{text}\n{found:#?}"
     );
     let bottleneck = found.remedy.map(|remedy| remedy.bottleneck);

@@ -258,13 +258,13 @@ impl<'s> Trial<'s> {
                 mean: worst.and_then(|(case, check)| {
                     interval::mean_from_moments(&samples.moments(case, check), DEFAULT_CONFIDENCE)
                 }),
-                met: worst.map_or(TargetVerdict::Undecided, |(case, check)| {
+                verdict: worst.map_or(TargetVerdict::Undecided, |(case, check)| {
                     samples.verdict_of(case, check)
                 }),
                 margin: worst.and_then(|(case, check)| samples.margin(case, check, search)),
                 metric: probe.map_or(&claim.measure, |probe| &probe.metric).clone(),
                 window: probe.and_then(|probe| probe.window),
-                failed: worst.and_then(|(case, _)| situation.failed_part(case)),
+                failed_part: worst.and_then(|(case, _)| situation.failed_part(case)),
             }
         };
         let case = samples.worst_case();
@@ -285,9 +285,9 @@ impl<'s> Trial<'s> {
             }
         }
         let mut assessment = Assessment {
-            met: samples.verdict(),
+            verdict: samples.verdict(),
             targets: criteria.claims.iter().enumerate().map(target_result).collect(),
-            failed: situation.failed_part(case),
+            failed_part: situation.failed_part(case),
             busy_hours,
             blind_spots: situation.blind_spots.find(self),
             counts,
@@ -313,12 +313,13 @@ impl<'s> Trial<'s> {
             capacity.is_some_and(|total| assessment.peak_use()[0] >= SATURATED * f64::from(total));
         // When all lines are busy, disks fill with faxes waiting for a line, so the lines are the
         // root cause.
-        let root_cause = if dominant == Counter::HeldByServer && is_saturated {
-            Counter::HeldByLines
+        let root_cause = if dominant == Counter::WaitedForServer && is_saturated {
+            Counter::WaitedForLine
         } else {
             dominant
         };
-        (counts.get(dominant) > MIN_WAIT_FRACTION * counts.get(Counter::Sent)).then_some(root_cause)
+        (counts.get(dominant) > MIN_WAIT_FRACTION * counts.get(Counter::OutboundOffered))
+            .then_some(root_cause)
     }
 }
 

@@ -20,6 +20,9 @@ const DIALLED_ONLY: &str = ", dialled faxes only";
 
 /// All metrics, in output order. The columns are: name, kind of value, preferred direction,
 /// definition, and scope with accessor.
+///
+/// The argument of `Time` is a suffix for the metric's label; `Time("")` has none. In the
+/// accessors, `causes[0]` covers outbound faxes and `causes[1]` inbound faxes.
 #[rustfmt::skip]
 pub(super) const METRICS: &[MetricSpec] = &[
     row("offered", Count, NEITHER, "faxes offered after the warm-up: submitted by a client, or first dialled by a remote fax machine", Run(|r| count(r.jobs().offered))),
@@ -30,11 +33,11 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("in_flight", Count, LOWER, "faxes not yet delivered, rejected, failed or lost when the run ended: the remaining backlog", Run(|r| count(r.jobs().in_flight))),
     row("blocked", Fraction, LOWER, "fraction of offered faxes that were rejected, or failed because no line was free and the queue was full; a caller who gets a busy signal and succeeds on a retry counts only in calls.busy, the blocking probability", Run(|r| ratio(r.blocked as f64, r.jobs().offered))),
     row("calls.made", Count, NEITHER, "call attempts between servers and remote fax machines, inbound and outbound; each retry counts as a call", Run(|r| count(r.extended.calls.all.made))),
-    row("calls.busy", Fraction, LOWER, "blocking probability (grade of service, call congestion): fraction of calls.made that found no free line or channel at the servers and got a busy signal", Run(|r| busy_fraction(r.extended.calls.all))),
-    row("calls.busy.busiest_hour", Fraction, LOWER, "blocking probability (grade of service) in the busy hour: the 60 minutes in which the scenario offers the most faxes, or all such hours if several are equally busy", Run(|r| busy_fraction(r.extended.calls.busiest_hour))),
+    row("calls.busy", Fraction, LOWER, "blocking probability (grade of service, call congestion): fraction of calls.made that found no free line or channel at the servers and got a busy signal", Run(|r| blocking_probability(r.extended.calls.all))),
+    row("calls.busy.busiest_hour", Fraction, LOWER, "blocking probability (grade of service) in the busy hour: the 60 minutes in which the scenario offers the most faxes, or all such hours if several are equally busy", Run(|r| blocking_probability(r.extended.calls.busiest_hour))),
     row("calls.incoming.made", Count, NEITHER, "inbound call attempts from remote fax machines; each retry counts as a call", Run(|r| count(r.extended.incoming_calls.all.made))),
-    row("calls.incoming.busy", Fraction, LOWER, "blocking probability (grade of service) of inbound calls", Run(|r| busy_fraction(r.extended.incoming_calls.all))),
-    row("calls.incoming.busy.busiest_hour", Fraction, LOWER, "blocking probability (grade of service) of inbound calls in the busy hour", Run(|r| busy_fraction(r.extended.incoming_calls.busiest_hour))),
+    row("calls.incoming.busy", Fraction, LOWER, "blocking probability (grade of service) of inbound calls", Run(|r| blocking_probability(r.extended.incoming_calls.all))),
+    row("calls.incoming.busy.busiest_hour", Fraction, LOWER, "blocking probability (grade of service) of inbound calls in the busy hour", Run(|r| blocking_probability(r.extended.incoming_calls.busiest_hour))),
     row("calls.incoming.answered", Fraction, HIGHER, "fraction of calls.incoming.made that got through; an inbound call does not if it gets a busy signal, rings unanswered, reaches a server or trunk that is down, or is dropped because the server cannot store the fax", Run(|r| answered_fraction(r.extended.incoming_calls.all))),
     row("calls.incoming.answered.busiest_hour", Fraction, HIGHER, "fraction of inbound calls that got through in the busy hour, as defined for calls.busy.busiest_hour", Run(|r| answered_fraction(r.extended.incoming_calls.busiest_hour))),
     row("calls.made.busiest_hour", Count, NEITHER, "call attempts in the busy hour, as defined for calls.busy.busiest_hour", Run(|r| count(r.extended.calls.busiest_hour.made))),
@@ -166,18 +169,18 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("takeovers.pstn", Count, NEITHER, "takeovers over the PSTN, for any reason", Run(|r| count_takeovers(r.base, |t| t.way == "pstn"))),
     row("asked.share", Fraction, NEITHER, "fraction of offered faxes for which a server asked its peers to take over", Run(|r| ratio(r.asked as f64, r.jobs().offered))),
     row("asked.mean", Count, NEITHER, "mean number of requests to peers per offered fax; each peer that is asked counts once per request", Run(|r| ratio(r.questions as f64, r.jobs().offered))),
-    row("servers_up.mean", Count, HIGHER, "number of servers that are up, averaged over time", Run(|r| Some(r.servers_up_mean))).without_jobs(),
-    row("servers_up.none", Fraction, NEITHER, "fraction of the time in which no server is up: downtime (unavailability) of the whole service", Run(|r| Some(r.servers_up.none))).without_jobs(),
-    row("servers_up.one", Fraction, NEITHER, "fraction of the time in which exactly one server is up", Run(|r| Some(r.servers_up.one))).without_jobs(),
-    row("servers_up.all", Fraction, NEITHER, "fraction of the time in which all servers are up", Run(|r| Some(r.servers_up.all))).without_jobs(),
-    row("time_to_outage", Time(""), HIGHER, "time from the end of the warm-up until all servers are down for the first time; its mean over runs estimates the mean time to failure (MTTF) of the whole service", Run(|r| r.first_outage)).without_jobs(),
-    row("under_repair.mean", Count, NEITHER, "number of components under repair, averaged over time; excludes those waiting for a repair crew", Run(|r| Some(r.under_repair_mean))).without_jobs(),
-    row("down_time.mean", Time(""), LOWER, "mean downtime of a server (MTTR): time from when it stops until it is up again", Run(|r| time_statistic(r.down_time, |t| t.mean))).without_jobs(),
-    row("down_time.max", Time(""), LOWER, "longest downtime of a server: time from when it stops until it is up again", Run(|r| time_statistic(r.down_time, |t| t.max))).without_jobs(),
-    row("detection_time.mean", Time(""), LOWER, "mean failure detection time, the first step of a failover: from when a server stops until a peer misses its heartbeats", Run(|r| time_statistic(r.detection_time, |t| t.mean))).without_jobs(),
-    row("detection_time.sd", Time(""), NEITHER, "standard deviation of failure detection time", Run(|r| time_statistic(r.detection_time, |t| t.sd))).without_jobs(),
-    row("detection_time.min", Time(""), NEITHER, "minimum failure detection time", Run(|r| time_statistic(r.detection_time, |t| t.min))).without_jobs(),
-    row("detection_time.max", Time(""), LOWER, "maximum failure detection time", Run(|r| time_statistic(r.detection_time, |t| t.max))).without_jobs(),
+    row("servers_up.mean", Count, HIGHER, "number of servers that are up, averaged over time", Run(|r| Some(r.servers_up_mean))).meaningful_without_jobs(),
+    row("servers_up.none", Fraction, NEITHER, "fraction of the time in which no server is up: downtime (unavailability) of the whole service", Run(|r| Some(r.servers_up.none))).meaningful_without_jobs(),
+    row("servers_up.one", Fraction, NEITHER, "fraction of the time in which exactly one server is up", Run(|r| Some(r.servers_up.one))).meaningful_without_jobs(),
+    row("servers_up.all", Fraction, NEITHER, "fraction of the time in which all servers are up", Run(|r| Some(r.servers_up.all))).meaningful_without_jobs(),
+    row("time_to_outage", Time(""), HIGHER, "time from the end of the warm-up until all servers are down for the first time; its mean over runs estimates the mean time to failure (MTTF) of the whole service", Run(|r| r.first_outage)).meaningful_without_jobs(),
+    row("under_repair.mean", Count, NEITHER, "number of components under repair, averaged over time; excludes those waiting for a repair crew", Run(|r| Some(r.under_repair_mean))).meaningful_without_jobs(),
+    row("down_time.mean", Time(""), LOWER, "mean downtime of a server (MTTR): time from when it stops until it is up again", Run(|r| time_statistic(r.down_time, |t| t.mean))).meaningful_without_jobs(),
+    row("down_time.max", Time(""), LOWER, "longest downtime of a server: time from when it stops until it is up again", Run(|r| time_statistic(r.down_time, |t| t.max))).meaningful_without_jobs(),
+    row("detection_time.mean", Time(""), LOWER, "mean failure detection time, the first step of a failover: from when a server stops until a peer misses its heartbeats", Run(|r| time_statistic(r.detection_time, |t| t.mean))).meaningful_without_jobs(),
+    row("detection_time.sd", Time(""), NEITHER, "standard deviation of failure detection time", Run(|r| time_statistic(r.detection_time, |t| t.sd))).meaningful_without_jobs(),
+    row("detection_time.min", Time(""), NEITHER, "minimum failure detection time", Run(|r| time_statistic(r.detection_time, |t| t.min))).meaningful_without_jobs(),
+    row("detection_time.max", Time(""), LOWER, "maximum failure detection time", Run(|r| time_statistic(r.detection_time, |t| t.max))).meaningful_without_jobs(),
     row("jain.carried", Index, HIGHER, "load balancing: Jain's fairness index of the traffic carried by the servers; 1 is perfectly even", Run(|r| fairness(r.base, jain, |s| s.lines_busy_mean))),
     row("jain.pages", Index, HIGHER, "load balancing: Jain's fairness index of the pages sent and received by the servers; 1 is perfectly even", Run(|r| fairness(r.base, jain, |s| s.pages as f64))),
     row("jain.storage", Index, HIGHER, "load balancing: Jain's fairness index of the mean bytes stored by the servers; 1 is perfectly even", Run(|r| fairness(r.base, jain, |s| s.storage_mean))),
@@ -218,16 +221,16 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("SERVER.storage.mean", Octets, NEITHER, "bytes on the server's disk, averaged over time", Server(|s| Some(s.storage_mean))),
     row("SERVER.storage.max", Octets, NEITHER, "peak number of bytes on the server's disk", Server(|s| count(s.storage_max.get()))),
     row("SERVER.storage.share", Fraction, NEITHER, "disk utilisation: bytes stored as a fraction of the disk's size, averaged over time", Server(|s| Some(s.storage_mean / s.storage.get() as f64))),
-    row("SERVER.running", Fraction, HIGHER, "availability (uptime): fraction of the time in which the server is up; with random failures it tends to MTBF / (MTBF + MTTR)", Server(|s| Some(s.running))).without_jobs(),
+    row("SERVER.running", Fraction, HIGHER, "availability (uptime): fraction of the time in which the server is up; with random failures it tends to MTBF / (MTBF + MTTR)", Server(|s| Some(s.running))).meaningful_without_jobs(),
     row("SERVER.storage.short", Fraction, LOWER, "fraction of the time in which faxes left no more than low-water free on the server's disk", Server(|s| Some(s.storage_short))),
     row("SERVER.storage.time_to_short", Time(""), NEITHER, "time from the end of the warm-up until faxes first left no more than low-water free on the server's disk", Server(|s| s.storage_first_short)),
     row("SERVER.imaging_busy", Fraction, NEITHER, "rendering utilisation: fraction of the time in which the server is rendering", Server(|s| Some(s.imaging_busy))),
     row("SERVER.calls.made", Count, NEITHER, "the server's outbound calls, plus inbound calls to the numbers that it answers, alone or with other servers", Server(|s| count(s.extended.calls.all.made))),
-    row("SERVER.calls.busy", Fraction, LOWER, "blocking probability of the calls in SERVER.calls.made", Server(|s| busy_fraction(s.extended.calls.all))),
-    row("SERVER.calls.busy.busiest_hour", Fraction, LOWER, "blocking probability of the calls in SERVER.calls.made in the busy hour", Server(|s| busy_fraction(s.extended.calls.busiest_hour))),
+    row("SERVER.calls.busy", Fraction, LOWER, "blocking probability of the calls in SERVER.calls.made", Server(|s| blocking_probability(s.extended.calls.all))),
+    row("SERVER.calls.busy.busiest_hour", Fraction, LOWER, "blocking probability of the calls in SERVER.calls.made in the busy hour", Server(|s| blocking_probability(s.extended.calls.busiest_hour))),
     row("SERVER.calls.incoming.made", Count, NEITHER, "inbound calls to the numbers that the server answers, alone or with other servers", Server(|s| count(s.extended.incoming_calls.all.made))),
-    row("SERVER.calls.incoming.busy", Fraction, LOWER, "blocking probability of inbound calls to the numbers that the server answers", Server(|s| busy_fraction(s.extended.incoming_calls.all))),
-    row("SERVER.calls.incoming.busy.busiest_hour", Fraction, LOWER, "blocking probability of inbound calls to the numbers that the server answers, in the busy hour", Server(|s| busy_fraction(s.extended.incoming_calls.busiest_hour))),
+    row("SERVER.calls.incoming.busy", Fraction, LOWER, "blocking probability of inbound calls to the numbers that the server answers", Server(|s| blocking_probability(s.extended.incoming_calls.all))),
+    row("SERVER.calls.incoming.busy.busiest_hour", Fraction, LOWER, "blocking probability of inbound calls to the numbers that the server answers, in the busy hour", Server(|s| blocking_probability(s.extended.incoming_calls.busiest_hour))),
     row("SERVER.calls.engaged", Fraction, LOWER, "far-end busy: fraction of SERVER.calls.made that found the remote fax machine busy with another call", Server(|s| ratio(s.extended.calls.all.engaged as f64, s.extended.calls.all.made))),
 
     row("LAN.utilisation", Fraction, NEITHER, "payload of the fax system as a fraction of the LAN's bandwidth", Lan(|l| Some(l.utilisation))),
@@ -242,19 +245,19 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("TRUNK.channels_busy.all", Fraction, NEITHER, "time congestion: fraction of the time in which all the trunk's channels are busy", Trunk(|t| Some(t.all_busy))),
     row("TRUNK.not_carried", Count, LOWER, "calls that found a free line but no free channel: callers got a busy signal, and outbound faxes waited", Trunk(|t| count(t.blocked))),
     row("TRUNK.calls.made", Count, NEITHER, "inbound and outbound calls of the servers on the trunk", Trunk(|t| count(t.calls.all.made))),
-    row("TRUNK.calls.busy", Fraction, LOWER, "blocking probability (grade of service) of the trunk: fraction of TRUNK.calls.made that found a free line but no free channel", Trunk(|t| busy_fraction(t.calls.all))),
-    row("TRUNK.calls.busy.busiest_hour", Fraction, LOWER, "blocking probability of the trunk in its own busy hour, as defined for calls.busy.busiest_hour", Trunk(|t| busy_fraction(t.calls.busiest_hour))),
+    row("TRUNK.calls.busy", Fraction, LOWER, "blocking probability (grade of service) of the trunk: fraction of TRUNK.calls.made that found a free line but no free channel", Trunk(|t| blocking_probability(t.calls.all))),
+    row("TRUNK.calls.busy.busiest_hour", Fraction, LOWER, "blocking probability of the trunk in its own busy hour, as defined for calls.busy.busiest_hour", Trunk(|t| blocking_probability(t.calls.busiest_hour))),
     row("TRUNK.calls.incoming.made", Count, NEITHER, "inbound calls to the servers on the trunk", Trunk(|t| count(t.incoming_calls.all.made))),
-    row("TRUNK.calls.incoming.busy", Fraction, LOWER, "blocking probability of the trunk for inbound calls", Trunk(|t| busy_fraction(t.incoming_calls.all))),
-    row("TRUNK.calls.incoming.busy.busiest_hour", Fraction, LOWER, "blocking probability of the trunk for inbound calls in its busy hour", Trunk(|t| busy_fraction(t.incoming_calls.busiest_hour))),
+    row("TRUNK.calls.incoming.busy", Fraction, LOWER, "blocking probability of the trunk for inbound calls", Trunk(|t| blocking_probability(t.incoming_calls.all))),
+    row("TRUNK.calls.incoming.busy.busiest_hour", Fraction, LOWER, "blocking probability of the trunk for inbound calls in its busy hour", Trunk(|t| blocking_probability(t.incoming_calls.busiest_hour))),
     row("TRUNK.calls.engaged", Fraction, LOWER, "far-end busy: fraction of TRUNK.calls.made that found the remote fax machine busy with another call", Trunk(|t| ratio(t.calls.all.engaged as f64, t.calls.all.made))),
 
     row("TRAFFIC.offered", Count, NEITHER, "faxes offered by the traffic source", Traffic(|t| count(t.offered))),
     row("TRAFFIC.delivered", Count, HIGHER, "faxes of the traffic source that were delivered", Traffic(|t| count(t.delivered))),
     row("TRAFFIC.blocked", Fraction, LOWER, "fraction of the source's faxes that were rejected, or failed because no line was free and the queue was full", Traffic(|t| ratio(t.blocked as f64, t.offered))),
     row("TRAFFIC.calls.made", Count, NEITHER, "call attempts for the source's faxes", Traffic(|t| count(t.extended.calls.all.made))),
-    row("TRAFFIC.calls.busy", Fraction, LOWER, "blocking probability of the calls for the source's faxes: the fraction that got a busy signal", Traffic(|t| busy_fraction(t.extended.calls.all))),
-    row("TRAFFIC.calls.busy.busiest_hour", Fraction, LOWER, "blocking probability of the calls for the source's faxes in the busy hour", Traffic(|t| busy_fraction(t.extended.calls.busiest_hour))),
+    row("TRAFFIC.calls.busy", Fraction, LOWER, "blocking probability of the calls for the source's faxes: the fraction that got a busy signal", Traffic(|t| blocking_probability(t.extended.calls.all))),
+    row("TRAFFIC.calls.busy.busiest_hour", Fraction, LOWER, "blocking probability of the calls for the source's faxes in the busy hour", Traffic(|t| blocking_probability(t.extended.calls.busiest_hour))),
     row("TRAFFIC.calls.engaged", Fraction, LOWER, "far-end busy: fraction of TRAFFIC.calls.made that found the remote fax machine busy with another call", Traffic(|t| ratio(t.extended.calls.all.engaged as f64, t.extended.calls.all.made))),
     row("TRAFFIC.takeovers.share", Fraction, NEITHER, "takeovers of the source's faxes that were started, as a fraction of its offered faxes", Traffic(|t| ratio(t.takeovers as f64, t.offered))),
     row("TRAFFIC.wait.mean", Time(DIALLED_ONLY), LOWER, "wait.mean for the source's faxes", Traffic(|t| ratio(t.wait_total, t.dialled))),
@@ -274,7 +277,7 @@ const fn row(
 
 impl MetricSpec {
     /// Marks the metric as meaningful even in a run without jobs.
-    const fn without_jobs(self) -> Self {
+    const fn meaningful_without_jobs(self) -> Self {
         Self { needs_jobs: false, ..self }
     }
 }
@@ -292,12 +295,13 @@ fn on_time_fraction(jobs: OnTimeCounts) -> Option<f64> {
     ratio(jobs.delivered as f64, jobs.offered)
 }
 
-fn busy_fraction(calls: CallCounts) -> Option<f64> {
+fn blocking_probability(calls: CallCounts) -> Option<f64> {
     ratio(calls.busy as f64, calls.made)
 }
 
 fn answered_fraction(calls: CallCounts) -> Option<f64> {
-    // A batch may see the end of a call that was dialled in the previous batch.
+    // The subtraction saturates because `unanswered` can exceed `made` when a run is measured in
+    // batches: a call dialled in one batch may end unanswered in the next.
     ratio(calls.made.saturating_sub(calls.unanswered) as f64, calls.made)
 }
 
@@ -306,7 +310,14 @@ fn time_statistic(times: TimeStats, value: fn(TimeStats) -> f64) -> Option<f64> 
 }
 
 fn count_takeovers(record: &Record, predicate: fn(&TakeoverCount) -> bool) -> Option<f64> {
-    count(record.takeovers.iter().filter(|kind| predicate(kind)).map(|kind| kind.count).sum())
+    count(
+        record
+            .takeovers
+            .iter()
+            .filter(|takeovers| predicate(takeovers))
+            .map(|takeovers| takeovers.count)
+            .sum(),
+    )
 }
 
 /// Applies a fairness `index` to the servers' `load`.

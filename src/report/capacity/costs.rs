@@ -38,8 +38,9 @@ pub(crate) fn columns(plan: &CapacityPlan) -> [String; 5] {
 
 /// Returns the table row for one capacity.
 pub(crate) fn row(costs: &CostAnalysis, cost: &CostEstimate) -> [String; 5] {
-    let CostEstimate { capacity, capacity_price, lost_faxes, loss_price } = *cost;
-    let highest = costs.by_capacity.iter().map(|cost| cost.capacity_price).fold(0.0, f64::max);
+    let CostEstimate { capacity, capacity_cost: capacity_price, lost_faxes, loss_cost: loss_price } =
+        *cost;
+    let highest = costs.by_capacity.iter().map(|cost| cost.capacity_cost).fold(0.0, f64::max);
     let money = |amount| format_money(amount, highest);
     [
         capacity.to_string(),

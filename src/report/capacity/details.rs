@@ -19,11 +19,11 @@ const MIN_REPORTED_COUNT: f64 = 0.5;
 
 /// Returns the notes on a situation, excluding its verdict, its waits and the baseline's headroom.
 pub(crate) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<String> {
-    let (clock, assessment) = (RunClock::for_plan(plan), &situation.present);
+    let (clock, assessment) = (RunClock::for_plan(plan), &situation.at_current_capacity);
     let mut notes = Vec::new();
     if situation.kind.outage().is_some() && !assessment.is_vacuous() {
         notes.extend(outage_notes(clock, &situation.kind, assessment));
-        let is_baseline_met = plan.situations[0].present.met == TargetVerdict::Yes;
+        let is_baseline_met = plan.situations[0].at_current_capacity.verdict == TargetVerdict::Yes;
         let headroom = situation
             .headroom
             .iter()
@@ -56,7 +56,7 @@ pub(crate) fn outage_notes(
     kind: &SituationKind,
     assessment: &Assessment,
 ) -> Vec<String> {
-    let Assessment { failed, busy_hours, counts, .. } = assessment;
+    let Assessment { failed_part: failed, busy_hours, counts, .. } = assessment;
     let mut sentences = Vec::new();
     if let (Some(part), Some(OutageTarget::EachServer | OutageTarget::EachTrunk)) =
         (failed, kind.outage().map(|it| &it.part))
@@ -71,7 +71,7 @@ pub(crate) fn outage_notes(
             format::join_with_and(&hours)
         ),
     });
-    let cut_off = counts.get(Counter::CutOff);
+    let cut_off = counts.get(Counter::CallerDropped);
     let cut_off = if cut_off < MIN_REPORTED_COUNT {
         String::new()
     } else {
@@ -86,7 +86,7 @@ pub(crate) fn outage_notes(
             " unread on the failed server",
         ),
         (Counter::Duplicates, "duplicate is delivered", "duplicates are delivered", ""),
-        (Counter::GaveUp, "caller gives up", "callers give up", &cut_off),
+        (Counter::CallerGaveUp, "caller gives up", "callers give up", &cut_off),
         (Counter::SendFailed, "fax is never sent", "faxes are never sent", ""),
         (Counter::Delayed, "fax is delayed", "faxes are delayed", ""),
     ];
@@ -117,7 +117,8 @@ pub(crate) fn unsent_fax_notes(Assessment { counts, .. }: &Assessment) -> Vec<St
         [(Counter::Expired, FailureReason::Expired), (Counter::TooLarge, FailureReason::TooLarge)];
     let ends = ends.into_iter().filter(|(counter, _)| counts.get(*counter) >= MIN_REPORTED_COUNT);
     let sentence = |(counter, end): (Counter, FailureReason)| {
-        let [faxes, total] = [counter, Counter::Sent].map(|it| format_approx(counts.get(it)));
+        let [faxes, total] =
+            [counter, Counter::OutboundOffered].map(|it| format_approx(counts.get(it)));
         let verb = if faxes == "1" { "is" } else { "are" };
         format!("About {faxes} of {total} faxes {verb} not sent: {}.", end.description())
     };
@@ -127,9 +128,10 @@ pub(crate) fn unsent_fax_notes(Assessment { counts, .. }: &Assessment) -> Vec<St
 /// Explains that no capacity can meet the target, if the mean call alone exceeds the allowed
 /// delivery time.
 fn long_call_note(plan: &CapacityPlan, situation: &SituationResult) -> Option<String> {
-    let call_time = situation.present.counts.mean_call_seconds();
-    let allowed =
-        metrics::span(&situation.present.targets[situation.limiting_target].target.metric)?;
+    let call_time = situation.at_current_capacity.counts.mean_call_seconds();
+    let allowed = metrics::span(
+        &situation.at_current_capacity.targets[situation.limiting_target].target.metric,
+    )?;
     (situation.needed.is_out_of_reach() && call_time >= allowed.as_secs_f64()).then(|| {
         let (call_time, allowed) = (format::span(call_time), spell_out_span(allowed));
         format!(
@@ -141,7 +143,7 @@ fn long_call_note(plan: &CapacityPlan, situation: &SituationResult) -> Option<St
 
 /// States the sampling error of a target whose result is inconclusive.
 fn sampling_error_note(result: &TargetResult, runs: u32) -> Option<String> {
-    let margin = result.margin.filter(|_| result.met == TargetVerdict::Undecided)?;
+    let margin = result.margin.filter(|_| result.verdict == TargetVerdict::Undecided)?;
     let labels = TargetLabels::new(&result.target);
     let margin = labels.format_difference(&result.target, margin);
     Some(format!(
@@ -209,9 +211,9 @@ pub(crate) fn describe_peak_hours(plan: &CapacityPlan) -> Option<String> {
 /// Names what faxes are waiting for in the given kind of wait.
 pub(crate) const fn wait_cause(kind: Counter) -> &'static str {
     match kind {
-        Counter::HeldByLines => "a free line or channel",
-        Counter::HeldByOutage => "an outage",
-        Counter::HeldByServer => "rendering or disk space",
+        Counter::WaitedForLine => "a free line or channel",
+        Counter::WaitedForOutage => "an outage",
+        Counter::WaitedForServer => "rendering or disk space",
         _ => "a busy number or a retry",
     }
 }
@@ -219,18 +221,18 @@ pub(crate) const fn wait_cause(kind: Counter) -> &'static str {
 /// Describes the most frequent wait of outgoing faxes. Returns `None` if there are no outgoing
 /// faxes.
 pub(crate) fn describe_main_wait(situation: &SituationResult) -> Option<String> {
-    let Assessment { counts, main_wait, failed, .. } = &situation.present;
-    (counts.get(Counter::Sent) > 0.0).then(|| match (main_wait, failed) {
+    let Assessment { counts, main_wait, failed_part: failed, .. } = &situation.at_current_capacity;
+    (counts.get(Counter::OutboundOffered) > 0.0).then(|| match (main_wait, failed) {
         (None, _) => "Outgoing faxes rarely have to wait".to_owned(),
-        (Some(Counter::HeldByOutage), Some(part)) => {
+        (Some(Counter::WaitedForOutage), Some(part)) => {
             format!("Outgoing faxes mostly wait because {} is down", component_name(part))
         }
-        (Some(Counter::HeldByOutage), None) => {
+        (Some(Counter::WaitedForOutage), None) => {
             "Outgoing faxes mostly wait because of an outage".to_owned()
         }
         (Some(kind), _) => {
             let percentage =
-                format::short_percentage(counts.get(*kind) / counts.get(Counter::Sent));
+                format::short_percentage(counts.get(*kind) / counts.get(Counter::OutboundOffered));
             format!(
                 "The most frequent wait is for {} ({percentage} of outgoing faxes)",
                 wait_cause(*kind)
@@ -244,7 +246,8 @@ pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
     let formula = plan.formula.as_ref()?;
     let [low, high] = plan.situations[0].needed.range()?;
     let (noun, required) = (plan.resource, formula.required);
-    let method = if formula.within.is_some() { "A simple calculation" } else { formula.name };
+    let method =
+        if formula.bulk_deadline.is_some() { "A simple calculation" } else { formula.name };
     let agrees = (low..=high).contains(&required);
     let comparison = match required.abs_diff(high) {
         _ if agrees => "agrees",
@@ -254,14 +257,14 @@ pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
     };
     let per_server = if plan.servers > 1 { " per server" } else { "" };
     let calls =
-        format!("{} calls of {}", format_approx(formula.calls), format::span(formula.seconds));
+        format!("{} calls of {}", format_approx(formula.calls), format::span(formula.call_seconds));
     let groups = match formula.groups {
         1 => String::new(),
         groups => format!(" in total, split between {groups} groups of lines"),
     };
     let noun = if required == 1 { noun.trim_end_matches('s') } else { noun };
     let hours = format_approx(formula.erlangs());
-    let text = match formula.within {
+    let text = match formula.bulk_deadline {
         Some(within) => format!(
             "{calls} take {hours} {} in total. Finishing within {} requires {required} {noun}{per_server}.",
             if hours == "1" { "hour" } else { "hours" },

@@ -204,8 +204,9 @@ pub(crate) fn describe_condition(clock: RunClock, kind: &SituationKind) -> Strin
 
 /// Returns whether a situation has the same targets as the baseline.
 pub(crate) fn has_baseline_targets(plan: &CapacityPlan, situation: &SituationResult) -> bool {
-    let baseline = plan.situations[0].present.targets.iter().map(|result| &result.target);
-    baseline.eq(situation.present.targets.iter().map(|result| &result.target))
+    let baseline =
+        plan.situations[0].at_current_capacity.targets.iter().map(|result| &result.target);
+    baseline.eq(situation.at_current_capacity.targets.iter().map(|result| &result.target))
 }
 
 /// Phrases the prices and targets as the questions that the report answers.
@@ -218,8 +219,11 @@ pub(crate) fn format_question(plan: &CapacityPlan) -> String {
         let (singular, time) = (noun.trim_end_matches('s'), spell_out_span(prices.period));
         format!("A {singular} costs {line} for {time} and a lost fax costs {fax}. How many {noun} cost least?")
     });
-    let questions =
-        baseline.present.targets.iter().map(|result| TargetLabels::new(&result.target).question);
+    let questions = baseline
+        .at_current_capacity
+        .targets
+        .iter()
+        .map(|result| TargetLabels::new(&result.target).question);
     costs.into_iter().chain(questions).collect::<Vec<_>>().join(" ")
 }
 

@@ -211,7 +211,7 @@ pub(crate) fn spell_out_span(span: Span) -> String {
 impl TargetResult {
     /// Returns the verdict as shown next to the measured value.
     pub(crate) const fn verdict_label(&self) -> &'static str {
-        match self.met {
+        match self.verdict {
             _ if !self.applies => "no traffic",
             TargetVerdict::Yes => "target met",
             TargetVerdict::No => "target missed",

@@ -45,7 +45,7 @@ pub(crate) fn render_text(plan: &CapacityPlan) -> String {
 
 /// Renders one row per situation: the capacity needed and the result of each target.
 fn situation_table(plan: &CapacityPlan) -> String {
-    let targets = plan.situations[0].present.targets.iter();
+    let targets = plan.situations[0].at_current_capacity.targets.iter();
     let headings: Vec<_> =
         targets.map(|result| TargetLabels::new(&result.target).requirement()).collect();
     let rows = plan.situations.iter().map(|situation| {
@@ -59,7 +59,8 @@ fn situation_table(plan: &CapacityPlan) -> String {
                 .map_or_else(|| "-".to_owned(), |it| labels.format_value(&result.target, it.value));
             format!("{prefix}{value} ({})", result.verdict_label())
         };
-        let mut values: Vec<_> = situation.present.targets.iter().map(format_cell).collect();
+        let mut values: Vec<_> =
+            situation.at_current_capacity.targets.iter().map(format_cell).collect();
         if !same_targets {
             values = vec![values.join("; ")];
             values.resize(headings.len(), String::new());
@@ -75,14 +76,17 @@ fn situation_table(plan: &CapacityPlan) -> String {
 fn situation_notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<String> {
     let mut notes = details::notes(plan, situation);
     let is_baseline = situation.kind == SituationKind::Baseline;
-    if is_baseline || situation.present.main_wait != plan.situations[0].present.main_wait {
+    if is_baseline
+        || situation.at_current_capacity.main_wait
+            != plan.situations[0].at_current_capacity.main_wait
+    {
         notes.extend(details::describe_main_wait(situation).map(|it| it + "."));
     }
     if !is_baseline {
         return notes;
     }
     notes.extend(details::describe_peak_hours(plan).map(|peak_hours| {
-        let [mean, max] = situation.present.peak_use().map(format_approx);
+        let [mean, max] = situation.at_current_capacity.peak_use().map(format_approx);
         let scope = if plan.servers > 1 { ", across all servers" } else { "" };
         let noun = if mean == "1" { plan.resource.trim_end_matches('s') } else { plan.resource };
         format!("{peak_hours}: {mean} {noun} in use on average, {max} at most{scope}.")

@@ -17,7 +17,7 @@ use crate::report::headline::component_name;
 /// for all that meet their targets.
 pub(crate) fn headline(plan: &CapacityPlan) -> Vec<String> {
     let with_verdict = |met: TargetVerdict| {
-        plan.situations.iter().filter(move |situation| situation.present.met == met)
+        plan.situations.iter().filter(move |situation| situation.at_current_capacity.verdict == met)
     };
     let mut sentences: Vec<_> =
         plan.costs.iter().map(|it| costs::describe_cheapest(plan, it)).collect();
@@ -31,7 +31,7 @@ pub(crate) fn headline(plan: &CapacityPlan) -> Vec<String> {
     let statement =
         describe_sufficient(plan, met.iter().any(|situation| has_none_to_spare(plan, situation)));
     // An outage outside the busy hour can meet the targets even if the baseline misses them.
-    let is_partial = plan.situations[0].present.met != TargetVerdict::Yes
+    let is_partial = plan.situations[0].at_current_capacity.verdict != TargetVerdict::Yes
         && met.iter().any(|it| it.kind.outage().is_some());
     let statement = if is_partial {
         format!("{statement}, but only the outage period is evaluated")
@@ -61,13 +61,17 @@ pub(crate) fn what_if_verdict(plan: &CapacityPlan, is_complete: bool) -> String 
     let capacity = format_capacity(plan, plan.current);
     let seems = if plan.current == 1 { "seems" } else { "seem" };
     let load = format_volume(plan, situation);
-    let statement = match situation.present.met {
+    let statement = match situation.at_current_capacity.verdict {
         TargetVerdict::Yes => {
             format!("{} for {load}", describe_sufficient(plan, has_none_to_spare(plan, situation)))
         }
-        _ if is_complete || situation.present.is_vacuous() => describe_shortfall(plan, situation),
+        _ if is_complete || situation.at_current_capacity.is_vacuous() => {
+            describe_shortfall(plan, situation)
+        }
         TargetVerdict::No => format!("the target is missed with {capacity}"),
-        TargetVerdict::Undecided if situation.present.targets.iter().any(is_beyond_limit) => {
+        TargetVerdict::Undecided
+            if situation.at_current_capacity.targets.iter().any(is_beyond_limit) =>
+        {
             format!("the target seems to be missed with {capacity}")
         }
         TargetVerdict::Undecided => format!("{capacity} {seems} enough for {load}"),
@@ -80,9 +84,11 @@ fn qualify_statement(plan: &CapacityPlan, situation: &SituationResult, statement
     let clock = RunClock::for_plan(plan);
     let change = (situation.kind != SituationKind::Baseline)
         .then(|| describe_condition(clock, &situation.kind));
-    let scheduled = deciding_target(&situation.present).and_then(|result| result.window);
+    let scheduled =
+        deciding_target(&situation.at_current_capacity).and_then(|result| result.window);
     let scheduled = scheduled.filter(|_| {
-        situation.kind.outage().is_none() && situation.present.met != TargetVerdict::Yes
+        situation.kind.outage().is_none()
+            && situation.at_current_capacity.verdict != TargetVerdict::Yes
     });
     let scheduled = scheduled
         .map(|it| format!("during the scenario\u{2019}s outage, {}", clock.format_window(it)));
@@ -92,7 +98,7 @@ fn qualify_statement(plan: &CapacityPlan, situation: &SituationResult, statement
 
 /// Returns the first applicable target whose verdict equals the overall verdict.
 fn deciding_target(assessment: &Assessment) -> Option<&TargetResult> {
-    assessment.targets.iter().find(|result| result.applies && result.met == assessment.met)
+    assessment.targets.iter().find(|result| result.applies && result.verdict == assessment.verdict)
 }
 
 fn has_none_to_spare(plan: &CapacityPlan, situation: &SituationResult) -> bool {
@@ -106,7 +112,7 @@ fn describe_sufficient(plan: &CapacityPlan, is_minimum: bool) -> String {
 
 /// Describes a situation whose targets are missed or inconclusive.
 fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> String {
-    let SituationResult { present: assessment, needed, remedy, .. } = situation;
+    let SituationResult { at_current_capacity: assessment, needed, remedy, .. } = situation;
     let capacity = plan.current;
     let subject = format!("{} {}", format_capacity(plan, capacity), is_or_are(capacity));
     if assessment.is_vacuous() {
@@ -121,7 +127,7 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
             describe_remedy(plan, remedy)
         );
     }
-    match (assessment.met, needed.range()) {
+    match (assessment.verdict, needed.range()) {
         (TargetVerdict::No, Some(range)) => {
             format!("{subject} too few: {} are needed", format_range(range))
         }
@@ -198,7 +204,7 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
 /// Describes the bottleneck, and the capacity needed once it is removed.
 fn describe_remedy(
     plan: &CapacityPlan,
-    Remedy { bottleneck, capacities, next }: &Remedy,
+    Remedy { bottleneck, capacities, next_bottleneck: next }: &Remedy,
 ) -> String {
     let description = describe_bottleneck(bottleneck);
     let Some((capacity, Some(range))) =
@@ -238,7 +244,7 @@ pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) 
     let Some(range @ [low, high]) = situation.needed.range() else {
         return [describe_unknown_need(plan, situation), String::new()];
     };
-    let spare = match situation.present.met {
+    let spare = match situation.at_current_capacity.verdict {
         TargetVerdict::Undecided => "inconclusive".to_owned(),
         TargetVerdict::Yes if low == capacity => "none to spare".to_owned(),
         TargetVerdict::Yes => {
@@ -252,8 +258,8 @@ pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) 
 /// Explains why no sufficient capacity was found.
 fn describe_unknown_need(plan: &CapacityPlan, situation: &SituationResult) -> String {
     let RequiredCapacity { max_tried, .. } = situation.needed;
-    match situation.present.met {
-        _ if situation.present.is_vacuous() => "no traffic".to_owned(),
+    match situation.at_current_capacity.verdict {
+        _ if situation.at_current_capacity.is_vacuous() => "no traffic".to_owned(),
         _ if situation.remedy.is_some() => "needs another change first".to_owned(),
         _ if situation.needed.is_out_of_reach() => {
             format!("{max_tried} {} not enough", is_or_are(max_tried))
@@ -266,7 +272,11 @@ fn describe_unknown_need(plan: &CapacityPlan, situation: &SituationResult) -> St
 /// Returns warnings, for all situations, about harm that no target counts.
 pub(crate) fn warnings(plan: &CapacityPlan) -> Vec<String> {
     let warnings_for = |situation: &SituationResult| {
-        blind_spot_warnings(RunClock::for_plan(plan), &situation.kind, &situation.present)
+        blind_spot_warnings(
+            RunClock::for_plan(plan),
+            &situation.kind,
+            &situation.at_current_capacity,
+        )
     };
     plan.situations.iter().flat_map(warnings_for).collect()
 }
@@ -277,35 +287,36 @@ pub(crate) fn blind_spot_warnings(
     kind: &SituationKind,
     assessment: &Assessment,
 ) -> Vec<String> {
-    let sentence = |BlindSpot { metric, fraction: share, window, failed }: &BlindSpot| {
-        let context = match (kind, failed, window) {
-            (SituationKind::Outage(_), Some(part), Some(window)) => {
-                format!("with {} down {}", component_name(part), clock.format_window(*window))
-            }
-            (_, _, Some(window)) => {
-                format!(
-                    "{}, during the scenario\u{2019}s outage {}",
-                    describe_condition(clock, kind),
-                    clock.format_window(*window)
-                )
-            }
-            (_, _, None) => describe_condition(clock, kind),
-        };
-        let (uncounted, harm) = match metrics::span(metric) {
-            Some(span) => (
-                "faxes delayed by an outage",
-                format!(
-                    "of outgoing faxes are not delivered within {}",
-                    super::spell_out_span(span)
+    let sentence =
+        |BlindSpot { metric, fraction: share, window, failed_part: failed }: &BlindSpot| {
+            let context = match (kind, failed, window) {
+                (SituationKind::Outage(_), Some(part), Some(window)) => {
+                    format!("with {} down {}", component_name(part), clock.format_window(*window))
+                }
+                (_, _, Some(window)) => {
+                    format!(
+                        "{}, during the scenario\u{2019}s outage {}",
+                        describe_condition(clock, kind),
+                        clock.format_window(*window)
+                    )
+                }
+                (_, _, None) => describe_condition(clock, kind),
+            };
+            let (uncounted, harm) = match metrics::span(metric) {
+                Some(span) => (
+                    "faxes delayed by an outage",
+                    format!(
+                        "of outgoing faxes are not delivered within {}",
+                        super::spell_out_span(span)
+                    ),
                 ),
-            ),
-            None => ("unanswered calls", "of incoming calls are not answered".to_owned()),
+                None => ("unanswered calls", "of incoming calls are not answered".to_owned()),
+            };
+            let share = format::short_percentage(*share);
+            format!(
+                "Warning: your targets do not count {uncounted}. {}, {share} {harm} (`{metric}`).",
+                capitalise(&context)
+            )
         };
-        let share = format::short_percentage(*share);
-        format!(
-            "Warning: your targets do not count {uncounted}. {}, {share} {harm} (`{metric}`).",
-            capitalise(&context)
-        )
-    };
     assessment.blind_spots.iter().map(sentence).collect()
 }

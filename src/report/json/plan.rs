@@ -17,12 +17,14 @@ pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
     let situation = |situation: &SituationResult| {
         let mut object = situation_json(
             &situation.kind,
-            &situation.present,
+            &situation.at_current_capacity,
             situation.remedy.as_ref().map(|it| &it.bottleneck),
         );
         object["needed"] = needed_json(&situation.needed);
         object["headroom"] = situation.headroom.iter().map(headroom_json).collect();
-        if let Some(Remedy { capacities: Some((capacity, sized)), next, .. }) = &situation.remedy {
+        if let Some(Remedy { capacities: Some((capacity, sized)), next_bottleneck: next, .. }) =
+            &situation.remedy
+        {
             object["remedy"]["capacity"] = json!(capacity);
             object["remedy"]["needed"] = needed_json(sized);
             object["remedy"]["next"] = next.as_ref().map_or(Json::Null, remedy_json);
@@ -91,11 +93,11 @@ fn situation_json(
         ("lost", Counter::Lost),
         ("unread", Counter::Unread),
         ("duplicates", Counter::Duplicates),
-        ("callers_gave_up", Counter::GaveUp),
-        ("callers_cut_off", Counter::CutOff),
+        ("callers_gave_up", Counter::CallerGaveUp),
+        ("callers_cut_off", Counter::CallerDropped),
         ("never_sent", Counter::SendFailed),
         ("delayed", Counter::Delayed),
-        ("outgoing", Counter::Sent),
+        ("outgoing", Counter::OutboundOffered),
     ];
     let counts = counts.map(|(name, count)| (name, round_portably(assessment.counts.get(count))));
     json!({
@@ -105,12 +107,12 @@ fn situation_json(
             SituationKind::Outage(_) => "outage",
             SituationKind::Overrides(_) => "change",
         },
-        "verdict": verdict_name(assessment.met),
+        "verdict": verdict_name(assessment.verdict),
         "load_factor": if let SituationKind::HigherLoad(factor) = kind { Some(round_portably(*factor)) } else { None },
         "set": if let SituationKind::Overrides(overrides) = kind { Some(overrides) } else { None },
         "window_s": kind.outage().map(|outage| window_json(outage.window)),
         "busy_hours_s": assessment.busy_hours.iter().copied().map(window_json).collect::<Json>(),
-        "failed_part": assessment.failed.as_ref().map(Component::path),
+        "failed_part": assessment.failed_part.as_ref().map(Component::path),
         "runs": assessment.runs,
         "targets": assessment.targets.iter().map(target_json).collect::<Json>(),
         "blind_spots": assessment.blind_spots.iter().map(blind_spot_json).collect::<Json>(),
@@ -126,10 +128,10 @@ fn window_json(Window { from, until }: Window) -> Json {
 fn target_json(result: &TargetResult) -> Json {
     json!({
         "target": format!("{} {}", result.target.metric, result.target.text),
-        "verdict": result.applies.then_some(verdict_name(result.met)),
+        "verdict": result.applies.then_some(verdict_name(result.verdict)),
         "metric": result.metric,
         "window_s": result.window.map(window_json),
-        "failed_part": result.failed.as_ref().map(Component::path),
+        "failed_part": result.failed_part.as_ref().map(Component::path),
         "mean": result.mean.map(|it| round_portably(it.value)),
         "interval": interval_json(result.mean.and_then(|it| it.interval)),
         "margin": result.margin.map(round_portably),
@@ -141,7 +143,7 @@ fn blind_spot_json(spot: &BlindSpot) -> Json {
         "metric": spot.metric,
         "mean": round_portably(1.0 - spot.fraction),
         "window_s": spot.window.map(window_json),
-        "failed_part": spot.failed.as_ref().map(Component::path),
+        "failed_part": spot.failed_part.as_ref().map(Component::path),
     })
 }
 
@@ -181,7 +183,7 @@ fn headroom_json(headroom: &Headroom) -> Json {
 fn costs_json(costs: &CostAnalysis) -> Json {
     let tried = costs.by_capacity.iter().map(|cost| {
         let [capacity_cost, lost_faxes, lost_cost] =
-            [cost.capacity_price, cost.lost_faxes, cost.loss_price].map(round_portably);
+            [cost.capacity_cost, cost.lost_faxes, cost.loss_cost].map(round_portably);
         json!({ "capacity": cost.capacity, "capacity_cost": capacity_cost, "lost_faxes": lost_faxes, "lost_cost": lost_cost })
     });
     json!({ "cheapest": costs.cheapest, "inconclusive": costs.undecided, "tried": tried.collect::<Json>() })

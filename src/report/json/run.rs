@@ -46,8 +46,8 @@ fn harm_json(harm: &Harm) -> Json {
         "direction": harm.direction.name(),
         "count": harm.count,
         "reason": harm.reason.name(),
-        "failed_part": harm.failed.as_ref().map(Component::path),
-        "full_part": harm.full.as_ref().map(Component::path),
+        "failed_part": harm.failed_component.as_ref().map(Component::path),
+        "full_part": harm.saturated_component.as_ref().map(Component::path),
     })
 }
 
@@ -66,7 +66,7 @@ fn outage_json(outage: &OutageFinding) -> Json {
         "downtime_s": outage.downtime.seconds,
         "delayed": delayed.collect::<Map<_, _>>(),
         "total_delay_s": round_portably(outage.delay),
-        "lacked_second_copy": outage.lacked_copy,
+        "lacked_second_copy": outage.lacked_second_copy,
     })
 }
 

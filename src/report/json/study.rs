@@ -20,7 +20,8 @@ pub(crate) fn render_with_conclusion(
     findings: &[Finding],
 ) -> String {
     let table = FindingsTable { plan, findings };
-    let Conclusion { worst, near_worst, variation, comparison } = Conclusion::new(table);
+    let Conclusion { worst_findings: worst, near_worst, worst_variation: variation, comparison } =
+        Conclusion::new(table);
     let finding = |&at @ [variation, policy, metric]: &FindingIndex| {
         json!({
             "variation": plan.variations[variation].name,

@@ -74,7 +74,7 @@ pub(crate) fn html(
                     "Produced from " a download=(source.name) href=(data_url(source.text)) { (source.name) }
                     @if let Some(blake3) = &command.blake3 { " (" (blake3.get(..8).unwrap_or_default()) ")" }
                     " with faxsim " (command.version) ". Each result in the first table is the mean of at least "
-                    (answer.situations.iter().map(|estimates| estimates.present.runs).min().unwrap_or(0)) " simulated runs; verdicts have "
+                    (answer.situations.iter().map(|estimates| estimates.at_current_capacity.runs).min().unwrap_or(0)) " simulated runs; verdicts have "
                     (DEFAULT_CONFIDENCE * 100.0) " % confidence."
                 }
             }
@@ -103,11 +103,13 @@ pub(super) fn data_url(text: &str) -> String {
 /// target.
 fn situations_table(answer: &CapacityPlan) -> Markup {
     let noun = answer.resource;
-    let conclusive =
-        answer.situations.iter().filter(|it| it.present.met != TargetVerdict::Undecided);
+    let conclusive = answer
+        .situations
+        .iter()
+        .filter(|it| it.at_current_capacity.verdict != TargetVerdict::Undecided);
     let max_needed = conclusive.filter_map(|it| it.needed.min_sufficient).max().unwrap_or(0);
     let scale = max_needed.max(answer.current);
-    let targets = &answer.situations[0].present.targets;
+    let targets = &answer.situations[0].at_current_capacity.targets;
     html! {
         table.main {
             thead { tr {
@@ -131,9 +133,9 @@ fn situations_table(answer: &CapacityPlan) -> Markup {
                         @if !spare.is_empty() { ", " b { (spare) } }
                     }
                     @if has_baseline_targets(answer, result) {
-                        @for outcome in &result.present.targets { td { (target_result(outcome)) } }
+                        @for outcome in &result.at_current_capacity.targets { td { (target_result(outcome)) } }
                     } @else {
-                        td colspan=(targets.len()) { @for outcome in &result.present.targets {
+                        td colspan=(targets.len()) { @for outcome in &result.at_current_capacity.targets {
                             @let target = TargetLabels::new(&outcome.target);
                             (target_result(outcome)) small { (lowercase_first(&target.heading)) ": target " (target.threshold) }
                         } }
@@ -169,7 +171,7 @@ pub(super) fn target_result(outcome: &TargetResult) -> Markup {
         .mean
         .map_or_else(|| "-".to_owned(), |it| target.format_value(&outcome.target, it.value));
     let verdict = outcome.verdict_label();
-    let (class, path) = match outcome.met {
+    let (class, path) = match outcome.verdict {
         TargetVerdict::Yes => ("sign", "M1 6.5 4.5 10 11 2"),
         TargetVerdict::No => ("sign no", "M2 2 10 10M10 2 2 10"),
         TargetVerdict::Undecided => ("sign unclear", "M1 7q2.5-4 5-1t5-1"),
@@ -186,8 +188,11 @@ fn capacity_boxes(have: u32, result: &SituationResult, scale: u32) -> Markup {
     const MAX_BOXES: u32 = 60;
     let Some(needed) = result.needed.min_sufficient else { return html! {} };
     // If the result is inconclusive, the current capacity may be enough, so show none as missing.
-    let needed =
-        if result.present.met == TargetVerdict::Undecided { needed.min(have) } else { needed };
+    let needed = if result.at_current_capacity.verdict == TargetVerdict::Undecided {
+        needed.min(have)
+    } else {
+        needed
+    };
     let segments = [
         ("need", 0..needed.min(have)),
         ("spare", needed.min(have)..have),
@@ -242,7 +247,7 @@ const MAX_CURVES: usize = 4;
 /// Renders the metric of the limiting target against the number of lines or channels.
 pub(super) fn target_chart(answer: &CapacityPlan) -> Markup {
     let baseline = &answer.situations[0];
-    let outcome = &baseline.present.targets[baseline.limiting_target];
+    let outcome = &baseline.at_current_capacity.targets[baseline.limiting_target];
     let target = TargetLabels::new(&outcome.target);
     let noun = answer.resource;
     let is_fraction = outcome.target.unit == "1" && outcome.target.limit <= 1.0;
@@ -250,7 +255,7 @@ pub(super) fn target_chart(answer: &CapacityPlan) -> Markup {
     let comparable = answer
         .situations
         .iter()
-        .filter(|it| it.present.targets[it.limiting_target].target == outcome.target);
+        .filter(|it| it.at_current_capacity.targets[it.limiting_target].target == outcome.target);
     // Skip situations in which no capacity reaches the limit: their curves would lie outside the
     // chart.
     let comparable = comparable.filter(|it| {
@@ -363,7 +368,7 @@ fn polyline(points: impl Iterator<Item = (f64, f64)>) -> String {
 /// they are in use over fewer than three hours.
 pub(super) fn hourly_usage_chart(answer: &CapacityPlan) -> Option<Markup> {
     const SECS_PER_HOUR: f64 = 3_600.0;
-    let baseline = &answer.situations[0].present;
+    let baseline = &answer.situations[0].at_current_capacity;
     let is_used = |hour: &[f64; 2]| hour[1] >= 0.05;
     let first = baseline.in_use.iter().position(is_used)?;
     let last = baseline.in_use.iter().rposition(is_used)? + 1;
@@ -446,12 +451,18 @@ pub(super) fn waits_table(answer: &CapacityPlan) -> Option<Markup> {
     let heading =
         if answer.situations.len() > 1 { "What outgoing faxes wait for" } else { &heading };
     let fraction = |result: &SituationResult, kind| {
-        result.present.counts.get(kind) / result.present.counts.get(Counter::Sent)
+        result.at_current_capacity.counts.get(kind)
+            / result.at_current_capacity.counts.get(Counter::OutboundOffered)
     };
-    let with_outgoing =
-        || answer.situations.iter().filter(|result| result.present.counts.get(Counter::Sent) > 0.0);
+    let with_outgoing = || {
+        answer
+            .situations
+            .iter()
+            .filter(|result| result.at_current_capacity.counts.get(Counter::OutboundOffered) > 0.0)
+    };
     let is_shown = |kind: &Counter| {
-        *kind == Counter::HeldByLines || with_outgoing().any(|result| fraction(result, *kind) > 0.0)
+        *kind == Counter::WaitedForLine
+            || with_outgoing().any(|result| fraction(result, *kind) > 0.0)
     };
     let kinds: Vec<_> = Counter::WAITS.into_iter().filter(is_shown).collect();
     Some(html! {

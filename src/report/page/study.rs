@@ -282,7 +282,7 @@ pub(crate) fn html_with_runs(
     let legend = means::legend(analysis);
     let variation_note = match plan.variations.len() {
         1 => String::new(),
-        _ => format!(" with {}", plan.variations[analysis.conclusion.variation].name),
+        _ => format!(" with {}", plan.variations[analysis.conclusion.worst_variation].name),
     };
     let context = html! {
         b { (title) }
@@ -352,10 +352,10 @@ fn comparison_table(analysis: &StudySummary<'_>, metrics: &[usize]) -> Markup {
     };
     let cell = |policy_index: usize, metric: usize| {
         html! { td {
-            (mean_cell(analysis, [analysis.conclusion.variation, policy_index, metric]))
+            (mean_cell(analysis, [analysis.conclusion.worst_variation, policy_index, metric]))
             @if policy_index != plan.baseline { div {
                 @if per_variation { @for it in 0..plan.variations.len() { (symbol(it, policy_index, metric)) } }
-                @else { (symbol(analysis.conclusion.variation, policy_index, metric)) }
+                @else { (symbol(analysis.conclusion.worst_variation, policy_index, metric)) }
             } }
         } }
     };
@@ -363,7 +363,7 @@ fn comparison_table(analysis: &StudySummary<'_>, metrics: &[usize]) -> Markup {
     html! {
         div.wide { table.full.told[plan.rules.len() <= 4] style=(format!("--n:{}", plan.rules.len())) {
             thead { tr {
-                th { @if plan.variations.len() > 1 { "Worst variation: " (plan.variations[analysis.conclusion.variation].name) } }
+                th { @if plan.variations.len() > 1 { "Worst variation: " (plan.variations[analysis.conclusion.worst_variation].name) } }
                 @for (policy_index, name) in plan.rules.iter().enumerate() { th { b { (means::policy_marker(analysis, policy_index)) (policy_name(name)) } } }
             } }
             tbody { @for &metric in metrics { tr {
@@ -407,7 +407,7 @@ fn mean_cell(analysis: &StudySummary<'_>, at: FindingIndex) -> Markup {
 fn single_policy_table(analysis: &StudySummary<'_>, metrics: &[usize]) -> Markup {
     let plan = analysis.plan;
     let mut variations: Vec<_> = (0..plan.variations.len()).collect();
-    if let Some(&[.., metric]) = analysis.conclusion.worst.first() {
+    if let Some(&[.., metric]) = analysis.conclusion.worst_findings.first() {
         let badness = |it: &usize| {
             analysis.table.badness(analysis.finding(*it, 0, metric)).unwrap_or(f64::NEG_INFINITY)
         };

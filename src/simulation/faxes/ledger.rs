@@ -152,10 +152,10 @@ pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> Laten
     LatencyBreakdown {
         spent,
         end: failure_reason,
-        until_arrival: spent_until_destination,
+        spent_until_destination,
         due: job.due,
         failed_part,
-        full_part: saturated_part,
+        saturated_part,
         outage,
     }
 }
@@ -205,10 +205,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.emit_for_job(id, TraceEvent::Doubled(id));
         let job = self.faxes.get(id);
         let (direction, failed_part) = (job.direction, self.suspected_part(job));
-        self.annotate(
-            id,
-            AnnotationKind::Duplicate { direction, is_result: is_result_only, failed_part },
-        );
+        self.annotate(id, AnnotationKind::Duplicate { direction, is_result_only, failed_part });
     }
 
     /// Sends an annotation of `kind` to the observer if job `id` arrived after the warm-up.

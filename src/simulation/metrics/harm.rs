@@ -57,7 +57,7 @@ pub(crate) fn classify_harm(
         Some(Outcome::Lost) => Some((HarmKind::Lost, reason)),
         Some(Outcome::Refused | Outcome::Abandoned) => Some((HarmKind::Failed, reason)),
         Some(Outcome::Delivered) | None => {
-            let spent = breakdown.until_arrival.as_ref().unwrap_or(&breakdown.spent);
+            let spent = breakdown.spent_until_destination.as_ref().unwrap_or(&breakdown.spent);
             let is_late = job.arrived + spent.total() > breakdown.due + late_after;
             let allowed = breakdown.due.since(job.arrived) + late_after;
             let cause = || spent.lateness_causes(allowed).main_delay().unwrap_or(Cause::Later);
@@ -70,12 +70,12 @@ impl HarmCounts {
     /// Counts a fax that is settled, or still in flight at the end of the run.
     pub(super) fn add(&mut self, job: &Settlement, breakdown: &LatencyBreakdown, late_after: Span) {
         let direction = job.direction as usize;
-        if let Some(spent) = &breakdown.until_arrival {
+        if let Some(spent) = &breakdown.spent_until_destination {
             self.delivery_times[direction].add_time(spent);
             self.unread += u64::from(job.outcome.is_none());
         }
         if let Some((kind, reason)) = classify_harm(job, breakdown, late_after) {
-            let key = (kind, direction, reason, breakdown.failed_part, breakdown.full_part);
+            let key = (kind, direction, reason, breakdown.failed_part, breakdown.saturated_part);
             *self.harms.entry(key).or_default() += 1;
         }
         let delay = breakdown.spent.on(Cause::Down);
@@ -85,7 +85,7 @@ impl HarmCounts {
             let delays = self.delays.entry(outage.part).or_default();
             delays.faxes[direction] += 1;
             delays.delay_secs += delay.as_secs_f64();
-            delays.lacked_copy += u64::from(outage.lacked_copy);
+            delays.lacked_copy += u64::from(outage.lacked_second_copy);
         }
     }
 
@@ -126,7 +126,13 @@ impl HarmCounts {
         let outage = |&(part, downtime): &(Part, Downtime)| {
             let OutageDelays { faxes: delayed, delay_secs: delay, lacked_copy } =
                 self.delays.get(&part).copied().unwrap_or_default();
-            OutageFinding { component: component(part), downtime, delayed, delay, lacked_copy }
+            OutageFinding {
+                component: component(part),
+                downtime,
+                delayed,
+                delay,
+                lacked_second_copy: lacked_copy,
+            }
         };
         let mut outages: Vec<_> = downtimes.iter().map(outage).collect();
         outages.stable_sort_by(|a, b| b.delay.total_cmp(&a.delay));
@@ -149,18 +155,19 @@ impl HarmCounts {
         for (&(kind, direction, reason, failed, full), &count) in &self.harms {
             let (direction, failed) = (Direction::ALL[direction], failed.map(component));
             let is_same = |it: &&mut Harm| {
-                (it.kind, it.direction, it.reason, &it.failed) == (kind, direction, reason, &failed)
+                (it.kind, it.direction, it.reason, &it.failed_component)
+                    == (kind, direction, reason, &failed)
             };
             if let Some(last) = harms.last_mut().filter(is_same) {
-                (last.count, last.full) = (last.count + count, None);
+                (last.count, last.saturated_component) = (last.count + count, None);
             } else {
                 harms.push(Harm {
                     kind,
                     direction,
                     count,
                     reason,
-                    failed,
-                    full: full.map(component),
+                    failed_component: failed,
+                    saturated_component: full.map(component),
                 });
             }
         }

@@ -252,7 +252,7 @@ impl Observer for MetricsCollector {
             AnnotationKind::OneCopy => self.accepted_with_one_copy += 1,
             AnnotationKind::Referred => self.referred += 1,
             AnnotationKind::Unanswered(ref call) => self.blocking.record_unanswered(call),
-            AnnotationKind::Duplicate { direction, is_result, failed_part } => {
+            AnnotationKind::Duplicate { direction, is_result_only: is_result, failed_part } => {
                 self.harm.add_duplicate(direction, is_result, failed_part);
             }
         }

@@ -176,7 +176,7 @@ impl Observer for TimelineRecorder {
         }
         // Index 0 is for outgoing faxes, and index 1 for incoming ones.
         let delivery_times = &mut self.timeline.latencies[usize::from(!is_outgoing)];
-        match breakdown.until_arrival.filter(|_| delivered_at.is_some()) {
+        match breakdown.spent_until_destination.filter(|_| delivered_at.is_some()) {
             Some(spent) => {
                 let seconds = |index: usize| spent.on(Cause::ALL[index]).as_secs_f64();
                 delivery_times.add(spent.total().as_secs_f64(), std::array::from_fn(seconds));

@@ -175,7 +175,11 @@ fn capacity_boxes(view: &WhatIfView<'_>) -> Markup {
     let slider_max = view.controls.first().and_then(|control| control.values.last()?.parse().ok());
     let box_count: u32 = slider_max.unwrap_or(have);
     let needed = match result.needed.min_sufficient {
-        Some(least) if is_complete && result.present.met != TargetVerdict::Undecided => least,
+        Some(least)
+            if is_complete && result.at_current_capacity.verdict != TargetVerdict::Undecided =>
+        {
+            least
+        }
         _ => have,
     };
     // Scale the gap with the number of boxes, so that its rendered width stays constant.
@@ -200,7 +204,7 @@ fn capacity_boxes(view: &WhatIfView<'_>) -> Markup {
 
 /// Renders the measured value and verdict for each target.
 fn target_results(view: &WhatIfView<'_>) -> Markup {
-    let result = &view.answer.situations[0].present;
+    let result = &view.answer.situations[0].at_current_capacity;
     html! { @for outcome in result.targets.iter().filter(|outcome| outcome.applies) {
         @let target = TargetLabels::new(&outcome.target);
         p {
