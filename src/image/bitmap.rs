@@ -82,17 +82,17 @@ impl Bitmap {
     }
 }
 
-/// Returns the positions at which the colour of `row` changes. A row starts white, so the changes
-/// alternate between black and white.
+/// Returns the positions at which the colour of `row` changes. The colour before the first pixel
+/// counts as white, so the first change is to black, the second to white, and so on.
 pub(super) fn colour_changes(row: &[u8], width: u32) -> Vec<u32> {
     let (mut changes, mut is_black) = (Vec::new(), false);
-    for (octet, &pixels) in (0..).zip(row) {
+    for (octet_index, &pixels) in (0..).zip(row) {
         let mut differing = if is_black { !pixels } else { pixels };
         while differing != 0 {
-            let at = differing.leading_zeros();
-            changes.push(octet * 8 + at);
+            let bit_index = differing.leading_zeros();
+            changes.push(octet_index * 8 + bit_index);
             is_black = !is_black;
-            differing = !differing & (0xFF >> at);
+            differing = !differing & (0xFF >> bit_index);
         }
     }
     // The padding after the last pixel is white, which is not a real change.

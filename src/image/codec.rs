@@ -12,11 +12,11 @@ pub(super) enum EncodingScheme {
     /// Every line is encoded one-dimensionally and preceded by an end-of-line (EOL) code (T.4
     /// §4.1).
     Mh,
-    /// Like MH, but without EOL codes: each line starts on an octet boundary (TIFF 6.0, section
+    /// Like MH, but without EOL codes, and each line starts on an octet boundary (TIFF 6.0, section
     /// 10).
     CcittRle,
-    /// Every K-th line is encoded one-dimensionally, and the others relative to the line above.
-    /// Holds K (T.4 §4.2).
+    /// Every K-th line is encoded one-dimensionally, and the others relative to the line above. The
+    /// field is K (T.4 §4.2).
     Mr(u32),
     /// Every line is encoded relative to the line above (T.6).
     Mmr,
@@ -138,9 +138,9 @@ impl BitWriter {
             let count = remaining.min(self.free_bits);
             remaining -= count;
             self.free_bits -= count;
-            let part = (bits >> remaining) & ((1 << count) - 1);
+            let chunk = (bits >> remaining) & ((1 << count) - 1);
             *self.octets.last_mut().expect("an octet with free bits exists") |=
-                (part << self.free_bits) as u8;
+                (chunk << self.free_bits) as u8;
         }
     }
 
@@ -153,6 +153,8 @@ impl BitWriter {
         }
     }
 
+    /// Writes a run as make-up codes for its multiples of 64 pixels, followed by a terminating
+    /// code.
     fn write_run(&mut self, is_black: bool, mut pixels: u32) {
         while pixels >= MAX_CODED_RUN + 64 {
             self.write_code(codes::encode_run(is_black, MAX_CODED_RUN));
@@ -175,11 +177,12 @@ impl BitWriter {
     /// Encodes `line` relative to the line above it, `reference` (T.4 §4.2.1.3).
     fn write_2d_line(&mut self, reference: &[u32], line: &[u32], width: u32) {
         let mut reference = ReferenceLine { changes: reference, width, cursor: 0 };
-        let change_at = |next: usize| line.get(next).copied().unwrap_or(width);
-        let (mut a0, mut next) = (None, 0);
+        let change_at = |index: usize| line.get(index).copied().unwrap_or(width);
+        let (mut a0, mut a1_index) = (None, 0);
         while a0 < Some(width) {
-            let (b1, b2) = reference.find_b1_b2(a0, next % 2 == 1);
-            let (a1, a2) = (change_at(next), change_at(next + 1));
+            // The colour at a0 is black after an odd number of changes.
+            let (b1, b2) = reference.find_b1_b2(a0, a1_index % 2 == 1);
+            let (a1, a2) = (change_at(a1_index), change_at(a1_index + 1));
             let offset = a1 as i32 - b1 as i32;
             let mode = match offset {
                 _ if b2 < a1 => CodingMode::Pass,
@@ -190,11 +193,11 @@ impl BitWriter {
             self.write_code(*word);
             match mode {
                 CodingMode::Pass => a0 = Some(b2),
-                CodingMode::Vertical(_) => (a0, next) = (Some(a1), next + 1),
+                CodingMode::Vertical(_) => (a0, a1_index) = (Some(a1), a1_index + 1),
                 CodingMode::Horizontal => {
-                    self.write_run(next % 2 == 1, a1 - a0.unwrap_or(0));
-                    self.write_run(next % 2 == 0, a2 - a1);
-                    (a0, next) = (Some(a2), next + 2);
+                    self.write_run(a1_index % 2 == 1, a1 - a0.unwrap_or(0));
+                    self.write_run(a1_index % 2 == 0, a2 - a1);
+                    (a0, a1_index) = (Some(a2), a1_index + 2);
                 }
             }
         }
@@ -210,16 +213,16 @@ struct ReferenceLine<'a> {
 }
 
 impl ReferenceLine<'_> {
-    /// Returns b1, the first change to the right of `a0` that is to the opposite colour, and b2,
-    /// the change after it. `is_black` is the colour at `a0`, and `a0` is `None` at the start of a
-    /// line.
+    /// Returns the positions b1 and b2. b1 is the first change to the right of `a0` whose new
+    /// colour is the opposite of the colour at `a0`, and b2 is the change after b1. `is_black` is
+    /// the colour at `a0`, and `a0` is `None` at the start of a line.
     fn find_b1_b2(&mut self, a0: Option<u32>, is_black: bool) -> (u32, u32) {
         let change_at = |index: usize| self.changes.get(index).copied().unwrap_or(self.width);
         while self.cursor < self.changes.len() && Some(change_at(self.cursor)) <= a0 {
             self.cursor += 1;
         }
-        let b1 = self.cursor + usize::from((self.cursor % 2 == 1) != is_black);
-        (change_at(b1), change_at(b1 + 1))
+        let b1_index = self.cursor + usize::from((self.cursor % 2 == 1) != is_black);
+        (change_at(b1_index), change_at(b1_index + 1))
     }
 }
 
@@ -293,6 +296,7 @@ impl BitReader<'_> {
         while ahead.peek(24) == 0 && ahead.remaining_bits() > 0 {
             ahead.position += 24;
         }
+        // An EOL is at least 11 zeros and then a 1. `peek(24)` leaves the top 8 bits zero.
         ahead.position += ahead.peek(24).leading_zeros() as usize - 8;
         let is_eol = ahead.remaining_bits() > 0 && ahead.position - self.position >= 11;
         if is_eol {
@@ -304,8 +308,8 @@ impl BitReader<'_> {
     fn read_run(&mut self, is_black: bool) -> Option<u32> {
         let mut pixels = 0_u32;
         loop {
-            let (run_length, length) = codes::decode_run(is_black, self.peek(MAX_CODE_BITS))?;
-            self.skip(length)?;
+            let (run_length, code_length) = codes::decode_run(is_black, self.peek(MAX_CODE_BITS))?;
+            self.skip(code_length)?;
             pixels = pixels.checked_add(run_length)?;
             if run_length < 64 {
                 return Some(pixels);
@@ -331,6 +335,7 @@ impl BitReader<'_> {
         let (mut line, mut a0, mut is_black) = (Vec::new(), None, false);
         while a0 < Some(width) {
             let (b1, b2) = reference.find_b1_b2(a0, is_black);
+            // The longest mode code word has 7 bits.
             let bits = self.peek(7);
             let is_next = |word: &CodeWord| bits >> (7 - word.length) == word.bits;
             let (mode, word) = MODES.iter().find(|(_, word)| is_next(word))?;

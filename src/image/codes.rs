@@ -54,14 +54,17 @@ pub(super) const MAX_CODED_RUN: u32 = 2_560;
 /// Returns the code word for a run: a terminating code for up to 63 pixels, or a make-up code for a
 /// multiple of 64.
 pub(super) fn encode_run(is_black: bool, pixels: u32) -> CodeWord {
+    // The index counts through `TERMINATING`, `MAKE_UP` and `LONG_MAKE_UP` as if they were one
+    // table.
     let index = if pixels < 64 { pixels } else { 63 + pixels / 64 } as usize;
     let long_start = TERMINATING.len() + MAKE_UP.len();
-    let text = match (index.checked_sub(TERMINATING.len()), index.checked_sub(long_start)) {
-        (_, Some(index)) => return CodeWord::new(LONG_MAKE_UP[index]),
-        (Some(index), _) => MAKE_UP[index],
-        _ => TERMINATING[index],
-    };
-    CodeWord::new(if is_black { text.1 } else { text.0 })
+    let white_and_black =
+        match (index.checked_sub(TERMINATING.len()), index.checked_sub(long_start)) {
+            (_, Some(index)) => return CodeWord::new(LONG_MAKE_UP[index]),
+            (Some(index), _) => MAKE_UP[index],
+            _ => TERMINATING[index],
+        };
+    CodeWord::new(if is_black { white_and_black.1 } else { white_and_black.0 })
 }
 
 /// Decodes the code word at the start of `bits`, which holds the next [`MAX_CODE_BITS`] bits of

@@ -11,7 +11,8 @@ pub(crate) enum ImageError {
     UnsupportedFormat(Option<&'static str>),
     /// The given page is greyscale or colour.
     NotBilevel(usize),
-    /// The given page uses an unsupported layout or compression, which the string describes.
+    /// The given page uses an unsupported layout or compression. The string describes it, for
+    /// example "in tiles" or "as JPEG".
     UnsupportedStorage(usize, String),
     /// The data ends early in the given page and, if known, line.
     Truncated(usize, Option<u32>),
@@ -31,6 +32,7 @@ impl DecodeError {
         }
     }
 
+    /// Converts the error to an [`ImageError`] in the given page.
     pub(super) fn in_page(self, page: usize) -> ImageError {
         match self {
             Self::Truncated(line) => ImageError::Truncated(page, Some(line)),

@@ -9,8 +9,9 @@ use crate::network::page::Resolution;
 const HEIGHT: u32 = 2_287;
 /// The margin on each side, in pixels.
 const MARGIN: u32 = 96;
-/// Font scales, in pixels per glyph dot: the maximum for headings, and the one for body text.
+/// The largest font scale for headings, in pixels per glyph dot.
 const HEADING_SCALE: u32 = 16;
+/// The font scale for body text, in pixels per glyph dot.
 const BODY_SCALE: u32 = 3;
 /// Character pitch and line pitch, in glyph dots.
 const PITCH: (u32, u32) = (6, 12);
@@ -46,13 +47,13 @@ pub(crate) fn sample_page(job: u64, page: u32) -> PageImage {
 /// Draws a line of text starting at row `top`, with `scale` pixels per glyph dot.
 fn draw_text(rows: &mut [Vec<u8>], top: u32, scale: u32, text: &str) {
     for (letter, left) in text.chars().zip((MARGIN..).step_by((PITCH.0 * scale) as usize)) {
-        let dots = GLYPHS
+        let glyph = GLYPHS
             .iter()
             .find(|(character, _)| *character == letter)
             .map_or([0; 7], |(_, dots)| *dots);
-        for (dots, top) in dots.into_iter().zip((top..).step_by(scale as usize)) {
-            for column in (0..5).filter(|column| dots & 0b1_0000 >> column != 0) {
-                for row in &mut rows[top as usize..(top + scale) as usize] {
+        for (glyph_row, dot_top) in glyph.into_iter().zip((top..).step_by(scale as usize)) {
+            for column in (0..5).filter(|column| glyph_row & 0b1_0000 >> column != 0) {
+                for row in &mut rows[dot_top as usize..(dot_top + scale) as usize] {
                     fill_black(row, left + column * scale, left + (column + 1) * scale);
                 }
             }
@@ -60,7 +61,8 @@ fn draw_text(rows: &mut [Vec<u8>], top: u32, scale: u32, text: &str) {
     }
 }
 
-/// A font of 5 by 7 dots. Characters that are not listed are blank.
+/// A font of 5 by 7 dots, with one number for each row from top to bottom. Characters that are not
+/// listed are blank.
 const GLYPHS: [(char, [u8; 7]); 20] = [
     ('0', [0b01110, 0b10001, 0b10011, 0b10101, 0b11001, 0b10001, 0b01110]),
     ('1', [0b00100, 0b01100, 0b00100, 0b00100, 0b00100, 0b00100, 0b01110]),

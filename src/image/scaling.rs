@@ -19,9 +19,9 @@ const MIN_FINE_DENSITY: u64 = 15_000;
 /// already has a fax machine's width and density is used unchanged. Any other is scaled to its
 /// physical size, and shrunk if it is wider than the paper.
 ///
-/// An image of page width without a density has standard resolution if it has fewer than 1,450
-/// lines, as in HylaFAX (`tiffcheck`). Any other image without a density is assumed to have square
-/// pixels and is scaled to the full width.
+/// If the density is unknown, an image of page width is used unchanged. As in HylaFAX
+/// (`tiffcheck`), it has standard resolution if it has fewer than 1,450 lines. Any other image of
+/// unknown density is assumed to have square pixels and is scaled to the full width.
 pub(super) fn fit_to_page(bitmap: Bitmap, density: Option<PixelDensity>) -> Option<PageImage> {
     let is_standard = match density {
         Some(density) => density.vertical < MIN_FINE_DENSITY,
@@ -30,15 +30,16 @@ pub(super) fn fit_to_page(bitmap: Bitmap, density: Option<PixelDensity>) -> Opti
     let resolution = if is_standard { Resolution::Standard } else { Resolution::Fine };
     let (horizontal, vertical) = resolution.pels_per_100_inches();
     // Allow 5 % tolerance, because many programs write 200 for 203.2.
-    let is_near = |source: u64, base: u64| source.abs_diff(base) * 20 <= base;
+    let is_near = |source: u64, nominal: u64| source.abs_diff(nominal) * 20 <= nominal;
     let has_fax_density = density.is_none_or(|source| {
         is_near(source.horizontal, horizontal) && is_near(source.vertical, vertical)
     });
     if bitmap.width() == WIDTH && has_fax_density {
         return Some(PageImage::new(bitmap, resolution));
     }
-    let scale = |pixels: u32, factor: u64, base: u64| {
-        (u128::from(pixels) * u128::from(factor) + u128::from(base) / 2) / u128::from(base)
+    let scale = |pixels: u32, page_density: u64, source_density: u64| {
+        (u128::from(pixels) * u128::from(page_density) + u128::from(source_density) / 2)
+            / u128::from(source_density)
     };
     let source = density.unwrap_or(PixelDensity { horizontal: 1, vertical: 1 });
     let mut width = scale(bitmap.width(), horizontal, source.horizontal).max(1);
@@ -55,10 +56,12 @@ pub(super) fn fit_to_page(bitmap: Bitmap, density: Option<PixelDensity>) -> Opti
 /// Scales `bitmap` to `width` by `height` pixels and aligns it with the left edge of a page. Uses
 /// nearest-neighbour sampling, as Ghostscript does for HylaFAX (`tiff2fax`).
 fn resample(bitmap: &Bitmap, width: u32, height: u32) -> Bitmap {
-    let source_index = |at: u32, pixels: u32, source_size: u32| {
-        ((2 * u64::from(at) + 1) * u64::from(source_size) / (2 * u64::from(pixels))) as u32
+    // Returns the source pixel that lies under the centre of output pixel `at`.
+    let source_index = |at: u32, output_size: u32, source_size: u32| {
+        ((2 * u64::from(at) + 1) * u64::from(source_size) / (2 * u64::from(output_size))) as u32
     };
-    let columns: Vec<_> = (0..width).map(|at| source_index(at, width, bitmap.width())).collect();
+    let source_columns: Vec<_> =
+        (0..width).map(|at| source_index(at, width, bitmap.width())).collect();
     let mut output = Bitmap::new(WIDTH);
     let (mut pixels, mut previous_row) = (Vec::new(), None);
     for row in 0..height {
@@ -67,10 +70,10 @@ fn resample(bitmap: &Bitmap, width: u32, height: u32) -> Bitmap {
             output.push_row(&pixels);
             continue;
         }
-        let source_row = bitmap.row(source_row);
+        let source_pixels = bitmap.row(source_row);
         pixels = vec![0; output.row_len()];
-        for (at, &column) in (0..).zip(&columns) {
-            if source_row[column as usize / 8] & 0x80 >> (column % 8) != 0 {
+        for (at, &column) in (0..).zip(&source_columns) {
+            if source_pixels[column as usize / 8] & 0x80 >> (column % 8) != 0 {
                 fill_black(&mut pixels, at, at + 1);
             }
         }

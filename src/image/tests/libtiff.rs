@@ -36,27 +36,29 @@ fn tiffcp(folder: &Path, file: &[u8], options: &str) -> Vec<u8> {
 
 /// Builds an uncompressed TIFF file from `image`.
 fn uncompressed_tiff(image: &Bitmap, lines_per_inch: u32) -> Vec<u8> {
-    let (pixels, count) = (image.octets(), 11_u16);
-    let ratios_offset = 8 + 2 + u32::from(count) * 12 + 4;
-    let fields = [
+    let (pixels, entry_count) = (image.octets(), 11_u16);
+    let rationals_offset = 8 + 2 + u32::from(entry_count) * 12 + 4;
+    // Each entry is a tag (see `tiff::tag`), a type (3 is SHORT, 4 LONG, 5 RATIONAL) and a value.
+    let entries = [
         (256, 4, image.width()),
         (257, 4, image.height()),
         (258, 3, 1),
         (259, 3, 1),
         (262, 3, 0),
-        (273, 4, ratios_offset + 16),
+        (273, 4, rationals_offset + 16),
         (277, 3, 1),
         (278, 4, image.height()),
         (279, 4, pixels.len() as u32),
-        (282, 5, ratios_offset),
-        (283, 5, ratios_offset + 8),
+        (282, 5, rationals_offset),
+        (283, 5, rationals_offset + 8),
     ];
     let mut file = b"II\x2A\0\x08\0\0\0".to_vec();
-    file.extend(count.to_le_bytes());
-    for (field, kind, value) in fields {
-        file.extend([field, kind, 1, 0].map(u16::to_le_bytes).concat());
+    file.extend(entry_count.to_le_bytes());
+    for (tag, value_type, value) in entries {
+        file.extend([tag, value_type, 1, 0].map(u16::to_le_bytes).concat());
         file.extend(value.to_le_bytes());
     }
+    // No further directory (0), then the horizontal and vertical resolutions as fractions.
     file.extend([0, 204, 1, lines_per_inch, 1].map(u32::to_le_bytes).concat());
     file.extend(pixels);
     file
@@ -102,7 +104,8 @@ fn encoder_output_matches_libtiff() {
             let file = uncompressed_tiff(image, lines_per_inch);
             let theirs = tiffcp(folder.path(), &file, &format!("-r 9999 -c {options}"));
             let ours = match scheme {
-                // libtiff omits the return to control (RTC).
+                // libtiff writes the end-of-page marker for MMR, but omits the return to control
+                // (RTC) for MH and MR.
                 EncodingScheme::Mmr => encode(image, scheme),
                 _ => encode_lines(image, scheme).octets,
             };
@@ -126,8 +129,8 @@ fn reads_files_written_by_libtiff() {
     for compression in
         ["none", "packbits", "lzw", "zip", "g3:1d", "g3:2d", "g3:1d:fill", "g3:2d:fill", "g4"]
     {
-        for order in ["-L", "-B", "-B -f lsb2msb", "-L -f lsb2msb -r 100", "-r 1"] {
-            let options = format!("{order} -c {compression}");
+        for layout_options in ["-L", "-B", "-B -f lsb2msb", "-L -f lsb2msb -r 100", "-r 1"] {
+            let options = format!("{layout_options} -c {compression}");
             assert!(
                 read(&tiffcp(folder.path(), &file, &options)).as_ref() == Ok(&pages),
                 "{options}"

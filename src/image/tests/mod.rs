@@ -107,9 +107,9 @@ proptest! {
     #[test]
     fn reading_arbitrary_input_never_panics(
         octets in prop::collection::vec(any::<u8>(), 0..300),
-        prefix in 0..5_usize,
+        prefix_index in 0..5_usize,
     ) {
-        let prefix: &[u8] = [&b""[..], b"II\x2A\0\x08\0\0\0\x05\0", b"MM\0\x2A\0\0\0\x08\0\x05", b"P4 9 9 ", b"P1 3 "][prefix];
+        let prefix: &[u8] = [&b""[..], b"II\x2A\0\x08\0\0\0\x05\0", b"MM\0\x2A\0\0\0\x08\0\x05", b"P4 9 9 ", b"P1 3 "][prefix_index];
         let _ = read(&[prefix, &octets].concat());
     }
 
@@ -142,7 +142,8 @@ fn pages_round_trip_through_tiff() {
 }
 
 /// Returns a copy of the TIFF `file` in which the directory entry of type SHORT for `tag` is
-/// replaced by `entry`.
+/// replaced by `entry`. The six words of `entry` are the tag, the type (3 is SHORT), the count (two
+/// words) and the value or offset (two words).
 fn replace_entry(file: &[u8], tag: u16, entry: [u16; 6]) -> Vec<u8> {
     let at = file.windows(4).rposition(|it| it[..2] == tag.to_le_bytes() && it[2..] == [3, 0]);
     let mut file = file.to_vec();
@@ -154,12 +155,16 @@ fn replace_entry(file: &[u8], tag: u16, entry: [u16; 6]) -> Vec<u8> {
 fn resolution_unit_may_be_inches_or_centimetres() {
     let page = sample_page(7, 1);
     let file = write_tiff(std::slice::from_ref(&page));
-    let mut metric = replace_entry(&file, 296, [296, 3, 1, 0, 3, 0]);
-    assert!(read(&metric) != Ok(vec![page.clone()]), "204 pixels per centimetre shrink the page");
+    // Set ResolutionUnit (296) to centimetres (3).
+    let mut in_centimetres = replace_entry(&file, 296, [296, 3, 1, 0, 3, 0]);
+    assert!(
+        read(&in_centimetres) != Ok(vec![page.clone()]),
+        "204 pixels per centimetre shrink the page"
+    );
     // The two resolution values are at the end of the file.
-    let at = metric.len() - 16;
-    metric[at..].copy_from_slice(&[8_031, 100, 7_717, 100].map(u32::to_le_bytes).concat());
-    assert!(read(&metric) == Ok(vec![page]));
+    let at = in_centimetres.len() - 16;
+    in_centimetres[at..].copy_from_slice(&[8_031, 100, 7_717, 100].map(u32::to_le_bytes).concat());
+    assert!(read(&in_centimetres) == Ok(vec![page]));
 }
 
 #[test]
@@ -167,9 +172,11 @@ fn photometric_interpretation_and_palette_are_honoured() {
     let page = sample_page(7, 1);
     let file = write_tiff(std::slice::from_ref(&page));
     let inverted = PageImage::new(page.bitmap().inverted(), Resolution::Fine);
+    // PhotometricInterpretation (262) is 1 for black-is-zero and 3 for a palette.
     assert!(read(&replace_entry(&file, 262, [262, 3, 1, 0, 1, 0])) == Ok(vec![inverted.clone()]));
     for (colours, page) in [([0xFFFF, 0].repeat(3), page), ([0, 0xFFFF].repeat(3), inverted)] {
-        // Append the colour map: the red, green and blue values of both colours.
+        // Append the colour map, which holds the red, green and blue values of both colours. The
+        // entry for ColorMap (320) takes the place of the one for PageNumber (297).
         let at = file.len() as u32;
         let palette = replace_entry(&file, 297, [320, 3, 6, 0, at as u16, (at >> 16) as u16]);
         let palette = replace_entry(&palette, 262, [262, 3, 1, 0, 3, 0]);
@@ -235,7 +242,7 @@ fn fax_sized_images_are_kept_and_others_are_scaled() {
     let dpi = |horizontal: u64, vertical: u64| {
         Some(PixelDensity { horizontal: horizontal * 100, vertical: vertical * 100 })
     };
-    let size = |width, height, density| {
+    let height_and_resolution = |width, height, density| {
         let image = image_from_runs(width, &vec![vec![1, 1]; height]);
         let page = fit_to_page(image, density).unwrap();
         (page.bitmap().height(), page.resolution())
@@ -246,17 +253,17 @@ fn fax_sized_images_are_kept_and_others_are_scaled() {
         (dpi(204, 98), Standard),
         (dpi(200, 100), Standard),
     ] {
-        assert_eq!(size(WIDTH, 1_000, density), (1_000, resolution));
+        assert_eq!(height_and_resolution(WIDTH, 1_000, density), (1_000, resolution));
     }
     // Without a density, the height determines the resolution.
-    assert_eq!(size(WIDTH, 1_449, None), (1_449, Standard));
-    assert_eq!(size(WIDTH, 1_450, None), (1_450, Fine));
+    assert_eq!(height_and_resolution(WIDTH, 1_449, None), (1_449, Standard));
+    assert_eq!(height_and_resolution(WIDTH, 1_450, None), (1_450, Fine));
     // A4 and US Letter from scanners and office copiers. A3 is shrunk to the page width.
-    assert_eq!(size(2_480, 3_508, dpi(300, 300)), (2_287, Fine));
-    assert_eq!(size(2_480, 3_508, None), (2_352, Fine));
-    assert_eq!(size(5_100, 6_600, dpi(600, 600)), (2_151, Fine));
-    assert_eq!(size(4_961, 3_508, dpi(300, 300)), (1_176, Fine));
-    assert_eq!(size(WIDTH, 4_000, dpi(204, 391)), (2_001, Fine));
+    assert_eq!(height_and_resolution(2_480, 3_508, dpi(300, 300)), (2_287, Fine));
+    assert_eq!(height_and_resolution(2_480, 3_508, None), (2_352, Fine));
+    assert_eq!(height_and_resolution(5_100, 6_600, dpi(600, 600)), (2_151, Fine));
+    assert_eq!(height_and_resolution(4_961, 3_508, dpi(300, 300)), (1_176, Fine));
+    assert_eq!(height_and_resolution(WIDTH, 4_000, dpi(204, 391)), (2_001, Fine));
     // An image one pixel wide would be too long after scaling to the page width.
     assert_eq!(fit_to_page(image_from_runs(1, &vec![vec![1]; 1_000]), None), None);
 }

@@ -23,6 +23,7 @@ const ENTRY_SIZE: usize = 12;
 impl<'a> TiffFile<'a> {
     pub(super) fn open(octets: &'a [u8]) -> Result<Self, ImageError> {
         let file = Self { octets, is_little_endian: octets.starts_with(b"II") };
+        // The version number after the byte order mark is 42 for TIFF and 43 for BigTIFF.
         match file.read_u16(2) {
             Some(42) => Ok(file),
             Some(43) => Err(ImageError::UnsupportedStorage(1, "as BigTIFF".to_owned())),
@@ -68,8 +69,8 @@ impl Directory<'_> {
         self.file.read_u32(self.offset + 2 + self.entry_count * ENTRY_SIZE)
     }
 
-    /// Returns the integer values of `tag`, or `None` if the tag is missing, has another type, or
-    /// extends past the end of the file.
+    /// Returns the integer values of `tag`, or `None` if the tag is missing, is not of type BYTE
+    /// (1), SHORT (3) or LONG (4), or extends past the end of the file.
     pub(super) fn values(&self, tag: u16) -> Option<Vec<u32>> {
         let file = self.file;
         let (value_type, count, at) = self.find_entry(tag)?;
@@ -87,7 +88,7 @@ impl Directory<'_> {
         self.values(tag)?.first().copied()
     }
 
-    /// Returns the numerator and denominator of a RATIONAL tag.
+    /// Returns the numerator and denominator of a tag of type RATIONAL (5).
     pub(super) fn rational(&self, tag: u16) -> Option<(u32, u32)> {
         let (value_type, _, at) = self.find_entry(tag)?;
         (value_type == 5).then_some((self.file.read_u32(at)?, self.file.read_u32(at + 4)?))
@@ -100,6 +101,7 @@ impl Directory<'_> {
         let at = entries.find(|&at| self.file.read_u16(at) == Some(tag))?;
         let (value_type, count) =
             (self.file.read_u16(at + 2)?, self.file.read_u32(at + 4)? as usize);
+        // The size of one value in octets. The types 1, 3 and 4 are BYTE, SHORT and LONG.
         let size = match value_type {
             1 => 1,
             3 => 2,

@@ -21,16 +21,16 @@ pub(super) fn read(octets: &[u8]) -> Result<Vec<PageImage>, ImageError> {
     let file = TiffFile::open(octets)?;
     let mut pages = Vec::new();
     let mut visited = BTreeSet::new();
-    let mut next = file.read_u32(4);
-    while next != Some(0) {
+    let mut next_offset = file.read_u32(4);
+    while next_offset != Some(0) {
         let page_number = pages.len() + 1;
-        let directory = next
+        let directory = next_offset
             .and_then(|at| file.directory_at(at))
             .ok_or(ImageError::Truncated(page_number, None))?;
-        if !visited.insert(next) {
+        if !visited.insert(next_offset) {
             return Err(ImageError::Corrupt(page_number, None));
         }
-        next = directory.next_offset();
+        next_offset = directory.next_offset();
         // Skip thumbnails and transparency masks.
         if directory.value(tag::NEW_SUBFILE_TYPE).unwrap_or(0) & 0b101 == 0 {
             pages.push(read_page(&directory, page_number)?);
@@ -41,7 +41,8 @@ pub(super) fn read(octets: &[u8]) -> Result<Vec<PageImage>, ImageError> {
 
 fn read_page(directory: &Directory, page_number: usize) -> Result<PageImage, ImageError> {
     let value_or = |tag_id, default| directory.value(tag_id).unwrap_or(default);
-    // The image is inverted if a 1 bit is the lighter colour.
+    // A `Bitmap` uses 1 for black, so the image must be inverted if a 1 bit is its lighter colour.
+    // The photometric interpretation is 0 for white-is-zero and 1 for black-is-zero.
     let is_inverted = match value_or(tag::PHOTOMETRIC, 0) {
         0 => Some(false),
         1 => Some(true),
@@ -70,8 +71,8 @@ fn read_page(directory: &Directory, page_number: usize) -> Result<PageImage, Ima
 
 /// Returns the pixel density, if the file gives it in an absolute unit.
 fn read_density(directory: &Directory) -> Option<PixelDensity> {
-    // The factor that converts pixels per inch (2) or per centimetre (3) to hundredths of a pixel
-    // per inch.
+    // The resolution unit is 2 for inches and 3 for centimetres. The factor converts pixels per
+    // unit to hundredths of a pixel per inch.
     let factor = match directory.value(tag::RESOLUTION_UNIT).unwrap_or(2) {
         2 => 100,
         3 => 254,
@@ -92,8 +93,8 @@ fn read_density(directory: &Directory) -> Option<PixelDensity> {
 /// Returns the first strip of a file without decompressing it.
 #[cfg(test)]
 pub(super) fn first_strip(octets: &[u8]) -> &[u8] {
-    let directory = TiffFile::open(octets).unwrap();
-    let directory = directory.read_u32(4).and_then(|at| directory.directory_at(at)).unwrap();
+    let file = TiffFile::open(octets).unwrap();
+    let directory = file.read_u32(4).and_then(|at| file.directory_at(at)).unwrap();
     let [at, length] = [tag::STRIP_OFFSETS, tag::STRIP_BYTE_COUNTS]
         .map(|it| directory.value(it).unwrap() as usize);
     &octets[at..at + length]

@@ -43,9 +43,10 @@ pub(super) fn read(
     let mut bitmap = Bitmap::new(width);
     for (&at, &length) in offsets.iter().zip(&lengths) {
         let (rows_done, rows) = (bitmap.height(), strip_rows.min(height - bitmap.height()));
-        let truncated = ImageError::Truncated(page, Some(rows_done + 1));
+        let truncation_error = ImageError::Truncated(page, Some(rows_done + 1));
         let octets = file.get(at as usize..).and_then(|rest| rest.get(..length as usize));
-        let octets = octets.ok_or(truncated.clone())?;
+        let octets = octets.ok_or(truncation_error.clone())?;
+        // Fill order 2 stores the leftmost pixel in the least significant bit.
         let octets = if directory.value(tag::FILL_ORDER) == Some(2) {
             Cow::Owned(octets.iter().map(|octet| octet.reverse_bits()).collect())
         } else {
@@ -57,7 +58,7 @@ pub(super) fn read(
             strip.rows().for_each(|row| bitmap.push_row(row));
         } else {
             let size = rows as usize * bitmap.row_len();
-            let pixels = decompress(&octets, compression, size).ok_or(truncated)?;
+            let pixels = decompress(&octets, compression, size).ok_or(truncation_error)?;
             pixels
                 .chunks_exact(bitmap.row_len())
                 .take(rows as usize)
@@ -76,6 +77,7 @@ fn read_compression(directory: &Directory) -> Result<Compression, String> {
     Ok(match directory.value(tag::COMPRESSION).unwrap_or(1) {
         1 => Compression::None,
         2 => Compression::Fax(EncodingScheme::CcittRle),
+        // Bit 0 of the T.4 options selects two-dimensional encoding. The decoder does not use K.
         3 if directory.value(tag::T4_OPTIONS).unwrap_or(0) & 1 == 1 => {
             Compression::Fax(EncodingScheme::Mr(4))
         }

@@ -30,6 +30,9 @@ pub(crate) fn write(pages: &[PageImage]) -> Vec<u8> {
         // TIFF-F rounds the T.4 resolutions to whole lines per inch.
         let lines_per_inch = if page.resolution() == Resolution::Fine { 196 } else { 98 };
         let bitmap = page.bitmap();
+        // The coded values mean: one page of a multi-page file (subfile type 2), Group 4
+        // (compression 4), white is zero (photometric 0), most significant bit first (fill order 1)
+        // and inches (resolution unit 2).
         let entries = [
             (tag::NEW_SUBFILE_TYPE, LONG, 2),
             (tag::IMAGE_WIDTH, LONG, bitmap.width()),
@@ -48,6 +51,7 @@ pub(crate) fn write(pages: &[PageImage]) -> Vec<u8> {
             // Two SHORT values: the page's index and the page count.
             (tag::PAGE_NUMBER, SHORT, index | (pages.len() as u32) << 16),
         ];
+        // RATIONAL values follow the directory: its entry count, its entries and its next pointer.
         let mut rational_offset = directory_offset + 2 + entries.len() as u32 * 12 + 4;
         let mut rationals = Vec::new();
         file.extend((entries.len() as u16).to_le_bytes());
