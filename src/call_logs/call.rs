@@ -3,7 +3,8 @@
 use super::interner::StringId;
 use crate::units::{Date, Span};
 
-/// The direction in which a fax travels, as seen from the site.
+/// The direction in which a fax travels, as seen from the site (the organisation that runs the fax
+/// servers).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Direction {
     /// From a terminal (client PC) to a remote fax machine.
@@ -38,6 +39,7 @@ pub(crate) struct Call {
     pub(crate) pages: u32,
     /// The page count of the whole fax, if known.
     pub(crate) total_pages: Option<u32>,
+    /// The name of the modem that handled the call. Empty if the log does not name modems.
     pub(crate) modem: StringId,
     /// The job number, or the file name of a received fax. May be empty.
     pub(crate) job: StringId,
@@ -55,7 +57,7 @@ pub(crate) struct Call {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct CallParty {
     pub(crate) name: StringId,
-    /// The column of `name` in the row, for error messages.
+    /// The 1-based character position of `name` in the row, for error messages.
     pub(super) column: u32,
 }
 
@@ -80,7 +82,8 @@ pub(crate) struct LogCapabilities {
 }
 
 impl LogCapabilities {
-    /// Returns the information that both logs provide. The result is in UTC if either log is.
+    /// Returns the capabilities that both logs have. As an exception, `is_utc` is set if either log
+    /// is in UTC.
     pub(super) fn intersect(self, other: Self) -> Self {
         Self {
             has_seconds: self.has_seconds && other.has_seconds,

@@ -1,8 +1,8 @@
-//! Maps the column names in a table's header to fields. Only the names are considered here;
-//! `layout` checks the candidates against their cells.
+//! Maps the column names in the header of a table of call detail records to fields. Only the names
+//! are considered here; `layout` checks the candidates against their cells.
 //!
-//! [`VENDOR_NAMES`] lists the column names of well-known systems, as given in their manuals. All
-//! other names are matched by keywords in several languages.
+//! [`VENDOR_NAMES`] lists the column names of well-known systems, as given in their manuals. Other
+//! names are matched exactly ([`EXACT_NAMES`]) or by keywords in several languages.
 
 /// The property of a call that a column holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -10,6 +10,7 @@ pub(crate) enum CallField {
     /// When the call was dialled or came in. In a log that lists only answered calls, when it was
     /// answered.
     Start,
+    /// When the call was answered.
     Answer,
     End,
     /// When the fax was submitted.
@@ -27,6 +28,7 @@ pub(crate) enum CallField {
     /// The remote party's number, regardless of the call's direction.
     RemoteNumber,
     Direction,
+    /// How the call ended, as a status word or a cause code.
     Result,
     /// Pages transferred in the call.
     Pages,
@@ -68,7 +70,8 @@ impl CallField {
     }
 }
 
-/// Column names used by well-known systems, which keywords alone would not identify.
+/// Column names used by well-known systems, which keywords alone would not identify. They are
+/// written in lower case and without punctuation.
 const VENDOR_NAMES: [(&str, CallField); 51] = [
     ("src", CallField::Caller),
     ("dst", CallField::Callee),

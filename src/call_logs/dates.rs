@@ -8,9 +8,10 @@ use crate::units::{Date, Span};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ParsedDate {
     year: i32,
-    /// If `may_swap` is set, `day` and `month` may have to be swapped.
+    /// The day and the month, assuming day-first order where the format is ambiguous.
     day: u32,
     month: u32,
+    /// Whether the format leaves open which number is the day and which is the month.
     may_swap: bool,
     /// The time of day, if the text has one.
     time: Option<Span>,
@@ -66,6 +67,8 @@ pub(super) fn parse_unambiguous(text: &str) -> Option<Date> {
 /// 2. If only one of the two numbers varies, it is the day: a log is far more likely to cover
 ///    several days of one month than the same day of several months.
 /// 3. The order that leaves the records better sorted wins, and then the one that spans less time.
+///
+/// Returns `None` if no rule decides or no date has an ambiguous format.
 pub(super) fn infer_day_first(dates: &[ParsedDate]) -> Option<bool> {
     let by_value = dates.iter().find_map(|date| date.implied_day_first());
     let mut ambiguous = dates.iter().filter(|date| date.may_swap);
@@ -86,8 +89,9 @@ pub(super) fn infer_day_first(dates: &[ParsedDate]) -> Option<bool> {
         // The log may be sorted in either direction.
         (backward_steps.min(dates.len().saturating_sub(backward_steps)), range)
     };
-    let [day, month] = [true, false].map(disorder);
-    by_value.or(by_variation).or((day != month).then_some(day < month))
+    let [disorder_if_day_first, disorder_if_month_first] = [true, false].map(disorder);
+    by_value.or(by_variation).or((disorder_if_day_first != disorder_if_month_first)
+        .then_some(disorder_if_day_first < disorder_if_month_first))
 }
 
 /// A timestamp in any of the formats that occur in logs.
@@ -112,8 +116,11 @@ impl Timestamp {
             return ParsedDate::parse(text).map(Self::Text);
         }
         let number: u64 = integer.parse().ok()?;
+        // The number of digits identifies the format: 5 for a serial day number; 10, 13 or 16 for
+        // Unix time in seconds, milliseconds or microseconds; 14 for `YYYYMMDDhhmmss`.
         match integer.len() {
-            // Excel counts days from 1900-01-01 and wrongly treats 1900 as a leap year.
+            // Excel counts days from 1900-01-01 and wrongly treats 1900 as a leap year, so day 0 is
+            // in effect 1899-12-30.
             5 if (30_000..80_000).contains(&number) => {
                 let day_fraction: f64 = format!("0.{decimals}").parse().ok()?;
                 let seconds = number as f64 * 86_400.0 + (day_fraction * 86_400.0).round();
@@ -136,10 +143,12 @@ impl Timestamp {
 
     /// Returns whether the seconds are zero.
     pub(super) fn is_whole_minute(self) -> bool {
-        let minute = 60 * 1_000_000_000;
+        let nanos_per_minute = 60 * 1_000_000_000;
         match self {
-            Self::Text(parsed) => parsed.time.unwrap_or_default().as_nanos() % minute == 0,
-            Self::Serial(date) => date.since_monday().as_nanos() % minute == 0,
+            Self::Text(parsed) => {
+                parsed.time.unwrap_or_default().as_nanos() % nanos_per_minute == 0
+            }
+            Self::Serial(date) => date.since_monday().as_nanos() % nanos_per_minute == 0,
             Self::Epoch(seconds) => seconds % 60 == 0,
         }
     }
@@ -201,7 +210,7 @@ impl ParsedDate {
     }
 
     fn parse_free_form(text: &str) -> Option<Self> {
-        let (mut day, mut time, mut is_pm) = (Vec::new(), None, None);
+        let (mut date_parts, mut time, mut is_pm) = (Vec::new(), None, None);
         let (text, mut utc_offset) = match text.trim().strip_suffix('Z') {
             Some(text) => (text, Some(0)),
             None => (text.trim(), None),
@@ -225,38 +234,40 @@ impl ParsedDate {
             if let Some(meridiem) = meridiem {
                 is_pm = Some(meridiem == 1);
             }
-            // Some countries write 09.30.
-            let has_dots = day.len() == 3
+            // Some countries write the time as 09.30. A word with dots is a time if the date is
+            // already complete.
+            let is_dotted_time = date_parts.len() == 3
                 && time.is_none()
                 && word.contains('.')
                 && !word.contains(':')
                 && word.starts_with(|c: char| c.is_ascii_digit());
-            if word.contains(':') || has_dots {
-                let word = if has_dots { word.replace('.', ":") } else { word.to_owned() };
+            if word.contains(':') || is_dotted_time {
+                let word = if is_dotted_time { word.replace('.', ":") } else { word.to_owned() };
                 time = Some(parse_time_of_day(&word)?);
                 utc_offset = utc_offset.or(parse_trailing_offset(&word));
             } else if time.is_some() && parse_offset(word).is_some() {
                 utc_offset = parse_offset(word);
             } else if !word.is_empty()
                 && !FILLERS.contains(&word)
-                && !WEEKDAYS.iter().any(|day| word.starts_with(day))
+                && !WEEKDAYS.iter().any(|weekday| word.starts_with(weekday))
             {
-                day.extend(
+                date_parts.extend(
                     word.split(['-', '/', '.']).filter(|it| !it.is_empty()).map(str::to_owned),
                 );
             }
         }
         // Drop a leading weekday name in another language.
-        if day.len() == 4 && day[0].chars().all(char::is_alphabetic) {
-            day.remove(0);
+        if date_parts.len() == 4 && date_parts[0].chars().all(char::is_alphabetic) {
+            date_parts.remove(0);
         }
-        let has_dots = text.split(' ').any(|word| word.contains('.') && !word.contains(':'));
+        // A date written with dots is taken to have the day before the month.
+        let is_dotted_date = text.split(' ').any(|word| word.contains('.') && !word.contains(':'));
         let time = match (time, is_pm) {
             (Some(time), _) => Some(to_24_hour(time, is_pm)?),
             (None, Some(_)) => return None,
             (None, None) => None,
         };
-        let [first, second, third] = &day[..] else { return None };
+        let [first, second, third] = &date_parts[..] else { return None };
         let number = |word: &str| word.parse::<u32>().ok().filter(|_| word.len() <= 2);
         let (year, day, month, may_swap) = if first.len() == 4 {
             (first, number(third)?, parse_month(second).or_else(|| number(second))?, false)
@@ -266,7 +277,7 @@ impl ParsedDate {
             (third, number(first)?, month, false)
         } else {
             let (first, second) = (number(first)?, number(second)?);
-            (third, first, second, !has_dots && first != second)
+            (third, first, second, !is_dotted_date && first != second)
         };
         Some(Self { year: parse_year(year)?, day, month, may_swap, time, utc_offset })
     }
@@ -297,8 +308,8 @@ impl ParsedDate {
         self.may_swap && self.implied_day_first().is_none()
     }
 
-    /// Returns the date, or `None` if it is invalid. `infer_day_first` applies only if the format
-    /// is ambiguous.
+    /// Returns the date, or `None` if it is invalid. `day_first` applies only if the format is
+    /// ambiguous.
     pub(crate) fn resolve(self, day_first: bool) -> Option<Date> {
         let Self { year, day, month, may_swap, time, .. } = self;
         let (day, month) = if may_swap && !day_first { (month, day) } else { (day, month) };

@@ -7,7 +7,8 @@ use std::path::PathBuf;
 pub(crate) enum CallLogError {
     /// The file at this path cannot be read, for the given reason.
     Unreadable(PathBuf, String),
-    /// The file's content is invalid at `location`.
+    /// The file's content is invalid. `location` is `file:line:column`, or only the file name if
+    /// the error concerns the whole file.
     Content { location: String, message: String },
 }
 

@@ -43,11 +43,10 @@ impl CallLog {
             let is_retry_of = |fax: &LoggedFax| {
                 !fax.is_completed && call.start.since(self.calls[fax.last_call()].start) <= max_gap
             };
-            let existing = latest_by_key
-                .get(&key)
-                .copied()
-                .filter(|&it: &usize| (has_job_id || can_redial) && is_retry_of(&faxes[it]));
-            let fax_index = existing.unwrap_or_else(|| {
+            let retried_fax = latest_by_key.get(&key).copied().filter(|&fax_index: &usize| {
+                (has_job_id || can_redial) && is_retry_of(&faxes[fax_index])
+            });
+            let fax_index = retried_fax.unwrap_or_else(|| {
                 faxes.push(LoggedFax { calls: SmallVec::new(), pages: None, is_completed: false });
                 latest_by_key.insert(key, faxes.len() - 1);
                 faxes.len() - 1
@@ -64,10 +63,12 @@ impl LoggedFax {
         self.calls.iter().map(|&index| index as usize)
     }
 
+    /// Returns the index in the log of the fax's first call.
     pub(crate) fn first_call(&self) -> usize {
         self.calls[0] as usize
     }
 
+    /// Returns the index in the log of the fax's last call.
     pub(crate) fn last_call(&self) -> usize {
         self.calls[self.calls.len() - 1] as usize
     }

@@ -2,9 +2,9 @@
 //! tab-separated fields, with optionally quoted text.
 //!
 //! A row had 14 fields in 1996, and later versions have only appended to them: caller identities,
-//! the owner and the DCS string (HylaFAX 4.2 and later, up to 19 fields) and `jobinfo` (HylaFAX+,
-//! 20 fields). Other programs write the same rows with their own values in some fields, so fields
-//! that a replay does not need are not parsed.
+//! the owner and the T.30 DCS string (HylaFAX 4.2 and later, up to 19 fields) and `jobinfo`
+//! (HylaFAX+, 20 fields). Other programs write the same rows with their own values in some fields,
+//! so only the fields needed to replay the log in a simulation are parsed.
 
 use super::call::{CallOutcome, Direction};
 use super::dates;
@@ -19,7 +19,7 @@ const UNKNOWN_KIND: &str = "others";
 /// The largest page count that is accepted.
 const MAX_PAGES: u32 = 10_000;
 
-/// Zero-based field indices, named after the manual page.
+/// Zero-based indices of the fields that the manual page describes.
 mod field {
     pub(super) const DATE: usize = 0;
     pub(super) const KIND: usize = 1;
@@ -27,7 +27,7 @@ mod field {
     pub(super) const JOB: usize = 4;
     pub(super) const SENDER: usize = 6;
     pub(super) const NUMBER: usize = 7;
-    pub(super) const STATION: usize = 8;
+    pub(super) const REMOTE_STATION_ID: usize = 8;
     pub(super) const PAGES: usize = 10;
     pub(super) const JOB_TIME: usize = 11;
     pub(super) const CONNECTION_TIME: usize = 12;
@@ -86,8 +86,8 @@ pub(super) struct RowError {
 impl<'l> Row<'l> {
     pub(super) fn parse(line: &'l str) -> Result<Self, RowError> {
         let fields = RowFields::new(line);
-        let count = fields.0.len();
-        if count == 1 {
+        let field_count = fields.0.len();
+        if field_count == 1 {
             let message = "this row has no tabs; expected at least 14 tab-separated fields";
             return Err(RowError { column: 1, message: message.to_owned() });
         }
@@ -104,9 +104,10 @@ impl<'l> Row<'l> {
                 return Ok(Self::Other(kind, parse_date(fields.text(field::DATE)).unwrap_or(None)));
             }
         };
-        if count < MIN_FIELDS {
-            let message =
-                format!("this row has {count} fields; expected at least 14, separated by tabs");
+        if field_count < MIN_FIELDS {
+            let message = format!(
+                "this row has {field_count} fields; expected at least 14, separated by tabs"
+            );
             return Err(RowError { column: 1, message });
         }
         let date = fields.parse_field(field::DATE, parse_date)?;
@@ -120,23 +121,24 @@ impl<'l> Row<'l> {
                 }
                 None => Ok(None),
             })?;
-        let transferred = fields.parse_field(field::PAGES, parse_pages)?;
-        let is_connected = transferred > 0 || connection_time.is_some_and(|it| it > Span::ZERO);
-        let (near, far) = match direction {
+        let transferred_pages = fields.parse_field(field::PAGES, parse_pages)?;
+        let is_connected =
+            transferred_pages > 0 || connection_time.is_some_and(|it| it > Span::ZERO);
+        let (near_field, far_field) = match direction {
             Direction::Outgoing => (field::SENDER, field::NUMBER),
-            Direction::Incoming => (field::NUMBER, field::STATION),
+            Direction::Incoming => (field::NUMBER, field::REMOTE_STATION_ID),
         };
         Ok(Self::Attempt(Attempt {
             start: date,
             direction,
             modem: fields.text(field::MODEM),
             job: fields.text(field::JOB),
-            near: fields.text_with_column(near),
-            far: fields.text_with_column(far),
-            pages: transferred,
+            near: fields.text_with_column(near_field),
+            far: fields.text_with_column(far_field),
+            pages: transferred_pages,
             total_pages,
             duration,
-            outcome: classify_outcome(fields.text(field::REASON), transferred, is_connected),
+            outcome: classify_outcome(fields.text(field::REASON), transferred_pages, is_connected),
         }))
     }
 }
@@ -246,9 +248,9 @@ fn parse_duration(text: &str) -> Result<Option<Span>, String> {
     Ok(Some(Span::from_secs(seconds)))
 }
 
-/// HylaFAX's failure reasons for calls that reached no fax machine (`ClassModem::callStatus`),
-/// apart from those shared with other programs. These calls have a connection time even though they
-/// did not connect.
+/// Prefixes of HylaFAX's failure reasons for calls that reached no fax machine
+/// (`ClassModem::callStatus`). Such calls have a connection time even though they did not connect.
+/// Reasons that other programs use too are left to `values::parse_status`.
 const NO_CONNECTION_REASONS: [&str; 5] =
     ["no carrier", "no local dialtone", "invalid dialing", "glare", "ringback"];
 
@@ -281,14 +283,14 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    /// The first row of a successful transmission in the fixture.
-    const SENT: &str = "03/30/08 03:38\tSEND\t000000010\tttyS0\t5\t\"\"\tcba@192.168.0.118\t\
+    /// The row of a successful transmission.
+    const SEND_ROW: &str = "03/30/08 03:38\tSEND\t000000010\tttyS0\t5\t\"\"\tcba@192.168.0.118\t\
                         \"0900000000\"\t\"900000000\"\t3416105\t1\t0:57\t0:42\t\"\"\t\"\"\t\"\"\t\"\"\t\
                         \"cba\"\t\"00 00 00\"";
 
-    /// Returns `SENT` with the field at the 1-based position `number` replaced by `text`.
+    /// Returns `SEND_ROW` with the field at the 1-based position `number` replaced by `text`.
     fn with_field(number: usize, text: &str) -> String {
-        let mut fields: Vec<_> = SENT.split('\t').collect();
+        let mut fields: Vec<_> = SEND_ROW.split('\t').collect();
         fields[number - 1] = text;
         fields.join("\t")
     }
@@ -314,7 +316,7 @@ mod tests {
             duration: Some(Span::from_secs(57)),
             outcome: CallOutcome::Completed,
         };
-        assert_eq!(parse_attempt(SENT), expected);
+        assert_eq!(parse_attempt(SEND_ROW), expected);
     }
 
     #[test]
@@ -328,14 +330,14 @@ mod tests {
 
     #[test]
     fn accepts_rows_with_fewer_or_more_fields() {
-        let sent = parse_attempt(SENT);
-        let fields: Vec<_> = SENT.split('\t').collect();
+        let sent = parse_attempt(SEND_ROW);
+        let fields: Vec<_> = SEND_ROW.split('\t').collect();
         for count in 14..19 {
             assert_eq!(parse_attempt(&fields[..count].join("\t")), sent, "{count}");
         }
-        let hylafax_plus = format!("{SENT}\t4/1/1/1/12/1/3");
+        let hylafax_plus = format!("{SEND_ROW}\t4/1/1/1/12/1/3");
         assert_eq!(parse_attempt(&hylafax_plus), Attempt { total_pages: Some(4), ..sent.clone() });
-        assert_eq!(parse_attempt(&format!("{SENT}\t\tof a later version")), sent);
+        assert_eq!(parse_attempt(&format!("{SEND_ROW}\t\tof a later version")), sent);
         assert!(Row::parse(&fields[..13].join("\t")).is_err());
     }
 
@@ -343,7 +345,7 @@ mod tests {
     fn rows_of_other_kinds_may_be_short() {
         for kind in OTHER_KINDS {
             let line = format!("03/30/08 03:38\t{kind}\t\"\"\t\"\"\t5");
-            assert_eq!(Row::parse(&line), Ok(Row::Other(kind, parse_attempt(SENT).start)));
+            assert_eq!(Row::parse(&line), Ok(Row::Other(kind, parse_attempt(SEND_ROW).start)));
         }
         assert_eq!(Row::parse("\tUNHEARD_OF"), Ok(Row::Other(UNKNOWN_KIND, None)));
     }
@@ -372,11 +374,11 @@ mod tests {
 
     #[test]
     fn errors_report_field_and_column() {
-        let report = |line: &str| {
+        let error_text = |line: &str| {
             let error = Row::parse(line).unwrap_err();
             format!("{}: {}", error.column, error.message)
         };
-        let report: Vec<_> = [
+        let errors: Vec<_> = [
             with_field(1, "yesterday"),
             with_field(1, "13/30/08 03:38"),
             with_field(2, "sent"),
@@ -385,14 +387,14 @@ mod tests {
             with_field(12, "57"),
             with_field(13, "0:60"),
             with_field(13, "1:0:00"),
-            SENT.replace('\t', " "),
-            SENT.split('\t').take(13).collect::<Vec<_>>().join("\t"),
-            format!("{SENT}\tfour/1"),
+            SEND_ROW.replace('\t', " "),
+            SEND_ROW.split('\t').take(13).collect::<Vec<_>>().join("\t"),
+            format!("{SEND_ROW}\tfour/1"),
         ]
         .iter()
-        .map(|line| report(line))
+        .map(|line| error_text(line))
         .collect();
-        insta::assert_snapshot!(report.join("\n"));
+        insta::assert_snapshot!(errors.join("\n"));
     }
 
     #[test]
@@ -420,7 +422,7 @@ mod tests {
         assert_eq!(parse_attempt(&with_field(1, "00/00/00 00:00")).start, None);
         assert_eq!(
             parse_attempt(&with_field(1, "2008-03-30 03:38:17")).start,
-            parse_attempt(SENT).start.map(|it| it + Span::from_secs(17))
+            parse_attempt(SEND_ROW).start.map(|it| it + Span::from_secs(17))
         );
     }
 

@@ -1,5 +1,5 @@
-//! Detects the layout of a CDR table: its delimiter, where its data starts, and which field each
-//! column holds.
+//! Detects the layout of a table of call detail records (CDRs): its delimiter, where its data
+//! starts, and which field each column holds.
 //!
 //! The header may be on any of the first lines, for example below a title. Known formats without a
 //! header are recognised by their cells. Any other table needs the `columns` option.
@@ -145,7 +145,7 @@ impl TableLayout {
 
     /// Returns the layout if `candidate` is a header with all required columns.
     fn from_header(text: &str, candidate: &StartLine, delimiter: u8) -> Option<Self> {
-        let (FirstRecord { cells: header, end, last_line: line }, columns) =
+        let (FirstRecord { cells: header, end, last_line: header_last_line }, columns) =
             parse_header(text, candidate, delimiter)?;
         let has = |name: &str| header.iter().any(|cell| cell.eq_ignore_ascii_case(name));
         let format = HEADER_SIGNATURES
@@ -156,7 +156,7 @@ impl TableLayout {
             format: format.to_owned(),
             delimiter,
             data_offset: end,
-            lines_before_data: line,
+            lines_before_data: header_last_line,
             columns,
             header,
         })
@@ -185,9 +185,9 @@ impl TableLayout {
                     Some(Column::new(columns::field_for_name(name)?.0, index, name))
                 })
                 .collect();
-            let is_valid =
+            let matches_format =
                 names.len() <= cells.len() && columns.iter().all(|it| is_valid(it.index, it.field));
-            is_valid.then(|| Self {
+            matches_format.then(|| Self {
                 format: (*format).to_owned(),
                 delimiter,
                 data_offset: candidate.offset,
@@ -217,16 +217,16 @@ impl TableLayout {
         };
         for candidate in candidates {
             for delimiter in DELIMITERS {
-                let FirstRecord { cells: header, end, last_line: line } =
+                let FirstRecord { cells: first_cells, end, last_line: record_last_line } =
                     read_record(text, candidate, delimiter);
-                let Some(columns) = map_columns(&header) else { continue };
-                let Some(start) = find_start_column(&columns) else { continue };
-                let is_data_row = Timestamp::parse(&header[start.index]).is_some();
-                let sample = sample_rows(&text[end..], delimiter, header.len());
+                let Some(columns) = map_columns(&first_cells) else { continue };
+                let Some(start_column) = find_start_column(&columns) else { continue };
+                let is_data_row = Timestamp::parse(&first_cells[start_column.index]).is_some();
+                let sample = sample_rows(&text[end..], delimiter, first_cells.len());
                 if !is_data_row
                     && sample
                         .iter()
-                        .filter(|row| Timestamp::parse(&row[start.index]).is_some())
+                        .filter(|row| Timestamp::parse(&row[start_column.index]).is_some())
                         .count()
                         == 0
                 {
@@ -234,16 +234,19 @@ impl TableLayout {
                 }
                 let columns = columns
                     .into_iter()
-                    .map(|it| pair_with_time_column(it, &header, &sample))
+                    .map(|it| pair_with_time_column(it, &first_cells, &sample))
                     .collect();
-                let (offset, line) =
-                    if is_data_row { (candidate.offset, candidate.line - 1) } else { (end, line) };
-                let header = if is_data_row { Vec::new() } else { header };
+                let (offset, skipped_lines) = if is_data_row {
+                    (candidate.offset, candidate.line - 1)
+                } else {
+                    (end, record_last_line)
+                };
+                let header = if is_data_row { Vec::new() } else { first_cells };
                 return Ok(Self {
                     format: "CDR table".to_owned(),
                     delimiter,
                     data_offset: offset,
-                    lines_before_data: line,
+                    lines_before_data: skipped_lines,
                     columns,
                     header,
                 });
@@ -317,17 +320,17 @@ fn explain_incomplete_table(text: &str, candidates: &[StartLine]) -> Option<Stri
     let headers = candidates.iter().flat_map(|candidate| {
         DELIMITERS.into_iter().filter_map(move |delimiter| parse_header(text, candidate, delimiter))
     });
-    let (FirstRecord { end, last_line: line, .. }, columns) =
+    let (FirstRecord { end, last_line: header_last_line, .. }, columns) =
         headers.max_by_key(|(_, columns)| columns.len())?;
     if text[end..].trim().is_empty() {
         return Some(format!(
-            "there are no calls below the header in line {line}; use a log that contains calls"
+            "there are no calls below the header in line {header_last_line}; use a log that contains calls"
         ));
     }
     let recognised: Vec<_> = columns.iter().map(|column| column.field.name()).collect();
     let missing = missing_field(&columns).filter(|_| recognised.len() > 1)?;
     Some(format!(
-        "the header in line {line} has {}, but no recognised column for {missing}. Map all the columns with \
+        "the header in line {header_last_line} has {}, but no recognised column for {missing}. Map all the columns with \
          `columns`, such as start=1,duration=2,caller=3,callee=4",
         recognised.join(", ")
     ))
@@ -350,11 +353,11 @@ fn read_record(text: &str, candidate: &StartLine, delimiter: u8) -> FirstRecord 
     let mut record = csv::StringRecord::new();
     let is_read = reader.read_record(&mut record).unwrap_or(false);
     let length = if is_read { reader.position().byte() as usize } else { 0 };
-    let lines = rest[..length].split(|octet| *octet == b'\n').count() - 1;
+    let line_breaks = rest[..length].split(|octet| *octet == b'\n').count() - 1;
     FirstRecord {
         cells: record.iter().map(|cell| cell.trim().to_owned()).collect(),
         end: candidate.offset + length,
-        last_line: candidate.line - 1 + lines.max(1),
+        last_line: candidate.line - 1 + line_breaks.max(1),
     }
 }
 
@@ -375,7 +378,7 @@ fn sample_rows(text: &str, delimiter: u8, width: usize) -> Vec<Vec<String>> {
 }
 
 /// Returns whether a column has non-empty cells and at least half of them satisfy `predicate`.
-fn most_cells_match(
+fn half_or_more_cells_match(
     sample: &[Vec<String>],
     index: usize,
     predicate: impl Fn(&str) -> bool,
@@ -393,13 +396,14 @@ fn is_date(cell: &str) -> bool {
 
 /// Returns whether `cell` is a date without a time of day.
 fn is_date_only(cell: &str) -> bool {
-    matches!(Timestamp::parse(cell), Some(Timestamp::Text(written)) if !written.has_time())
+    matches!(Timestamp::parse(cell), Some(Timestamp::Text(date)) if !date.has_time())
 }
 
 /// Returns whether `cell` is a time of day without a date.
 fn is_time_only(cell: &str) -> bool {
-    let is_short = cell.contains([':', '.']) && cell.len() < 16 && !is_date(cell);
-    is_short && ParsedDate::parse(&format!("2026-01-02 {cell}")).is_some_and(ParsedDate::has_time)
+    let may_be_time = cell.contains([':', '.']) && cell.len() < 16 && !is_date(cell);
+    may_be_time
+        && ParsedDate::parse(&format!("2026-01-02 {cell}")).is_some_and(ParsedDate::has_time)
 }
 
 /// Assigns fields to columns, checking the field that each name suggests against the sampled cells.
@@ -414,7 +418,8 @@ fn choose_columns(
     let is_duration = |cell: &str| values::parse_duration(cell, 1.0).is_some();
     let mut found: Vec<(bool, Column)> = Vec::new();
     for (index, field, is_vendor) in recognised {
-        let mostly = |predicate: &dyn Fn(&str) -> bool| most_cells_match(sample, index, predicate);
+        let mostly =
+            |predicate: &dyn Fn(&str) -> bool| half_or_more_cells_match(sample, index, predicate);
         let column = |field: CallField| Some(Column::new(field, index, &header[index]));
         let column = match field {
             CallField::Start | CallField::Answer | CallField::End | CallField::Submitted
@@ -468,7 +473,7 @@ fn choose_columns(
         found.extend(column.map(|column| (is_vendor, column)));
     }
     let is_epoch = |column: &Column| {
-        most_cells_match(sample, column.index, |it| {
+        half_or_more_cells_match(sample, column.index, |it| {
             matches!(Timestamp::parse(it), Some(Timestamp::Epoch(_)))
         })
     };
@@ -477,6 +482,8 @@ fn choose_columns(
     found.stable_sort_by_key(|(is_vendor, column)| {
         (column.field, !is_vendor, is_epoch(column), column.index)
     });
+    // Keep the best column for each field. A field that may repeat also keeps further columns, but
+    // generic names do not join vendor-specific ones.
     let may_repeat =
         |field: CallField| matches!(field, CallField::Result | CallField::Kind | CallField::Label);
     let mut columns: Vec<(bool, Column)> = Vec::new();
@@ -492,28 +499,31 @@ fn choose_columns(
     // If caller and callee are known, the local and remote numbers are redundant.
     if [CallField::Caller, CallField::Callee]
         .iter()
-        .all(|end| columns.iter().any(|it| it.field == *end))
+        .all(|party| columns.iter().any(|it| it.field == *party))
     {
         columns.retain(|it| !matches!(it.field, CallField::LocalNumber | CallField::RemoteNumber));
     }
-    // Unix time and local time cannot be compared.
-    let start = columns.iter().find(|it| it.field == CallField::Start).copied();
-    if let Some(start) = start {
-        let is_date = |field: CallField| matches!(field, CallField::Answer | CallField::End);
-        columns.retain(|it| !is_date(it.field) || is_epoch(it) == is_epoch(&start));
+    // Unix time and local time cannot be compared, so drop an answer or end column unless it is of
+    // the same kind as the start column.
+    let start_column = columns.iter().find(|it| it.field == CallField::Start).copied();
+    if let Some(start_column) = start_column {
+        let is_answer_or_end =
+            |field: CallField| matches!(field, CallField::Answer | CallField::End);
+        columns.retain(|it| !is_answer_or_end(it.field) || is_epoch(it) == is_epoch(&start_column));
     }
     columns
 }
 
-/// If `column` holds only dates, pairs it with the next column that holds times of day, if any.
+/// If `column` holds only dates, pairs it with the next column that holds times of day, if any. The
+/// search wraps around to the first column.
 fn pair_with_time_column(column: Column, header: &[String], sample: &[Vec<String>]) -> Column {
     let has_dates_only = matches!(
         column.field,
         CallField::Start | CallField::Answer | CallField::End | CallField::Submitted
-    ) && most_cells_match(sample, column.index, is_date_only)
+    ) && half_or_more_cells_match(sample, column.index, is_date_only)
         && sample.iter().any(|row| !row[column.index].is_empty());
     let has_times = |index: &usize| {
-        most_cells_match(sample, *index, is_time_only)
+        half_or_more_cells_match(sample, *index, is_time_only)
             && sample.iter().any(|row| is_time_only(&row[*index]))
     };
     // A duration can look like a time of day, so duration columns are excluded.
@@ -522,23 +532,23 @@ fn pair_with_time_column(column: Column, header: &[String], sample: &[Vec<String
             matches!(field, CallField::Duration | CallField::TalkTime | CallField::RingTime)
         })
     };
-    let time_index = (column.index + 1..header.len()).chain(0..column.index);
+    let search_order = (column.index + 1..header.len()).chain(0..column.index);
     let time_index =
-        time_index.filter(|index| has_dates_only && !is_duration(index)).find(has_times);
+        search_order.filter(|index| has_dates_only && !is_duration(index)).find(has_times);
     Column { time_index, ..column }
 }
 
 /// Describes the first required field that `columns` lack, if any.
 fn missing_field(columns: &[Column]) -> Option<&'static str> {
     let has = |fields: &[CallField]| columns.iter().any(|column| fields.contains(&column.field));
-    let has_length =
+    let has_duration_or_pages =
         has(&[CallField::Duration, CallField::TalkTime, CallField::Pages, CallField::TotalPages])
             || has(&[CallField::End]) && has(&[CallField::Start, CallField::Answer]);
     if find_start_column(columns).is_none() {
         Some("the start time (`start`)")
     } else if !has(&[CallField::Caller, CallField::Callee, CallField::RemoteNumber]) {
         Some("the calling or called number (`caller`, `callee`)")
-    } else if !has_length && !has(&[CallField::Direction]) {
+    } else if !has_duration_or_pages && !has(&[CallField::Direction]) {
         Some("the call duration (`duration`)")
     } else {
         None

@@ -1,5 +1,5 @@
 //! Reads the call logs of fax servers and telephone systems, and converts every format to [`Call`]
-//! values. Does not depend on scenarios.
+//! values. Does not depend on scenarios. "The site" is the organisation that keeps the log.
 //!
 //! - `call` defines calls, `interner` stores their strings, `options` holds the user's options, and
 //!   `error` reports invalid logs.
@@ -69,7 +69,8 @@ pub(crate) const OTHER_CALLS: &str = "other calls";
 /// How many lines at the start of a file are checked for a HylaFAX row.
 const DETECTION_LINES: usize = 20;
 
-/// The information in a HylaFAX log. A `SEND` is timed from dialling, a `RECV` from the answer.
+/// What a HylaFAX log records about its calls. A `SEND` is timed from dialling, a `RECV` from the
+/// answer.
 const HYLAFAX_CAPABILITIES: LogCapabilities = LogCapabilities {
     has_seconds: false,
     has_durations: true,
@@ -147,9 +148,14 @@ impl CallLog {
             if options.columns.is_empty() && is_hylafax_log(&text) {
                 log.add_hylafax_file(&text, &mut hylafax_state, is_new)?;
             } else {
-                let file = (log.files.len() as u32 - 1, &*name);
-                let (duplicates, non_calls) =
-                    table.add_file(file, &text.contents(), options, &mut log.interner, is_new)?;
+                let index_and_name = (log.files.len() as u32 - 1, &*name);
+                let (duplicates, non_calls) = table.add_file(
+                    index_and_name,
+                    &text.contents(),
+                    options,
+                    &mut log.interner,
+                    is_new,
+                )?;
                 log.count_skipped(DUPLICATE_ROWS, duplicates);
                 log.count_skipped("other rows", non_calls);
             }
@@ -182,7 +188,10 @@ impl CallLog {
             outcome: observed.outcome,
             pages: observed.pages,
             total_pages: None,
-            modem: log.interner.intern(&format!("line {} of {}", observed.line.1, observed.line.0)),
+            modem: log.interner.intern(&format!(
+                "line {} of {}",
+                observed.server_and_line.1, observed.server_and_line.0
+            )),
             job: log.interner.intern(&observed.job.to_string()),
             near: unknown_party,
             far: unknown_party,
@@ -255,6 +264,7 @@ impl CallLog {
         };
         let (near, far) = (intern_party(row.near), intern_party(row.far));
         self.calls.push(Call {
+            // A placeholder for a missing date, which `fill_missing_dates` replaces.
             start: row.start.unwrap_or(Date::MONDAY),
             submitted: None,
             duration: row.duration,
@@ -298,37 +308,38 @@ impl CallLog {
     }
 
     /// Gives each attempt without a date the date of the preceding row, since rows are written as
-    /// calls end.
+    /// calls end. Undated attempts at the start of the log get the first date that follows.
     ///
     /// Some programs write their epoch (1 January 1970 or 2001) in place of a missing date. That
     /// day counts as missing if it is the only day of its year in the log and other years occur as
     /// well.
-    fn fill_missing_dates(&mut self, mut is_dated: Vec<bool>) -> Result<(), CallLogError> {
+    fn fill_missing_dates(&mut self, mut has_date: Vec<bool>) -> Result<(), CallLogError> {
         let calls = &mut self.calls;
         for year in [2001, 1970] {
             let year_start = |year| Date::from_ymd(year, 1, 1).expect("1 January is a valid date");
-            let (epoch_day, year) =
+            let (epoch_day, whole_year) =
                 (year_start(year)..year_start(year) + DAY, year_start(year)..year_start(year + 1));
-            let mut dated = calls.iter().zip(&is_dated).filter(|(_, is_dated)| **is_dated);
-            let has_other_years = dated.clone().any(|(it, _)| !year.contains(&it.start));
+            let mut dated = calls.iter().zip(&has_date).filter(|(_, has_date)| **has_date);
+            let has_other_years = dated.clone().any(|(it, _)| !whole_year.contains(&it.start));
             if has_other_years
-                && dated.all(|(it, _)| !year.contains(&it.start) || epoch_day.contains(&it.start))
+                && dated
+                    .all(|(it, _)| !whole_year.contains(&it.start) || epoch_day.contains(&it.start))
             {
-                for (call, is_dated) in calls.iter().zip(&mut is_dated) {
-                    *is_dated &= !epoch_day.contains(&call.start);
+                for (call, has_date) in calls.iter().zip(&mut has_date) {
+                    *has_date &= !epoch_day.contains(&call.start);
                 }
             }
         }
-        let mut dates = calls.iter().zip(&is_dated).filter(|(_, is_dated)| **is_dated);
-        let Some(mut previous) = dates.next().map(|(call, _)| call.start) else {
+        let mut dated_calls = calls.iter().zip(&has_date).filter(|(_, has_date)| **has_date);
+        let Some(mut previous_start) = dated_calls.next().map(|(call, _)| call.start) else {
             let message = "no row of this log has a date".to_owned();
             return Err(CallLogError::in_file(&self.files.join(", "), message));
         };
-        for (call, is_dated) in calls.iter_mut().zip(is_dated) {
-            if is_dated {
-                previous = call.start;
+        for (call, has_date) in calls.iter_mut().zip(has_date) {
+            if has_date {
+                previous_start = call.start;
             }
-            call.start = previous;
+            call.start = previous_start;
         }
         Ok(())
     }
@@ -354,12 +365,13 @@ impl CallLog {
         options: &ReadOptions,
         has_hylafax_rows: bool,
     ) -> Result<(), CallLogError> {
-        let files = self.files.join(", ");
-        let (sides, numbers) = sides::classify(&table.rows, &self.interner, &options.fax_numbers)
-            .map_err(|reason| CallLogError::in_file(&files, reason))?;
-        if numbers.is_empty() {
+        let file_names = self.files.join(", ");
+        let (sides, calls_by_fax_number) =
+            sides::classify(&table.rows, &self.interner, &options.fax_numbers)
+                .map_err(|reason| CallLogError::in_file(&file_names, reason))?;
+        if calls_by_fax_number.is_empty() {
             let message = "cannot tell which end of these calls is your site; list your fax numbers in `fax-numbers`";
-            return Err(CallLogError::in_file(&files, message.to_owned()));
+            return Err(CallLogError::in_file(&file_names, message.to_owned()));
         }
         let capabilities = table.capabilities();
         self.capabilities =
@@ -378,6 +390,7 @@ impl CallLog {
                 self.count_skipped("legs", 1);
                 continue;
             }
+            // An internal call, between two of the site's own numbers, has no sides.
             let Some(side) = side else {
                 self.count_skipped("inside", 1);
                 continue;
@@ -408,11 +421,11 @@ impl CallLog {
                 line: row.line,
             });
         }
-        let mut numbers: Vec<_> = numbers.into_iter().collect();
-        numbers.stable_sort_by_key(|(text, calls)| (usize::MAX - calls, *text));
-        self.fax_numbers = numbers
+        let mut fax_numbers: Vec<_> = calls_by_fax_number.into_iter().collect();
+        fax_numbers.stable_sort_by_key(|(number, call_count)| (usize::MAX - call_count, *number));
+        self.fax_numbers = fax_numbers
             .into_iter()
-            .map(|(text, calls)| (self.interner.resolve(text).to_owned(), calls))
+            .map(|(number, call_count)| (self.interner.resolve(number).to_owned(), call_count))
             .collect();
         for layout in &table.layouts {
             if !self.formats.contains(&layout.format) {
@@ -443,8 +456,9 @@ impl CallLog {
         self.interner.resolve(id)
     }
 
-    /// Returns the start of the log: its earliest timestamp within a day before the first call.
-    /// Older timestamps are assumed to be wrong.
+    /// Returns the start of the log: the start of the first call, or the timestamp of an earlier
+    /// row that is not a call. A timestamp more than a day before the first call is assumed to be
+    /// wrong.
     pub(crate) fn first_date(&self) -> Date {
         let first = self.calls[0].start;
         let candidates = self.other_row_dates.iter().filter(|date| first.since(**date) <= DAY);
@@ -474,8 +488,8 @@ pub(crate) struct ObservedCall {
     pub(crate) outcome: CallOutcome,
     pub(crate) pages: u32,
     pub(crate) job: u32,
-    /// The server index and the line index.
-    pub(crate) line: (u32, u32),
+    /// The index of the server and the index of its telephone line.
+    pub(crate) server_and_line: (u32, u32),
 }
 
 /// Data collected from HylaFAX rows that can only be applied once all files have been read.

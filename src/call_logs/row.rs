@@ -1,4 +1,4 @@
-//! Parses the rows of a CDR table, given its layout.
+//! Parses the rows of a table of call detail records (CDRs), given its layout.
 
 use std::borrow::Cow;
 
@@ -11,7 +11,7 @@ use super::dates::{self, ParsedDate, Timestamp, to_utc};
 use super::error::CallLogError;
 use super::interner::{StringId, StringInterner};
 use super::layout::{Column, TableLayout};
-use super::options::SiteClock;
+use super::options::SiteTimeZone;
 use super::values::{self, CallDirection, CallStatus};
 use crate::units::{Date, Span};
 
@@ -46,7 +46,9 @@ pub(super) struct CdrRow {
     pub(super) pages: Option<u32>,
     pub(super) total_pages: Option<u32>,
     pub(super) job: StringId,
+    /// Index of the file that contains the row. Filled in by `CdrTable`, as is `line`.
     pub(super) file: u32,
+    /// Line number of the row, starting at 1.
     pub(super) line: u32,
 }
 
@@ -111,8 +113,8 @@ pub(super) fn csv_reader<'t>(layout: &TableLayout, text: &'t str) -> csv::Reader
 pub(super) struct RowParser<'l> {
     columns: &'l [Column],
     start_column: &'l Column,
-    /// The site's clock, if its time zone is known.
-    clock: Option<SiteClock>,
+    /// The site's time zone, if known.
+    time_zone: Option<SiteTimeZone>,
     day_first: bool,
     /// Whether all start times are whole minutes.
     is_minute_precision: bool,
@@ -131,8 +133,8 @@ struct CellValues {
     ring_time: Option<Span>,
     caller: Option<StringId>,
     callee: Option<StringId>,
-    local: Option<StringId>,
-    remote: Option<StringId>,
+    local_number: Option<StringId>,
+    remote_number: Option<StringId>,
     job: Option<StringId>,
     direction: Option<CallDirection>,
     status: Option<CallStatus>,
@@ -150,13 +152,13 @@ impl<'l> RowParser<'l> {
         text: &str,
         options: &'l ReadOptions,
     ) -> Result<Self, CellError> {
-        let start = layout.start_column();
+        let date_column = layout.start_column();
         let mut dates: Vec<ParsedDate> = Vec::new();
-        let mut parser = csv_reader(layout, text);
+        let mut reader = csv_reader(layout, text);
         let mut record = StringRecord::new();
         let (mut is_minute_precision, mut first_ambiguous) = (true, None);
-        while parser.read_record(&mut record).expect("reading UTF-8 from memory cannot fail") {
-            let cell = cell_text(&record, start);
+        while reader.read_record(&mut record).expect("reading UTF-8 from memory cannot fail") {
+            let cell = cell_text(&record, date_column);
             let Some(timestamp) = Timestamp::parse(&cell) else { continue };
             is_minute_precision &= timestamp.is_whole_minute();
             let Timestamp::Text(parsed) = timestamp else { continue };
@@ -177,13 +179,16 @@ impl<'l> RowParser<'l> {
                 "`{text}` could be {if_day_first} or {if_month_first}, and no other date settles the order; set `date-order` to \
                  `day-first` or `month-first`"
             );
-            return Err(CellError { line: Some(line), ..CellError::new(start.index, message) });
+            return Err(CellError {
+                line: Some(line),
+                ..CellError::new(date_column.index, message)
+            });
         }
         let day_first = day_first.unwrap_or(true);
         Ok(Self {
             columns: &layout.columns,
-            start_column: start,
-            clock: options.site_clock(),
+            start_column: date_column,
+            time_zone: options.site_time_zone(),
             day_first,
             is_minute_precision,
         })
@@ -211,7 +216,7 @@ impl<'l> RowParser<'l> {
             });
         };
         let (start, utc_offset) = self.to_local_time(timestamp);
-        let (from, to) = cells.parties(empty);
+        let (calling_number, called_number) = cells.parties(empty);
         Ok(CdrRow {
             start,
             utc_offset,
@@ -219,8 +224,8 @@ impl<'l> RowParser<'l> {
             duration: cells.call_duration(self.is_minute_precision),
             is_answered: cells.is_answered(),
             status: cells.status,
-            caller: from,
-            callee: to,
+            caller: calling_number,
+            callee: called_number,
             direction: cells.direction,
             is_fax: cells.is_fax,
             has_fax_label: cells.has_fax_label,
@@ -260,9 +265,11 @@ impl<'l> RowParser<'l> {
             CallField::RingTime => cells.ring_time = parse_duration_cell(column, text)?,
             CallField::Caller => cells.caller = Some(parse_phone_cell(column, text, interner)?),
             CallField::Callee => cells.callee = Some(parse_phone_cell(column, text, interner)?),
-            CallField::LocalNumber => cells.local = Some(parse_phone_cell(column, text, interner)?),
+            CallField::LocalNumber => {
+                cells.local_number = Some(parse_phone_cell(column, text, interner)?)
+            }
             CallField::RemoteNumber => {
-                cells.remote = Some(parse_phone_cell(column, text, interner)?);
+                cells.remote_number = Some(parse_phone_cell(column, text, interner)?);
             }
             CallField::Direction => {
                 cells.direction = values::parse_direction(text, column.is_boolean);
@@ -286,8 +293,8 @@ impl<'l> RowParser<'l> {
 
     /// Converts a timestamp to the site's local time, if the site's time zone is known.
     fn to_local_time(&self, (date, utc_offset): ZonedDate) -> ZonedDate {
-        match &self.clock {
-            Some(clock) => (clock.local_time(to_utc(date, utc_offset)), None),
+        match &self.time_zone {
+            Some(time_zone) => (time_zone.local_time(to_utc(date, utc_offset)), None),
             None => (date, utc_offset),
         }
     }
@@ -298,9 +305,9 @@ impl CellValues {
     /// direction decides which is which. `empty` stands for an unknown number.
     fn parties(&self, empty: StringId) -> (StringId, StringId) {
         let (from, to) = (self.caller.unwrap_or(empty), self.callee.unwrap_or(empty));
-        match self.remote {
+        match self.remote_number {
             Some(remote) if from == empty || to == empty => {
-                let local = self.local.unwrap_or(empty);
+                let local = self.local_number.unwrap_or(empty);
                 if self.direction == Some(CallDirection::External(Direction::Incoming)) {
                     (remote, local)
                 } else {
@@ -311,8 +318,8 @@ impl CellValues {
         }
     }
 
-    /// Returns the length of the call, from its timestamps if they have seconds and otherwise from
-    /// its stated duration.
+    /// Returns the length of the call. Uses the start and end timestamps if they have seconds, and
+    /// otherwise the longest duration that the row states.
     fn call_duration(&self, is_minute_precision: bool) -> Option<Span> {
         let start = self.start.or(self.answer);
         let from_timestamps =
@@ -339,8 +346,8 @@ impl CellValues {
         if let Some(talk) = self.talk_time {
             return talk > Span::ZERO;
         }
-        let is_failed = matches!(self.status, Some(CallStatus::Busy | CallStatus::NotReached));
-        self.duration != Some(Span::ZERO) && !is_failed
+        let is_unreached = matches!(self.status, Some(CallStatus::Busy | CallStatus::NotReached));
+        self.duration != Some(Span::ZERO) && !is_unreached
     }
 }
 
@@ -381,16 +388,16 @@ fn parse_phone_cell(
 fn cell_text<'r>(record: &'r StringRecord, column: &Column) -> Cow<'r, str> {
     let text = record.get(column.index).unwrap_or_default();
     match column.time_index {
-        Some(time) if !text.trim().is_empty() => {
-            format!("{} {}", text.trim(), record.get(time).unwrap_or_default().trim()).into()
+        Some(time_index) if !text.trim().is_empty() => {
+            format!("{} {}", text.trim(), record.get(time_index).unwrap_or_default().trim()).into()
         }
         _ => text.into(),
     }
 }
 
-/// Returns the time from `from` to `to`. If `to` is up to an hour earlier, assumes that the clock
-/// was put back for DST. Returns `None` if it is earlier still, or if only one timestamp has a UTC
-/// offset.
+/// Returns the time from `from` to `to`. If `to` is up to an hour before `from`, assumes that the
+/// clock was put back for DST. Returns `None` if `to` is even earlier, or if only one timestamp has
+/// a UTC offset.
 fn elapsed_between(from: ZonedDate, to: ZonedDate) -> Option<Span> {
     let (from, to) = match (from.1, to.1) {
         (Some(_), Some(_)) => (to_utc(from.0, from.1), to_utc(to.0, to.1)),

@@ -31,11 +31,15 @@ impl LogServers {
         for call in &log.calls {
             let modem = log.interner.resolve(call.modem);
             let file = call.file as usize;
-            if let Some(host) = host_from_modem(modem) {
-                by_modem.entry(call.modem).or_insert_with(|| index_for(host.to_owned(), host));
+            if let Some(server_name) = server_name_from_modem(modem) {
+                by_modem
+                    .entry(call.modem)
+                    .or_insert_with(|| index_for(server_name.to_owned(), server_name));
             } else if by_file[file].is_none() {
-                let log = strip_rotation_suffix(&log.files[file]);
-                by_file[file] = Some(index_for(format!("/{log}"), host_from_path(log)));
+                let base_path = strip_rotation_suffix(&log.files[file]);
+                // The slash keeps the key of a file apart from the server names taken from modems.
+                by_file[file] =
+                    Some(index_for(format!("/{base_path}"), server_name_from_path(base_path)));
             }
         }
         servers.by_modem = by_modem;
@@ -55,12 +59,12 @@ impl LogServers {
 }
 
 /// Extracts the server name from a modem name.
-fn host_from_modem(modem: &str) -> Option<&str> {
-    if let Some((host, _)) = modem.split_once(':') {
-        return Some(host);
+fn server_name_from_modem(modem: &str) -> Option<&str> {
+    if let Some((server_name, _)) = modem.split_once(':') {
+        return Some(server_name);
     }
-    let (host, line) = modem.rsplit_once('.')?;
-    line.strip_prefix("line")?.parse::<u32>().ok().map(|_| host)
+    let (server_name, line) = modem.rsplit_once('.')?;
+    line.strip_prefix("line")?.parse::<u32>().ok().map(|_| server_name)
 }
 
 /// Removes log rotation suffixes such as `.gz`, `.1` and `-20260302` from `path`.
@@ -81,7 +85,7 @@ fn strip_rotation_suffix(path: &str) -> &str {
 
 /// Extracts the server name from a log's path: `north` from `north.xferfaxlog`, `xferfaxlog.north`
 /// or `north/xferfaxlog`.
-fn host_from_path(path: &str) -> &str {
+fn server_name_from_path(path: &str) -> &str {
     let mut parts = path.rsplit(['/', '\\']);
     let file = parts.next().unwrap_or_default();
     match file.split_once("xferfaxlog") {
@@ -98,9 +102,9 @@ mod tests {
 
     #[test]
     fn server_is_extracted_from_modem_name() {
-        let hosts =
-            ["north.line2", "north.clinic:ttyS3", "ttyS0", "a.b", "line1"].map(host_from_modem);
-        assert_eq!(hosts, [Some("north"), Some("north.clinic"), None, None, None]);
+        let server_names = ["north.line2", "north.clinic:ttyS3", "ttyS0", "a.b", "line1"]
+            .map(server_name_from_modem);
+        assert_eq!(server_names, [Some("north"), Some("north.clinic"), None, None, None]);
     }
 
     #[test]
@@ -114,13 +118,13 @@ mod tests {
             assert_eq!(strip_rotation_suffix(file), "log/xferfaxlog", "{file}");
         }
         assert_eq!(strip_rotation_suffix("2026.1"), "2026");
-        let names = [
+        let paths = [
             "north.xferfaxlog",
             "a/xferfaxlog-north",
             "a/north/xferfaxlog",
             "a/north.log",
             "xferfaxlog",
         ];
-        assert_eq!(names.map(host_from_path), ["north", "north", "north", "north", ""]);
+        assert_eq!(paths.map(server_name_from_path), ["north", "north", "north", "north", ""]);
     }
 }

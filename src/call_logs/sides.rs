@@ -1,5 +1,5 @@
-//! Determines which party of each call is the site and which calls are faxes, using all rows of a
-//! log's CDR tables.
+//! Determines which party of each call is the site (the organisation that keeps the log) and which
+//! calls are faxes, using all of the log's call detail records.
 //!
 //! - If no column gives a call's direction, it follows from the site's numbers. These are either
 //!   configured or inferred: a site number has calls with many other numbers, whereas a remote
@@ -53,7 +53,7 @@ pub(super) fn classify(
             fax_numbers.join(" or ")
         ));
     }
-    let side = |row: &CdrRow| {
+    let sides_of_row = |row: &CdrRow| {
         let direction = match row.direction {
             Some(CallDirection::Internal) => return None,
             Some(CallDirection::External(direction)) => direction,
@@ -65,6 +65,7 @@ pub(super) fn classify(
                     // A log of only outgoing or only incoming calls may list just the remote party.
                     (false, false) if is_unknown(row.caller) => Direction::Outgoing,
                     (false, false) if is_unknown(row.callee) => Direction::Incoming,
+                    // Neither party is a site number, so the call is not one of the site's faxes.
                     (false, false) => {
                         let (near, far) = (row.caller, row.callee);
                         return Some(CallSides {
@@ -88,7 +89,7 @@ pub(super) fn classify(
             is_fax: fax_numbers.is_empty() || site_numbers.contains(&near),
         })
     };
-    let mut sides: Vec<_> = rows.iter().map(side).collect();
+    let mut sides: Vec<_> = rows.iter().map(sides_of_row).collect();
     if fax_numbers.is_empty() {
         mark_voice_calls(rows, &mut sides);
     }
@@ -128,7 +129,7 @@ fn infer_site_numbers(rows: &[CdrRow], interner: &StringInterner) -> BTreeSet<St
     }
     let partner_count =
         |id: StringId| if interner.resolve(id).is_empty() { 0 } else { partner_count[id.index()] };
-    // Each call is a vote for one of its parties and against the other.
+    // Each call is a vote for the party that appears to be the site, and against the other party.
     let mut votes = vec![0_i64; interner.strings.len()];
     for row in rows {
         let (near, far) = match row.direction {
@@ -145,41 +146,43 @@ fn infer_site_numbers(rows: &[CdrRow], interner: &StringInterner) -> BTreeSet<St
         votes[near.index()] += 1;
         votes[far.index()] -= 1;
     }
-    let winners =
+    let site_numbers =
         interner.iter().filter(|(id, number)| votes[id.index()] > 0 && !number.is_empty());
-    winners.map(|(id, _)| id).collect_by_insertion()
+    site_numbers.map(|(id, _)| id).collect_by_insertion()
 }
 
 /// Clears `is_fax` for calls that the call types or party names show to be voice calls.
 fn mark_voice_calls(rows: &[CdrRow], sides: &mut [Option<CallSides>]) {
+    // If the call types mark some calls as faxes but not all, they decide.
     if rows.iter().any(|row| row.is_fax) && !rows.iter().all(|row| row.is_fax) {
         // An unanswered fax call may never have reached the fax application, so it is recognised by
         // its remote number.
         let fax_rows = rows.iter().zip(sides.iter()).filter(|(row, _)| row.is_fax);
-        let remote_faxes: BTreeSet<_> =
+        let remote_fax_numbers: BTreeSet<_> =
             fax_rows.filter_map(|(_, side)| side.map(|it| it.far)).collect_by_insertion();
         for (row, side) in rows.iter().zip(sides) {
             if let Some(side) = side {
-                side.is_fax &= row.is_fax || !row.is_answered && remote_faxes.contains(&side.far);
+                side.is_fax &=
+                    row.is_fax || !row.is_answered && remote_fax_numbers.contains(&side.far);
             }
         }
         return;
     }
     // Otherwise a site number counts as a fax number if most of its calls have a name that contains
     // `fax`.
-    let mut name_counts: BTreeMap<StringId, (usize, usize)> = BTreeMap::new();
+    let mut counts_by_site_number: BTreeMap<StringId, (usize, usize)> = BTreeMap::new();
     for (row, side) in rows.iter().zip(sides.iter()) {
         if let Some(side) = side {
-            let (calls, faxes) = name_counts.entry(side.near).or_default();
+            let (calls, fax_labelled_calls) = counts_by_site_number.entry(side.near).or_default();
             *calls += 1;
-            *faxes += usize::from(row.has_fax_label);
+            *fax_labelled_calls += usize::from(row.has_fax_label);
         }
     }
-    name_counts.retain(|_, (calls, faxes)| *faxes * 2 > *calls);
-    if !name_counts.is_empty() {
+    counts_by_site_number.retain(|_, (calls, fax_labelled_calls)| *fax_labelled_calls * 2 > *calls);
+    if !counts_by_site_number.is_empty() {
         sides
             .iter_mut()
             .flatten()
-            .for_each(|side| side.is_fax &= name_counts.contains_key(&side.near));
+            .for_each(|side| side.is_fax &= counts_by_site_number.contains_key(&side.near));
     }
 }

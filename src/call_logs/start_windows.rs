@@ -36,25 +36,28 @@ impl CallLog {
             (self.calls[index].start, self.calls[index].duration.unwrap_or_default())
         };
         let mut windows = Vec::with_capacity(calls.len());
-        let mut free_at = None;
+        // Forward pass: a call starts no earlier than the previous call can have ended.
+        let mut modem_free_at = None;
         for (start, duration) in calls.iter().map(start_and_duration) {
-            let earliest = free_at.map_or(Span::ZERO, |free_at: Date| free_at.since(start));
+            let earliest =
+                modem_free_at.map_or(Span::ZERO, |modem_free_at: Date| modem_free_at.since(start));
             if earliest > LAST_SECOND {
                 return None;
             }
             windows.push((earliest, LAST_SECOND));
-            free_at = Some(start + earliest + duration);
+            modem_free_at = Some(start + earliest + duration);
         }
-        let mut next_start: Option<Date> = None;
+        // Backward pass: a call must end by the latest start of the next call.
+        let mut latest_next_start: Option<Date> = None;
         for ((start, duration), (earliest, latest)) in
             calls.iter().map(start_and_duration).zip(&mut windows).rev()
         {
-            *latest = next_start
-                .map_or(LAST_SECOND, |next_start| {
-                    next_start.since(start + duration).min(LAST_SECOND)
+            *latest = latest_next_start
+                .map_or(LAST_SECOND, |latest_next_start| {
+                    latest_next_start.since(start + duration).min(LAST_SECOND)
                 })
                 .max(*earliest);
-            next_start = Some(start + *latest);
+            latest_next_start = Some(start + *latest);
         }
         Some(windows)
     }

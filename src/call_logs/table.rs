@@ -1,5 +1,5 @@
-//! Collects the rows of CDR tables in any format. Which party is the site and which calls are faxes
-//! is determined afterwards, in `sides`.
+//! Collects the rows of tables of call detail records (CDRs) in any format. The `sides` module
+//! determines afterwards which party is the site and which calls are faxes.
 
 use std::collections::BTreeSet;
 
@@ -22,30 +22,30 @@ pub(super) struct CdrTable {
 }
 
 impl CdrTable {
-    /// Adds the rows of a file for which `is_new` returns true. Returns the number of duplicate
-    /// rows and the number of rows that are not calls.
+    /// Adds the rows of a file for which `is_new` returns true. `file` is the file's index in the
+    /// log. Returns the number of duplicate rows and the number of rows that are not calls.
     pub(super) fn add_file(
         &mut self,
-        (file, name): (u32, &str),
+        (file, file_name): (u32, &str),
         text: &str,
         options: &ReadOptions,
         interner: &mut StringInterner,
         mut is_new: impl FnMut(&str) -> bool,
     ) -> Result<(u32, u32), CallLogError> {
         let layout = TableLayout::detect(text, options)
-            .map_err(|reason| CallLogError::in_file(name, reason))?;
-        let reader = RowParser::new(&layout, text, options)
-            .map_err(|error| error.into_error(name, text, &layout))?;
+            .map_err(|reason| CallLogError::in_file(file_name, reason))?;
+        let row_parser = RowParser::new(&layout, text, options)
+            .map_err(|error| error.into_error(file_name, text, &layout))?;
         let initial_len = self.rows.len();
         let (mut duplicates, mut non_calls, mut first_error) = (0, 0, None);
-        let mut parser = csv_reader(&layout, text);
+        let mut reader = csv_reader(&layout, text);
         let mut record = csv::StringRecord::new();
-        while parser.read_record(&mut record).expect("reading UTF-8 from memory cannot fail") {
+        while reader.read_record(&mut record).expect("reading UTF-8 from memory cannot fail") {
             let position = record.position().expect("a parsed record has a position");
             let offset = layout.data_offset + position.byte() as usize;
             let line = layout.lines_before_data + position.line() as usize;
             let content = || text[offset..].lines().next().unwrap_or_default();
-            match reader.parse_row(&record, interner) {
+            match row_parser.parse_row(&record, interner) {
                 // Spreadsheets write empty rows as commas alone.
                 _ if record.iter().all(|cell| cell.trim().is_empty()) => {}
                 Ok(_) if !is_new(content()) => duplicates += 1,
@@ -56,10 +56,10 @@ impl CdrTable {
                     self.rows.push(CdrRow { file, line: line as u32, ..row });
                 }
                 Err(error) if !error.is_start_cell => {
-                    return Err(error.into_error_at(name, line, content(), &layout));
+                    return Err(error.into_error_at(file_name, line, content(), &layout));
                 }
-                // Skip rows between the header and the first call: Cisco's row of types, units, or
-                // a repeated header.
+                // Skip rows between the header and the first call, such as Cisco's row of column
+                // types or a row of units. The next arm skips a repeated header.
                 Err(_) if self.rows.len() == initial_len => {}
                 Err(_)
                     if layout
@@ -71,14 +71,15 @@ impl CdrTable {
                 // another call follows or there are more than three such rows.
                 Err(error) => {
                     non_calls += 1;
-                    first_error
-                        .get_or_insert_with(|| error.into_error_at(name, line, content(), &layout));
+                    first_error.get_or_insert_with(|| {
+                        error.into_error_at(file_name, line, content(), &layout)
+                    });
                 }
             }
         }
         if self.rows.len() == initial_len {
             let reason = "this table contains no calls; use one that does";
-            return Err(CallLogError::in_file(name, reason.to_owned()));
+            return Err(CallLogError::in_file(file_name, reason.to_owned()));
         }
         if non_calls > 3 {
             return Err(first_error.expect("an error was recorded"));
@@ -96,18 +97,19 @@ impl CdrTable {
         };
         let has_durations = |is_answered: bool| {
             let rows = self.rows.iter().filter(move |row| row.is_answered == is_answered);
-            rows.filter_map(|row| row.duration).any(|time| time > Span::ZERO)
+            rows.filter_map(|row| row.duration).any(|duration| duration > Span::ZERO)
         };
-        // A lone duration column may count from the answer. If unanswered calls have a duration
-        // too, it includes the call setup.
+        // Decide whether durations include the call setup (dialling and ringing). A table with only
+        // a start and a duration may time its calls from the answer. It does not if even unanswered
+        // calls have a duration.
         let includes_setup = has(&[CallField::Start])
             && (has(&[CallField::Answer, CallField::TalkTime]) || has_durations(false));
-        let minute = Span::from_secs(60).as_nanos();
+        let nanos_per_minute = Span::from_secs(60).as_nanos();
         LogCapabilities {
             has_seconds: self
                 .rows
                 .iter()
-                .any(|row| row.start.since_monday().as_nanos() % minute > 0),
+                .any(|row| row.start.since_monday().as_nanos() % nanos_per_minute > 0),
             has_durations: has_durations(true) || has_durations(false),
             has_pages: has(&[CallField::Pages, CallField::TotalPages]),
             has_failures: has(&[CallField::Answer, CallField::TalkTime, CallField::Result])
@@ -140,6 +142,8 @@ impl CdrTable {
         let changes = by_time.windows(2).filter(|pair| pair[0].1 != pair[1].1).count() as u64;
         let days = by_time[by_time.len() - 1].0.since(by_time[0].0).as_nanos()
             / Span::from_secs(86_400).as_nanos();
+        // Daylight saving time changes the offset about twice a year, so less than once in 150
+        // days.
         if changes <= 1 + days / 150 {
             return;
         }

@@ -28,13 +28,20 @@ fn call_start(index: usize) -> Date {
 /// Formats each of the [`CALLS`] with `format_row`, which receives the start, answer and end times,
 /// the caller and callee, and whether the number was busy.
 fn format_rows(format_row: impl Fn(Date, Option<Date>, Date, [&str; 2], bool) -> String) -> String {
-    let rows =
-        CALLS.iter().enumerate().map(|(index, &(_, _, answer, end, remote, is_outgoing))| {
+    let rows = CALLS.iter().enumerate().map(
+        |(index, &(_, _, answer_seconds, end_seconds, remote, is_outgoing))| {
             let start = call_start(index);
             let parties = if is_outgoing { ["5550100", remote] } else { [remote, "5550100"] };
             let after_start = |seconds: u64| start + Span::from_secs(seconds);
-            format_row(start, answer.map(after_start), after_start(end), parties, answer.is_none())
-        });
+            format_row(
+                start,
+                answer_seconds.map(after_start),
+                after_start(end_seconds),
+                parties,
+                answer_seconds.is_none(),
+            )
+        },
+    );
     rows.collect()
 }
 
@@ -83,11 +90,11 @@ fn total_seconds(log: &CallLog) -> u64 {
     log.calls
         .iter()
         .filter_map(|call| call.duration)
-        .map(|time| time.as_nanos() / 1_000_000_000)
+        .map(|duration| duration.as_nanos() / 1_000_000_000)
         .sum()
 }
 
-fn freeswitch() -> String {
+fn freeswitch_log() -> String {
     format_rows(|start, answer, end, [from, to], is_busy| {
         let cause = if is_busy { "USER_BUSY" } else { "NORMAL_CLEARING" };
         let talk = answer.map_or(0, |answer| end.since(answer).as_nanos() / 1_000_000_000);
@@ -102,7 +109,7 @@ fn freeswitch() -> String {
 }
 
 /// Returns an Asterisk `Master.csv` with `extra_fields` fields after the 16 standard ones.
-fn asterisk(extra_fields: usize) -> String {
+fn asterisk_log(extra_fields: usize) -> String {
     format_rows(|start, answer, end, [from, to], is_busy| {
         let disposition = if is_busy { "BUSY" } else { "ANSWERED" };
         let talk = answer.map_or(0, |answer| end.since(answer).as_nanos() / 1_000_000_000);
@@ -119,9 +126,9 @@ fn asterisk(extra_fields: usize) -> String {
     })
 }
 
-fn cisco() -> String {
+fn cisco_log() -> String {
     let epoch = Date::from_ymd(1970, 1, 1).expect("a date");
-    let seconds = |date: Date| date.since(epoch).as_nanos() / 1_000_000_000;
+    let unix_seconds = |date: Date| date.since(epoch).as_nanos() / 1_000_000_000;
     let header = "\"cdrRecordType\",\"dateTimeOrigination\",\"origIpAddr\",\"callingPartyNumber\",\"origCause_value\",\
                   \"destSpan\",\"originalCalledPartyNumber\",\"finalCalledPartyNumber\",\"destCause_value\",\
                   \"dateTimeConnect\",\"dateTimeDisconnect\",\"duration\",\"destCallTerminationOnBehalfOf\",\
@@ -129,49 +136,51 @@ fn cisco() -> String {
                   INTEGER,INTEGER,INTEGER,VARCHAR(50),INTEGER,INTEGER,VARCHAR(50),VARCHAR(50),INTEGER,INTEGER,INTEGER,\
                   INTEGER,INTEGER,INTEGER,VARCHAR(50),INTEGER\n";
     let rows = format_rows(|start, answer, end, [from, to], is_busy| {
+        // Q.850 cause codes: 17 is user busy, 16 is normal clearing.
         let cause = if is_busy { 17 } else { 16 };
         let talk = answer.map_or(0, |answer| end.since(answer).as_nanos() / 1_000_000_000);
-        let answer = answer.map_or(0, seconds);
+        let answer = answer.map_or(0, unix_seconds);
         format!(
             "1,{},-1139627840,\"{from}\",0,0,\"{to}\",\"{to}\",{cause},{answer},{},{talk},12,0,\"\",0\n",
-            seconds(start),
-            seconds(end)
+            unix_seconds(start),
+            unix_seconds(end)
         )
     });
     header.to_owned() + &rows
 }
 
-/// Returns the format of `cdr_custom.conf.sample`, which has the caller's name first and the
-/// account code near the end.
-fn asterisk_custom() -> String {
+/// Returns an Asterisk log in the format of `cdr_custom.conf.sample`, which has the caller's name
+/// first and the account code near the end.
+fn asterisk_custom_log() -> String {
     let reorder = |line: &str| {
         let (parties, rest) = line["\"\",".len()..].split_once(",\"\"\"").expect("a name");
         let (name, rest) = rest.split_once(">\",").expect("a number");
         format!("\"\"\"{name}>\",{parties},{rest},\"\",\"1778486748.7\"\n")
     };
-    asterisk(0).lines().map(reorder).collect()
+    asterisk_log(0).lines().map(reorder).collect()
 }
 
 #[test]
 fn all_cdr_formats_give_the_same_calls() {
-    let expected = summarize(&read(&freeswitch()));
+    let expected = summarize(&read(&freeswitch_log()));
     assert_eq!(expected.1, 6, "a retry after a busy signal belongs to the same fax");
     assert_eq!(expected.0[1], "2026-05-11 08:28:04 Outgoing 5550273 Busy");
     for (case, text) in [
-        ("Asterisk", asterisk(0)),
-        ("with `loguniqueid`", asterisk(1)),
-        ("with all columns", asterisk(5)),
+        ("Asterisk", asterisk_log(0)),
+        ("with `loguniqueid`", asterisk_log(1)),
+        ("with all columns", asterisk_log(5)),
         (
             "settings that changed",
-            asterisk(2) + &asterisk(5).lines().next().unwrap().replace("05-11", "05-10"),
+            asterisk_log(2) + &asterisk_log(5).lines().next().unwrap().replace("05-11", "05-10"),
         ),
-        ("with `cdr_custom`", asterisk_custom()),
-        ("Cisco", cisco()),
-        ("FreeSWITCH", freeswitch()),
+        ("with `cdr_custom`", asterisk_custom_log()),
+        ("Cisco", cisco_log()),
+        ("FreeSWITCH", freeswitch_log()),
     ] {
         let log = read(&text);
         let (mut calls, mut faxes) = summarize(&log);
         if case.starts_with("settings") {
+            // Discount the extra call on 10 May that this case appends.
             calls.remove(0);
             faxes -= 1;
         } else {
@@ -184,7 +193,7 @@ fn all_cdr_formats_give_the_same_calls() {
 /// Covers the headers of various phone systems, spreadsheets and languages.
 #[test]
 fn columns_are_detected_by_name_in_any_order() {
-    let expected = summarize(&read(&freeswitch()));
+    let expected = summarize(&read(&freeswitch_log()));
     let plain = format_rows(|start, _, end, [from, to], is_busy| {
         let duration = end.since(start).as_nanos() / 1_000_000_000;
         format!(
@@ -212,7 +221,7 @@ fn columns_are_detected_by_name_in_any_order() {
             format_date(start, "%-m/%-d/%Y %-I:%M:%S %p")
         )
     });
-    let zoned = format_rows(|start, _, end, [from, to], is_busy| {
+    let with_utc_offsets = format_rows(|start, _, end, [from, to], is_busy| {
         let status = if is_busy { "486" } else { "200" };
         format!(
             "{}+02:00|{}+02:00|{from}|{to}|{status}\n",
@@ -224,18 +233,18 @@ fn columns_are_detected_by_name_in_any_order() {
     let three_cx = format_rows(|start, answer, end, [from, to], is_busy| {
         let [ringing, talking] =
             [answer.unwrap_or(end).since(start), end.since(answer.unwrap_or(end))];
-        let clock = |span: Span| format_date(Date::MONDAY + span, "%H:%M:%S");
+        let format_duration = |span: Span| format_date(Date::MONDAY + span, "%H:%M:%S");
         let (status, reason) =
             if is_busy { ("unanswered", "Busy") } else { ("answered", "Terminated") };
         format!(
             "{},Anna ({from}),{to},{status},{},{},0.02,{reason}\n",
             format_date(start, "%m/%d/%Y %I:%M:%S %p"),
-            clock(ringing),
-            clock(talking)
+            format_duration(ringing),
+            format_duration(talking)
         )
     });
     // RightFax has a `Sent/Received` column and calls the start time `Send Time`.
-    let fax_server = format_rows(|start, _, end, [from, to], is_busy| {
+    let rightfax = format_rows(|start, _, end, [from, to], is_busy| {
         let (direction, status) = (
             if from == "5550100" { "Sent" } else { "Received" },
             if is_busy { "Busy" } else { "OK" },
@@ -250,7 +259,7 @@ fn columns_are_detected_by_name_in_any_order() {
         format!("Call Time,Caller ID,Destination,Status,Ringing,Talking,Cost,Reason\n{three_cx}"),
         format!(
             "Unique ID\tOwner ID\tTo Fax Number\tFrom Fax Number\tSent/Received\tFax Status\tSend Time\t\
-             Elapsed Time\n{fax_server}"
+             Elapsed Time\n{rightfax}"
         ),
         format!("startTime,duration,caller,callee,status\n{plain}"),
         format!("Call Start,Call Duration (s),From,To,Result\n{plain}"),
@@ -259,7 +268,7 @@ fn columns_are_detected_by_name_in_any_order() {
         ),
         format!("Ergebnis;Kosten;Datum;Zielrufnummer;Dauer;Uhrzeit;Anrufer\r\n{german}"),
         format!("Calling number\tDialed number\tDate\tElapsed\tStatus\n{american}"),
-        format!("Start|End|Caller|Called|SIP status\n{zoned}"),
+        format!("Start|End|Caller|Called|SIP status\n{with_utc_offsets}"),
     ] {
         let log = read(&text);
         assert_eq!(summarize(&log), expected, "{text}");
@@ -322,8 +331,8 @@ fn missing_start_falls_back_to_answer_time() {
 /// A caller's name or a header cell may contain a line break.
 #[test]
 fn first_record_may_span_several_lines() {
-    let text = asterisk(0).replacen("A, B", "A,\r\nB", 1);
-    assert_eq!(summarize(&read(&text)), summarize(&read(&asterisk(0))));
+    let text = asterisk_log(0).replacen("A, B", "A,\r\nB", 1);
+    assert_eq!(summarize(&read(&text)), summarize(&read(&asterisk_log(0))));
     let rows =
         "2026-05-11 08:00:00,60,5550100,5550200\r\n2026-05-11 08:10:00,x,5550100,5550201\r\n";
     let text = format!("start,\"duration\r\n(seconds)\",caller,callee\r\n{rows}");
@@ -345,12 +354,12 @@ fn error_names_the_missing_column() {
 
 #[test]
 fn voice_calls_are_detected_by_number_name_or_application() {
-    let voice = freeswitch()
+    let voice = freeswitch_log()
         .replace("\"Fax\"", "\"Anna\"")
         .replace("5550100", "5550199")
         .replace("55502", "55602");
-    let mixed = freeswitch() + &voice;
-    let expected = summarize(&read(&freeswitch()));
+    let mixed = freeswitch_log() + &voice;
+    let expected = summarize(&read(&freeswitch_log()));
     assert_eq!(summarize(&read(&mixed)), expected, "detected by the name `Fax`");
     let unnamed = mixed.replace("\"Fax\"", "\"\"").replace("\"Anna\"", "\"\"");
     let mut options = ReadOptions::default();
@@ -371,8 +380,8 @@ fn voice_calls_are_detected_by_number_name_or_application() {
             .contains("no call is from or to 77")
     );
     // Asterisk logs the last application that ran.
-    let fax = asterisk(0).replace("\"Dial\"", "\"SendFAX\"");
-    let voice = asterisk(0).replace("5550", "5560").replace("5560100", "5550100");
+    let fax = asterisk_log(0).replace("\"Dial\"", "\"SendFAX\"");
+    let voice = asterisk_log(0).replace("5550", "5560").replace("5560100", "5550100");
     let log = read(&(fax + &voice));
     assert_eq!((log.calls.len(), log.other_calls.len()), (7, 7));
 }
@@ -435,7 +444,7 @@ fn handles_daylight_saving_and_mixed_utc_offsets() {
     );
     let mut options = ReadOptions::default();
     options.set_time_zone("Europe/Berlin").expect("a zone");
-    let log = read_with(&[cisco().as_bytes()], &options).expect("a log");
+    let log = read_with(&[cisco_log().as_bytes()], &options).expect("a log");
     assert_eq!(iso(log.calls[0].start), "2026-05-11 10:05:48");
 }
 
@@ -494,7 +503,7 @@ fn errors_report_line_and_column() {
 
 #[test]
 fn several_files_are_merged_into_one_log() {
-    let text = freeswitch();
+    let text = freeswitch_log();
     let lines: Vec<_> = text.lines().collect();
     let [older, newer] = [&lines[..4], &lines[3..]].map(|lines| lines.join("\n") + "\n");
     let log =
@@ -509,17 +518,17 @@ fn several_files_are_merged_into_one_log() {
     );
 }
 
-/// FreeSWITCH with `legs` set to `ab`.
+/// With `legs` set to `ab`, FreeSWITCH writes a row for each of a call's two legs.
 #[test]
 fn call_legs_are_counted_as_one_call() {
-    let legs: String = freeswitch()
+    let legs: String = freeswitch_log()
         .lines()
         .flat_map(|line| {
             [line.to_owned(), "\n".to_owned(), line.replace("0-1", "0-2"), "\n".to_owned()]
         })
         .collect();
     let log = read(&legs);
-    assert_eq!(summarize(&log), summarize(&read(&freeswitch())));
+    assert_eq!(summarize(&log), summarize(&read(&freeswitch_log())));
     assert_eq!(log.skipped_rows(), [("legs", CALLS.len() as u32)]);
 }
 

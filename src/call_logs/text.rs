@@ -71,10 +71,10 @@ impl LogText {
             content.iter_mut().filter(|octet| **octet == b'\r').for_each(|octet| *octet = b'\n');
         } else if content.contains(&b'\r') {
             // Windows ends lines with CRLF, which would make the CSV parser miscount lines.
-            content.dedup_by(|next, octet| {
-                let is_crlf = *octet == b'\r' && *next == b'\n';
+            content.dedup_by(|next, previous| {
+                let is_crlf = *previous == b'\r' && *next == b'\n';
                 if is_crlf {
-                    *octet = b'\n';
+                    *previous = b'\n';
                 }
                 is_crlf
             });
@@ -122,12 +122,12 @@ pub(crate) fn decode_utf16(
         [0, 1..=0x7f, 0, 1..=0x7f, ..] => (octets, u16::from_be_bytes),
         _ => return None,
     };
-    let (pairs, rest) = octets.as_chunks();
+    let (pairs, odd_byte) = octets.as_chunks();
     let chars = char::decode_utf16(pairs.iter().map(move |pair| decode_unit(*pair)));
     let invalid = "invalid UTF-16 from this point on; save the file as UTF-8";
     let truncated = "the UTF-16 text ends in the middle of a character; save the file as UTF-8";
-    let rest = (!rest.is_empty()).then_some(Err(truncated));
-    Some(chars.map(move |char| char.map_err(|_| invalid)).chain(rest))
+    let truncation_error = (!odd_byte.is_empty()).then_some(Err(truncated));
+    Some(chars.map(move |char| char.map_err(|_| invalid)).chain(truncation_error))
 }
 
 /// Decodes `octets` as UTF-8, falling back to Latin-1, which accepts any bytes.

@@ -1,4 +1,5 @@
-//! Parses the cell values of a CDR table: durations, directions, call results and phone numbers.
+//! Parses the cell values of a table of call detail records: durations, directions, call results
+//! and phone numbers.
 
 use std::borrow::Cow;
 
@@ -9,8 +10,8 @@ use crate::units::Span;
 /// multiplied by `unit_secs`. Returns `None` for empty or invalid text.
 pub(crate) fn parse_duration(text: &str, unit_secs: f64) -> Option<Span> {
     let text = text.trim();
-    if let Ok(seconds) = text.parse::<u32>() {
-        return Some(Span::from_secs_f64(f64::from(seconds) * unit_secs));
+    if let Ok(count) = text.parse::<u32>() {
+        return Some(Span::from_secs_f64(f64::from(count) * unit_secs));
     }
     if text.contains(':') {
         let mut seconds = 0.0;
@@ -70,7 +71,7 @@ pub(super) enum CallDirection {
 pub(super) fn parse_direction(text: &str, is_incoming_flag: bool) -> Option<CallDirection> {
     let text = text.trim().to_lowercase();
     if is_incoming_flag {
-        return parse_bool(&text).map(|it| if it { INCOMING } else { OUTGOING });
+        return parse_bool(&text).map(|is_incoming| if is_incoming { INCOMING } else { OUTGOING });
     }
     let starts_with_any = |words: &[&str]| words.iter().any(|word| text.starts_with(word));
     let equals_any = |words: &[&str]| words.contains(&&*text);
@@ -137,8 +138,9 @@ pub(super) fn parse_status(text: &str, is_success_flag: bool) -> Option<CallStat
     }
     if let Ok(code) = lower.parse::<u32>() {
         return match code {
-            // 0 means no cause and 31 a normal release. Cisco adds its own codes for calls that
-            // were split or redirected.
+            // Codes below 128 are Q.850 causes, where 0 means no cause and 31 a normal release.
+            // Codes from 200 to 603 are SIP responses. Cisco adds its own codes for calls that were
+            // split or redirected.
             0 => None,
             200 | 31 | 126..=130 | 1_000.. => Some(CallStatus::Success),
             486 | 600 => Some(CallStatus::Busy),
@@ -218,8 +220,9 @@ pub(super) fn classify_outcome(is_answered: bool, status: Option<CallStatus>) ->
     }
 }
 
-/// Reduces a phone number to its digits: `sip:+49 30/555@host` becomes `4930555`. Returns an empty
-/// string for an unknown caller.
+/// Reduces a phone number to its digits, without leading zeros: `sip:+49 30/555@host` becomes
+/// `4930555`. Returns an empty string for an unknown caller. Text that is not a number keeps its
+/// letters.
 pub(super) fn normalize_phone(text: &str) -> Cow<'_, str> {
     let text = text.trim();
     if text.bytes().all(|octet| octet.is_ascii_digit()) && !text.starts_with('0') {
@@ -252,7 +255,7 @@ pub(super) fn normalize_phone(text: &str) -> Cow<'_, str> {
     if is_unknown_party(text) { "".into() } else { text.into() }
 }
 
-/// Returns whether `text` is a dialable number rather than a name.
+/// Returns whether `text` is a phone number of at least three digits rather than a name.
 pub(crate) fn is_phone_number(text: &str) -> bool {
     let number = normalize_phone(text);
     number.len() >= 3 && number.bytes().all(|octet| octet.is_ascii_digit())
@@ -296,10 +299,10 @@ pub(super) fn is_truncated_number(text: &str) -> bool {
 /// Parses scientific notation such as `5.550266E+06`. Returns the digits and the number of missing
 /// trailing digits.
 fn parse_scientific(text: &str) -> Option<(String, usize)> {
-    let (digits, exponent) = text.trim().split_once(['E', 'e'])?;
+    let (mantissa, exponent) = text.trim().split_once(['E', 'e'])?;
     let exponent = exponent.strip_prefix('+')?.parse::<usize>().ok()?;
-    parse_number(digits)?;
-    let (integer, fraction) = digits.split_once(['.', ',']).unwrap_or((digits, ""));
+    parse_number(mantissa)?;
+    let (integer, fraction) = mantissa.split_once(['.', ',']).unwrap_or((mantissa, ""));
     Some((format!("{integer}{fraction}"), exponent.checked_sub(fraction.len())?))
 }
 

@@ -246,7 +246,7 @@ impl Observer for CallRecorder<'_> {
                     },
                     pages: if is_complete { call.pages } else { 0 },
                     job: call.job.0,
-                    line: (call.server.0, call.line),
+                    server_and_line: (call.server.0, call.line),
                 });
             }
             _ => {}
