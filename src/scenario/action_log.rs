@@ -1,6 +1,9 @@
-//! Parses and prints action logs. A log consists of a TOML header that describes the initial state,
-//! a `---` line, and one action per line. `#` starts a comment. The actions are kept as text; the
-//! caller interprets them.
+//! Parses and prints action logs, which record a sequence of steps, such as a counterexample, so
+//! that it can be replayed. A log is for either the untimed model, which the model checker
+//! explores, or the timed network model, which simulations use.
+//!
+//! A log consists of a TOML header that describes the initial state, a `---` line, and one action
+//! per line. `#` starts a comment. The actions are kept as text; the caller interprets them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -51,10 +54,10 @@ pub struct LogLine {
 /// The header of a log of the untimed model, which describes the initial state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LogHeader {
-    /// The policy that the servers follow. Policies with a single, infallible dispatcher are not
-    /// allowed.
+    /// The policy that the servers follow. The ideal policies, in which a single dispatcher that
+    /// never fails controls all servers, are not allowed.
     pub rules: systems::Rules,
-    /// Number of servers. Each has one terminal with the same number.
+    /// Number of servers. Server N has one terminal (client PC), terminal N.
     pub servers: u32,
     /// Lines per server.
     pub lines: u32,
@@ -68,7 +71,7 @@ pub struct LogHeader {
     /// Whether the state is normalised after each action, as in an exhaustive search.
     #[doc(alias = "normalised")]
     pub tidied: bool,
-    /// The fault budget for the random continuation of the log.
+    /// The maximum numbers of faults when a random walk continues from the end of the log.
     pub budget: LogBudget,
 }
 
@@ -148,8 +151,9 @@ fn resolve_header(
         tidied,
         budget,
     } = keys;
-    let policy = |name: &str| custom_strategies::find_strategy(&policies, name, []);
-    let Some(rules) = settings.resolve_policy(name, policy).filter(|rules| !rules.are_ideal())
+    let find_strategy = |name: &str| custom_strategies::find_strategy(&policies, name, []);
+    let Some(rules) =
+        settings.resolve_policy(name, find_strategy).filter(|rules| !rules.are_ideal())
     else {
         let message =
             format!("`{name}` has a single dispatcher that never fails; choose another policy");
@@ -168,7 +172,7 @@ impl ActionLog {
 
     /// Parses a log from `text`. `name` identifies the file in error messages.
     pub fn parse(name: &str, text: &str) -> Result<Self, ScenarioError> {
-        let source = |text: &str| ScenarioSource {
+        let source_for = |text: &str| ScenarioSource {
             name: name.to_owned(),
             text: text.to_owned(),
             set_options: Vec::new(),
@@ -186,7 +190,7 @@ impl ActionLog {
             let message =
                 format!("the `{SEPARATOR}` line between the header and the actions is missing");
             return Err(
-                source(text).error_at(&SourceLocation::File(text.len()..text.len()), message)
+                source_for(text).error_at(&SourceLocation::File(text.len()..text.len()), message)
             );
         };
         let lines = lines.filter_map(|(number, offset, line)| {
@@ -196,8 +200,8 @@ impl ActionLog {
             (!text.is_empty()).then_some(LogLine { number, text, offset })
         });
         let lines = lines.collect();
-        let header = tree::parse(&source(&text[..header_end]))?;
-        Ok(Self { source: source(text), header, lines })
+        let header = tree::parse(&source_for(&text[..header_end]))?;
+        Ok(Self { source: source_for(text), header, lines })
     }
 
     /// Returns the name that identifies the log in error messages.
@@ -251,15 +255,15 @@ impl ActionLog {
         self.source.error_at(node.map_or(&self.header.location, |node| &node.location), message)
     }
 
-    /// Creates an error that points at the byte range `octets` of the text of `line`.
+    /// Creates an error that points at the byte range `octets` within the text of `line`.
     pub fn problem_of_line(
         &self,
         line: &LogLine,
         octets: Range<usize>,
         message: impl Into<String>,
     ) -> ScenarioError {
-        let octets = line.offset + octets.start..line.offset + octets.end;
-        self.source.error_at(&SourceLocation::File(octets), message)
+        let file_range = line.offset + octets.start..line.offset + octets.end;
+        self.source.error_at(&SourceLocation::File(file_range), message)
     }
 }
 
@@ -313,6 +317,7 @@ impl fmt::Display for LogHeader {
 }
 
 /// Returns the name of the policy, and a TOML line for each setting that differs from its default.
+/// A non-default selection strategy is appended to the name, as in `hardened/d-peers`.
 fn format_policy(rules: &systems::Rules) -> (String, Vec<String>) {
     let (name, defaults) = (rules.name(), rules.with_default_settings());
     let [actual_values, default_values] = [rules, &defaults].map(systems::Rules::settings);
@@ -320,23 +325,23 @@ fn format_policy(rules: &systems::Rules) -> (String, Vec<String>) {
     let changed = changed.filter(|(key, value)| default_values.get(key) != Some(value));
     let format_setting = |(key, value)| format!("settings.{name}.{key} = {}", json_to_toml(value));
     let mut settings: Vec<_> = changed.map(format_setting).collect();
-    let Some(choose) = rules.choose().filter(|_| rules.choose() != defaults.choose()) else {
+    let Some(strategy) = rules.choose().filter(|_| rules.choose() != defaults.choose()) else {
         return (name.to_owned(), settings);
     };
-    match choose {
+    match strategy {
         SelectionStrategy::DPeers(d) => settings.push(format!("settings.choose.d = {d}")),
         SelectionStrategy::Threshold(probes) => {
             settings.push(format!("settings.choose.probes = {probes}"));
         }
-        SelectionStrategy::Gossip(every) => {
-            settings.push(format!("settings.choose.gossip-every = \"{every}\""));
+        SelectionStrategy::Gossip(interval) => {
+            settings.push(format!("settings.choose.gossip-every = \"{interval}\""));
         }
-        SelectionStrategy::Policy(policy) => {
-            settings.extend(custom_strategies::to_toml_lines(policy));
+        SelectionStrategy::Policy(custom) => {
+            settings.extend(custom_strategies::to_toml_lines(custom));
         }
         _ => {}
     }
-    (format!("{name}/{}", strategy_name(choose)), settings)
+    (format!("{name}/{}", strategy_name(strategy)), settings)
 }
 
 #[cfg(test)]
@@ -373,10 +378,10 @@ call job 1   # the first
         let lines: Vec<_> =
             log.lines().iter().map(|line| (line.number, line.text.as_str())).collect();
         assert_eq!(lines, [(10, "call job 1"), (12, "page job 1")]);
-        let problem = log.problem_of_line(&log.lines()[1], 5..8, "no");
-        assert_eq!(problem.to_string(), "a.log:12:8: no\n12 |   page job 1\n   |        ^^^");
-        let problem = log.problem_of_job(1, "no");
-        assert_eq!(problem.line(), Some(7));
+        let error = log.problem_of_line(&log.lines()[1], 5..8, "no");
+        assert_eq!(error.to_string(), "a.log:12:8: no\n12 |   page job 1\n   |        ^^^");
+        let error = log.problem_of_job(1, "no");
+        assert_eq!(error.line(), Some(7));
     }
 
     #[test]
@@ -405,17 +410,17 @@ call job 1   # the first
             keep_pages: span,
             mutant: Some(Mutant::LeaseIgnored),
         });
-        let seed = |choose| Rules::Seed(PatentSettings { choose, ..PatentSettings::default() });
+        let patent = |choose| Rules::Seed(PatentSettings { choose, ..PatentSettings::default() });
         let (tell_every, call_time) = (span, span);
         let ranked = RankedSettings { tell_every, call_time, hand_over_time: span };
         let budget = LogBudget { losses: 1, storages: 2, ..parsed.budget.clone() };
         let queue = SharedQueueSettings { heartbeat: span, misses: 7, retry_after: span };
-        let servers = [
+        let server_policies = [
             hardened,
             Rules::Hardened(HardenedSettings::default()),
-            seed(SelectionStrategy::FirstOffer),
-            seed(SelectionStrategy::Threshold(5)),
-            seed(SelectionStrategy::Nearest),
+            patent(SelectionStrategy::FirstOffer),
+            patent(SelectionStrategy::Threshold(5)),
+            patent(SelectionStrategy::Nearest),
             Rules::Seed(PatentSettings {
                 waits_at: WaitsAt::ShortestQueue,
                 waiting_threshold: 1,
@@ -426,8 +431,8 @@ call job 1   # the first
             Rules::StaticProxy,
             Rules::OrderedList,
         ];
-        let servers = servers.into_iter().map(systems::Rules::from);
-        for rules in servers.chain([systems::Rules::SharedQueue(queue)]) {
+        let server_policies = server_policies.into_iter().map(systems::Rules::from);
+        for rules in server_policies.chain([systems::Rules::SharedQueue(queue)]) {
             let header =
                 LogHeader { rules, tidied: true, budget: budget.clone(), ..parsed.clone() };
             assert_eq!(self::parse_header(&header.to_string()), Ok(header.clone()), "{header}");

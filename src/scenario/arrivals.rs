@@ -1,5 +1,7 @@
 //! Validates the keys of a traffic source and converts them to a [`Traffic`]. A source must have
 //! exactly one arrival process and one direction. Clock times are converted to simulation time.
+//!
+//! Terminals are client PCs, and facsimiles are remote fax machines.
 
 use super::calendar::{Clock, DAY, Moment, WEEK};
 use super::error::ScenarioError;
@@ -19,7 +21,8 @@ use crate::units::{Span, Time};
 /// The keys that select the arrival process. Exactly one must be set.
 const ARRIVAL_KEYS: [&str; 7] =
     ["at", "rate", "stages", "interval", "sources", "log", "xferfaxlog"];
-/// The keys for senders, recipients and documents. A replayed log supplies these in its rows.
+/// The keys of the traffic mix: senders, recipients and documents. A replayed log supplies these in
+/// its rows.
 const MIX_KEYS: [&str; 3] = ["from", "to", "documents"];
 /// The keys that apply only to traffic replayed from a log.
 pub(super) const LOG_ONLY_KEYS: [&str; 7] = [
@@ -120,7 +123,8 @@ pub(super) fn resolve_traffic(
     })
 }
 
-/// Builds the arrivals of a source that replays a log.
+/// Builds the arrivals of a source that replays a log. The stand-ins are the terminals and
+/// facsimiles that replace those parties in the log that the scenario does not define.
 fn resolve_replay(
     keys: &mut TrafficKeys,
     table: &Table,
@@ -142,6 +146,7 @@ fn resolve_replay(
             Ok(Replay { rows, start: reader.start_date, left_out: Vec::new() })
         }
         TrafficLog::Calls(log) => {
+            // A call log supplies `from` and `to`, but not `documents`.
             reject_keys_set_by_log(&MIX_KEYS[..2], keys, table, reader)?;
             let Some([(document, _)]) = keys.documents.as_deref() else {
                 let message = "a log records only page counts; set `documents` to the one document type \
@@ -211,12 +216,12 @@ fn resolve_route(
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<Route, ScenarioError> {
-    let problem = |key: &str, message: &str| Err(reader.error_at_keys(table, &[key], message));
+    let error_at = |key: &str, message: &str| Err(reader.error_at_keys(table, &[key], message));
     let service = keys.service;
     let has_duplicate = (1..to.len()).any(|index| to[..index].contains(&to[index]));
     match (EndpointList::new(from), service, EndpointList::new(&to)) {
         (EndpointList::Mixed, ..) => {
-            problem("from", "`from` mixes clients and remote fax machines; list only one kind")
+            error_at("from", "`from` mixes clients and remote fax machines; list only one kind")
         }
         (EndpointList::Facsimiles(from), Service::Send, EndpointList::Terminals(to)) => {
             let is_set = |key: &&str| match *key {
@@ -227,12 +232,13 @@ fn resolve_route(
                 return Ok(Route::ToTerminal(from, to));
             };
             let message = format!("`{key}` applies only to faxes that clients submit; remove it");
-            problem(key, &message)
+            error_at(key, &message)
         }
-        (EndpointList::Facsimiles(_), Service::Send, _) => {
-            problem("to", "remote fax machines can send only to clients; list only clients in `to`")
-        }
-        (EndpointList::Facsimiles(_), ..) => problem(
+        (EndpointList::Facsimiles(_), Service::Send, _) => error_at(
+            "to",
+            "remote fax machines can send only to clients; list only clients in `to`",
+        ),
+        (EndpointList::Facsimiles(_), ..) => error_at(
             "service",
             "only clients can use this service; set `service` to `send`, or list only clients in \
              `from`",
@@ -243,7 +249,7 @@ fn resolve_route(
         (EndpointList::Terminals(from), Service::Send, EndpointList::Terminals(to)) => {
             Ok(Route::BetweenTerminals(from, to))
         }
-        (EndpointList::Terminals(_), Service::Send, EndpointList::Mixed) => problem(
+        (EndpointList::Terminals(_), Service::Send, EndpointList::Mixed) => error_at(
             "to",
             "`to` mixes clients and remote fax machines; list only one kind, or set `service` to \
              `broadcast` or `circulation`",
@@ -252,9 +258,9 @@ fn resolve_route(
             EndpointList::Terminals(_),
             Service::Board,
             EndpointList::Facsimiles(_) | EndpointList::Mixed,
-        ) => problem("to", "only clients can read a bulletin board; list only clients in `to`"),
+        ) => error_at("to", "only clients can read a bulletin board; list only clients in `to`"),
         (EndpointList::Terminals(_), ..) if has_duplicate => {
-            problem("to", "a recipient is listed twice; list each only once")
+            error_at("to", "a recipient is listed twice; list each only once")
         }
         (EndpointList::Terminals(from), ..) => Ok(Route::ToAll(service, from, to)),
     }
@@ -281,8 +287,9 @@ impl EndpointList {
     }
 }
 
-/// Converts rate stages to simulation time, measured from the start of the run or of the period.
-/// The first stage starts at zero. Also returns the period, if the stages repeat.
+/// Converts rate stages (the steps of a piecewise constant arrival rate) to simulation time,
+/// measured from the start of the run or of the period. The first stage starts at zero. Also
+/// returns the period, if the stages repeat.
 fn resolve_stages(
     stages: &[StageKeys],
     every: Option<RepeatPeriod>,
@@ -370,11 +377,11 @@ mod tests {
             elapsed in 0..3 * 24 * 60_u64,
         ) {
             let minutes = |minutes: u64| Span::from_secs(minutes * 60);
-            let hours = [0, 8, 12, 18].map(|hour| minutes(hour * 60));
+            let stage_starts = [0, 8, 12, 18].map(|hour| minutes(hour * 60));
             let stages: Vec<_> = (1..)
-                .zip(hours)
-                .map(|(rate, hour)| StageKeys {
-                    at: Moment::Daily(hour),
+                .zip(stage_starts)
+                .map(|(rate, time_of_day)| StageKeys {
+                    at: Moment::Daily(time_of_day),
                     rate: EventRate::from_millionths_per_day(rate),
                 })
                 .collect();

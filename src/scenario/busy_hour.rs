@@ -13,7 +13,7 @@ use crate::units::{Span, Time};
 /// The interval between candidate start times of the busy hour.
 const STEP: Span = Span::from_secs(900);
 const STEPS_PER_HOUR: usize = 4;
-/// Hours whose traffic is within this factor of the maximum count as tied, which allows for
+/// Hours whose traffic is within this factor of the maximum count as tied. The margin allows for
 /// rounding errors in sums of rates.
 const TIE_TOLERANCE: f64 = 1.0 + 1e-9;
 
@@ -35,8 +35,9 @@ pub(crate) fn busiest_hours(cumulative: &[f64]) -> Vec<(usize, usize)> {
     hours.filter(|hour| volume(*hour) * TIE_TOLERANCE >= max_volume).collect()
 }
 
-/// Returns a non-overlapping subset of `hours`, in order. Of overlapping hours the latest is kept,
-/// because it starts with the traffic that makes it busy.
+/// Returns a non-overlapping subset of `hours`, in order. Each hour is a pair of start and end step
+/// indices. When hours overlap, the latest is kept: it begins with the burst of traffic that makes
+/// them busy, whereas the earlier ones end with that burst.
 pub(crate) fn disjoint_hours(hours: &[(usize, usize)]) -> Vec<(usize, usize)> {
     let mut disjoint: Vec<(usize, usize)> = Vec::new();
     for hour in hours.iter().rev() {
@@ -52,9 +53,9 @@ pub(crate) fn disjoint_hours(hours: &[(usize, usize)]) -> Vec<(usize, usize)> {
 /// merged into one period.
 pub(crate) fn busy_periods(scenario: &Scenario) -> Vec<(Time, Time)> {
     let steps = step_times(scenario);
-    let active = || scenario.traffic.iter().filter(|traffic| traffic.active);
+    let active_traffic = || scenario.traffic.iter().filter(|traffic| traffic.active);
     let total_until = |&at: &Time| {
-        active().map(|traffic| traffic.expected_arrivals_until(scenario.load, at)).sum()
+        active_traffic().map(|traffic| traffic.expected_arrivals_until(scenario.load, at)).sum()
     };
     let cumulative: Vec<f64> = steps.iter().map(total_until).collect();
     let mut periods: Vec<(Time, Time)> = Vec::new();
@@ -79,16 +80,16 @@ impl Traffic {
         has_constant_rate && self.at_most.is_none() && self.send_at.is_none()
     }
 
-    /// Returns the expected number of documents that have arrived and whose send time (`send-at`)
-    /// has been reached by `until`.
+    /// Returns the expected number of documents that are due by `until`: they have arrived, and
+    /// their send time (`send-at`), if any, has been reached.
     pub(crate) fn expected_due_until(&self, scenario: &Scenario, until: Time) -> f64 {
         let last_send_time = |moment: Moment| moment.last_occurrence(scenario.start, until);
-        let until = self.send_at.map_or(Some(until), last_send_time);
-        until.map_or(0.0, |until| self.expected_arrivals_until(scenario.load, until))
+        let arrival_cutoff = self.send_at.map_or(Some(until), last_send_time);
+        arrival_cutoff.map_or(0.0, |cutoff| self.expected_arrivals_until(scenario.load, cutoff))
     }
 
     /// Returns the expected number of documents that arrive before `until`, counting one per
-    /// recipient.
+    /// recipient. `load` is the scenario's multiplier for Poisson arrival rates.
     pub(crate) fn expected_arrivals_until(&self, load: f64, until: Time) -> f64 {
         let seconds = until.as_secs_f64();
         let (batches, mix) = match &self.arrivals {
@@ -144,14 +145,16 @@ mod tests {
 
     #[test]
     fn tied_hours_all_count_as_busy_hours() {
-        let cumulative = |quarters: &[f64]| -> Vec<f64> {
-            let sums = quarters.iter().scan(0.0, |sum, it| {
+        let cumulative = |quarter_hour_traffic: &[f64]| -> Vec<f64> {
+            let sums = quarter_hour_traffic.iter().scan(0.0, |sum, it| {
                 *sum += it;
                 Some(*sum)
             });
             std::iter::once(0.0).chain(sums).collect()
         };
-        let hours = |quarters: &[f64]| disjoint_hours(&busiest_hours(&cumulative(quarters)));
+        let hours = |quarter_hour_traffic: &[f64]| {
+            disjoint_hours(&busiest_hours(&cumulative(quarter_hour_traffic)))
+        };
         assert_eq!(hours(&[1.0; 8]), [(0, 4), (4, 8)]);
         assert_eq!(hours(&[0.0, 0.0, 0.0, 0.0, 3.0, 0.0, 0.0, 0.0]), [(4, 8)]);
         assert_eq!(hours(&[2.0, 2.0, 2.0, 2.0, 1.0, 2.0, 2.0, 2.0, 2.0]), [(0, 4), (5, 9)]);

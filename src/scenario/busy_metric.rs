@@ -1,7 +1,8 @@
 //! Finds the busy-signal metric that corresponds to a `blocked` metric.
 //!
 //! Users who ask about blocked faxes often mean calls that get a busy signal. The two differ when
-//! callers redial.
+//! callers redial: a fax that gets through on a redial had a busy signal but does not count as
+//! blocked.
 
 use super::Scenario;
 use super::traffic::{Arrivals, Direction, Route, Traffic};
@@ -29,16 +30,18 @@ impl Scenario {
     /// Returns `None` unless `metric` is a `blocked` metric and some of that traffic's callers
     /// redial.
     pub(crate) fn busy_signal_metric(&self, metric: &str) -> Option<String> {
+        // The prefix is empty for the overall metric, and "NAME." for the traffic source NAME.
         let prefix = metric.strip_suffix("blocked")?;
         let is_covered = |traffic: &&Traffic| {
             traffic.active && prefix.strip_suffix('.').is_none_or(|name| traffic.name == name)
         };
         let covered = || self.traffic.iter().filter(is_covered);
-        let has_redials = |traffic: &Traffic| {
+        // In `call_directions`, index 0 is incoming and index 1 is outgoing.
+        let has_redialling_callers = |traffic: &Traffic| {
             traffic.call_directions()[0] && traffic.redials > 0 && traffic.redial_chance > 0.0
         };
         let is_outgoing = |traffic: &Traffic| traffic.call_directions()[1];
-        covered().any(has_redials).then(|| match prefix {
+        covered().any(has_redialling_callers).then(|| match prefix {
             "" if covered().any(is_outgoing) => "calls.incoming.busy".to_owned(),
             _ => format!("{prefix}calls.busy"),
         })

@@ -23,8 +23,8 @@ pub const WEEK: Span = Span::from_secs(7 * 24 * 3_600);
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Clock {
     since_monday: Span,
-    /// Whether the time was specified, not defaulted. Times of day based on a default clock are
-    /// meaningless to the user.
+    /// Whether the user specified the time. If not, times of day derived from this clock mean
+    /// nothing to the user.
     is_explicit: bool,
 }
 
@@ -43,7 +43,7 @@ impl Clock {
         Self { is_explicit: false, ..self }
     }
 
-    /// Returns whether the time was specified, not defaulted.
+    /// Returns whether the user specified the time.
     pub(crate) const fn is_explicit(self) -> bool {
         self.is_explicit
     }
@@ -98,7 +98,7 @@ impl fmt::Display for Clock {
 pub enum Moment {
     /// A duration since the start of the run.
     Since(Span),
-    /// A time of day on any day.
+    /// A time of day on any day, as the time since midnight.
     Daily(Span),
     /// A weekday and a time of day.
     Weekly(Clock),
@@ -136,15 +136,15 @@ impl Moment {
 
     /// Returns the first occurrence in a run that starts at wall-clock time `start`.
     pub(super) fn first_occurrence(self, start: Clock) -> Time {
-        let until = |target: Span, period: Span| {
+        let time_until = |target: Span, period: Span| {
             let phase = start.since_monday.as_nanos() % period.as_nanos();
             Span::from_nanos((target.as_nanos() + period.as_nanos() - phase) % period.as_nanos())
         };
         Time::ZERO
             + match self {
                 Self::Since(span) => span,
-                Self::Daily(time) => until(time, DAY),
-                Self::Weekly(clock) => until(clock.since_monday, WEEK),
+                Self::Daily(time) => time_until(time, DAY),
+                Self::Weekly(clock) => time_until(clock.since_monday, WEEK),
             }
     }
 }
@@ -195,15 +195,19 @@ pub(super) fn parse_weekday(name: &str) -> Result<u64, String> {
 /// Parses "09:30" or "09:30:15" into the time since midnight.
 pub(super) fn parse_time_of_day(text: &str) -> Result<Span, String> {
     let error = || format!("`{text}` is not a time of day; use the form \"09:30\" or \"09:30:15\"");
-    let number = |digits: &str, limit: u64, min_digits: usize| {
+    let parse_field = |digits: &str, exclusive_max: u64, min_digits: usize| {
         let is_number = (min_digits..=2).contains(&digits.len())
             && digits.bytes().all(|digit| digit.is_ascii_digit());
-        digits.parse().ok().filter(|&number: &u64| is_number && number < limit).ok_or_else(error)
+        digits
+            .parse()
+            .ok()
+            .filter(|&parse_field: &u64| is_number && parse_field < exclusive_max)
+            .ok_or_else(error)
     };
     let mut fields = text.split(':');
-    let hour = number(fields.next().unwrap_or_default(), 24, 1)?;
-    let minute = number(fields.next().unwrap_or_default(), 60, 2)?;
-    let second = fields.next().map_or(Ok(0), |digits| number(digits, 60, 2))?;
+    let hour = parse_field(fields.next().unwrap_or_default(), 24, 1)?;
+    let minute = parse_field(fields.next().unwrap_or_default(), 60, 2)?;
+    let second = fields.next().map_or(Ok(0), |digits| parse_field(digits, 60, 2))?;
     if fields.next().is_some() {
         return Err(error());
     }
@@ -215,25 +219,28 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn first(moment: &str, start: &str) -> Time {
+    fn first_occurrence_of(moment: &str, start: &str) -> Time {
         moment.parse::<Moment>().unwrap().first_occurrence(start.parse().unwrap())
     }
 
-    fn hours(hours: u64) -> Time {
-        Time::ZERO + Span::from_secs(hours * 3_600)
+    fn hours(count: u64) -> Time {
+        Time::ZERO + Span::from_secs(count * 3_600)
     }
 
     #[test]
     fn first_occurrence_is_at_or_after_the_start() {
-        assert_eq!(first("90 s", "Tue 08:00"), Time::ZERO + Span::from_secs(90));
-        assert_eq!(first("08:00", "Tue 08:00"), hours(0));
-        assert_eq!(first("09:00", "Tue 08:00"), hours(1));
-        assert_eq!(first("07:00", "Tue 08:00"), hours(23));
-        assert_eq!(first("Tue 08:00", "Tue 08:00"), hours(0));
-        assert_eq!(first("Wed 08:00", "Tue 08:00"), hours(24));
-        assert_eq!(first("Mon 08:00", "Tue 08:00"), hours(6 * 24));
-        assert_eq!(first("Mon 00:00", "Sun 23:00"), hours(1));
-        assert_eq!(first("9:30:15", "Mon 00:00"), Time::ZERO + Span::from_secs(34_215));
+        assert_eq!(first_occurrence_of("90 s", "Tue 08:00"), Time::ZERO + Span::from_secs(90));
+        assert_eq!(first_occurrence_of("08:00", "Tue 08:00"), hours(0));
+        assert_eq!(first_occurrence_of("09:00", "Tue 08:00"), hours(1));
+        assert_eq!(first_occurrence_of("07:00", "Tue 08:00"), hours(23));
+        assert_eq!(first_occurrence_of("Tue 08:00", "Tue 08:00"), hours(0));
+        assert_eq!(first_occurrence_of("Wed 08:00", "Tue 08:00"), hours(24));
+        assert_eq!(first_occurrence_of("Mon 08:00", "Tue 08:00"), hours(6 * 24));
+        assert_eq!(first_occurrence_of("Mon 00:00", "Sun 23:00"), hours(1));
+        assert_eq!(
+            first_occurrence_of("9:30:15", "Mon 00:00"),
+            Time::ZERO + Span::from_secs(34_215)
+        );
     }
 
     #[test]

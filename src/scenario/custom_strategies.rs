@@ -1,5 +1,6 @@
-//! The `[policies]` section: user-defined selection strategies, which pick a helper by evaluating
-//! an expression for each offer.
+//! The `[policies]` section: user-defined selection strategies. When several peers offer to take
+//! over a fax, a strategy picks one by evaluating an expression for each offer. User-facing text
+//! calls the variables of an expression "facts".
 
 use serde_json::{Value as Json, json};
 
@@ -61,29 +62,29 @@ fn resolve_strategy(
 }
 
 /// Formats a strategy as TOML lines for the header of an action log.
-pub(super) fn to_toml_lines(policy: CustomPolicy) -> Vec<String> {
-    let (name, order) = (policy.name(), policy.order());
-    let key = if order.is_highest { "highest" } else { "lowest" };
-    let expression = quote_string(&order.expression.to_string());
+pub(super) fn to_toml_lines(strategy: CustomPolicy) -> Vec<String> {
+    let (name, ranking) = (strategy.name(), strategy.order());
+    let key = if ranking.is_highest { "highest" } else { "lowest" };
+    let expression = quote_string(&ranking.expression.to_string());
     let mut lines = vec![format!("policies.{name}.{key} = {expression}")];
-    if !order.by_chance {
+    if !ranking.by_chance {
         lines.push(format!("policies.{name}.ties = \"first\""));
     }
     lines
 }
 
 /// Returns the strategy called `name` in `policies`. `call_costs` holds the cost of a call at each
-/// server.
+/// server, as the waiting time worth spending to avoid it.
 pub(super) fn find_strategy(
     policies: &[Named<OfferRanking>],
     name: &str,
     call_costs: impl IntoIterator<Item = Span>,
 ) -> Option<SelectionStrategy> {
-    let order = &policies.iter().find(|policy| policy.name == name)?.spec;
+    let ranking = &policies.iter().find(|policy| policy.name == name)?.spec;
     let mut call_costs: Vec<_> = call_costs.into_iter().collect();
     // Missing entries mean zero cost, so trim trailing zeros.
     call_costs.truncate(call_costs.iter().rposition(|&it| it > Span::ZERO).map_or(0, |it| it + 1));
-    Some(SelectionStrategy::Policy(CustomPolicy::new(name, order, call_costs)))
+    Some(SelectionStrategy::Policy(CustomPolicy::new(name, ranking, call_costs)))
 }
 
 /// Adds an empty table for each strategy that is defined only by `--set` options. A name that is
@@ -127,24 +128,25 @@ impl ValueParser for ExpressionParser {
         let Value::Text(text) = &node.value else {
             return Err(reader.type_error(node, &self.expected()));
         };
-        let fact_index = |name: &str| POLICY_VARIABLES.iter().position(|fact| fact.name == name);
-        Expression::parse(text, &fact_index).map_err(|error| {
+        let variable_index =
+            |name: &str| POLICY_VARIABLES.iter().position(|variable| variable.name == name);
+        Expression::parse(text, &variable_index).map_err(|error| {
             let (range, message) = match error {
                 ExpressionError::Syntax(range, message) => (range, message),
                 ExpressionError::UnknownVariable(range) => {
-                    // Users may write a fact with hyphens, like a key, but hyphens parse as minus
-                    // signs. Report the whole name in that case.
+                    // Users may write a variable with hyphens, like a scenario key, but hyphens
+                    // parse as minus signs. Report the whole hyphenated name in that case.
                     let rest = &text[range.start..];
                     let end = rest.find(|c: char| !c.is_alphanumeric() && !"_-".contains(c));
                     let hyphenated = &rest[..end.unwrap_or(rest.len())];
-                    let name = if fact_index(&hyphenated.replace('-', "_")).is_some() {
+                    let name = if variable_index(&hyphenated.replace('-', "_")).is_some() {
                         hyphenated
                     } else {
                         &text[range.clone()]
                     };
-                    let known = POLICY_VARIABLES.map(|fact| fact.name);
-                    let list_facts = || format!("`faxsim facts` lists {}", quoted_list(&known));
-                    let hint = hint(&name.replace('-', "_"), &known, list_facts);
+                    let known = POLICY_VARIABLES.map(|variable| variable.name);
+                    let list_variables = || format!("`faxsim facts` lists {}", quoted_list(&known));
+                    let hint = hint(&name.replace('-', "_"), &known, list_variables);
                     let message = format!("unknown fact `{name}`; {hint}");
                     (range.start..range.start + name.len(), message)
                 }

@@ -1,8 +1,12 @@
-//! Fills in what a minimal scenario omits: a LAN, clients, a remote fax machine, a document, and
-//! the senders and recipients of traffic.
+//! Fills in what a minimal scenario omits: a LAN, clients (terminals), a remote fax machine
+//! (facsimile), a document, and the senders and recipients of traffic.
 //!
-//! The defaults are added to the tree with the origin "default", so that `explain` shows them and
-//! `--set` can override them. A value is filled in only if its absence would be an error.
+//! The defaults are added to the parsed TOML tree with the origin "default", so that `explain`
+//! shows them and `--set` can override them. A value is filled in only if its absence would be an
+//! error.
+//!
+//! An entity is a named item such as a server or a LAN. A group is an entity with a `count`, which
+//! stands for that many numbered members.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,12 +43,13 @@ pub(super) fn add_missing_entities(root: &mut Table) {
         add_entity(root, EntityKind::Lan, DEFAULT_LAN.0, DEFAULT_LAN.1);
     }
     // Traffic with a `log` takes its endpoints and documents from the rows of the log.
-    let lacks = |key: &str| {
+    let any_traffic_lacks = |key: &str| {
         let mut traffic =
             root.tables(EntityKind::Traffic.key()).filter(|it| it.get("log").is_none());
         traffic.any(|it| it.get(key).is_none())
     };
-    let (lacks_endpoints, lacks_documents) = (lacks("from") || lacks("to"), lacks("documents"));
+    let (lacks_endpoints, lacks_documents) =
+        (any_traffic_lacks("from") || any_traffic_lacks("to"), any_traffic_lacks("documents"));
     // A reference to a default entity by name also causes it to be added.
     let refers_to = |keys: &[&str], predicate: fn(&str) -> bool| {
         let traffic = root.tables(EntityKind::Traffic.key()).collect::<Vec<_>>();
@@ -67,7 +72,7 @@ pub(super) fn add_missing_entities(root: &mut Table) {
 }
 
 /// Returns the names of the default terminals or facsimiles, adding them if necessary. They stand
-/// in for the parties in a log that the scenario does not define.
+/// in for parties that appear in a log but are not defined in the scenario.
 pub(super) fn ensure_stand_ins(root: &mut Table, kind: EntityKind) -> Value {
     let default_names = |root: &Table| {
         let defaults =
@@ -148,36 +153,41 @@ pub(super) fn infer_keys(root: &mut Table) {
 
 /// Defaults each terminal's `server` to the only server, and its `lan` to the LAN of its server.
 fn infer_terminal_keys(root: &mut Table) {
-    let value = |table: &Table, key: &str| table.get(key).map(|node| node.value.clone());
+    let value_of = |table: &Table, key: &str| table.get(key).map(|node| node.value.clone());
     let only_server = sole_name(root, EntityKind::Server);
     let lan_groups: BTreeSet<_> = entities(root, EntityKind::Lan)
         .filter(|(_, lan)| lan.get(COUNT_KEY).is_some())
         .map(|(name, _)| name.to_owned())
         .collect_by_insertion();
-    let servers: BTreeMap<_, _> = entities(root, EntityKind::Server)
-        .map(|(name, server)| (name.to_owned(), (value(server, "lan"), value(server, COUNT_KEY))))
+    let lan_and_count_by_server: BTreeMap<_, _> = entities(root, EntityKind::Server)
+        .map(|(name, server)| {
+            (name.to_owned(), (value_of(server, "lan"), value_of(server, COUNT_KEY)))
+        })
         .collect_by_insertion();
-    let entries =
+    let server_entries =
         root.table(EntityKind::Server.key()).map_or_else(Vec::new, |it| it.entries.clone());
     for terminal in entities_mut(root, EntityKind::Terminal) {
         let is_terminal_group = terminal.get(COUNT_KEY).is_some();
-        if is_terminal_group || servers.values().all(|(_, count)| count.is_none()) {
+        // A single terminal gets no default server if the only server is a group.
+        if is_terminal_group || lan_and_count_by_server.values().all(|(_, count)| count.is_none()) {
             set_if_absent(terminal, "server", only_server.as_ref());
         }
         let server = terminal.get("server").and_then(|server| first_name(&server.value));
         let Some(server) = server else { continue };
-        if let Some(Entry { key: group, .. }) = groups::group_of(&entries, server) {
+        if let Some(Entry { key: group, .. }) = groups::group_of(&server_entries, server) {
             // The server is a group member. If its group is on a group of LANs, use the LAN with
             // the same member number.
             let number = &server[group.len()..];
-            let lan = servers.get(group).and_then(|(lan, _)| first_name(lan.as_ref()?));
+            let lan =
+                lan_and_count_by_server.get(group).and_then(|(lan, _)| first_name(lan.as_ref()?));
             let is_lan_group = |lan: &&str| lan_groups.contains(*lan);
-            let member = lan.filter(is_lan_group).map(|lan| format!("{lan}{number}"));
-            let resolved = member.or_else(|| lan.map(str::to_owned));
-            set_if_absent(terminal, "lan", resolved.map(Value::Text).as_ref());
+            let member_lan = lan.filter(is_lan_group).map(|lan| format!("{lan}{number}"));
+            let lan_name = member_lan.or_else(|| lan.map(str::to_owned));
+            set_if_absent(terminal, "lan", lan_name.map(Value::Text).as_ref());
             continue;
         }
-        let Some((lan, count)) = servers.get(server) else { continue };
+        let Some((lan, count)) = lan_and_count_by_server.get(server) else { continue };
+        // A default terminal for a group of servers becomes a group of the same size.
         if terminal.location == SourceLocation::Default {
             set_if_absent(terminal, COUNT_KEY, count.as_ref());
         }
@@ -185,8 +195,10 @@ fn infer_terminal_keys(root: &mut Table) {
         // group and the server group have the same size.
         let is_lan_group =
             lan.as_ref().and_then(first_name).is_some_and(|lan| lan_groups.contains(lan));
-        let is_same_size = match (value(terminal, COUNT_KEY), count) {
-            (Some(Value::Integer(resolved)), Some(Value::Integer(count))) => resolved == *count,
+        let is_same_size = match (value_of(terminal, COUNT_KEY), count) {
+            (Some(Value::Integer(terminal_count)), Some(Value::Integer(server_count))) => {
+                terminal_count == *server_count
+            }
             _ => false,
         };
         if is_same_size || !is_lan_group {
@@ -206,8 +218,7 @@ fn infer_traffic_keys(root: &mut Table) {
         if traffic.get("xferfaxlog").is_some() {
             continue;
         }
-        let first_in =
-            |key: &str| traffic.get(key).and_then(|first_in| first_name(&first_in.value));
+        let first_in = |key: &str| traffic.get(key).and_then(|node| first_name(&node.value));
         let is_incoming = first_in("from").is_some_and(|from| facsimiles.contains(from))
             || first_in("to").is_some_and(|to| terminals.contains(to));
         let is_plain_send = first_in("service").is_none_or(|service| service == "send");

@@ -1,5 +1,5 @@
-//! The `[pages]` and `[documents]` sections. Pages are described by their sizes only, not by their
-//! content.
+//! The `[pages]` and `[documents]` sections. The simulation needs only the sizes of pages, not
+//! their content.
 
 use super::error::ScenarioError;
 use super::page_files::{MeasuredPage, RESOLUTIONS, page_file};
@@ -78,6 +78,7 @@ pub struct DocumentSpec {
     pub holding_time: Option<Distribution>,
 }
 
+/// Returns the parser for the size of a page in one encoding.
 fn page_size() -> QuantityParser<Octets> {
     quantity("1 B", "1 GiB")
 }
@@ -125,26 +126,26 @@ impl PageSpec {
 }
 
 fn resolve_document(
-    document: DocumentKeys,
+    keys: DocumentKeys,
     _: &Table,
     reader: &ScenarioReader,
 ) -> Result<DocumentSpec, ScenarioError> {
     let custom_type = |name: &str| reader.root.table("pages").and_then(|pages| pages.table(name));
     let mut pages = Vec::new();
-    for name in &document.pages {
+    for name in &keys.pages {
         let Some(page_type) = custom_type(name) else {
-            let chart = charts::lookup(name, document.resolution);
+            let chart = charts::lookup(name, keys.resolution);
             pages.push(chart.expect("a page name is either a custom type or a test chart"));
             continue;
         };
         match page_type.get("file") {
             Some(file) => {
-                let file = page_file().read(file, reader)?;
-                pages.extend(file.iter().map(|page| page.sizes_at(document.resolution)));
+                let measured_pages = page_file().read(file, reader)?;
+                pages.extend(measured_pages.iter().map(|page| page.sizes_at(keys.resolution)));
             }
             None => pages.push(PageKeys::read(page_type, reader)?.sizes()),
         }
     }
-    let DocumentKeys { count, resolution, holding_time, .. } = document;
+    let DocumentKeys { count, resolution, holding_time, .. } = keys;
     Ok(DocumentSpec { pages, count, resolution, holding_time })
 }

@@ -8,9 +8,9 @@ use super::policy_names::canonical_policy_name;
 /// The scenario keys and command-line options whose values are policy names.
 pub(crate) const POLICY_KEYS: [&str; 2] = ["rules", "baseline"];
 
-/// Returns whether two scenario files differ only in comments, layout, title and the spelling of
-/// the patent's policy (`seed` or `patent`). The order of tables matters, because it determines the
-/// server IDs.
+/// Returns whether two scenario files differ only in comments, layout, title and the name of the
+/// patent's policy, which may be written `seed` or `patent`. The order of tables matters, because
+/// it determines the server IDs.
 pub(crate) fn are_equivalent(left: &str, right: &str) -> bool {
     let normalised = |text: &str| {
         let mut table = text.parse::<Table>().ok()?;
@@ -52,16 +52,16 @@ pub(crate) fn for_each_policy(scenario: &mut Table, visit: &mut dyn FnMut(&mut S
 mod tests {
     use super::*;
 
-    const SITE: &str = "rules = 'seed/random'\n[settings.seed]\nx = 1\n[servers.a]\n[servers.b]\n\
+    const SCENARIO: &str = "rules = 'seed/random'\n[settings.seed]\nx = 1\n[servers.a]\n[servers.b]\n\
                         [study]\nrules = ['seed', 'hardened']\n[[expect]]\nrules = 'seed'\n";
 
     #[test]
     fn comments_title_and_policy_alias_are_ignored() {
         let reworded = format!(
             "# A site.\r\ntitle = 'Site'\n{}",
-            SITE.replace("seed", "patent").replace('\'', "\"")
+            SCENARIO.replace("seed", "patent").replace('\'', "\"")
         );
-        assert!(are_equivalent(SITE, &reworded));
+        assert!(are_equivalent(SCENARIO, &reworded));
     }
 
     #[test]
@@ -71,7 +71,7 @@ mod tests {
             ("[servers.a]\n[servers.b]", "[servers.b]\n[servers.a]"),
             ("seed/random", "seed"),
         ] {
-            assert!(!are_equivalent(SITE, &SITE.replace(old, new)), "{new}");
+            assert!(!are_equivalent(SCENARIO, &SCENARIO.replace(old, new)), "{new}");
         }
         assert!(!are_equivalent("[servers.a]\nlan = 'seed'", "[servers.a]\nlan = 'patent'"));
         assert!(!are_equivalent("[", "["));

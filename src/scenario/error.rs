@@ -137,10 +137,11 @@ impl ScenarioSource {
 
     /// Returns the 1-based line and column of a byte offset. Columns count characters.
     fn line_and_column(&self, offset: usize) -> (usize, usize) {
-        let before = &self.text[..self.text.floor_char_boundary(offset)];
-        let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);
-        let characters = before[line_start..].trim_start_matches(BYTE_ORDER_MARK).chars().count();
-        (before.matches('\n').count() + 1, characters + 1)
+        let text_before = &self.text[..self.text.floor_char_boundary(offset)];
+        let line_start = text_before.rfind('\n').map_or(0, |newline| newline + 1);
+        let preceding_chars =
+            text_before[line_start..].trim_start_matches(BYTE_ORDER_MARK).chars().count();
+        (text_before.matches('\n').count() + 1, preceding_chars + 1)
     }
 
     /// Formats a source line with carets under `span`. Returns `None` if the line is blank.
@@ -152,19 +153,24 @@ impl ScenarioSource {
         if content.is_empty() {
             return None;
         }
-        let skipped = (column - 1).saturating_sub(MAX_LEADING_CHARS);
+        let skipped_chars = (column - 1).saturating_sub(MAX_LEADING_CHARS);
         let shown: String = content
             .chars()
-            .skip(skipped)
+            .skip(skipped_chars)
             .take(MAX_WIDTH)
             .map(|c| if c.is_control() { ' ' } else { c })
             .collect();
-        let covered = self.text.get(span.clone()).unwrap_or_default();
-        let covered = covered.split('\n').next().unwrap_or_default().trim_end().chars().count();
-        let indent = column - 1 - skipped;
-        let carets = covered.min(shown.chars().count().saturating_sub(indent)).max(1);
+        let span_text = self.text.get(span.clone()).unwrap_or_default();
+        let span_width =
+            span_text.split('\n').next().unwrap_or_default().trim_end().chars().count();
+        let indent = column - 1 - skipped_chars;
+        let caret_count = span_width.min(shown.chars().count().saturating_sub(indent)).max(1);
         let margin = " ".repeat(line.to_string().len());
-        Some(format!("{line} | {shown}\n{margin} | {}{}", " ".repeat(indent), "^".repeat(carets)))
+        Some(format!(
+            "{line} | {shown}\n{margin} | {}{}",
+            " ".repeat(indent),
+            "^".repeat(caret_count)
+        ))
     }
 }
 

@@ -1,5 +1,6 @@
-//! The `[[expect]]` section: claims that compare a metric with a limit. This module validates
-//! metric names and units; it does not evaluate the claims.
+//! The `[[expect]]` section: conditions that the runs of a scenario should meet. A claim is a
+//! condition that compares a metric with a limit. This module validates metric names and units; it
+//! does not evaluate the claims.
 
 use std::fmt::{self, Write as _};
 
@@ -65,22 +66,22 @@ fn check_expectation(
     let Expectation { that, messages, replications, rules, set, within, allowance, only_full } =
         &expectation;
     let has_approximate = that.iter().any(|claim| claim.comparison == Comparison::Agrees);
-    let problem = |key: &str, message| Err(reader.error_at_keys(table, &[key], message));
+    let error_at = |key: &str, message| Err(reader.error_at_keys(table, &[key], message));
     if that.is_empty() && messages.is_empty() {
-        return problem(
+        return error_at(
             "that",
             "this expectation is empty; add `that = ...` with a condition such as \
              \"delivery_time.p95 < 120 s\", or `messages = ...`",
         );
     }
     if has_approximate && replications.is_none() {
-        return problem(
+        return error_at(
             "that",
             "comparing a mean with an exact value needs several runs; add `replications = 20`",
         );
     }
     if rules.is_some() && set.iter().any(|option| option.trim_start().starts_with("rules=")) {
-        return problem(
+        return error_at(
             "set",
             "`rules` already sets the policy of this expectation; remove it from `set`",
         );
@@ -90,9 +91,9 @@ fn check_expectation(
         ("allowance", allowance.is_some()),
         ("only-full", *only_full),
     ];
-    for (key, approximate_only) in approximate_only {
-        if approximate_only && !has_approximate {
-            return problem(key, "this key applies only to comparisons with `~`; remove it");
+    for (key, is_set) in approximate_only {
+        if is_set && !has_approximate {
+            return error_at(key, "this key applies only to comparisons with `~`; remove it");
         }
     }
     Ok(expectation)
@@ -104,7 +105,7 @@ pub struct MetricClaim {
     /// The name of the metric, including any prefix such as a server name.
     #[doc(alias = "metric")]
     pub measure: String,
-    /// The unit of the metric: `1`, `s`, `B` or `erlang`.
+    /// The unit of the metric: `1` (dimensionless), `s`, `B` or `erlang`.
     pub unit: &'static str,
     /// The comparison operator.
     pub comparison: Comparison,
@@ -125,11 +126,11 @@ impl MetricClaim {
         matches!(self.comparison, Comparison::Less | Comparison::AtMost)
     }
 
-    /// Returns an error message if the claim is trivial: every possible value of the metric meets
-    /// it, all but one do, or none does.
+    /// Returns an error message if the claim is trivial: it holds for every possible value of the
+    /// metric, for all values but one, or for none.
     pub(crate) fn triviality_error(&self) -> Option<String> {
-        let Self { measure, comparison, limit, limit_text, .. } = self;
-        let max_value = if metrics::is_fraction(measure) { 1.0 } else { f64::INFINITY };
+        let Self { measure: metric, comparison, limit, limit_text, .. } = self;
+        let max_value = if metrics::is_fraction(metric) { 1.0 } else { f64::INFINITY };
         let limit_is = |other: f64| limit.total_cmp(&other).is_eq();
         let verdict = match comparison {
             Comparison::AtLeast if limit_is(0.0) => "every result meets",
@@ -177,7 +178,8 @@ pub enum Comparison {
 }
 
 impl Comparison {
-    /// All operators with their symbols. Each precedes any operator that is a prefix of it.
+    /// All operators with their symbols. Longer symbols come first, so that `<=` is not read as
+    /// `<`.
     const ALL: [(&'static str, Self); 7] = [
         ("<=", Self::AtMost),
         (">=", Self::AtLeast),
@@ -195,7 +197,8 @@ impl Comparison {
         Some((left.trim(), *comparison, rest[symbol.len()..].trim()))
     }
 
-    /// Returns whether the comparison is true for `value` and `limit`.
+    /// Returns whether the comparison is true for `value` and `limit`. A single value has no
+    /// sampling error to allow for, so `~` acts like `==` here.
     pub fn holds(self, value: f64, limit: f64) -> bool {
         match self {
             Self::Less => value < limit,
@@ -251,31 +254,31 @@ impl ValueParser for ClaimParser {
     }
 }
 
-/// Narrows `place`, the location of the string `text`, to `length` bytes starting at `offset`.
-/// Returns `place` unchanged unless the file contains `text` verbatim.
+/// Narrows `location`, the location of the string `text`, to `length` bytes starting at `offset`.
+/// Returns `location` unchanged unless the file contains `text` verbatim.
 fn fragment_location(
-    place: &SourceLocation,
+    location: &SourceLocation,
     offset: usize,
     length: usize,
     text: &str,
     reader: &ScenarioReader,
 ) -> SourceLocation {
-    let SourceLocation::File(span) = place else { return place.clone() };
+    let SourceLocation::File(span) = location else { return location.clone() };
     let start = span.start + '"'.len_utf8();
     if length > 0 && reader.source.text.get(start..start + text.len()) == Some(text) {
         return SourceLocation::File(start + offset..start + offset + length);
     }
-    place.clone()
+    location.clone()
 }
 
 /// Returns the names of all metrics of the scenario, with placeholders expanded.
 fn metric_names(reader: &ScenarioReader) -> Vec<String> {
     let mut names = Vec::new();
-    for metric in metrics::specs() {
-        let name = metric.metric.name;
-        let kinds =
-            PLACEHOLDERS.iter().find(|(placeholder, _)| metric.placeholder() == Some(placeholder));
-        match kinds {
+    for spec in metrics::specs() {
+        let name = spec.metric.name;
+        let placeholder_entry =
+            PLACEHOLDERS.iter().find(|(placeholder, _)| spec.placeholder() == Some(placeholder));
+        match placeholder_entry {
             Some((placeholder, kinds)) => {
                 let with_entity = |entity| name.replacen(placeholder, entity, 1);
                 names.extend(reader.names.of_kinds(kinds).into_iter().map(with_entity));
@@ -286,7 +289,7 @@ fn metric_names(reader: &ScenarioReader) -> Vec<String> {
     names
 }
 
-/// Parses a claim, or returns an error message.
+/// Like [`parse_claim`], but an error is only a message, without the fragment that caused it.
 pub(super) fn read_claim(text: &str, reader: &ScenarioReader) -> Result<MetricClaim, String> {
     parse_claim(text, reader).map_err(|error| error.message)
 }
@@ -303,6 +306,7 @@ fn parse_claim<'t>(text: &'t str, reader: &ScenarioReader) -> Result<MetricClaim
         return Err(error(limit, percentage_limit_message(metric, limit, reader)));
     }
     let value = parse_limit(unit, limit).map_err(|message| error(limit, message))?;
+    // The metrics that take an argument, such as `within(5 min)`, are fractions.
     if value > 1.0 && metrics::split_argument(metric).is_some() {
         let message =
             format!("`{metric}` is a percentage and cannot exceed 100 %; use a limit such as 95 %");
@@ -458,7 +462,7 @@ mod tests {
 
     fn parse_expectations(expect: &str) -> Result<Vec<Expectation>, String> {
         let loaded = parse("a.toml", &format!("{OFFICE}{expect}"), &Overrides::default());
-        loaded.map(|loaded| loaded.scenario.expect).map_err(|problem| problem.to_string())
+        loaded.map(|loaded| loaded.scenario.expect).map_err(|error| error.to_string())
     }
 
     #[test]
@@ -587,15 +591,16 @@ mod tests {
         ];
         for (text, column, message) in cases {
             let error = parse_expectations(&format!("that = \"{text}\"\n")).unwrap_err();
-            let first = error.lines().next().unwrap_or_default();
-            assert_eq!(first, format!("a.toml:6:{column}: {message}"));
+            let first_line = error.lines().next().unwrap_or_default();
+            assert_eq!(first_line, format!("a.toml:6:{column}: {message}"));
         }
     }
 
     #[test]
     fn policy_in_both_rules_and_set_is_rejected() {
-        let twice = "that = \"lost == 0\"\nrules = \"seed\"\nset = [\"rules=hardened\"]\n";
-        let error = parse_expectations(twice).unwrap_err();
+        let policy_set_twice =
+            "that = \"lost == 0\"\nrules = \"seed\"\nset = [\"rules=hardened\"]\n";
+        let error = parse_expectations(policy_set_twice).unwrap_err();
         assert!(error.starts_with("a.toml:8:7: `rules` already sets the policy"), "{error}");
     }
 

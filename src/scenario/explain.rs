@@ -1,5 +1,6 @@
-//! Prints a scenario with every key and the origin of each value, driven by the section
-//! descriptions. The output is itself an equivalent scenario file.
+//! Prints a scenario with every key and the origin of each value, such as a line of the file or a
+//! default. The keys come from each section's [`SectionDescription`]. The output is itself an
+//! equivalent scenario file.
 
 use super::error::{ScenarioSource, SourceLocation};
 use super::section::{KeyContent, KeyDescription, Presence, SectionDescription};
@@ -39,8 +40,8 @@ impl Printer<'_> {
             .iter()
             .filter(|key| matches!(key.content, KeyContent::Value))
             .filter_map(|key| {
-                let (value, place) = effective_value(table, key)?;
-                Some((format!("{} = {value}", key.name), self.source.describe_origin(&place)))
+                let (value, location) = effective_value(table, key)?;
+                Some((format!("{} = {value}", key.name), self.source.describe_origin(&location)))
             })
             .collect();
         let width = lines.iter().map(|(line, _)| line.chars().count()).max().unwrap_or(0);

@@ -78,8 +78,8 @@ pub struct Fault {
     /// Whether the component hangs instead of failing outright: a line lets incoming calls ring
     /// unanswered, and a server pauses instead of crashing.
     pub hangs: bool,
-    /// For a rendering fault, the fraction of the normal rate at which rendering continues. If
-    /// `None`, rendering fails completely.
+    /// For a fault of the image rendering (`.imaging`), the fraction of the normal rate at which
+    /// rendering continues. If `None`, rendering fails completely.
     pub slows_to: Option<f64>,
 }
 
@@ -94,7 +94,8 @@ impl Fault {
 }
 
 impl Part {
-    /// Returns the name of the component, or for a part of a server the name of that server.
+    /// Returns the name of the component. For a part of a server, such as a line, returns the name
+    /// of that server.
     pub fn owner(self, scenario: &Scenario) -> &str {
         match self {
             Self::Lan(id) => &scenario.lans[id.index()].name,
@@ -112,7 +113,7 @@ impl Part {
 }
 
 impl Scenario {
-    /// Returns `part` together with the name of its owner, for reports.
+    /// Returns `part` together with its name as given by [`Part::owner`], for reports.
     pub(crate) fn component(&self, part: Part) -> Component {
         let is_queue = part.server() == Some(self.queue_id());
         Component { part, owner: part.owner(self).to_owned(), is_queue }
@@ -165,7 +166,8 @@ impl FaultSchedule {
     }
 }
 
-/// The parts of a server that can fail, by their names.
+/// The parts of a server that can fail, by their names in scenario files. `unit` is the fax modem,
+/// `hook` a line that stays off-hook after its call, and `imaging` the rendering of pages.
 const SERVER_PARTS: [(&str, PartConstructor); 5] = [
     ("unit", Part::Unit),
     ("line", Part::Line),
@@ -239,12 +241,12 @@ fn resolve_part(text: &str, reader: &ScenarioReader) -> Result<Part, String> {
 }
 
 fn resolve_fault(
-    fault: FaultKeys,
+    keys: FaultKeys,
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<Fault, ScenarioError> {
-    let schedule = resolve_schedule(&fault, table, reader)?;
-    let FaultKeys { name, part, active, lines, hangs, slows_to, .. } = fault;
+    let schedule = resolve_schedule(&keys, table, reader)?;
+    let FaultKeys { name, part, active, lines, hangs, slows_to, .. } = keys;
     if hangs.is_some() && !matches!(part, Part::Line(_) | Part::Server(_)) {
         let message = "only a `.line` or a whole server can hang; remove `hangs`";
         return Err(reader.error_at_keys(table, &["hangs"], message));
@@ -284,33 +286,35 @@ fn resolve_schedule(
     reader: &ScenarioReader,
 ) -> Result<FaultSchedule, ScenarioError> {
     const RANDOM_KEYS: [&str; 2] = ["mean-time-to-failure", "mean-time-to-repair"];
-    let problem = |keys: &[&str], message| Err(reader.error_at_keys(table, keys, message));
+    let error_at = |keys: &[&str], message| Err(reader.error_at_keys(table, keys, message));
     let repair_after = fault.repair_after;
-    let random = (fault.mean_time_to_failure, fault.mean_time_to_repair);
+    let mean_times = (fault.mean_time_to_failure, fault.mean_time_to_repair);
     if let Some(numbers) = &fault.before_output {
         if !matches!(fault.part, Part::Server(_)) {
             let message =
                 "`before-output` applies only to a whole server; set `part` to the server's name";
-            return problem(&["before-output"], message);
+            return error_at(&["before-output"], message);
         }
-        if fault.at.is_some() || fault.between.is_some() || random != (None, None) {
+        if fault.at.is_some() || fault.between.is_some() || mean_times != (None, None) {
             let message = "`before-output` already sets when this server fails; remove it or the failure \
                  times";
-            return problem(&["before-output"], message);
+            return error_at(&["before-output"], message);
         }
         let numbers: BTreeSet<_> = numbers.iter().copied().collect_by_insertion();
         return Ok(FaultSchedule::Outputs { numbers: numbers.into_iter().collect(), repair_after });
     }
-    let is_scheduled = fault.at.is_some() || fault.between.is_some();
-    match (&fault.at, fault.between, random) {
+    let has_failure_time = fault.at.is_some() || fault.between.is_some();
+    match (&fault.at, fault.between, mean_times) {
         (Some(_), Some(_), _) => {
-            problem(&["between"], "`at` and `between` both set the failure time; keep only one")
+            error_at(&["between"], "`at` and `between` both set the failure time; keep only one")
         }
-        (.., (Some(_), _) | (_, Some(_))) if is_scheduled || repair_after.is_some() => problem(
-            &RANDOM_KEYS,
-            "this fault mixes scheduled and random failures; keep either `at` or `between` with \
+        (.., (Some(_), _) | (_, Some(_))) if has_failure_time || repair_after.is_some() => {
+            error_at(
+                &RANDOM_KEYS,
+                "this fault mixes scheduled and random failures; keep either `at` or `between` with \
              `repair-after`, or `mean-time-to-failure` with `mean-time-to-repair`",
-        ),
+            )
+        }
         (Some(instants), ..) => Ok(FaultSchedule::At { instants: instants.clone(), repair_after }),
         (_, Some((earliest, latest)), _) => {
             Ok(FaultSchedule::Between { earliest, latest, repair_after })
@@ -318,12 +322,12 @@ fn resolve_schedule(
         (.., (Some(mean_time_to_failure), Some(mean_time_to_repair))) => {
             Ok(FaultSchedule::Random { mean_time_to_failure, mean_time_to_repair })
         }
-        (.., (None, None)) => problem(
+        (.., (None, None)) => error_at(
             &[],
             "this fault has no failure time; add `at`, `between`, `mean-time-to-failure` with \
              `mean-time-to-repair`, or (for a server) `before-output`",
         ),
-        _ => problem(
+        _ => error_at(
             &RANDOM_KEYS,
             "a random fault needs both `mean-time-to-failure` and `mean-time-to-repair`; add the \
              missing one",

@@ -47,18 +47,20 @@ struct Row {
     position: RowPosition,
 }
 
-/// The location of a row: the index of its file, its line, and the text column of each required
-/// field.
+/// The location of a row, for error messages.
 #[derive(Clone, Copy)]
 struct RowPosition {
+    /// The index into `FaxTable::files`.
     file: usize,
     line: usize,
-    columns: [usize; 4],
+    /// The text column at which the field of each of the [`REQUIRED_COLUMNS`] starts.
+    text_columns: [usize; 4],
 }
 
 /// The value of a row's `at` field.
 #[derive(Clone, Copy)]
 enum ArrivalTime {
+    /// A duration since the start of the run, or a clock time without a date.
     Moment(Moment),
     Date(Date),
 }
@@ -70,10 +72,10 @@ impl FaxTable {
     }
 
     /// Reads the files at `paths` as one table.
-    pub(super) fn open(paths: &[PathBuf], unreadable: ReadErrorFn) -> Result<Self, ScenarioError> {
+    pub(super) fn open(paths: &[PathBuf], read_error: ReadErrorFn) -> Result<Self, ScenarioError> {
         let mut table = Self::default();
         for path in paths {
-            let text = LogText::open(path).map_err(|reason| unreadable(path, &reason))?;
+            let text = LogText::open(path).map_err(|reason| read_error(path, &reason))?;
             table.append_rows(&path.to_string_lossy(), &text.contents())?;
         }
         Ok(table)
@@ -95,26 +97,27 @@ impl FaxTable {
             .flexible(true)
             .delimiter(header.delimiter as u8)
             .trim(csv::Trim::All)
-            .from_reader(&text.as_bytes()[header.end..]);
+            .from_reader(&text.as_bytes()[header.end_offset..]);
         let mut rows = Vec::new();
         for record in parser.records() {
             let record = record.expect("reading from memory cannot fail");
             let position = record.position().expect("a parsed record has a position");
             let line = header.line + position.line() as usize;
-            let raw = &text[header.end + position.byte() as usize..];
-            let used_fields = (0..record.len())
+            let text_from_row = &text[header.end_offset + position.byte() as usize..];
+            // The number of fields, not counting empty ones at the end.
+            let used_width = (0..record.len())
                 .rev()
                 .find(|&field| !record[field].is_empty())
                 .map_or(0, |it| it + 1);
             // Spreadsheets export empty rows as delimiters only.
-            if used_fields == 0 {
+            if used_width == 0 {
                 continue;
             }
-            if used_fields > header.width
-                || header.columns.iter().any(|&column| column >= record.len())
+            if used_width > header.column_count
+                || header.required_indices.iter().any(|&column| column >= record.len())
             {
                 let (count, required) = (record.len(), REQUIRED_COLUMNS.join(","));
-                let expected = if header.width == 4 {
+                let expected = if header.column_count == 4 {
                     "the four fields"
                 } else {
                     "one field per column, including"
@@ -124,30 +127,34 @@ impl FaxTable {
                     format!("this row has {count} field{plural}; expected {expected} {required}");
                 return Err(ScenarioError::new(format!("{file}:{line}:1"), message));
             }
-            let [at, from, to, document] = header.columns.map(|column| record[column].to_owned());
-            let columns =
-                header.columns.map(|field| field_start_column(raw, field, header.delimiter as u8));
-            let row_position = RowPosition { file: self.files.len() - 1, line, columns };
-            let time = header.duration.and_then(|column| record.get(column));
-            let time = time.and_then(|text| parse_duration(text, 1.0));
-            let pages = header.pages.and_then(|column| record.get(column)?.parse().ok());
-            rows.push((at, [from, to, document], (time, pages), row_position));
+            let [at, from, to, document] =
+                header.required_indices.map(|column| record[column].to_owned());
+            let text_columns = header
+                .required_indices
+                .map(|field| field_start_column(text_from_row, field, header.delimiter as u8));
+            let row_position = RowPosition { file: self.files.len() - 1, line, text_columns };
+            let duration_text = header.duration_index.and_then(|column| record.get(column));
+            let call_time = duration_text.and_then(|text| parse_duration(text, 1.0));
+            let pages = header.pages_index.and_then(|column| record.get(column)?.parse().ok());
+            rows.push((at, [from, to, document], (call_time, pages), row_position));
         }
         let dates: Vec<_> = rows.iter().map(|(at, ..)| ParsedDate::parse(at)).collect();
+        // Any date that is unambiguous, such as 25/03/2026, decides the date order of the whole
+        // file.
         let day_first = dates.iter().flatten().find_map(|date| date.implied_day_first());
-        for ((at, names, (time, pages), row_position), date) in rows.into_iter().zip(dates) {
+        for ((at, names, (call_time, pages), row_position), date) in rows.into_iter().zip(dates) {
             let at = parse_arrival_time(&at, date, day_first);
             let at = at.map_err(|message| self.field_error(row_position, 0, &message))?;
-            self.rows.push(Row { at, names, call_time: time, pages, position: row_position });
+            self.rows.push(Row { at, names, call_time, pages, position: row_position });
         }
         Ok(())
     }
 
     /// Creates an error that points at a field. `field` is an index into [`REQUIRED_COLUMNS`].
     fn field_error(&self, position: RowPosition, field: usize, message: &str) -> ScenarioError {
-        let RowPosition { file, line, columns } = position;
+        let RowPosition { file, line, text_columns } = position;
         let message = message.replace(char::is_control, " ");
-        ScenarioError::new(format!("{}:{line}:{}", self.files[file], columns[field]), message)
+        ScenarioError::new(format!("{}:{line}:{}", self.files[file], text_columns[field]), message)
     }
 
     /// Returns the earliest date, if any row has a date.
@@ -174,7 +181,8 @@ impl FaxTable {
         self.rows.iter().flat_map(|row| row.names[..2].iter().map(String::as_str))
     }
 
-    /// Resolves the rows against the scenario and returns them in order of time.
+    /// Resolves the rows against the scenario and returns them in order of time. `stand_ins` are
+    /// the terminals and facsimiles that represent phone numbers.
     pub(super) fn resolve_rows(
         &self,
         stand_ins: &StandIns,
@@ -197,18 +205,20 @@ struct Header {
     /// The one-based line number.
     line: usize,
     /// The byte offset of the end of the header row.
-    end: usize,
+    end_offset: usize,
     delimiter: char,
     /// The number of columns.
-    width: usize,
+    column_count: usize,
     /// The index of each of the [`REQUIRED_COLUMNS`].
-    columns: [usize; 4],
+    required_indices: [usize; 4],
     /// The indices of the optional columns, if present.
-    duration: Option<usize>,
-    pages: Option<usize>,
+    duration_index: Option<usize>,
+    pages_index: Option<usize>,
 }
 
 impl Header {
+    /// Finds the first line of `text` that names all [`REQUIRED_COLUMNS`]. `file` identifies the
+    /// text in error messages.
     fn find(file: &str, text: &str) -> Result<Self, ScenarioError> {
         let mut end = 0;
         let mut first_nonblank = None;
@@ -227,12 +237,12 @@ impl Header {
                         names.iter().rposition(|name| !name.is_empty()).map_or(0, |it| it + 1);
                     return Ok(Self {
                         line,
-                        end,
+                        end_offset: end,
                         delimiter,
-                        width,
-                        columns: [at, from, to, document],
-                        duration: names.iter().position(|name| name == DURATION_COLUMN),
-                        pages: names.iter().position(|name| name == PAGES_COLUMN),
+                        column_count: width,
+                        required_indices: [at, from, to, document],
+                        duration_index: names.iter().position(|name| name == DURATION_COLUMN),
+                        pages_index: names.iter().position(|name| name == PAGES_COLUMN),
                     });
                 }
             }
@@ -284,8 +294,8 @@ fn parse_arrival_time(
 
 impl Row {
     /// Resolves the row's names to entities of the scenario. Phone numbers that are not the name of
-    /// an entity are mapped to stand-ins. On error, returns the index of the offending field and a
-    /// message.
+    /// an entity are mapped to stand-ins. On error, returns the index of the offending field in
+    /// [`REQUIRED_COLUMNS`] and a message.
     fn resolve(
         &self,
         reader: &ScenarioReader,
@@ -298,21 +308,22 @@ impl Row {
             ArrivalTime::Moment(moment) => moment.first_occurrence(reader.start),
             ArrivalTime::Date(date) => Time::ZERO + date.since(reader.start_date.unwrap_or(date)),
         };
+        // Yields `Ok(None)` for a phone number, which needs a stand-in.
         let resolve_party = |name: &str| {
             let is_number = reader.names.find(name).is_none() && is_phone_number(name);
-            let parties = [EntityKind::Terminal, EntityKind::Facsimile];
-            if is_number { Ok(None) } else { reader.names.resolve(name, &parties).map(Some) }
+            let party_kinds = [EntityKind::Terminal, EntityKind::Facsimile];
+            if is_number { Ok(None) } else { reader.names.resolve(name, &party_kinds).map(Some) }
         };
         let parties =
             (resolve_party(from).map_err(in_field(1))?, resolve_party(to).map_err(in_field(2))?);
-        // Use an empty call interval: phone numbers never count as busy, so each needs only one
+        // An empty call interval never makes a stand-in busy, so each phone number keeps a single
         // stand-in.
         let interval = (Date::MONDAY, Date::MONDAY);
-        let (terminal, facsimile) = (
-            |name| terminals.resolve(name, interval, None),
-            |name| facsimiles.resolve(name, interval, None),
+        let (resolve_terminal, resolve_facsimile) = (
+            |number| terminals.resolve(number, interval, None),
+            |number| facsimiles.resolve(number, interval, None),
         );
-        let (mut terminal, mut facsimile) = (terminal, facsimile);
+        let (mut terminal_for, mut facsimile_for) = (resolve_terminal, resolve_facsimile);
         let (direction, terminal, facsimile) = match parties {
             (Some((EntityKind::Terminal, from)), Some((EntityKind::Facsimile, to))) => {
                 (Direction::Outgoing, from.into(), to.into())
@@ -321,16 +332,16 @@ impl Row {
                 (Direction::Incoming, to.into(), from.into())
             }
             (Some((EntityKind::Terminal, from)), None) => {
-                (Direction::Outgoing, from.into(), facsimile(to).map_err(in_field(2))?)
+                (Direction::Outgoing, from.into(), facsimile_for(to).map_err(in_field(2))?)
             }
             (None, Some((EntityKind::Terminal, to))) => {
-                (Direction::Incoming, to.into(), facsimile(from).map_err(in_field(1))?)
+                (Direction::Incoming, to.into(), facsimile_for(from).map_err(in_field(1))?)
             }
             (Some((EntityKind::Facsimile, from)), None) => {
-                (Direction::Incoming, terminal(to).map_err(in_field(2))?, from.into())
+                (Direction::Incoming, terminal_for(to).map_err(in_field(2))?, from.into())
             }
             (None, Some((EntityKind::Facsimile, to))) => {
-                (Direction::Outgoing, terminal(from).map_err(in_field(1))?, to.into())
+                (Direction::Outgoing, terminal_for(from).map_err(in_field(1))?, to.into())
             }
             (Some((kind, _)), Some(_)) => {
                 let message = format!(

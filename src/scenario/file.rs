@@ -64,8 +64,9 @@ pub(super) fn read_octets(
     })
 }
 
-/// Returns whether Windows treats `path` as a device, as it does `con.toml` and `nul`. Newer
-/// versions of Windows reserve fewer names.
+/// Returns whether `path` looks like an ordinary file name that Windows treats as a device, such as
+/// `con.toml` or `nul`. Explicit device paths do not count. Newer versions of Windows reserve fewer
+/// names.
 pub(crate) fn is_device(path: &Path) -> bool {
     let has_device_prefix = |path: &Path| path.as_os_str().as_encoded_bytes().starts_with(br"\\.\");
     !has_device_prefix(path)
@@ -106,7 +107,8 @@ fn decode_text(octets: Vec<u8>) -> Result<String, (String, &'static str)> {
     Ok(normalize_newlines(text))
 }
 
-/// Converts classic Mac OS line endings (a lone carriage return) to line feeds.
+/// Converts classic Mac OS line endings (a lone carriage return) to line feeds. Text that already
+/// contains a line feed is returned unchanged.
 fn normalize_newlines(text: String) -> String {
     if text.contains('\n') { text } else { text.replace('\r', "\n") }
 }

@@ -29,8 +29,8 @@ const LIST_KEYS: [(EntityKind, &[&str]); 6] = [
     (EntityKind::Traffic, &["from", "to", "terminals", "facsimiles", "other-numbers"]),
     (EntityKind::Disturbance, &["from", "to"]),
 ];
-/// The keys that name the target of a fault or drain. If the target is a group, each member gets
-/// its own copy of the event.
+/// The keys that name the target of a fault (`part`, the component that fails) or of a drain. If
+/// the target is a group, each member gets its own copy of the event.
 const TARGET_KEYS: [(EntityKind, &str); 2] =
     [(EntityKind::Fault, "part"), (EntityKind::Drain, "server")];
 
@@ -40,7 +40,7 @@ pub(super) struct Group {
     pub(super) kind: EntityKind,
     pub(super) count: usize,
     /// The location of the group's name.
-    pub(super) place: SourceLocation,
+    pub(super) location: SourceLocation,
 }
 
 /// All groups by their names.
@@ -54,9 +54,9 @@ pub(super) fn member_name(group: &str, number: usize) -> String {
 fn collect_groups(root: &Table) -> Groups {
     let mut groups = Groups::new();
     for kind in GROUPABLE_KINDS {
-        for Entry { key, location: place, node } in entries(root, kind) {
+        for Entry { key, location, node } in entries(root, kind) {
             if let Some(count) = group_size(node) {
-                groups.insert(key.clone(), Group { kind, count, place: place.clone() });
+                groups.insert(key.clone(), Group { kind, count, location: location.clone() });
             }
         }
     }
@@ -77,7 +77,8 @@ pub(super) fn is_member(entities: &[Entry], name: &str) -> bool {
 /// Returns the group in `entities` that has a member called `name`.
 pub(super) fn group_of<'t>(entities: &'t [Entry], name: &str) -> Option<&'t Entry> {
     let stem = name.trim_end_matches(|c: char| c.is_ascii_digit());
-    // A group's own name may end in digits.
+    // A group's own name may end in digits, so try every split of the trailing digits into name and
+    // member number.
     (stem.len()..name.len()).find_map(|end| {
         let (group, digits) = name.split_at_checked(end)?;
         let number: usize = digits.parse().ok().filter(|_| !digits.starts_with('0'))?;
@@ -215,18 +216,22 @@ fn expand_references(node: &mut Node, keys: &[&str], own_name: &str, groups: &Gr
     let Value::Table(table) = &mut node.value else { return };
     for Entry { node, .. } in table.entries.iter_mut().filter(|it| keys.contains(&it.key.as_str()))
     {
-        let names = |node: &Node| match &node.value {
+        let expand_name = |node: &Node| match &node.value {
             Value::Text(name) if groups.contains_key(name) => {
                 let names = (1..=groups[name].count).map(|number| member_name(name, number));
-                let node =
+                let to_node =
                     |name| Node { value: Value::Text(name), location: node.location.clone() };
-                names.filter(|name| name != own_name).map(node).collect()
+                names.filter(|name| name != own_name).map(to_node).collect()
             }
             _ => vec![node.clone()],
         };
         match &node.value {
-            Value::Text(name) if groups.contains_key(name) => node.value = Value::List(names(node)),
-            Value::List(nodes) => node.value = Value::List(nodes.iter().flat_map(names).collect()),
+            Value::Text(name) if groups.contains_key(name) => {
+                node.value = Value::List(expand_name(node))
+            }
+            Value::List(nodes) => {
+                node.value = Value::List(nodes.iter().flat_map(expand_name).collect())
+            }
             _ => {}
         }
     }
@@ -236,9 +241,11 @@ fn expand_references(node: &mut Node, keys: &[&str], own_name: &str, groups: &Gr
 /// the member's name appended to the event's name.
 fn expand_event(item: Node, key: &str, groups: &Groups) -> Vec<Node> {
     let Value::Table(table) = &item.value else { return vec![item] };
-    let Some(Node { value: Value::Text(target), location: place }) = table.get(key) else {
+    let Some(Node { value: Value::Text(target), location: target_location }) = table.get(key)
+    else {
         return vec![item];
     };
+    // A fault's target may name a component of a server, as in `server.line`.
     let (group, suffix) = match target.split_once('.') {
         Some((group, suffix)) => (group, format!(".{suffix}")),
         None => (target.as_str(), String::new()),
@@ -247,13 +254,14 @@ fn expand_event(item: Node, key: &str, groups: &Groups) -> Vec<Node> {
     let for_member = |number| {
         let member = member_name(group, number);
         let mut table = table.clone();
-        if let Some(Node { value: Value::Text(name), location: place }) = table.get("name").cloned()
+        if let Some(Node { value: Value::Text(name), location: name_location }) =
+            table.get("name").cloned()
         {
             let value = Value::Text(format!("{name}-{member}"));
-            table.set("name", Node { value, location: place });
+            table.set("name", Node { value, location: name_location });
         }
         let value = Value::Text(format!("{member}{suffix}"));
-        table.set(key, Node { value, location: place.clone() });
+        table.set(key, Node { value, location: target_location.clone() });
         Node { value: Value::Table(table), location: item.location.clone() }
     };
     (1..=*count).map(for_member).collect()

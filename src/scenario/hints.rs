@@ -19,29 +19,29 @@ pub(super) fn join_with_or(words: &[&str]) -> String {
     match words {
         [] => String::new(),
         [word] => (*word).to_owned(),
-        [first @ .., last] => format!("{} or {last}", first.join(", ")),
+        [leading @ .., last] => format!("{} or {last}", leading.join(", ")),
     }
 }
 
-/// Returns a suggestion such as "did you mean `lines`?" if `word` is close to one of `known`, or
-/// else the result of `fallback`.
+/// Returns a suggestion such as "did you mean `lines`?" if `word` is close to one of `candidates`,
+/// or else the result of `fallback`.
 pub(crate) fn hint<S: AsRef<str>>(
     word: &str,
-    known: &[S],
+    candidates: &[S],
     fallback: impl Fn() -> String,
 ) -> String {
-    match closest_match(word, known) {
+    match closest_match(word, candidates) {
         Some(suggestion) => format!("did you mean `{suggestion}`?"),
         None => fallback(),
     }
 }
 
-/// Returns the entry of `known` with the smallest edit distance to `word`, if it is close enough to
-/// be a typo.
-fn closest_match<'a, S: AsRef<str>>(word: &str, known: &'a [S]) -> Option<&'a str> {
+/// Returns the candidate with the smallest edit distance to `word`, if it is close enough for
+/// `word` to be a typo of it.
+fn closest_match<'a, S: AsRef<str>>(word: &str, candidates: &'a [S]) -> Option<&'a str> {
     let word = word.to_lowercase();
     let max_distance = (word.chars().count() / 3).max(1);
-    known
+    candidates
         .iter()
         .map(AsRef::as_ref)
         .map(|candidate| (strsim::damerau_levenshtein(&word, &candidate.to_lowercase()), candidate))

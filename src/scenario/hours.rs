@@ -41,9 +41,9 @@ impl WeeklyHours {
         let remaining = difference(now, end);
         // A window that ends on Sunday at midnight continues into one that starts on Monday at
         // 00:00.
-        let next = self.windows[0];
-        let wraps_around = end == WEEK && next.0 == Span::ZERO && begin > Span::ZERO;
-        Some(if wraps_around { remaining + next.1 } else { remaining })
+        let first_window = self.windows[0];
+        let wraps_around = end == WEEK && first_window.0 == Span::ZERO && begin > Span::ZERO;
+        Some(if wraps_around { remaining + first_window.1 } else { remaining })
     }
 
     /// Returns the first time at or after `now` that lies within a window.
@@ -51,11 +51,11 @@ impl WeeklyHours {
         if self.include(start, now) {
             return now;
         }
-        let clock = start.after(now).since_monday();
+        let since_monday = start.after(now).since_monday();
         let starts = self.windows.iter().map(|&(begin, _)| begin);
-        let later = starts.clone().find(|&begin| begin > clock);
-        let first = self.windows[0].0 + WEEK;
-        now + difference(clock, later.unwrap_or(first))
+        let later_this_week = starts.clone().find(|&begin| begin > since_monday);
+        let first_next_week = self.windows[0].0 + WEEK;
+        now + difference(since_monday, later_this_week.unwrap_or(first_next_week))
     }
 
     /// Returns the end of the window that contains `now`. Returns `None` if `now` is outside all
@@ -69,11 +69,13 @@ impl WeeklyHours {
     /// Returns the time at which `span` has elapsed since `now`, counting only time within the
     /// windows.
     pub fn after(&self, start: Clock, now: Time, span: Span) -> Time {
-        let open_per_week: Span =
+        let time_per_week: Span =
             self.windows.iter().fold(Span::ZERO, |sum, &(from, to)| sum + difference(from, to));
-        let weeks = span.as_nanos().saturating_sub(1) / open_per_week.as_nanos();
+        // Skip whole weeks. Subtracting 1 ns makes an exact multiple end with its last window
+        // instead of at the start of the next one.
+        let weeks = span.as_nanos().saturating_sub(1) / time_per_week.as_nanos();
         let mut at = self.next(start, now) + WEEK * weeks;
-        let mut to_elapse = difference(open_per_week * weeks, span);
+        let mut to_elapse = difference(time_per_week * weeks, span);
         while let Some(remaining) =
             self.remaining(start, at).filter(|&remaining| remaining < to_elapse)
         {
@@ -92,34 +94,36 @@ impl FromStr for WeeklyHours {
     type Err = String;
 
     /// Parses a comma-separated list of days and time ranges. A range that crosses midnight covers
-    /// the morning and the evening of each listed day, as in UUCP's and HylaFAX's `TimeOfDay`:
-    /// "Mon-Fri 17:00-08:30" starts on Monday at 00:00.
+    /// the morning and the evening of each listed day, as in UUCP's and HylaFAX's `TimeOfDay`. For
+    /// example, "Mon-Fri 17:00-08:30" includes Monday morning but not Saturday morning.
     fn from_str(text: &str) -> Result<Self, String> {
         let mut windows = Vec::new();
-        let mut days = Vec::new();
+        // The days that are still waiting for a time range. Any left at the end are covered in
+        // full.
+        let mut pending_days = Vec::new();
         for item in text.split(',').map(str::trim) {
             if item.is_empty() {
                 return Err(format!("an entry is empty; expected {EXAMPLE}"));
             }
             let range_offset = item.find(|c: char| c.is_ascii_digit()).unwrap_or(item.len());
-            let (names, range) = item.split_at(range_offset);
-            days.extend(parse_days(names.trim())?);
+            let (day_names, range) = item.split_at(range_offset);
+            pending_days.extend(parse_days(day_names.trim())?);
             if range.is_empty() {
                 continue;
             }
-            if days.is_empty() {
-                days.extend(0..7);
+            if pending_days.is_empty() {
+                pending_days.extend(0..7);
             }
             let (from, to) = parse_time_range(range)?;
-            for day in days.drain(..).map(|day: u64| DAY * day) {
+            for midnight in pending_days.drain(..).map(|day: u64| DAY * day) {
                 if from < to {
-                    windows.push((day + from, day + to));
+                    windows.push((midnight + from, midnight + to));
                 } else {
-                    windows.extend([(day, day + to), (day + from, day + DAY)]);
+                    windows.extend([(midnight, midnight + to), (midnight + from, midnight + DAY)]);
                 }
             }
         }
-        windows.extend(days.into_iter().map(|day| (DAY * day, DAY * (day + 1))));
+        windows.extend(pending_days.into_iter().map(|day| (DAY * day, DAY * (day + 1))));
         windows.retain(|&(from, to)| from < to);
         windows.sort_unstable();
         let mut merged: Vec<(Span, Span)> = Vec::new();
@@ -133,7 +137,7 @@ impl FromStr for WeeklyHours {
     }
 }
 
-/// Parses weekdays such as "Mon", "Sat Sun" or "Mon-Fri" into their indices.
+/// Parses weekdays such as "Mon", "Sat Sun" or "Mon-Fri" into their indices, with 0 for Monday.
 fn parse_days(text: &str) -> Result<Vec<u64>, String> {
     let mut days = Vec::new();
     for name in text.split_whitespace() {

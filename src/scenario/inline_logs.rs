@@ -20,7 +20,7 @@ pub(super) fn to_standalone_text(scenario: &Scenario, mut root: Table) -> String
         let rows = Value::Text(format_rows(scenario, &replay.rows));
         table.set("log", Node { value: rows, location: SourceLocation::Default });
     }
-    root.to_document()
+    root.to_toml_file()
 }
 
 fn format_rows(scenario: &Scenario, rows: &[LogRow]) -> String {
@@ -34,9 +34,10 @@ fn format_rows(scenario: &Scenario, rows: &[LogRow]) -> String {
         };
         let document = &scenario.documents[row.document].name;
         let pages = row.pages.map_or_else(String::new, |pages| pages.to_string());
-        let time = row.call_time.map_or_else(String::new, |time| time.as_secs_f64().to_string());
+        let duration =
+            row.call_time.map_or_else(String::new, |duration| duration.as_secs_f64().to_string());
         let at = row.at.since(crate::units::Time::ZERO);
-        let _ = writeln!(text, "{at},{from},{to},{document},{pages},{time}");
+        let _ = writeln!(text, "{at},{from},{to},{document},{pages},{duration}");
     }
     text
 }

@@ -38,10 +38,10 @@ pub fn keys() -> Vec<ScenarioKey> {
     keys
 }
 
-/// Appends the keys of the table at `path`, whose header is `table`, and of its nested tables.
+/// Appends the keys of the table at the dotted `path`, and those of its nested tables.
 fn collect_keys(
     path: &str,
-    table: &str,
+    table_header: &str,
     description: SectionDescription,
     keys: &mut Vec<ScenarioKey>,
 ) {
@@ -51,7 +51,7 @@ fn collect_keys(
             if path.is_empty() { key.name.clone() } else { format!("{path}.{}", key.name) };
         match key.content {
             KeyContent::Value => keys.push(ScenarioKey {
-                table: table.to_owned(),
+                table: table_header.to_owned(),
                 name: key.name,
                 value: key.expected,
                 default: match key.presence {

@@ -6,17 +6,23 @@ pub(super) enum EntityKind {
     Lan,
     Bridge,
     Server,
+    /// The central node of the `shared-queue` policy.
     Queue,
+    /// A custom selection strategy, defined under `[policies]`.
     Policy,
     HuntGroup,
     Trunk,
+    /// A client PC.
     Terminal,
+    /// A remote fax machine.
     Facsimile,
     Page,
     Document,
     Traffic,
     Fault,
+    /// Planned downtime of a server.
     Drain,
+    /// Loss, duplication or delay of LAN messages.
     Disturbance,
 }
 

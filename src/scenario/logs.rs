@@ -1,6 +1,6 @@
 //! Loads and caches the logs that a scenario's traffic refers to. The logs supply defaults for the
-//! start and length of a run, and parties in them that the scenario does not define are given
-//! stand-in terminals and facsimiles.
+//! start and length of a run. A logged party that the scenario does not define is represented by a
+//! stand-in: one of the scenario's terminals (client PCs) or facsimiles (remote fax machines).
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -23,7 +23,8 @@ use crate::units::{Date, Span, Time};
 /// The traffic keys that refer to a log.
 const LOG_KEYS: [&str; 2] = ["log", "xferfaxlog"];
 
-/// The result of loading each log, keyed by its file paths and its parsing options.
+/// The result of loading each log, keyed by its file paths and the `Debug` text of its parsing
+/// options. An inline log uses its own text in place of a path.
 type LoadResults = BTreeMap<(Vec<PathBuf>, String), Result<TrafficLog, ScenarioError>>;
 
 /// Caches logs, so that each is read only once.
@@ -39,8 +40,9 @@ pub(super) enum TrafficLog {
     Table(Rc<FaxTable>),
 }
 
-/// Accepts the value of a log key: a path relative to the scenario file, a list of such paths, or
-/// the rows of an inline table.
+/// Describes the value of a log key: a path relative to the scenario file, a list of such paths, or
+/// the rows of an inline table. It accepts any value, because [`LogCache::load_for`] validates and
+/// reads it.
 pub(super) struct LogPathParser;
 
 impl ValueParser for LogPathParser {
@@ -75,12 +77,12 @@ impl LogCache {
             && rows.contains('\n')
         {
             let name = format!("{}, inline log", source.name);
-            let cache = (vec![PathBuf::from(rows)], String::new());
+            let cache_key = (vec![PathBuf::from(rows)], String::new());
             let read = || {
                 FaxTable::from_inline(&name, rows).map(|table| TrafficLog::Table(Rc::new(table)))
             };
             return Ok(Some((
-                self.0.borrow_mut().entry(cache).or_insert_with(read).clone()?,
+                self.0.borrow_mut().entry(cache_key).or_insert_with(read).clone()?,
                 node,
             )));
         }
@@ -91,7 +93,7 @@ impl LogCache {
             )
         })?;
         let options = parse_options(traffic, source)?;
-        let unreadable = |path: &Path, reason: &str| {
+        let read_error = |path: &Path, reason: &str| {
             let subject =
                 if paths.len() > 1 { format!("{}", path.display()) } else { "the log".to_owned() };
             source.error_at(
@@ -102,7 +104,7 @@ impl LogCache {
         let mut cache = self.0.borrow_mut();
         let log = cache
             .entry((paths.clone(), format!("{options:?}")))
-            .or_insert_with(|| TrafficLog::open(&paths, &options, &unreadable));
+            .or_insert_with(|| TrafficLog::open(&paths, &options, &read_error));
         Ok(Some((log.clone()?, node)))
     }
 
@@ -121,26 +123,23 @@ impl LogCache {
                 self.load_for(traffic, source)?;
             }
         }
-        if let (None, Some((date, place))) = (root.get("start"), self.first_date(root, source)) {
-            root.set(
-                "start",
-                Node { value: Value::Text(wall_clock(date).to_string()), location: place },
-            );
+        if let (None, Some((date, location))) = (root.get("start"), self.first_date(root, source)) {
+            root.set("start", Node { value: Value::Text(wall_clock(date).to_string()), location });
         }
         let start = match root.get("start").map(|node| &node.value) {
             Some(Value::Text(text)) => text.parse().unwrap_or_default(),
             _ => Clock::default(),
         };
-        if let (None, Some((length, place))) =
+        if let (None, Some((length, location))) =
             (root.get("length"), self.run_length(root, source, start))
         {
-            root.set("length", Node { value: Value::Text(length.to_string()), location: place });
+            root.set("length", Node { value: Value::Text(length.to_string()), location });
         }
         self.add_stand_ins(root, source);
-        let replays_calls = |traffic: &Table| {
+        let replays_call_records = |traffic: &Table| {
             matches!(self.load_for(traffic, source), Ok(Some((TrafficLog::Calls(_), _))))
         };
-        let needs_document = root.tables("traffic").any(replays_calls);
+        let needs_document = root.tables("traffic").any(replays_call_records);
         let document = if needs_document { defaults::ensure_sole_document(root) } else { None };
         for traffic in root.tables_mut("traffic") {
             let Ok(Some((TrafficLog::Calls(log), _))) = self.load_for(traffic, source) else {
@@ -164,8 +163,8 @@ impl LogCache {
         Ok(())
     }
 
-    /// Sets default stand-ins for each source that names none and whose log has parties that the
-    /// scenario does not define.
+    /// Sets default stand-ins for each traffic source that names none and whose log has parties
+    /// that the scenario does not define.
     fn add_stand_ins(&self, root: &mut Table, source: &ScenarioSource) {
         for kind in [EntityKind::Terminal, EntityKind::Facsimile] {
             let needs_stand_ins = |traffic: &Table| {
@@ -199,9 +198,9 @@ impl LogCache {
         root: &Table,
         source: &ScenarioSource,
     ) -> Vec<(TrafficLog, SourceLocation)> {
-        let log = |traffic| self.load_for(traffic, source).ok().flatten();
+        let load_log = |traffic| self.load_for(traffic, source).ok().flatten();
         root.tables("traffic")
-            .filter_map(log)
+            .filter_map(load_log)
             .map(|(log, node)| (log, node.location.clone()))
             .collect()
     }
@@ -212,12 +211,12 @@ impl LogCache {
         root: &Table,
         source: &ScenarioSource,
     ) -> Option<(Date, SourceLocation)> {
-        let dates = self.readable_logs(root, source).into_iter().filter_map(|(log, place)| {
+        let dates = self.readable_logs(root, source).into_iter().filter_map(|(log, location)| {
             let date = match log {
                 TrafficLog::Calls(log) => Some(log.first_date()),
                 TrafficLog::Table(log) => log.first_date(),
             };
-            Some((date?, place))
+            Some((date?, location))
         });
         dates.min_by_key(|(date, _)| *date)
     }
@@ -232,16 +231,16 @@ impl LogCache {
     ) -> Option<(Span, SourceLocation)> {
         let start_date = self.first_date(root, source).map(|(date, _)| start_of_run(date, start));
         let since_start = |date: Date| date.since(start_date.unwrap_or(date));
-        let spans = self.readable_logs(root, source).into_iter().map(|(log, place)| {
+        let spans = self.readable_logs(root, source).into_iter().map(|(log, location)| {
             let span = match log {
                 TrafficLog::Calls(log) => since_start(log.last_date()),
                 TrafficLog::Table(log) => log.last_arrival(since_start, start),
             };
-            (span, place)
+            (span, location)
         });
-        let (span, place) = spans.max_by_key(|(span, _)| *span)?;
+        let (span, location) = spans.max_by_key(|(span, _)| *span)?;
         let hour = Span::from_secs(3_600);
-        Some((hour * (span.as_nanos() / hour.as_nanos() + 1), place))
+        Some((hour * (span.as_nanos() / hour.as_nanos() + 1), location))
     }
 }
 
@@ -250,15 +249,16 @@ impl TrafficLog {
     fn open(
         paths: &[PathBuf],
         options: &ReadOptions,
-        unreadable: &dyn Fn(&Path, &str) -> ScenarioError,
+        read_error: &dyn Fn(&Path, &str) -> ScenarioError,
     ) -> Result<Self, ScenarioError> {
-        let first = LogText::open(&paths[0]).map_err(|reason| unreadable(&paths[0], &reason))?;
-        if FaxTable::has_header(&first.contents()) {
-            return FaxTable::open(paths, unreadable).map(|table| Self::Table(Rc::new(table)));
+        let first_file =
+            LogText::open(&paths[0]).map_err(|reason| read_error(&paths[0], &reason))?;
+        if FaxTable::has_header(&first_file.contents()) {
+            return FaxTable::open(paths, read_error).map(|table| Self::Table(Rc::new(table)));
         }
-        drop(first);
+        drop(first_file);
         let log = CallLog::open(paths, options).map_err(|error| match error {
-            CallLogError::Unreadable(path, reason) => unreadable(&path, &reason),
+            CallLogError::Unreadable(path, reason) => read_error(&path, &reason),
             error @ CallLogError::Content { .. } => error.into(),
         });
         log.map(|log| Self::Calls(Rc::new(log)))
@@ -289,7 +289,7 @@ fn parse_options(traffic: &Table, source: &ScenarioSource) -> Result<ReadOptions
         },
         None => Vec::new(),
     };
-    let mut read =
+    let mut apply_key =
         |key: &str, add: &mut dyn FnMut(&mut ReadOptions, &str) -> Result<(), String>| {
             for node in nodes_of(key) {
                 if let Value::Text(text) = &node.value {
@@ -299,20 +299,20 @@ fn parse_options(traffic: &Table, source: &ScenarioSource) -> Result<ReadOptions
             }
             Ok::<_, ScenarioError>(())
         };
-    read("columns", &mut |options, text| options.add_column_mapping(text))?;
-    read("fax-numbers", &mut |options, text| {
+    apply_key("columns", &mut |options, text| options.add_column_mapping(text))?;
+    apply_key("fax-numbers", &mut |options, text| {
         options.fax_numbers.push(text.to_owned());
         Ok(())
     })?;
-    read("date-order", &mut |options, text| options.set_date_order(text))?;
-    read("time-zone", &mut |options, text| options.set_time_zone(text))?;
+    apply_key("date-order", &mut |options, text| options.set_date_order(text))?;
+    apply_key("time-zone", &mut |options, text| options.set_time_zone(text))?;
     Ok(options)
 }
 
-/// Returns the date at which a run starts: the latest date at or before `first` whose wall-clock
-/// time is `start`.
-pub(super) fn start_of_run(first: Date, start: Clock) -> Date {
-    first - Moment::Weekly(wall_clock(first)).first_occurrence(start).since(Time::ZERO)
+/// Returns the date at which a run starts: the latest date at or before `first_date` whose weekday
+/// and time of day are `start`.
+pub(super) fn start_of_run(first_date: Date, start: Clock) -> Date {
+    first_date - Moment::Weekly(wall_clock(first_date)).first_occurrence(start).since(Time::ZERO)
 }
 
 /// Returns the weekday and time of day of `date`.

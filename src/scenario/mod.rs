@@ -144,8 +144,8 @@ pub struct LoadedScenario {
     pub scenario: Scenario,
     source: ScenarioSource,
     root: Table,
-    /// The text and tree with each page file's path replaced by its page sizes. `None` if the
-    /// scenario refers to no page files.
+    /// The text and tree with the path of each page file (an image file that a page type refers to)
+    /// replaced by its encoded page sizes. `None` if the scenario refers to no page files.
     inlined: Option<(String, Table)>,
 }
 
@@ -201,17 +201,17 @@ impl LoadedScenario {
         let source = ScenarioSource { text: self.text().to_owned(), ..self.source.clone() };
         source_edits::apply_overrides(&source, self.root())
             .filter(is_same_scenario)
-            .unwrap_or_else(|| self.root().to_document())
+            .unwrap_or_else(|| self.root().to_toml_file())
     }
 
-    /// Parses a claim about the scenario's metrics, such as `lost == 0`. Returns an error message
-    /// if the claim is invalid or trivially true or false.
+    /// Parses a claim: an assertion about the scenario's metrics, such as `lost == 0`. Returns an
+    /// error message if the claim is invalid or trivially true or false.
     pub fn claim(&self, text: &str) -> Result<MetricClaim, String> {
         let Self { source, root, .. } = self;
         let (expanded, groups) = groups::expand(root);
         let logs = LogCache::default();
-        let reader = build_reader(source, &expanded, groups, &logs)
-            .map_err(|problem| problem.to_string())?;
+        let reader =
+            build_reader(source, &expanded, groups, &logs).map_err(|error| error.to_string())?;
         let claim = expect::read_claim(text, &reader)?;
         claim.triviality_error().map_or(Ok(claim), Err)
     }
@@ -220,15 +220,15 @@ impl LoadedScenario {
     /// `[[expect]]` table, and `claim` its zero-based index in that table.
     pub fn line_of_claim(&self, expectation: usize, claim: usize) -> Option<usize> {
         let claims_node = self.root.tables("expect").nth(expectation)?.get("that")?;
-        let claim = match &claims_node.value {
+        let claim_node = match &claims_node.value {
             tree::Value::List(claims) => claims.get(claim)?,
             _ => claims_node,
         };
-        self.source.line(&claim.location)
+        self.source.line(&claim_node.location)
     }
 
-    /// Returns the one-based line number of the `messages` key of the expectation at index
-    /// `expectation`.
+    /// Returns the one-based line number of the `messages` key in the `[[expect]]` table with the
+    /// zero-based index `expectation`.
     pub(crate) fn line_of_messages(&self, expectation: usize) -> Option<usize> {
         let messages = self.root.tables("expect").nth(expectation)?.get("messages")?;
         self.source.line(&messages.location)
@@ -272,7 +272,8 @@ pub fn parse(
     logs.apply_defaults(&mut root, &source)?;
     groups::inherit_group_keys(&mut root, &source)?;
     defaults::infer_keys(&mut root);
-    let inlined = PageSizeTables::read(&root, &source)?.map(|files| files.embed(&source, &root));
+    let inlined =
+        PageSizeTables::read(&root, &source)?.map(|size_tables| size_tables.embed(&source, &root));
     let (expanded, groups) = groups::expand(inlined.as_ref().map_or(&root, |(_, root)| root));
     let scenario = Scenario::read(&expanded, &build_reader(&source, &expanded, groups, &logs)?)?;
     Ok(LoadedScenario { scenario, source, root, inlined })
@@ -301,6 +302,7 @@ fn build_reader<'a>(
 pub fn schema() -> Json {
     let mut schema = Scenario::description().schema();
     let settings = &mut schema["properties"]["settings"]["properties"];
+    // `seed` is the older name of the policy `patent`; both are accepted.
     settings[policy_names::PATENT] = settings["seed"].clone();
     schema["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
     schema["title"] = json!("faxsim scenario");

@@ -104,7 +104,7 @@ impl NameTable {
                     .map_err(|message| source.error_at(location, message))?;
             }
         }
-        for (name, Group { kind, place: location, .. }) in &groups {
+        for (name, Group { kind, location, .. }) in &groups {
             // Validate the group's name like an entity's, but do not keep it among the entities.
             names
                 .add(name, *kind, 0, location, reserved)
@@ -115,6 +115,7 @@ impl NameTable {
         Ok(names)
     }
 
+    /// Validates `name` and adds it to the table, or returns an error message.
     fn add(
         &mut self,
         name: &str,
@@ -135,6 +136,8 @@ impl NameTable {
                 "`{name}` is a scenario key and cannot be a {noun} name; choose another name"
             ));
         }
+        // Each traffic source gets metrics prefixed with its name, which must not clash with
+        // built-in ones.
         let metric_name = format!("{name}.offered");
         if kind == EntityKind::Traffic && metrics::all().any(|metric| metric.name == metric_name) {
             return Err(format!(
@@ -232,14 +235,15 @@ pub(super) fn assign_default_names(root: &mut Table) {
 /// Returns the names and locations of all entities of `kind`, in file order.
 pub(super) fn declared_names(root: &Table, kind: EntityKind) -> Vec<(&str, &SourceLocation)> {
     if kind.is_array_of_tables() {
-        let name = |table| match Table::get(table, "name") {
+        let name_and_location = |table| match Table::get(table, "name") {
+            // A generated name is not in the file, so use the location of its table.
             Some(Node { value: Value::Text(name), location: SourceLocation::Default }) => {
                 Some((name.as_str(), &table.location))
             }
             Some(Node { value: Value::Text(name), location }) => Some((name.as_str(), location)),
             _ => None,
         };
-        return root.tables(kind.key()).filter_map(name).collect();
+        return root.tables(kind.key()).filter_map(name_and_location).collect();
     }
     let entities = root.table(kind.key()).map_or(&[][..], |entities| &entities.entries);
     entities.iter().map(|entry| (entry.key.as_str(), &entry.location)).collect()

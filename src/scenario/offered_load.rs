@@ -45,7 +45,8 @@ impl Traffic {
     }
 
     /// Returns the expected number of faxes in `window`, optionally of one `direction` only.
-    /// `count_until` gives the expected cumulative count up to an instant.
+    /// `count_until` gives the expected cumulative count up to an instant. It is not used for a
+    /// replayed log, whose rows are counted instead.
     fn expected_faxes_in(
         &self,
         window: Window,
@@ -62,7 +63,7 @@ impl Traffic {
             });
             return rows.count() as f64;
         }
-        let has_direction = self.mix().is_some_and(|mix| match mix.route {
+        let matches_direction = self.mix().is_some_and(|mix| match mix.route {
             Route::ToFacsimile(..) => is_selected(Direction::Outgoing),
             Route::ToTerminal(..) => is_selected(Direction::Incoming),
             Route::BetweenTerminals(..) => is_selected(Direction::Internal),
@@ -70,12 +71,14 @@ impl Traffic {
                 is_selected(Direction::Outgoing) || is_selected(Direction::Internal)
             }
         });
-        if has_direction { count_until(window.until) - count_until(window.from) } else { 0.0 }
+        if matches_direction { count_until(window.until) - count_until(window.from) } else { 0.0 }
     }
 
-    /// Returns the expected number of faxes that become due in `window`.
+    /// Returns the expected number of faxes that become due in `window`. A fax is due when it
+    /// arrives or, if it is deferred with `send-at`, at its send time.
     fn due_in(&self, scenario: &Scenario, window: Window, direction: Option<Direction>) -> f64 {
-        // Deferred faxes that are released exactly at a window boundary belong to the later window.
+        // A deferred fax that becomes due exactly at a window boundary belongs to the later window,
+        // so count only up to 1 ns before the boundary.
         let cutoff = |at: Time| {
             Time::from_nanos(at.as_nanos().saturating_sub(self.send_at.is_some().into()))
         };
@@ -107,8 +110,8 @@ impl Scenario {
     }
 
     /// Returns the hour with the highest offered load in `window`, preferring the latest on a tie,
-    /// or `None` if no hour is busier than the window's average. Calls are weighted by duration if
-    /// the scenario specifies it for all traffic.
+    /// or `None` if no hour is busier than the window's average. Calls are weighted by their
+    /// duration if the scenario specifies it for all traffic.
     pub(crate) fn busy_hour_within(
         &self,
         window: Window,
@@ -117,28 +120,28 @@ impl Scenario {
         let last_start = window.from + window.length().saturating_sub(HOUR);
         let call_times: Option<Vec<f64>> =
             self.active_traffic().map(|it| it.mean_call_secs(self)).collect();
-        let rate = |window: Window| {
+        let mean_load = |window: Window| {
             let loads = self.active_traffic().enumerate().map(|(index, traffic)| {
                 traffic.due_in(self, window, direction)
                     * call_times.as_ref().map_or(1.0, |it| it[index])
             });
             loads.sum::<f64>() / window.length().as_secs_f64()
         };
-        let rate_changes =
+        let intermediate_starts =
             step_times(self).into_iter().filter(|&at| window.from < at && at < last_start);
-        let starts = std::iter::once(window.from).chain(rate_changes).chain([last_start]);
+        let starts = std::iter::once(window.from).chain(intermediate_starts).chain([last_start]);
         let hours =
             starts.filter_map(|from| Window { from, until: from + HOUR }.intersection(window));
-        let hours: Vec<_> = hours.map(|hour| (hour, rate(hour))).collect();
-        let highest = hours.iter().map(|(_, rate)| *rate).fold(0.0, f64::max);
-        let (hour, _) = hours.into_iter().rfind(|(_, rate)| rate * TOLERANCE_FACTOR >= highest)?;
-        (highest > rate(window) * TOLERANCE_FACTOR).then_some(hour)
+        let hours: Vec<_> = hours.map(|hour| (hour, mean_load(hour))).collect();
+        let highest = hours.iter().map(|(_, load)| *load).fold(0.0, f64::max);
+        let (hour, _) = hours.into_iter().rfind(|(_, load)| load * TOLERANCE_FACTOR >= highest)?;
+        (highest > mean_load(window) * TOLERANCE_FACTOR).then_some(hour)
     }
 
     /// Returns the outages of servers, fax modems, disks and trunks that are scheduled at fixed
     /// times.
     pub(crate) fn scheduled_outages(&self) -> Vec<Window> {
-        let stops_service = |fault: &&Fault| {
+        let is_service_outage = |fault: &&Fault| {
             fault.active
                 && matches!(
                     fault.part,
@@ -146,7 +149,7 @@ impl Scenario {
                 )
         };
         let mut windows = Vec::new();
-        for fault in self.faults.iter().filter(stops_service) {
+        for fault in self.faults.iter().filter(is_service_outage) {
             let FaultSchedule::At { instants, repair_after } = &fault.when else { continue };
             for window in instants.iter().filter_map(|&at| self.outage_window(at, *repair_after)) {
                 if !windows.contains(&window) {

@@ -53,22 +53,26 @@ fn apply_set_option(
         return Err("`=` is missing; expected path=value, such as server1.lines=6".to_owned());
     };
     let mut path: Vec<_> = path.trim().split('.').collect();
-    if let ["settings", rules, ..] = path.as_mut_slice()
-        && *rules == PATENT
+    // The settings of the policy `patent` are stored under its older name, `seed`.
+    if let ["settings", policy, ..] = path.as_mut_slice()
+        && *policy == PATENT
     {
-        *rules = "seed";
+        *policy = "seed";
     }
     let value = parse_value(text.trim(), location)?;
     let (first, rest) = (path[0], &path[1..]);
     if description.key(first).is_some() {
         return set_in_section(root, description, &path, value);
     }
-    let section_key = |kind: &EntityKind| {
+    // The path may start with the name of an entity. Find its section, such as `servers`.
+    let section_if_declared = |kind: &EntityKind| {
         let position = declared_names(root, *kind).iter().position(|(name, _)| *name == first);
         position.map(|_| kind.key())
     };
     let group_section_key = || groups::section_of_member(root, first);
-    if let Some(key) = EntityKind::ALL.iter().find_map(section_key).or_else(group_section_key) {
+    if let Some(key) =
+        EntityKind::ALL.iter().find_map(section_if_declared).or_else(group_section_key)
+    {
         let path: Vec<_> = [key, first].into_iter().chain(rest.iter().copied()).collect();
         return set_in_section(root, description, &path, value);
     }
@@ -145,6 +149,7 @@ fn set_under_key(
             if let Some(name) = rest.first()
                 && groups::is_member(&entities.entries, name)
             {
+                // A group member has no table of its own until one of its keys is overridden.
                 entities.table_or_insert(name, &value.location);
             }
             let names: Vec<_> = entities.entries.iter().map(|entry| entry.key.clone()).collect();
@@ -162,10 +167,11 @@ fn set_under_key(
                     _ => String::new(),
                 })
                 .collect();
+            // A table in an array is selected by its one-based position or by its name.
             let parse_position =
                 |text: &&&str| text.parse().ok().filter(|n| (1..=names.len()).contains(n));
             let index = match rest.first().as_ref().and_then(parse_position) {
-                Some(index) => index - 1,
+                Some(position) => position - 1,
                 None => find_named_index(&names, rest, &key.name)?,
             };
             let mut items = table.tables_mut(&key.name);
@@ -179,7 +185,8 @@ fn key_names(description: &SectionDescription) -> Vec<&str> {
     description.keys.iter().map(|key| key.name.as_str()).collect()
 }
 
-/// Returns the index in `names` of the first segment of the path `rest`.
+/// Returns the index in `names` of the first segment of the path `rest`. `key` is the section that
+/// holds the names, for error messages.
 fn find_named_index(names: &[String], rest: &[&str], key: &str) -> Result<usize, String> {
     let list_names = || match names {
         [] => format!("the file has nothing under `{key}`"),

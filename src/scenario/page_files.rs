@@ -1,6 +1,6 @@
 //! Image files that page types refer to. Each file is read once, and its path is then replaced by a
-//! CSV table of encoded page sizes. Exported scenarios therefore need no other files and do not
-//! reveal the contents of the pages.
+//! size table: CSV text with the encoded sizes of its pages. Exported scenarios therefore need no
+//! other files and do not reveal the contents of the pages.
 
 use std::fmt::Write as _;
 use std::ops::Add;
@@ -75,16 +75,19 @@ pub(crate) fn estimate_calls(path: &Path) -> Result<Option<CallEstimates>, Scena
     };
     let pages: Vec<_> = pages.iter().map(MeasuredPage::new).collect();
     let modems = [Modem::V17At14400, Modem::V29At9600];
-    let row = |(name, resolution), coding: Coding| {
+    let row = |(resolution_name, resolution), coding: Coding| {
         let sizes: Vec<_> =
             pages.iter().map(|page| page.sizes_at(resolution).encoded(coding)).collect();
-        let times = modems.map(|modem| {
-            // MMR requires error correction mode (ECM), and fax machines with ECM also support MMR.
-            let times = CallTimes::new(Capabilities { modem, ecm: coding == Coding::Mmr, coding });
-            let pages = sizes.iter().map(|&octets| times.page(octets) + times.confirmation());
-            times.before_first_page() + pages.fold(times.disconnect(), Add::add)
+        let durations = modems.map(|modem| {
+            // Assume error correction mode (ECM) only with MMR: MMR requires it, and fax machines
+            // with ECM also support MMR.
+            let call_times =
+                CallTimes::new(Capabilities { modem, ecm: coding == Coding::Mmr, coding });
+            let page_times =
+                sizes.iter().map(|&octets| call_times.page(octets) + call_times.confirmation());
+            call_times.before_first_page() + page_times.fold(call_times.disconnect(), Add::add)
         });
-        ([name, coding.name()], sizes.into_iter().sum(), times)
+        ([resolution_name, coding.name()], sizes.into_iter().sum(), durations)
     };
     let rows = RESOLUTIONS
         .iter()
@@ -130,17 +133,18 @@ impl PageSizeTables {
         let (mut text, mut root) = (source.text.clone(), root.clone());
         let mut replacements = Vec::new();
         for (name, table) in self.0 {
-            if let SourceLocation::File(span) = &table.location {
-                replacements.push((span.clone(), table.to_toml()));
+            if let SourceLocation::File(range) = &table.location {
+                replacements.push((range.clone(), table.to_toml()));
             }
             let pages = root.existing_table_mut(PAGES_KEY);
             if let Some(page_type) = pages.and_then(|pages| pages.existing_table_mut(&name)) {
                 page_type.set(FILE_KEY, table);
             }
         }
-        replacements.stable_sort_by_key(|(span, _)| span.start);
-        for (span, table) in replacements.into_iter().rev() {
-            text.replace_range(span, &table);
+        replacements.stable_sort_by_key(|(range, _)| range.start);
+        // Replace from the end of the text, so that the earlier byte ranges stay valid.
+        for (range, table) in replacements.into_iter().rev() {
+            text.replace_range(range, &table);
         }
         (text, root)
     }
@@ -193,13 +197,13 @@ fn format_size_table(pages: &[PageImage]) -> String {
 /// Parses the output of [`format_size_table`].
 fn parse_size_table(table: &str) -> Option<Vec<MeasuredPage>> {
     let rows = table.trim_end().strip_prefix(SIZE_TABLE_HEADER)?.lines().skip(1);
-    let row = |(row, (name, _)): (&str, &(&str, Resolution))| {
+    let parse_row = |(row, (name, _)): (&str, &(&str, Resolution))| {
         let sizes = row.strip_prefix(name)?.strip_prefix(',')?.split(',');
         let sizes = sizes.map(|size| Some(Octets::new(size.parse().ok()?)));
         let [raw, mh, mr, mmr] = sizes.collect::<Option<Vec<_>>>()?.try_into().ok()?;
         Some(PageSizes { raw, mh, mr, mmr })
     };
-    let sizes = rows.zip(RESOLUTIONS.iter().cycle()).map(row).collect::<Option<Vec<_>>>()?;
+    let sizes = rows.zip(RESOLUTIONS.iter().cycle()).map(parse_row).collect::<Option<Vec<_>>>()?;
     let (pages, rest) = sizes.as_chunks();
     (!pages.is_empty() && rest.is_empty())
         .then(|| pages.iter().copied().map(MeasuredPage).collect())
@@ -256,15 +260,15 @@ mod tests {
         assert!(parse_at("elsewhere/a.toml", OFFICE).is_err());
         for set in [&[][..], &["own.file=./invoice.tif"]] {
             let loaded = parse("scenarios/a.toml", OFFICE, &overrides(set)).unwrap();
-            let copies = [
+            let exporters = [
                 LoadedScenario::to_toml,
                 LoadedScenario::text_with_overrides,
                 LoadedScenario::text_with_inline_logs,
             ];
-            for copy in copies.map(|copy| copy(&loaded)) {
-                assert!(!copy.contains("invoice.tif"), "{copy}");
-                let reloaded = parse_at("elsewhere/a.toml", &copy).unwrap();
-                assert!(reloaded.scenario == loaded.scenario, "{copy}");
+            for exported in exporters.map(|export| export(&loaded)) {
+                assert!(!exported.contains("invoice.tif"), "{exported}");
+                let reloaded = parse_at("elsewhere/a.toml", &exported).unwrap();
+                assert!(reloaded.scenario == loaded.scenario, "{exported}");
             }
         }
         let loaded = parse_at("scenarios/a.toml", OFFICE).unwrap();

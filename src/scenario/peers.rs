@@ -82,16 +82,17 @@ mod tests {
     use crate::scenario::{Overrides, parse};
 
     /// Returns the peers of each server in a scenario whose servers alternate between two LANs.
-    fn peers(servers: u32, neighbours: u32) -> Vec<Vec<u32>> {
+    fn peers(server_count: u32, neighbours: u32) -> Vec<Vec<u32>> {
         let text = format!(
             "neighbours = {neighbours}\n[lans.lan]\ncount = 2\n[bridges.b]\njoins = [\"lan\"]\n\
-             [servers.s]\ncount = {servers}\nlan = \"lan\"\n"
+             [servers.s]\ncount = {server_count}\nlan = \"lan\"\n"
         );
         let loaded =
             parse("circle.toml", &text, &Overrides::default()).expect("the scenario is valid");
-        let peers = PeerTopology::new(&loaded.scenario);
-        let peer_ids = |id| peers.peers_of(ServerId(id)).into_iter().map(|peer| peer.0).collect();
-        (0..servers).map(peer_ids).collect()
+        let topology = PeerTopology::new(&loaded.scenario);
+        let peer_ids =
+            |id| topology.peers_of(ServerId(id)).into_iter().map(|peer| peer.0).collect();
+        (0..server_count).map(peer_ids).collect()
     }
 
     #[test]

@@ -35,8 +35,8 @@ pub(crate) const fn dialled_number_index(alternative_count: usize, attempt: u32)
 }
 
 impl Scenario {
-    /// Returns the number that the 1-based `attempt` dials, for a fax to `terminal` from the
-    /// traffic source with index `source`.
+    /// Returns the number that a remote caller dials on its 1-based `attempt` to send a fax to
+    /// `terminal` (a client PC). `source` is the index of the fax's traffic source.
     pub(crate) fn dialled_number(
         &self,
         source: u32,

@@ -1,5 +1,9 @@
 //! Policy names: the values of the `rules` key. A name consists of a protocol and, for protocols
-//! that ask peers for help, an optional selection strategy after a slash.
+//! that ask peers for help, an optional selection strategy after a slash, as in
+//! `hardened/most-free`.
+//!
+//! The patent's protocol has two names: `patent`, and the older `seed`, which is unrelated to the
+//! random seed.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -36,10 +40,12 @@ section! {
 /// Returns the valid policy names: each protocol, and each combination with a built-in selection
 /// strategy.
 pub fn rule_names() -> Vec<&'static str> {
-    let systems = systems::entries().map(Entry::name);
-    let with_strategy =
-        [0, 1].into_iter().flat_map(|column| STRATEGIES.iter().map(move |it| it.1[column]));
-    systems.chain(with_strategy).collect()
+    let protocols = systems::entries().map(Entry::name);
+    // List all `seed/` names (index 0), then all `hardened/` names (index 1).
+    let with_strategy = [0, 1]
+        .into_iter()
+        .flat_map(|protocol_index| STRATEGIES.iter().map(move |it| it.1[protocol_index]));
+    protocols.chain(with_strategy).collect()
 }
 
 /// The user-facing alias of the policy `seed`, which implements the patent. Machine-readable output
@@ -72,9 +78,9 @@ pub(super) fn normalize_patent_alias(
     source: &ScenarioSource,
 ) -> Result<(), ScenarioError> {
     let Some(settings) = root.existing_table_mut("settings") else { return Ok(()) };
-    let has_seed = settings.get("seed").is_some();
+    let has_older_name = settings.get("seed").is_some();
     match settings.entries.iter_mut().find(|entry| entry.key == PATENT) {
-        Some(entry) if has_seed => {
+        Some(entry) if has_older_name => {
             let message = "`settings.patent` and `settings.seed` configure the same policy; merge them \
                  into `settings.patent`";
             Err(source.error_at(&entry.location, message))
@@ -92,7 +98,8 @@ fn policy_names_with<'p>(
     custom_strategies: impl IntoIterator<Item = &'p str>,
 ) -> Vec<&'static str> {
     static INTERNED: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
-    let full_names = |strategy| ["seed", "hardened"].map(|system| format!("{system}/{strategy}"));
+    let full_names =
+        |strategy| ["seed", "hardened"].map(|protocol| format!("{protocol}/{strategy}"));
     let custom = custom_strategies.into_iter().flat_map(full_names);
     let custom = custom.map(|name| protocol::intern(&INTERNED, name.into_boxed_str()));
     rule_names().into_iter().chain(custom).collect()
@@ -127,9 +134,11 @@ impl SelectionSettings {
 
 /// Returns the name of a selection strategy.
 pub(super) fn strategy_name(strategy: SelectionStrategy) -> &'static str {
-    if let SelectionStrategy::Policy(policy) = strategy {
-        return policy.name();
+    if let SelectionStrategy::Policy(custom) = strategy {
+        return custom.name();
     }
+    // Find the name by reverse lookup. The settings must carry the strategy's own parameter for it
+    // to compare equal; the others are placeholders.
     let mut settings = SelectionSettings { d: 1, probes: 1, gossip_every: Span::from_secs(1) };
     match strategy {
         SelectionStrategy::DPeers(d) => settings.d = d,
@@ -158,14 +167,14 @@ impl ValueParser for PolicyNameParser {
     }
 
     fn expected(&self) -> String {
-        let systems: Vec<_> =
+        let protocols: Vec<_> =
             systems::entries().map(|entry| display_policy_name(entry.name())).collect();
-        let choices: Vec<_> = STRATEGIES.iter().map(|(name, _)| *name).collect();
+        let strategies: Vec<_> = STRATEGIES.iter().map(|(name, _)| *name).collect();
         format!(
             "one of {}; `patent/` or `hardened/` can be followed by a selection strategy: {}, or \
              one of your own",
-            quoted_list(&systems),
-            quoted_list(&choices)
+            quoted_list(&protocols),
+            quoted_list(&strategies)
         )
     }
 
@@ -173,8 +182,8 @@ impl ValueParser for PolicyNameParser {
         let Value::Text(text) = &node.value else {
             return Err(reader.type_error(node, &self.expected()));
         };
-        let policies = declared_names(reader.root, EntityKind::Policy);
-        let names = policy_names_with(policies.into_iter().map(|(name, _)| name));
+        let custom_strategies = declared_names(reader.root, EntityKind::Policy);
+        let names = policy_names_with(custom_strategies.into_iter().map(|(name, _)| name));
         let canonical = canonical_policy_name(text);
         if let Some(name) = names.iter().find(|name| **name == canonical) {
             return Ok(name);

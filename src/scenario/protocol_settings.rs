@@ -19,8 +19,8 @@ pub(super) fn json_to_toml(value: &Json) -> String {
     toml::Value::try_from(value).map_or_else(|_| "\"\"".to_owned(), |value| value.to_string())
 }
 
-/// Returns the presence of a key with this default. Leaks the default's text, one small string per
-/// protocol setting.
+/// Returns the `Presence` of a key: optional if `default` is absent or null, and otherwise with
+/// that default. Leaks the default's text, one small string per protocol setting.
 fn presence_for_default(default: Option<&Json>) -> Presence {
     match default {
         None | Some(Json::Null) => Presence::Optional,
@@ -33,17 +33,18 @@ impl<S: DescribedSettings> Section for S {
 
     fn description() -> SectionDescription {
         let defaults = serde_json::to_value(S::default()).expect("settings serialize to JSON");
-        let key = |SettingInfo { field, description: doc, kind }: SettingInfo| KeyDescription {
-            name: key_for_field(field),
-            doc: doc.to_owned(),
-            presence: presence_for_default(defaults.get(key_for_field(field))),
-            schema: kind.schema(),
-            expected: kind.expected(),
-            content: KeyContent::Value,
-        };
+        let describe_key =
+            |SettingInfo { field, description: doc, kind }: SettingInfo| KeyDescription {
+                name: key_for_field(field),
+                doc: doc.to_owned(),
+                presence: presence_for_default(defaults.get(key_for_field(field))),
+                schema: kind.schema(),
+                expected: kind.expected(),
+                content: KeyContent::Value,
+            };
         SectionDescription {
             doc: S::DESCRIPTION.to_owned(),
-            keys: S::settings().into_iter().map(key).collect(),
+            keys: S::settings().into_iter().map(describe_key).collect(),
         }
     }
 
@@ -115,9 +116,10 @@ pub(super) fn custom_protocol_keys() -> impl Iterator<Item = KeyDescription> {
     })
 }
 
+/// Describes the settings of a registered protocol, inferring keys and types from its defaults.
 fn describe_protocol(entry: &Entry) -> SectionDescription {
     let defaults = entry.default_rules().settings();
-    let key = |(key, value): (&String, &Json)| {
+    let describe_key = |(key, value): (&String, &Json)| {
         let doc = entry.about_key(key).map(str::to_owned);
         KeyDescription {
             name: key.clone(),
@@ -128,7 +130,7 @@ fn describe_protocol(entry: &Entry) -> SectionDescription {
             content: KeyContent::Value,
         }
     };
-    let keys = defaults.as_object().into_iter().flatten().map(key).collect();
+    let keys = defaults.as_object().into_iter().flatten().map(describe_key).collect();
     SectionDescription { doc: format!("Settings of the policy `{}`.", entry.name()), keys }
 }
 
@@ -165,18 +167,19 @@ pub(super) fn read_custom_protocols(
     reader: &ScenarioReader,
 ) -> Result<Vec<(&'static str, Rules)>, ScenarioError> {
     let read_entry = |entry: &'static Entry| {
-        let rules = match settings.get(entry.name()) {
+        let policy = match settings.get(entry.name()) {
             None => entry.default_rules(),
             Some(node) => match &node.value {
                 Value::Table(table) => read_protocol(entry, table, reader)?,
                 _ => return Err(reader.type_error(node, "a table")),
             },
         };
-        Ok((entry.name(), rules))
+        Ok((entry.name(), policy))
     };
     systems::generic_entries().map(read_entry).collect()
 }
 
+/// Returns the policy of a registered protocol, configured with the settings in `table`.
 fn read_protocol(
     entry: &Entry,
     table: &Table,
@@ -189,8 +192,8 @@ fn read_protocol(
     entry.rules(&settings.into()).map_err(|error| {
         // If a single key fails on its own, point the error at that key instead of the whole table.
         let single_key_error = table.entries.iter().find_map(|setting| {
-            let to_json_pair = Map::from_iter([to_json_pair(setting)]);
-            Some((&setting.node.location, entry.rules(&to_json_pair.into()).err()?))
+            let single_setting = Map::from_iter([to_json_pair(setting)]);
+            Some((&setting.node.location, entry.rules(&single_setting.into()).err()?))
         });
         let (location, error) = single_key_error.unwrap_or((&table.location, error));
         reader.error_at(location, error)

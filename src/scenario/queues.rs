@@ -73,20 +73,23 @@ impl Scenario {
         }
     }
 
-    /// Returns all servers. If the policy uses a shared queue, it is appended as a server without
-    /// lines.
+    /// Returns all servers. If the policy uses a shared queue, the queue is appended as a server
+    /// without lines.
     pub fn sites(&self) -> Vec<Named<ServerSpec>> {
         let mut sites = self.servers.clone();
-        if self.rules_of(self.rules).is_some_and(|rules| rules.have_queue()) {
+        if self.rules_of(self.rules).is_some_and(|policy| policy.have_queue()) {
             sites.extend(self.queue_as_server());
         }
         sites
     }
 
+    /// Describes the queue as a server without lines. Settings that a queue does not have are
+    /// copied from the first server or disabled.
     fn queue_as_server(&self) -> Option<Named<ServerSpec>> {
         let Named { name, spec: queue } = self.queues.first()?;
         let first = &self.servers.first()?.spec;
-        let total_rate = || self.servers.iter().map(|server| server.imaging_rate.get()).sum();
+        let total_imaging_rate =
+            || self.servers.iter().map(|server| server.imaging_rate.get()).sum();
         let spec = ServerSpec {
             lan: queue.lan.as_ref().unwrap_or(&first.lan).clone(),
             lines: 0,
@@ -94,7 +97,7 @@ impl Scenario {
                 .storage
                 .unwrap_or_else(|| self.servers.iter().map(|server| server.storage).sum()),
             low_water: Octets::ZERO,
-            imaging_rate: queue.imaging_rate.unwrap_or_else(|| BitRate::new(total_rate())),
+            imaging_rate: queue.imaging_rate.unwrap_or_else(|| BitRate::new(total_imaging_rate())),
             diagnosis_time: Span::ZERO,
             storage_rate: None,
             clock: 1.0,

@@ -55,11 +55,11 @@ impl ScenarioReader<'_> {
         range: Range<usize>,
         message: String,
     ) -> ScenarioError {
-        if let SourceLocation::File(span) = &node.location
-            && let Some(text_start) =
-                self.source.text.get(span.clone()).and_then(|it| it.find(text))
+        if let SourceLocation::File(value_range) = &node.location
+            && let Some(offset_in_value) =
+                self.source.text.get(value_range.clone()).and_then(|it| it.find(text))
         {
-            let text_start = span.start + text_start;
+            let text_start = value_range.start + offset_in_value;
             return self.error_at(
                 &SourceLocation::File(text_start + range.start..text_start + range.end),
                 message,
@@ -115,7 +115,7 @@ impl ScenarioReader<'_> {
         }
     }
 
-    /// Reads a required key.
+    /// Reads a required key, given by its Rust `field` name.
     pub(super) fn required<S: ValueParser>(
         &self,
         table: &Table,
@@ -132,7 +132,7 @@ impl ScenarioReader<'_> {
         }
     }
 
-    /// Reads an optional key.
+    /// Reads an optional key, given by its Rust `field` name.
     pub(super) fn optional<S: ValueParser>(
         &self,
         table: &Table,
@@ -142,7 +142,7 @@ impl ScenarioReader<'_> {
         table.get(&key_for_field(field)).map(|node| parser.read(node, self)).transpose()
     }
 
-    /// Reads a key, falling back to the TOML value `default`.
+    /// Reads a key, given by its Rust `field` name, falling back to the TOML value `default`.
     pub(super) fn or_default<S: ValueParser>(
         &self,
         table: &Table,

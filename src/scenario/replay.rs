@@ -16,8 +16,8 @@ use crate::units::{Span, Time};
 
 const MINUTE: Span = Span::from_secs(60);
 
-/// The terminals and facsimiles that represent logged endpoints whose names match nothing in the
-/// scenario.
+/// The terminals (client PCs) and facsimiles (remote fax machines) that represent logged endpoints
+/// whose names match nothing in the scenario.
 pub(super) struct StandIns {
     pub(super) terminals: Vec<Name<TerminalId>>,
     pub(super) facsimiles: Vec<Name<FacsimileId>>,
@@ -33,7 +33,7 @@ pub(super) fn build_replay(
     keep_call_times: bool,
     reader: &ScenarioReader,
 ) -> Result<Replay, ScenarioError> {
-    let start = reader.start_date.expect("a log with calls has a first date");
+    let run_start = reader.start_date.expect("a log with calls has a first date");
     let mut terminals = EndpointMapper::new(&stand_ins.terminals, "terminals", reader);
     let mut facsimiles = EndpointMapper::new(&stand_ins.facsimiles, "facsimiles", reader);
     let servers = LogServers::new(log);
@@ -41,19 +41,20 @@ pub(super) fn build_replay(
     let mut rows: Vec<LogRow> = Vec::new();
     for fax in log.faxes() {
         let (first, last) = (&log.calls[fax.first_call()], &log.calls[fax.last_call()]);
-        let Call { start: date, near, far, .. } = *first;
+        let Call { start: call_start, near, far, .. } = *first;
         let server = servers.name_of(first).and_then(|name| stand_ins::find_server(name, reader));
-        let to_error = |end: CallParty, message: String| {
-            ScenarioError::from(log.party_error(first, end, &message))
+        let to_error = |party: CallParty, message: String| {
+            ScenarioError::from(log.party_error(first, party, &message))
         };
         // With minute resolution, a call may have ended up to a minute earlier than it appears to.
         let slack = if log.capabilities.has_seconds { Span::ZERO } else { MINUTE };
-        let call_end = date + first.duration.unwrap_or(Span::ZERO).saturating_sub(slack);
-        let terminal = terminals.resolve(log.resolve(near.name), (date, date), server);
-        let facsimile = facsimiles.resolve(log.resolve(far.name), (date, call_end), None);
+        let call_end = call_start + first.duration.unwrap_or(Span::ZERO).saturating_sub(slack);
+        // Only a facsimile is busy during a call, so the terminal gets an empty call interval.
+        let terminal = terminals.resolve(log.resolve(near.name), (call_start, call_start), server);
+        let facsimile = facsimiles.resolve(log.resolve(far.name), (call_start, call_end), None);
         let at = match first.submitted {
-            Some(submitted) => Time::ZERO + submitted.since(start),
-            None => Time::ZERO + date.since(start) + offsets[fax.first_call()],
+            Some(submitted) => Time::ZERO + submitted.since(run_start),
+            None => Time::ZERO + call_start.since(run_start) + offsets[fax.first_call()],
         };
         rows.push(LogRow {
             at,
@@ -68,13 +69,13 @@ pub(super) fn build_replay(
     rows.stable_sort_by_key(|row| row.at);
     // Spread the faxes submitted in the same minute evenly over that minute.
     if log.capabilities.has_submissions && !log.capabilities.has_seconds {
-        for minute in rows.chunk_by_mut(|a, b| a.at == b.at) {
-            let spacing = Span::from_nanos(MINUTE.as_nanos() / minute.len() as u64);
-            (0..).zip(minute).for_each(|(index, row)| row.at = row.at + spacing * index);
+        for same_minute in rows.chunk_by_mut(|a, b| a.at == b.at) {
+            let spacing = Span::from_nanos(MINUTE.as_nanos() / same_minute.len() as u64);
+            (0..).zip(same_minute).for_each(|(index, row)| row.at = row.at + spacing * index);
         }
         rows.stable_sort_by_key(|row| row.at);
     }
-    Ok(Replay { rows, start: Some(start), left_out: log.skipped_rows() })
+    Ok(Replay { rows, start: Some(run_start), left_out: log.skipped_rows() })
 }
 
 /// Returns the offset from each call's timestamp to its start. Calls in the same minute are spread
@@ -82,9 +83,9 @@ pub(super) fn build_replay(
 fn start_offsets(log: &CallLog) -> Vec<Span> {
     let mut offsets = Vec::with_capacity(log.calls.len());
     let windows = log.start_windows();
-    for minute in log.calls.chunk_by(|a, b| a.start == b.start) {
-        let spacing = Span::from_nanos(MINUTE.as_nanos() / minute.len() as u64);
-        for index in 0..minute.len() as u64 {
+    for same_minute in log.calls.chunk_by(|a, b| a.start == b.start) {
+        let spacing = Span::from_nanos(MINUTE.as_nanos() / same_minute.len() as u64);
+        for index in 0..same_minute.len() as u64 {
             let (earliest, latest) = windows[offsets.len()];
             offsets.push((spacing * index).clamp(earliest, latest));
         }

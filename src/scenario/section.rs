@@ -1,6 +1,6 @@
 //! Sections of a scenario file: tables with a fixed set of keys. The [`section`] macro generates a
-//! type from a single description of its keys, which drives reading, defaults, validation,
-//! `explain`, `--set` and the JSON schema.
+//! type from a single description of its keys. That description drives reading, defaults,
+//! validation, `faxsim explain`, `--set` and the JSON schema.
 
 use std::marker::PhantomData;
 

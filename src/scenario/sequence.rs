@@ -1,4 +1,6 @@
-//! Parser for the messages that an expectation lists for a fax, in the patent's letter notation.
+//! Parser for the `messages` key of an `[[expect]]` table, which lists the messages that a test
+//! expects for a fax. Each kind of message is identified by a letter, as in the patent (see
+//! `Message::letter`).
 
 use serde_json::{Value as Json, json};
 
@@ -8,10 +10,13 @@ use super::parsers::ValueParser;
 use super::reader::ScenarioReader;
 use super::tree::{Node, Value};
 
-/// The letters of messages that do not concern a particular fax.
+/// The lower-case letters of messages that do not concern a particular fax: a server's capacity
+/// report to the shared queue (`l`), that queue's restart (`o`), server state (`s`) and heartbeat
+/// (`t`).
 const NON_FAX_LETTERS: [&str; 4] = ["l", "o", "s", "t"];
 
-/// Parses a message in the format of `faxsim trace --format letters`, or just its letter.
+/// Parses a message in the format of `faxsim trace --format letters` (sender, receiver, letter, and
+/// `lan` or `pstn`), or just its letter.
 pub(super) struct MessageParser;
 
 impl ValueParser for MessageParser {
@@ -52,6 +57,8 @@ impl ValueParser for MessageParser {
                 )));
             }
         };
+        // Of the capital letters, only `R` (a client reads a document) concerns one fax; `S`
+        // (search) does not.
         let is_about_fax = letter.len() == 1
             && (letter == "R" || letter.starts_with(|it: char| it.is_ascii_lowercase()))
             && !NON_FAX_LETTERS.contains(&letter);

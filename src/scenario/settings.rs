@@ -1,4 +1,5 @@
-//! The `[settings]` section, and the resolution of a policy name to a configured policy.
+//! The `[settings]` section, and the resolution of a policy name to a configured policy. Here,
+//! `seed` is the older name of the policy `patent`, not the random seed.
 
 use std::ops::{Deref, DerefMut};
 
@@ -20,7 +21,8 @@ pub use crate::systems::SharedQueueSettings as SharedQueueSection;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Settings {
     builtin: BuiltinSettings,
-    /// A setting of `hardened` that [`HardenedSection`] has no field for.
+    /// Whether a `hardened` server whose peers are all down accepts faxes without redundancy.
+    /// Stored here because [`HardenedSection`] has no field for it.
     accept_one_copy: bool,
     /// The policies registered by downstream code, by name, each with its settings.
     custom: Vec<(&'static str, Rules)>,
@@ -135,21 +137,26 @@ impl Settings {
         name: &str,
         custom_strategy: impl FnOnce(&str) -> Option<SelectionStrategy>,
     ) -> Option<Rules> {
-        let (system, choose) = match name.split_once('/') {
-            Some((system @ ("seed" | PATENT | "hardened"), choose)) => {
-                (system, Some(self.choose.strategy(choose).or_else(|| custom_strategy(choose))?))
-            }
+        let (protocol_name, strategy) = match name.split_once('/') {
+            Some((protocol_name @ ("seed" | PATENT | "hardened"), strategy_name)) => (
+                protocol_name,
+                Some(
+                    self.choose
+                        .strategy(strategy_name)
+                        .or_else(|| custom_strategy(strategy_name))?,
+                ),
+            ),
             Some(_) => return None,
             None => (name, None),
         };
-        match system {
+        match protocol_name {
             "conventional" => Some(protocol::Rules::Conventional.into()),
             "seed" | PATENT => {
-                let choose = choose.unwrap_or(self.seed.choose);
+                let choose = strategy.unwrap_or(self.seed.choose);
                 Some(protocol::Rules::Seed(SeedSection { choose, ..self.seed }).into())
             }
             "hardened" => {
-                let choose = choose.unwrap_or(self.hardened.choose);
+                let choose = strategy.unwrap_or(self.hardened.choose);
                 let accept_one_copy = self.accept_one_copy;
                 let settings =
                     hardened::Settings { accept_one_copy, choose, ..self.hardened.into() };
@@ -160,7 +167,7 @@ impl Settings {
             "ranked" => Some(protocol::Rules::Ranked(self.ranked).into()),
             "shared-queue" => Some(Rules::SharedQueue(self.shared_queue)),
             "ideal-pool" => Some(Rules::IdealPool),
-            _ => self.custom.iter().find(|(other, _)| *other == name).map(|(_, rules)| *rules),
+            _ => self.custom.iter().find(|(other, _)| *other == name).map(|(_, policy)| *policy),
         }
     }
 }

@@ -7,16 +7,17 @@ use super::error::{ScenarioSource, SourceLocation};
 use super::tree::{self, Entry, Node, Table, Value};
 use crate::ordering::StableSort as _;
 
-/// Returns the text of `source` with every value in `changed` that came from an option. Returns
-/// `None` if that takes more than replacing or adding single values.
+/// Returns the text of `source`, edited to contain every value in the tree `changed` that came from
+/// a command-line option. Returns `None` if that takes more than replacing or adding single values.
 pub(super) fn apply_overrides(source: &ScenarioSource, changed: &Table) -> Option<String> {
     let original = tree::parse(source).ok()?;
     let mut edits = Vec::new();
     collect_edits(&source.text, Some(&original), changed, &mut edits)?;
-    edits.stable_sort_by_key(|(span, _)| span.start);
+    edits.stable_sort_by_key(|(range, _)| range.start);
     let mut text = source.text.clone();
-    for (span, replacement) in edits.into_iter().rev() {
-        text.replace_range(span, &replacement);
+    // Edit from the end of the text, so that the earlier byte ranges stay valid.
+    for (range, replacement) in edits.into_iter().rev() {
+        text.replace_range(range, &replacement);
     }
     Some(text)
 }
@@ -37,7 +38,7 @@ fn collect_edits(
         let existing = original.and_then(|original| original.entry(key));
         if matches!(node.location, SourceLocation::SetOption(_) | SourceLocation::SeedOption) {
             edits.push(match existing {
-                Some(existing) => (value_span(existing)?, node.to_toml()),
+                Some(existing) => (value_range(existing)?, node.to_toml()),
                 None => insert_key(text, original?, &format!("{key} = {}", node.to_toml()))?,
             });
             continue;
@@ -64,8 +65,9 @@ fn collect_edits(
 
 /// Returns the byte range of an entry's value, or `None` if the value is not one contiguous piece
 /// of the file.
-fn value_span(Entry { location: place, node, .. }: &Entry) -> Option<Range<usize>> {
-    match (&node.location, place) {
+fn value_range(Entry { location: key_location, node, .. }: &Entry) -> Option<Range<usize>> {
+    match (&node.location, key_location) {
+        // A table with a header has the same location as its key.
         (SourceLocation::File(value), SourceLocation::File(key)) if value != key => {
             Some(value.clone())
         }
@@ -76,31 +78,35 @@ fn value_span(Entry { location: place, node, .. }: &Entry) -> Option<Range<usize
 /// Returns the edit that adds `line` to a table: after the opening brace of an inline table, below
 /// the header of a regular table, or after the last top-level value for the root table.
 fn insert_key(text: &str, table: &Table, line: &str) -> Option<Edit> {
-    let SourceLocation::File(span) = &table.location else { return None };
-    if text[span.clone()].starts_with('{') {
+    let SourceLocation::File(range) = &table.location else { return None };
+    if text[range.clone()].starts_with('{') {
         let comma = if table.entries.is_empty() { "" } else { "," };
-        return Some((span.start + 1..span.start + 1, format!(" {line}{comma}")));
+        return Some((range.start + 1..range.start + 1, format!(" {line}{comma}")));
     }
-    if span.is_empty() {
-        let ends = table.entries.iter().filter_map(value_span).map(|value| value.end);
-        let ends: Vec<_> = ends.filter(|end| is_before_headers(table, *end)).collect();
-        let Some(last) = ends.into_iter().max() else { return Some((0..0, format!("{line}\n"))) };
-        let end = text[last..].find('\n').map_or(text.len(), |end| last + end);
-        return Some((end..end, format!("\n{line}")));
+    // Only the root table has an empty location.
+    if range.is_empty() {
+        let value_ends = table.entries.iter().filter_map(value_range).map(|value| value.end);
+        let top_level_ends: Vec<_> =
+            value_ends.filter(|end| is_before_headers(table, *end)).collect();
+        let Some(last) = top_level_ends.into_iter().max() else {
+            return Some((0..0, format!("{line}\n")));
+        };
+        let line_end = text[last..].find('\n').map_or(text.len(), |offset| last + offset);
+        return Some((line_end..line_end, format!("\n{line}")));
     }
-    let end = text[span.end..].find('\n').map_or(text.len(), |end| span.end + end);
-    Some((end..end, format!("\n{line}")))
+    let line_end = text[range.end..].find('\n').map_or(text.len(), |offset| range.end + offset);
+    Some((line_end..line_end, format!("\n{line}")))
 }
 
-/// Returns whether the byte offset `at` precedes all table headers.
-fn is_before_headers(root: &Table, at: usize) -> bool {
+/// Returns whether the byte `offset` precedes all table headers.
+fn is_before_headers(root: &Table, offset: usize) -> bool {
     let headers = root
         .entries
         .iter()
-        .filter(|entry| value_span(entry).is_none() || is_list_of_tables(&entry.node));
+        .filter(|entry| value_range(entry).is_none() || is_list_of_tables(&entry.node));
     headers
         .into_iter()
-        .all(|entry| !matches!(&entry.location, SourceLocation::File(key) if key.start < at))
+        .all(|entry| !matches!(&entry.location, SourceLocation::File(key) if key.start < offset))
 }
 
 /// Returns whether `node` is an array of tables.

@@ -1,8 +1,10 @@
-//! Maps the endpoints named in a call log to terminals and facsimiles of the scenario.
+//! Maps the endpoints named in a call log to terminals (client PCs) and facsimiles (remote fax
+//! machines) of the scenario.
 //!
 //! An endpoint maps to the entity of the same name if there is one. Otherwise it is assigned a
-//! stand-in in round-robin order, which it keeps for later calls; an endpoint with overlapping
-//! calls gets one stand-in for each. Every unnamed endpoint counts as a different party.
+//! stand-in: one of the entities that the traffic source lists for this purpose, in round-robin
+//! order. The endpoint keeps its stand-in for later calls, and gets a further one if its calls
+//! overlap. Every unnamed endpoint counts as a different party.
 
 use std::collections::HashMap;
 
@@ -40,13 +42,13 @@ pub(super) struct EndpointMapper<'a, I> {
     key: &'static str,
     reader: &'a ScenarioReader<'a>,
     /// The primary server of each stand-in that is a terminal.
-    servers: Vec<Option<ServerId>>,
+    primary_servers: Vec<Option<ServerId>>,
     /// The end of each stand-in's latest call.
     busy_until: Vec<Option<Date>>,
     /// The indices of the stand-ins assigned to each endpoint name.
     assigned: HashMap<String, Vec<usize>>,
     /// The index at which the round-robin search for a stand-in starts.
-    next: usize,
+    next_slot: usize,
 }
 
 impl<'a, I: EntityId> EndpointMapper<'a, I> {
@@ -61,10 +63,10 @@ impl<'a, I: EntityId> EndpointMapper<'a, I> {
             stand_ins,
             key,
             reader,
-            servers: stand_ins.iter().map(server).collect(),
+            primary_servers: stand_ins.iter().map(server).collect(),
             busy_until,
             assigned,
-            next: 0,
+            next_slot: 0,
         }
     }
 
@@ -78,8 +80,8 @@ impl<'a, I: EntityId> EndpointMapper<'a, I> {
     ) -> Result<I, String> {
         let user = endpoint.split('@').next().unwrap_or(endpoint);
         let find_entity = |name| self.reader.names.find(name).filter(|(kind, _)| *kind == I::KIND);
-        if let Some((_, offset)) = find_entity(endpoint).or_else(|| find_entity(user)) {
-            return Ok(I::from(offset));
+        if let Some((_, index)) = find_entity(endpoint).or_else(|| find_entity(user)) {
+            return Ok(I::from(index));
         }
         let count = self.stand_ins.len();
         if count == 0 {
@@ -94,26 +96,27 @@ impl<'a, I: EntityId> EndpointMapper<'a, I> {
             ));
         }
         let is_free = |&slot: &usize| self.busy_until[slot].is_none_or(|until| until <= call_start);
-        let is_preferred = |slot: &usize| server.is_none() || self.servers[*slot] == server;
-        let previous = self
+        let is_preferred = |slot: &usize| server.is_none() || self.primary_servers[*slot] == server;
+        let assigned_slots = self
             .assigned
             .get(endpoint)
             .filter(|_| !endpoint.is_empty())
             .map_or(&[][..], Vec::as_slice);
-        let round_robin = || (0..count).map(|offset| (self.next + offset) % count);
-        let (slot, is_new) = if let Some(&slot) = previous.iter().find(|slot| is_free(slot)) {
+        let round_robin = || (0..count).map(|offset| (self.next_slot + offset) % count);
+        let (slot, is_new) = if let Some(&slot) = assigned_slots.iter().find(|slot| is_free(slot)) {
             (slot, false)
         } else {
             let preferred = round_robin().filter(is_preferred).find(is_free);
             let free = preferred.or_else(|| round_robin().find(is_free));
-            match (free, previous.first()) {
+            match (free, assigned_slots.first()) {
+                // If all stand-ins are busy, one of them takes an overlapping call.
                 (Some(slot), _) => (slot, true),
                 (None, Some(&slot)) => (slot, false),
-                (None, None) => (self.next % count, true),
+                (None, None) => (self.next_slot % count, true),
             }
         };
         if is_new {
-            self.next = (slot + 1) % count;
+            self.next_slot = (slot + 1) % count;
             if !endpoint.is_empty() {
                 self.assigned.entry(endpoint.to_owned()).or_default().push(slot);
             }

@@ -7,8 +7,8 @@ macro_rules! with_policy_names {
     };
 }
 
-/// The built-in strategies for selecting a helper, each with its `seed/` and `hardened/` policy
-/// name.
+/// The built-in strategies for selecting a helper (the peer that takes over a fax), each with its
+/// `seed/` and `hardened/` policy name. `seed` is the older name of the policy `patent`.
 pub(super) const STRATEGIES: [(&str, [&str; 2]); 10] = with_policy_names![
     "first-offer",
     "nearest",

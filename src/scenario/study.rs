@@ -1,5 +1,6 @@
-//! The `[study]` section: the parameters to vary, the policies to compare and the metrics to
-//! report. Varied values are kept as text and later applied like `--set` options.
+//! The `[study]` section: the parameters to vary (the axes), the policies to compare and the
+//! metrics to report. A variation is one choice of a value for every axis. Values are kept as text
+//! and later applied like `--set` options.
 
 use std::fmt;
 
@@ -91,14 +92,15 @@ impl Axis {
         Ok(Self { path: path.trim().to_owned(), values: parse_values(text)? })
     }
 
-    /// Returns the last value if `option` is a range without an explicit step whose end is not
-    /// reached by steps of 1.
+    /// Returns this axis's last value if it falls short of the end of the range in `option`, as 2
+    /// does for `load=1..2.5`. `option` is the `--vary` argument that the axis was parsed from.
+    /// Ranges with an explicit step are not checked.
     pub(crate) fn truncated_range_end(&self, option: &str) -> Option<&str> {
         let (_, end) = option.rsplit_once("..")?;
         let last = self.values.last()?;
-        let is_short = !end.contains(':')
+        let falls_short = !end.contains(':')
             && split_number_and_unit(end.trim())?.0 > split_number_and_unit(last)?.0 + 1e-9;
-        is_short.then_some(last)
+        falls_short.then_some(last)
     }
 }
 
@@ -144,6 +146,7 @@ impl fmt::Display for Constraint {
     }
 }
 
+/// Splits text such as `20 /h` into its number and its unit, which may be empty.
 fn split_number_and_unit(text: &str) -> Option<(f64, String)> {
     let end = text.find(|c: char| !c.is_ascii_digit() && !"+-.".contains(c));
     let (digits, unit) = text.split_at(end.unwrap_or(text.len()));
@@ -210,24 +213,24 @@ fn expand_range(text: &str) -> Result<Vec<String>, String> {
     else {
         return fail("no number before the dots");
     };
-    let count = ((high - low) / step + 1e-9).floor();
-    if !(step > 0.0 && count >= 0.0) {
+    let step_count = ((high - low) / step + 1e-9).floor();
+    if !(step > 0.0 && step_count >= 0.0) {
         return fail("it has no values");
     }
-    if count >= MAX_RANGE_VALUES {
+    if step_count >= MAX_RANGE_VALUES {
         return fail("it has too many values");
     }
     // Use as many decimals as the input has, so that 0.1..0.3:0.1 does not yield
     // 0.30000000000000004.
-    let pieces = std::iter::once(low_text).chain(rest.split(':'));
-    let decimals = pieces.filter_map(|piece| {
-        let (_, decimals) = piece.split_once('.')?;
-        Some(decimals.bytes().take_while(u8::is_ascii_digit).count())
+    let number_texts = std::iter::once(low_text).chain(rest.split(':'));
+    let decimal_counts = number_texts.filter_map(|piece| {
+        let (_, fraction) = piece.split_once('.')?;
+        Some(fraction.bytes().take_while(u8::is_ascii_digit).count())
     });
-    let decimals = decimals.max().unwrap_or(0);
+    let decimals = decimal_counts.max().unwrap_or(0);
     let unit = if unit.is_empty() { unit } else { format!(" {unit}") };
     let value = |index: u32| format!("{:.decimals$}{unit}", low + f64::from(index) * step);
-    Ok((0..=count as u32).map(value).collect())
+    Ok((0..=step_count as u32).map(value).collect())
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "`section!` requires a function that returns `Result`")]

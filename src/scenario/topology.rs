@@ -1,5 +1,5 @@
-//! The scenario sections that describe the network: LANs, bridges, fax servers, terminals and
-//! facsimiles.
+//! The scenario sections that describe the network: LANs, bridges, fax servers, terminals (client
+//! PCs) and facsimiles (remote fax machines).
 
 use serde_json::Value as Json;
 
@@ -130,6 +130,7 @@ section! {
         /// Retry interval after a dropped call.
         redial_after_broken: Span = first_interval(), default r#""60 s""#;
     } with {
+        // The `redial_after_*` fields above hold only the first interval of each list.
         /// The per-attempt retry intervals of the `redial-after-*` keys that are given as lists.
         pauses: RetryIntervals,
     }
@@ -214,7 +215,7 @@ section! {
     }
 }
 
-/// A client of a fax server: a PC or workstation (52 to 55 in the patent).
+/// A client of a fax server: a PC or workstation (reference numerals 52 to 55 in the patent).
 #[derive(Clone, Debug, PartialEq)]
 pub struct TerminalSpec {
     /// The LAN that the terminal is attached to.
@@ -281,8 +282,8 @@ fn check_lan(
         return Err(reader.error_at_keys(table, &["clear-above", "congested-below"], &message));
     }
     if let Some(node) = table.get("other-traffic") {
-        let instants: Vec<_> = lan.other_traffic.iter().map(|change| change.at).collect();
-        check_ascending(&instants, node, reader)?;
+        let start_times: Vec<_> = lan.other_traffic.iter().map(|change| change.at).collect();
+        check_ascending(&start_times, node, reader)?;
     }
     Ok(lan)
 }
@@ -293,10 +294,11 @@ fn check_bridge(
     reader: &ScenarioReader,
 ) -> Result<BridgeSpec, ScenarioError> {
     reject_duplicates(&bridge.joins, "joins", table, reader)?;
-    let lans = reader.root.table("lans");
+    let lan_tables = reader.root.table("lans");
     let is_ideal = |lan: &&Name<LanId>| {
-        let lan = lans.and_then(|lans| lans.table(&lan.to_string()));
-        lan.and_then(|lan| lan.get("ideal"))
+        let lan_table = lan_tables.and_then(|lans| lans.table(&lan.to_string()));
+        lan_table
+            .and_then(|lan_table| lan_table.get("ideal"))
             .is_some_and(|it| matches!(it.value, Value::Boolean(true)))
     };
     if let Some(lan) = bridge.joins.iter().find(is_ideal) {
@@ -307,6 +309,7 @@ fn check_bridge(
     Ok(bridge)
 }
 
+/// Checks a server's keys against each other, and reads its lists of retry intervals.
 fn check_server(
     mut server: ServerSpec,
     table: &Table,

@@ -178,7 +178,8 @@ pub enum Arrivals {
         /// The route and document types that each arrival is sampled from.
         mix: TrafficMix,
     },
-    /// A finite population of senders, each with at most one document in progress.
+    /// A finite population of senders (the finite-source model), each with at most one document in
+    /// progress.
     Sources {
         /// The number of senders.
         sources: u32,
@@ -217,11 +218,11 @@ pub struct Replay {
 /// How a document submitted by a terminal is distributed to its recipients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Service {
-    /// Sent to one of the possible recipients.
+    /// Sent to one of the possible recipients, chosen at random.
     Send,
     /// Sent to all recipients at once.
     Broadcast,
-    /// Passed to each recipient in turn.
+    /// Passed to each recipient in turn, once the previous one has it.
     Circulation,
     /// Posted to a bulletin board on the sender's server, where all recipients read it.
     Board,
@@ -232,15 +233,16 @@ pub enum Service {
 pub struct TrafficMix {
     /// The possible senders and recipients.
     pub route: Route,
-    /// Pairs of an index into the scenario's documents and a weight. Weights are non-negative and
-    /// have a positive sum.
+    /// The document types, as pairs of an index into the scenario's documents and a weight. Weights
+    /// are non-negative and have a positive sum.
     pub documents: Vec<(usize, f64)>,
 }
 
 /// The possible senders and recipients of a document. No list is empty.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Route {
-    /// From a terminal to a facsimile, each chosen uniformly at random.
+    /// From a terminal (a client PC) to a facsimile (a remote fax machine), each chosen uniformly
+    /// at random.
     ToFacsimile(Vec<TerminalId>, Vec<FacsimileId>),
     /// From a facsimile to a terminal, each chosen uniformly at random.
     ToTerminal(Vec<FacsimileId>, Vec<TerminalId>),
@@ -270,7 +272,7 @@ pub struct LogRow {
     pub terminal: TerminalId,
     /// The facsimile at the far end.
     pub facsimile: FacsimileId,
-    /// Index into the scenario's documents.
+    /// The document type, as an index into the scenario's documents.
     pub document: usize,
     /// The page count, or `None` to use that of the document type.
     pub pages: Option<u32>,

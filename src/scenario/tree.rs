@@ -40,6 +40,7 @@ pub(super) struct Table {
 #[derive(Clone, Debug)]
 pub(super) struct Entry {
     pub(super) key: String,
+    /// The location of the key.
     pub(super) location: SourceLocation,
     pub(super) node: Node,
 }
@@ -87,8 +88,8 @@ impl Node {
             Value::Boolean(flag) => flag.to_string(),
             Value::Datetime(text) => text.clone(),
             Value::List(nodes) => {
-                let nodes: Vec<_> = nodes.iter().map(Self::to_toml).collect();
-                format!("[{}]", nodes.join(", "))
+                let items: Vec<_> = nodes.iter().map(Self::to_toml).collect();
+                format!("[{}]", items.join(", "))
             }
             Value::Table(table) if table.entries.is_empty() => "{}".to_owned(),
             Value::Table(table) => {
@@ -100,7 +101,8 @@ impl Node {
         }
     }
 
-    /// Like [`Self::to_toml`], but formats text with line breaks as a multi-line string.
+    /// Like [`Self::to_toml`], but formats text with line breaks as a multi-line string, unless the
+    /// text needs escapes.
     fn to_multiline_toml(&self) -> String {
         match &self.value {
             Value::Text(text) if text.contains('\n') && !text.contains(['\\', '"', '\r']) => {
@@ -133,27 +135,27 @@ impl Table {
         Self { location, entries: Vec::new() }
     }
 
-    /// Formats the table as a TOML document. Tables in the first two levels get headers; deeper
-    /// ones are inline.
-    pub(super) fn to_document(&self) -> String {
+    /// Formats the table as the text of a TOML file. Tables in the first two levels get headers;
+    /// deeper ones are inline.
+    pub(super) fn to_toml_file(&self) -> String {
         let (mut top_level, mut sections) = (String::new(), String::new());
         for Entry { key, node, .. } in &self.entries {
-            let tables: Vec<_> = self.tables(key).collect();
+            let array_tables: Vec<_> = self.tables(key).collect();
             match &node.value {
                 Value::Table(table) => {
                     let is_table = |entry: &&Entry| matches!(entry.node.value, Value::Table(_));
-                    let (subtables, values): (Vec<_>, Vec<_>) =
+                    let (subtables, plain_entries): (Vec<_>, Vec<_>) =
                         table.entries.iter().partition(is_table);
-                    if subtables.is_empty() || !values.is_empty() {
-                        write_table(&mut sections, &format!("[{key}]"), values);
+                    if subtables.is_empty() || !plain_entries.is_empty() {
+                        write_table(&mut sections, &format!("[{key}]"), plain_entries);
                     }
                     for Entry { key: subkey, node, .. } in subtables {
                         let Value::Table(table) = &node.value else { continue };
                         write_table(&mut sections, &format!("[{key}.{subkey}]"), &table.entries);
                     }
                 }
-                Value::List(nodes) if !nodes.is_empty() && tables.len() == nodes.len() => {
-                    for table in tables {
+                Value::List(nodes) if !nodes.is_empty() && array_tables.len() == nodes.len() => {
+                    for table in array_tables {
                         write_table(&mut sections, &format!("[[{key}]]"), &table.entries);
                     }
                 }
@@ -260,10 +262,10 @@ fn syntax_error(source: &ScenarioSource, error: &toml::de::Error) -> ScenarioErr
     let offending_text = source.text.get(span.clone()).unwrap_or_default();
     let message = if error.message().starts_with("duplicate key") {
         format!("`{offending_text}` is set twice; keep only one")
-    } else if let Some(message) =
+    } else if let Some(hint) =
         typographic_character_hint(source.text.get(span.start..).unwrap_or_default())
     {
-        message.to_owned()
+        hint.to_owned()
     } else {
         let words: Vec<_> = error.message().split_whitespace().collect();
         format!("invalid TOML: {}", words.join(" "))
@@ -311,15 +313,15 @@ fn convert_value(parsed: Spanned<DeValue<'_>>, text: &str, locate: Locate) -> No
     let span = parsed.span();
     let location = locate(span.clone());
     let value = match parsed.into_inner() {
-        DeValue::String(text) => Value::Text(text.into_owned()),
+        DeValue::String(string) => Value::Text(string.into_owned()),
         DeValue::Integer(number) => Value::Integer(
             i128::from_str_radix(number.as_str(), number.radix()).unwrap_or(i128::MAX),
         ),
         DeValue::Float(number) => Value::Float(number.as_str().parse().unwrap_or(f64::NAN)),
         DeValue::Boolean(flag) => Value::Boolean(flag),
         DeValue::Datetime(_) => Value::Datetime(text[span].to_owned()),
-        DeValue::Array(nodes) => {
-            Value::List(nodes.into_iter().map(|value| convert_value(value, text, locate)).collect())
+        DeValue::Array(items) => {
+            Value::List(items.into_iter().map(|value| convert_value(value, text, locate)).collect())
         }
         DeValue::Table(parsed) => {
             Value::Table(convert_table(parsed, location.clone(), text, locate))

@@ -107,18 +107,19 @@ impl ValueParser for BackgroundLoadParser {
             let load = erlangs().read(node, reader)?;
             return Ok(vec![OtherCalls { at: Moment::Since(Span::ZERO), load }]);
         }
-        let calls = list(inline_table::<OtherCalls>()).at_least(1).read(node, reader)?;
-        let is_periodic = repeat_period(&calls).is_some();
-        if !is_periodic && !calls.iter().all(|calls| matches!(calls.at, Moment::Since(_))) {
+        let loads = list(inline_table::<OtherCalls>()).at_least(1).read(node, reader)?;
+        let is_periodic = repeat_period(&loads).is_some();
+        if !is_periodic && !loads.iter().all(|entry| matches!(entry.at, Moment::Since(_))) {
             let message = "use the same form for every `at`: \"09:30\", \"Tue 09:30\" or a time since the \
                  start";
             return Err(reader.error_at(&node.location, message));
         }
+        // A repeating list is ordered within its day or week, whenever the run starts.
         let origin = if is_periodic { Clock::default() } else { reader.start };
         let start_times: Vec<_> =
-            calls.iter().map(|calls| calls.at.first_occurrence(origin)).collect();
+            loads.iter().map(|entry| entry.at.first_occurrence(origin)).collect();
         check_ascending(&start_times, node, reader)?;
-        Ok(calls)
+        Ok(loads)
     }
 }
 
@@ -128,10 +129,10 @@ fn erlangs() -> impl ValueParser<Output = Erlangs> {
 
 /// Returns the period with which the loads repeat: a day if all start at a time of day, a week if
 /// all start at a time of the week, or else `None`.
-fn repeat_period(calls: &[OtherCalls]) -> Option<Span> {
-    let all_match = |predicate: fn(&Moment) -> bool| calls.iter().all(|calls| predicate(&calls.at));
-    let is_daily = all_match(|at| matches!(at, Moment::Daily(_))).then_some(DAY);
-    is_daily.or(all_match(|at| matches!(at, Moment::Weekly(_))).then_some(WEEK))
+fn repeat_period(loads: &[OtherCalls]) -> Option<Span> {
+    let all_match = |predicate: fn(&Moment) -> bool| loads.iter().all(|entry| predicate(&entry.at));
+    let daily_period = all_match(|at| matches!(at, Moment::Daily(_))).then_some(DAY);
+    daily_period.or(all_match(|at| matches!(at, Moment::Weekly(_))).then_some(WEEK))
 }
 
 fn check_trunk(
@@ -153,19 +154,19 @@ fn check_trunk(
 }
 
 impl TrunkSpec {
-    fn carries(&self, server: ServerId) -> bool {
+    fn is_used_by(&self, server: ServerId) -> bool {
         self.servers.as_ref().is_none_or(|servers| servers.iter().any(|it| it.id() == server))
     }
 
     /// Returns the arrival rates of background calls and their repeat period, for a run that starts
     /// at clock time `start`. Returns `None` if there is no background load.
     pub(crate) fn background_stages(&self, start: Clock) -> Option<(Vec<RateStage>, Option<Span>)> {
-        if self.other_traffic.iter().all(|calls| calls.load == Erlangs::ZERO) {
+        if self.other_traffic.iter().all(|entry| entry.load == Erlangs::ZERO) {
             return None;
         }
-        let rate = |calls: &OtherCalls| calls.load.call_rate(self.other_call_time);
+        let rate = |entry: &OtherCalls| entry.load.call_rate(self.other_call_time);
         let stage =
-            |calls| RateStage { at: OtherCalls::first_start(calls, start), rate: rate(calls) };
+            |entry| RateStage { at: OtherCalls::first_start(entry, start), rate: rate(entry) };
         let mut stages: Vec<_> = self.other_traffic.iter().map(stage).collect();
         stages.stable_sort_by_key(|stage| stage.at);
         let period = repeat_period(&self.other_traffic);
@@ -181,6 +182,8 @@ impl TrunkSpec {
 }
 
 impl OtherCalls {
+    /// Returns the time at which this load first applies, in a run that starts at clock time
+    /// `start`.
     fn first_start(&self, start: Clock) -> Time {
         self.at.first_occurrence(start)
     }
@@ -190,7 +193,7 @@ impl Scenario {
     /// Returns the trunks that carry the calls of `server`, in the order in which they are tried.
     pub fn trunks_of(&self, server: ServerId) -> impl Iterator<Item = TrunkId> {
         let trunks = self.trunks.iter().enumerate();
-        trunks.filter(move |(_, trunk)| trunk.carries(server)).map(|(index, _)| index.into())
+        trunks.filter(move |(_, trunk)| trunk.is_used_by(server)).map(|(index, _)| index.into())
     }
 
     /// Returns the index of the first trunk that carries the calls of `server`, if any.

@@ -1,5 +1,5 @@
-//! Validation that spans several sections of a scenario: servers and peers, warm-up time, line
-//! faults, and connectivity between LANs.
+//! Validation that spans several sections of a scenario: servers with their peers and proxies,
+//! warm-up time, the shared queue, line faults, and connectivity between LANs.
 
 use super::error::ScenarioError;
 use super::faults::Part;
@@ -30,8 +30,8 @@ pub(super) fn check_scenario(
     }
     if scenario.full.length.is_some_and(|length| scenario.warm_up >= length) {
         let message = "`length` must be longer than `warm-up`";
-        let full = table.table("full").unwrap_or(table);
-        return Err(reader.error_at_keys(full, &["length"], message));
+        let full_table = table.table("full").unwrap_or(table);
+        return Err(reader.error_at_keys(full_table, &["length"], message));
     }
     check_mirror_peers(&scenario, table, reader)?;
     peers::check_neighbours(&scenario, table, reader)?;
@@ -43,7 +43,8 @@ pub(super) fn check_scenario(
     Ok(scenario)
 }
 
-/// Checks that every server has a peer to hold the second copy, if the policy keeps two copies.
+/// Checks that every server has a peer that can be its mirror (hold the second copy of its faxes),
+/// if the policy keeps two copies.
 fn check_mirror_peers(
     scenario: &Scenario,
     table: &Table,
@@ -56,8 +57,9 @@ fn check_mirror_peers(
     if scenario.servers.len() < 2 {
         let message = "`copies` is 2, but there is no other server to hold the second copy; add a server \
              or set `copies = 1`";
-        let settings = table.table("settings").and_then(|settings| settings.table("hardened"));
-        return Err(reader.error_at_keys(settings.unwrap_or(table), &["copies"], message));
+        let hardened_table =
+            table.table("settings").and_then(|settings| settings.table("hardened"));
+        return Err(reader.error_at_keys(hardened_table.unwrap_or(table), &["copies"], message));
     }
     let has_no_peers =
         |server: &&Named<ServerSpec>| server.peers.as_ref().is_some_and(Vec::is_empty);
@@ -70,8 +72,9 @@ fn check_mirror_peers(
     Ok(())
 }
 
-/// Checks that no server lists itself as a peer. Also checks that the peer relation is symmetric if
-/// the policy assumes so, because peers are connected in advance (patent \[0022\]).
+/// Checks that no server lists itself as a peer. If the policy assumes that peers are mutual, also
+/// checks that each peer lists the server in return. Peers are mutual because they are connected in
+/// advance (patent \[0022\]).
 fn check_peer_lists(
     scenario: &Scenario,
     table: &Table,
@@ -82,22 +85,22 @@ fn check_peer_lists(
     if scenario.servers.iter().all(|server| server.peers.is_none()) {
         return Ok(());
     }
-    let servers = 0..scenario.servers.len();
+    let server_indices = 0..scenario.servers.len();
     let has_peer = |server: usize, other: usize| {
         let listed = scenario.servers[server].peers.as_ref();
         listed.is_none_or(|peers| peers.iter().any(|name| name.id().index() == other))
     };
-    for server in servers.clone() {
+    for server in server_indices.clone() {
         let name = &scenario.servers[server].name;
         let is_one_sided = |&other: &usize| has_peer(server, other) && !has_peer(other, server);
         let message = if scenario.servers[server].peers.is_some() && has_peer(server, server) {
             format!("`{name}` cannot be its own peer; remove it from the list")
         } else if let Some(other) =
-            servers.clone().find(|other| must_be_mutual && is_one_sided(other))
+            server_indices.clone().find(|other| must_be_mutual && is_one_sided(other))
         {
-            let other = &scenario.servers[other].name;
+            let other_name = &scenario.servers[other].name;
             format!(
-                "`{other}` does not list `{name}` as a peer; add it there, or remove `{other}` \
+                "`{other_name}` does not list `{name}` as a peer; add it there, or remove `{other_name}` \
                  here"
             )
         } else {
@@ -110,16 +113,17 @@ fn check_peer_lists(
     Ok(())
 }
 
-/// Checks that each server's proxy is one of its peers.
+/// Checks that each server's proxy, which gets the faxes that the server cannot send, is one of its
+/// peers.
 fn check_proxies(
     scenario: &Scenario,
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<(), ScenarioError> {
-    let peers = PeerTopology::new(scenario);
-    for (id, server) in scenario.servers.iter().enumerate() {
+    let topology = PeerTopology::new(scenario);
+    for (index, server) in scenario.servers.iter().enumerate() {
         let Some(proxy) = &server.proxy else { continue };
-        if !peers.peers_of(id.into()).contains(&proxy.id()) {
+        if !topology.peers_of(index.into()).contains(&proxy.id()) {
             let message =
                 format!("`{proxy}` is not a peer of `{}`; choose one of its peers", server.name);
             let server_table = table.table("servers").and_then(|tables| tables.table(&server.name));
@@ -129,7 +133,7 @@ fn check_proxies(
     Ok(())
 }
 
-/// Checks that there is at most one queue, and exactly one if the policy needs it.
+/// Checks that there is at most one shared queue, and exactly one if the policy needs it.
 fn check_queue(
     scenario: &Scenario,
     table: &Table,
@@ -153,7 +157,7 @@ fn check_line_faults(
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<(), ScenarioError> {
-    for (fault, table) in scenario.faults.iter().zip(table.tables("faults")) {
+    for (fault, fault_table) in scenario.faults.iter().zip(table.tables("faults")) {
         if let Part::Line(server) = fault.part {
             let server = &scenario.servers[server.index()];
             if fault.lines > server.lines {
@@ -161,7 +165,7 @@ fn check_line_faults(
                     "this fault takes down {} lines, but `{}` has only {}; reduce `lines`",
                     fault.lines, server.name, server.lines
                 );
-                return Err(reader.error_at_keys(table, &["lines"], &message));
+                return Err(reader.error_at_keys(fault_table, &["lines"], &message));
             }
         }
     }
@@ -175,22 +179,24 @@ fn check_connectivity(
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<(), ScenarioError> {
-    let component = connected_components(scenario.lans.len(), &scenario.bridges);
-    let are_disconnected = |a: LanId, b: LanId| component[a.index()] != component[b.index()];
-    let first = &scenario.servers[0];
-    let server_links =
-        scenario.servers.iter().map(|server| ("servers", &server.name, &server.lan, first));
-    let terminal_links = scenario.terminals.iter().map(|terminal| {
+    let component_by_lan = connected_components(scenario.lans.len(), &scenario.bridges);
+    let are_disconnected =
+        |a: LanId, b: LanId| component_by_lan[a.index()] != component_by_lan[b.index()];
+    let first_server = &scenario.servers[0];
+    // Each route is an entity's section, name and LAN, and the server that the entity must reach.
+    let server_routes =
+        scenario.servers.iter().map(|server| ("servers", &server.name, &server.lan, first_server));
+    let terminal_routes = scenario.terminals.iter().map(|terminal| {
         let server = &scenario.servers[terminal.servers[0].index()];
         ("terminals", &terminal.name, &terminal.lan, server)
     });
-    let queue_links = scenario.queues.iter().filter_map(|queue| {
+    let queue_routes = scenario.queues.iter().filter_map(|queue| {
         let lan = queue.lan.as_ref()?;
-        Some(("queues", &queue.name, lan, first))
+        Some(("queues", &queue.name, lan, first_server))
     });
-    let mut links = server_links.chain(terminal_links).chain(queue_links);
-    let Some((key, name, lan, server)) =
-        links.find(|(_, _, lan, server)| are_disconnected(lan.id(), server.lan.id()))
+    let mut routes = server_routes.chain(terminal_routes).chain(queue_routes);
+    let Some((section, name, lan, server)) =
+        routes.find(|(_, _, lan, server)| are_disconnected(lan.id(), server.lan.id()))
     else {
         return Ok(());
     };
@@ -198,22 +204,24 @@ fn check_connectivity(
         "`{name}` on `{lan}` cannot reach `{}` on `{}`; add a bridge that joins these LANs",
         server.name, server.lan
     );
-    let entity_table = table.table(key).and_then(|entities| entities.table(name)).unwrap_or(table);
+    let entity_table =
+        table.table(section).and_then(|entities| entities.table(name)).unwrap_or(table);
     Err(reader.error_at_keys(entity_table, &["lan"], &message))
 }
 
-/// Labels each LAN with the lowest index among the LANs that it is bridged to, directly or
-/// indirectly.
+/// Labels each LAN with the lowest index in its connected component: the LAN itself and those that
+/// it is bridged to, directly or indirectly.
 fn connected_components(lan_count: usize, bridges: &[Named<BridgeSpec>]) -> Vec<usize> {
-    let mut component: Vec<_> = (0..lan_count).collect();
+    let mut labels: Vec<_> = (0..lan_count).collect();
     for bridge in bridges {
-        let joined: Vec<_> = bridge.joins.iter().map(|lan| component[lan.id().index()]).collect();
-        let lowest = joined.iter().copied().min().unwrap_or_default();
-        for lan in &mut component {
-            if joined.contains(lan) {
-                *lan = lowest;
+        let joined_labels: Vec<_> =
+            bridge.joins.iter().map(|lan| labels[lan.id().index()]).collect();
+        let lowest = joined_labels.iter().copied().min().unwrap_or_default();
+        for label in &mut labels {
+            if joined_labels.contains(label) {
+                *label = lowest;
             }
         }
     }
-    component
+    labels
 }

@@ -9,8 +9,8 @@ use super::tree::quote_string;
 
 /// The column at which comments wrap.
 const COMMENT_WIDTH: usize = 100;
-/// The column of trailing comments, unless a long value in the same block pushes them further
-/// right.
+/// The column of notes (trailing comments), unless a long value in the same block pushes them
+/// further right.
 const MIN_NOTE_COLUMN: usize = 24;
 
 /// Builds the text of a scenario file.
@@ -23,9 +23,10 @@ const MIN_NOTE_COLUMN: usize = 24;
 #[derive(Debug, Default)]
 pub(crate) struct ScenarioWriter {
     text: String,
-    /// Key-value lines that are not yet written, each with its trailing comment. They are buffered
-    /// so that the comments can be aligned.
+    /// Key-value lines that are not yet written, each with its note. They are buffered so that the
+    /// notes can be aligned.
     pending: Vec<(String, String)>,
+    /// Whether the last item written was a comment.
     after_comment: bool,
 }
 
@@ -57,8 +58,8 @@ impl ScenarioWriter {
     }
 
     /// Writes the header of the next element of an array of tables, such as `[[traffic]]`.
-    pub(crate) fn array_table(&mut self, list: &str) -> &mut Self {
-        self.write_header(&format!("[[{}]]", format_key(list)))
+    pub(crate) fn array_table(&mut self, name: &str) -> &mut Self {
+        self.write_header(&format!("[[{}]]", format_key(name)))
     }
 
     /// Writes a key in the current table, or at the top level if no table has been started.
@@ -116,15 +117,15 @@ impl ScenarioWriter {
     }
 
     fn flush_pending(&mut self) {
-        let values = std::mem::take(&mut self.pending);
-        let with_notes = values.iter().filter(|(_, note)| !note.is_empty());
-        let width = with_notes
+        let lines = std::mem::take(&mut self.pending);
+        let with_notes = lines.iter().filter(|(_, note)| !note.is_empty());
+        let note_column = with_notes
             .map(|(line, _)| line.chars().count() + 2)
             .max()
             .unwrap_or(0)
             .max(MIN_NOTE_COLUMN);
-        for (line, note) in values {
-            self.write_line(format!("{line:width$}{note}").trim_end());
+        for (line, note) in lines {
+            self.write_line(format!("{line:note_column$}{note}").trim_end());
         }
     }
 

@@ -36,7 +36,7 @@ pub(super) fn summarize_log(site: &SiteLog) -> String {
     if known.has_failures {
         let _ = write!(text, ", {} to a busy number", count(busy, "call", "calls"));
     }
-    let failed = site.failed_receptions();
+    let failed = site.failed_reception_count();
     if failed > 0 {
         let calls = count(failed, "incoming call", "incoming calls");
         let _ = write!(text, ", {calls} that failed before the first page");

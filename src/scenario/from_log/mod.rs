@@ -1,5 +1,6 @@
-//! Analyses a site's call log. `summary` computes its metrics, and `model` fits a scenario to it,
-//! replacing the records with arrival rates (`rates`) and size distributions (`sizes`).
+//! Analyses the call log of a site (a real installation of fax servers). `summary` computes its
+//! metrics, and `model` fits a scenario to it, replacing the records with arrival rates (`rates`)
+//! and size distributions (`sizes`).
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -24,13 +25,14 @@ const HOUR: Span = Span::from_secs(3_600);
 const MINUTE: Span = Span::from_secs(60);
 const HOURS_PER_DAY: u64 = 24;
 const HOURS_PER_WEEK: u64 = 7 * HOURS_PER_DAY;
-/// The largest plausible ratio of a server's modems to its peak concurrent calls. Above it, the
-/// modem names in a log are assumed not to identify real modems.
+/// The largest plausible ratio of a server's modems to the lines that it needs for its peak
+/// concurrent calls. Above it, the modem names in a log are assumed not to identify real modems.
 const MAX_MODEMS_PER_LINE: usize = 16;
 
 /// A site's call records, with the faxes, servers and time range derived from them.
 pub(crate) struct SiteLog {
     pub(crate) log: CallLog,
+    /// The outgoing and incoming faxes, excluding `failed_receptions`.
     faxes: Vec<LoggedFax>,
     /// Incoming calls that ended before the first page.
     failed_receptions: Vec<LoggedFax>,
@@ -45,12 +47,14 @@ pub(crate) struct SiteLog {
 
 impl SiteLog {
     /// Reads the files at `paths` as one log.
-    pub(crate) fn open(paths: &[PathBuf], reading: &ReadOptions) -> Result<Self, ScenarioError> {
-        let log = CallLog::open(paths, reading)?;
-        let first = log.calls.iter().map(call_arrival).min().expect("a log has calls");
-        let start = first - Span::from_nanos(first.since_monday().as_nanos() % HOUR.as_nanos());
-        let last = log.calls[log.calls.len() - 1].start;
-        let mut site = Self::new(log, start, last.since(start).as_nanos() / HOUR.as_nanos() + 1, 0);
+    pub(crate) fn open(paths: &[PathBuf], options: &ReadOptions) -> Result<Self, ScenarioError> {
+        let log = CallLog::open(paths, options)?;
+        let first_arrival = log.calls.iter().map(call_arrival).min().expect("a log has calls");
+        let start = first_arrival
+            - Span::from_nanos(first_arrival.since_monday().as_nanos() % HOUR.as_nanos());
+        let last_call_start = log.calls[log.calls.len() - 1].start;
+        let mut site =
+            Self::new(log, start, last_call_start.since(start).as_nanos() / HOUR.as_nanos() + 1, 0);
         site.total_lines = site.lines_per_server().iter().sum();
         Ok(site)
     }
@@ -72,20 +76,22 @@ impl SiteLog {
         }
     }
 
-    /// Splits the log at a midnight into an earlier and a later part. The later part is the last
-    /// week if the log covers at least two weeks, and otherwise about two fifths of the days.
-    /// Returns `None` if either part would be empty.
+    /// Splits the log at a midnight into an earlier part to fit a model to, and a later part to
+    /// test the model against. The later part is the last week if the log covers at least two
+    /// weeks, and otherwise about two fifths of the days. Returns `None` if either part would be
+    /// empty.
     pub(crate) fn split_holdout(&self) -> Option<(Self, Self)> {
-        let to_midnight = (HOURS_PER_DAY
+        let hours_to_midnight = (HOURS_PER_DAY
             - self.start.since_monday().as_nanos() / HOUR.as_nanos() % HOURS_PER_DAY)
             % HOURS_PER_DAY;
-        let days = (self.hours + HOURS_PER_DAY - 1 - to_midnight) / HOURS_PER_DAY
-            + u64::from(to_midnight > 0);
+        // The number of calendar days that the log touches, including partial ones.
+        let days = (self.hours + HOURS_PER_DAY - 1 - hours_to_midnight) / HOURS_PER_DAY
+            + u64::from(hours_to_midnight > 0);
         let late_days = if days >= 14 { 7 } else { (days * 2 + 2) / 5 };
         let early_days =
             days.checked_sub(late_days).filter(|early_days| *early_days > 0 && late_days > 0)?;
-        let early_hours = if to_midnight > 0 {
-            to_midnight + (early_days - 1) * HOURS_PER_DAY
+        let early_hours = if hours_to_midnight > 0 {
+            hours_to_midnight + (early_days - 1) * HOURS_PER_DAY
         } else {
             early_days * HOURS_PER_DAY
         };
@@ -94,8 +100,10 @@ impl SiteLog {
             let is_in_part = |call: &Call| (call.start < split_date) == is_early;
             let calls =
                 self.log.calls.iter().filter(|it| is_in_part(it)).copied().collect::<Vec<_>>();
-            let others = self.log.other_calls.iter().filter(|it| (it.0 < split_date) == is_early);
-            (!calls.is_empty()).then(|| self.log.with_calls(calls, others.copied().collect()))
+            let non_fax_calls =
+                self.log.other_calls.iter().filter(|it| (it.0 < split_date) == is_early);
+            (!calls.is_empty())
+                .then(|| self.log.with_calls(calls, non_fax_calls.copied().collect()))
         };
         let (early, late) = (part(true)?, part(false)?);
         let lines = self.total_lines;
@@ -124,7 +132,7 @@ impl SiteLog {
     }
 
     /// Returns the number of incoming calls that ended before the first page.
-    pub(crate) fn failed_receptions(&self) -> usize {
+    pub(crate) fn failed_reception_count(&self) -> usize {
         self.failed_receptions.len()
     }
 
@@ -136,7 +144,7 @@ impl SiteLog {
         self.start + Span::from_nanos(at.as_nanos() / resolution.as_nanos() * resolution.as_nanos())
     }
 
-    /// Returns the wall-clock start and the length of the log.
+    /// Returns the weekday and time of day at which the log starts, and its length.
     pub(crate) fn start_and_length(&self) -> (Clock, Span) {
         (Clock::default().after(Time::ZERO + self.start.since_monday()), HOUR * self.hours)
     }
@@ -170,23 +178,28 @@ impl SiteLog {
     }
 
     /// Estimates the lines of each server as the sum, over its modems, of the peak number of
-    /// overlapping calls. If the records have only minute resolution, this is the fewest lines with
-    /// which every call could start within its minute.
+    /// overlapping calls. If the modem names are implausibly many, the server's own peak is used
+    /// instead. If the records have only minute resolution, a peak is the fewest lines with which
+    /// every call could start within its minute.
     fn lines_per_server(&self) -> Vec<u32> {
         let slack = self.start_slack();
-        let mut modems = vec![BTreeMap::<StringId, LineAllocator>::new(); self.servers.names.len()];
+        let mut per_modem =
+            vec![BTreeMap::<StringId, LineAllocator>::new(); self.servers.names.len()];
         let mut per_server = vec![LineAllocator::default(); self.servers.names.len()];
         for call in &self.log.calls {
             let server = self.servers.index_of(call);
-            let time = call.duration.or(self.estimated_duration(call)).unwrap_or_default();
-            modems[server].entry(call.modem).or_default().assign_call(call.start, time, slack);
-            per_server[server].assign_call(call.start, time, slack);
+            let duration = call.duration.or(self.estimated_duration(call)).unwrap_or_default();
+            per_modem[server]
+                .entry(call.modem)
+                .or_default()
+                .assign_call(call.start, duration, slack);
+            per_server[server].assign_call(call.start, duration, slack);
         }
-        let lines = modems.into_iter().zip(per_server).map(|(modems, per_server)| {
-            let needed = per_server.count.max(1);
+        let lines = per_modem.into_iter().zip(per_server).map(|(modems, whole_server)| {
+            let needed = whole_server.lines_needed.max(1);
             // Some programs log a different modem name for every call.
             let has_real_modems = modems.len() <= needed as usize * MAX_MODEMS_PER_LINE;
-            let modem_lines = modems.into_values().map(|lines| lines.count).sum();
+            let modem_lines = modems.into_values().map(|allocator| allocator.lines_needed).sum();
             if has_real_modems { modem_lines } else { needed }
         });
         lines.collect()
@@ -199,15 +212,15 @@ impl SiteLog {
 
     /// Returns the number of channels needed to carry all calls, fax and non-fax.
     fn channels_needed(&self) -> u32 {
-        let faxes =
+        let fax_calls =
             self.log.calls.iter().map(|call| (call.start, call.duration.unwrap_or_default()));
-        let mut calls: Vec<_> = self.log.other_calls.iter().copied().chain(faxes).collect();
+        let mut calls: Vec<_> = self.log.other_calls.iter().copied().chain(fax_calls).collect();
         calls.sort_unstable();
         let mut channels = LineAllocator::default();
-        for (date, time) in calls {
-            channels.assign_call(date, time, self.start_slack());
+        for (start, duration) in calls {
+            channels.assign_call(start, duration, self.start_slack());
         }
-        channels.count
+        channels.lines_needed
     }
 
     /// Estimates the duration of `call` as 30 s per page plus 30 s of overhead. Returns `None` if
@@ -219,6 +232,7 @@ impl SiteLog {
     }
 }
 
+/// Returns when the fax of `call` was submitted, or the start of the call if that is unknown.
 fn call_arrival(call: &Call) -> Date {
     call.submitted.unwrap_or(call.start)
 }
@@ -226,7 +240,8 @@ fn call_arrival(call: &Call) -> Date {
 /// Assigns calls to lines in chronological order, to count how many lines they need.
 #[derive(Clone, Default)]
 struct LineAllocator {
-    count: u32,
+    /// The number of lines needed so far.
+    lines_needed: u32,
     /// For each date, the number of lines that become free then.
     free_from: BTreeMap<Date, u32>,
 }
@@ -237,17 +252,18 @@ impl LineAllocator {
     /// must start sooner.
     fn assign_call(&mut self, date: Date, duration: Span, slack: Span) {
         let latest_free = self.free_from.range(..=date + slack).next_back().map(|(free, _)| *free);
-        let begin = if let Some(free) = latest_free {
-            let lines = self.free_from.get_mut(&free).expect("the key was just found in the map");
+        let start = if let Some(free_at) = latest_free {
+            let lines =
+                self.free_from.get_mut(&free_at).expect("the key was just found in the map");
             *lines -= 1;
             if *lines == 0 {
-                self.free_from.remove(&free);
+                self.free_from.remove(&free_at);
             }
-            free.max(date)
+            free_at.max(date)
         } else {
-            self.count += 1;
+            self.lines_needed += 1;
             date
         };
-        *self.free_from.entry(begin + duration).or_default() += 1;
+        *self.free_from.entry(start + duration).or_default() += 1;
     }
 }

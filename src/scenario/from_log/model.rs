@@ -1,4 +1,6 @@
 //! Fits a scenario to a site's call log and writes it as a commented file that the user can edit.
+//! In the scenario, a facsimile stands for remote fax machines and a terminal for the client PCs of
+//! a server.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
@@ -17,7 +19,7 @@ use crate::units::{Date, Span, Time};
 
 /// The assumed time from dialling to answer, if the logged durations exclude it.
 const DEFAULT_SETUP_TIME: Span = Span::from_secs(4);
-/// The mean error from a log truncating durations to whole seconds.
+/// The mean error of durations that a log truncates to whole seconds.
 const MEAN_TRUNCATION: Span = Span::from_millis(500);
 /// The minimum number of observed retries needed to estimate a retry interval.
 const MIN_RETRY_SAMPLES: usize = 5;
@@ -25,12 +27,13 @@ const MIN_RETRY_SAMPLES: usize = 5;
 const DEAD_NUMBER_MIN_CALLS: usize = 3;
 /// The minimum number of redials for callers who do not get through.
 const MIN_REDIALS: u32 = 20;
-/// Callers get enough redials that random call failures make them give up with at most this
-/// probability.
+/// Callers get enough redials that the probability of a caller giving up because of random call
+/// failures is at most this.
 const MAX_GIVE_UP_PROBABILITY: f64 = 1e-3;
 /// A batch of at least this many faxes from one sender counts as a bulk mailing.
 const MIN_MAILING_SIZE: usize = 5;
-/// The name of the facsimile that represents all remote fax machines.
+/// The name of the facsimile that represents the remote fax machines, except for dead numbers and,
+/// if they are modelled separately, callers.
 const REMOTE_NAME: &str = "others";
 /// The name of a separate facsimile for incoming calls, used if they fail differently from outgoing
 /// calls.
@@ -91,16 +94,18 @@ impl SiteLog {
             let sanitized: String = name.chars().map(sanitize).collect();
             let sanitized = sanitized.trim_matches('-').to_owned();
             // A name must start with a letter and must not clash with a key or another entity.
-            let is_free = |name: &String| {
+            let is_available = |name: &String| {
                 let reserved = ["lan", REMOTE_NAME, CALLERS_NAME, "dead", "trunk", "queue"];
                 !reserved.contains(&name.as_str())
                     && DESCRIPTION.key(name).is_none()
                     && !names.contains(name)
             };
             let is_usable = keep_names && sanitized.starts_with(|c: char| c.is_ascii_alphabetic());
-            let sanitized = Some(sanitized).filter(|name| is_usable && is_free(name));
+            let sanitized = Some(sanitized).filter(|name| is_usable && is_available(name));
             let numbered = || {
-                (names.len() + 1..=usize::MAX).map(|number| format!("server{number}")).find(is_free)
+                (names.len() + 1..=usize::MAX)
+                    .map(|number| format!("server{number}"))
+                    .find(is_available)
             };
             let name = sanitized.or_else(numbered).expect("some numbered name is unused");
             names.push(name);
@@ -114,17 +119,27 @@ impl SiteLog {
             ("redial-after-no-answer", CallOutcome::NoAnswer),
             ("redial-after-broken", CallOutcome::Dropped),
         ];
-        let intervals = retry_keys.map(|(key, end)| (key, self.retry_interval(end)));
+        let intervals = retry_keys.map(|(key, outcome)| (key, self.retry_interval(outcome)));
         let note = "peak concurrent calls, or the modems named in the log";
         for (name, lines) in names.iter().zip(self.lines_per_server()) {
             writer.table(&["servers", name]).key("lan", "lan");
             writer.key_with_note("lines", i64::from(lines), note);
             writer.key("storage", "1000 GiB").key("imaging-rate", "1 Gbit/s");
-            if let Some(dials) = self.failure_limit(|_| true) {
-                writer.key_with_note("dials", dials as i64, "call attempts before a fax fails");
+            if let Some(max_attempts) = self.failure_limit(|_| true) {
+                writer.key_with_note(
+                    "dials",
+                    max_attempts as i64,
+                    "call attempts before a fax fails",
+                );
             }
-            if let Some(tries) = self.failure_limit(|call| call.outcome == CallOutcome::Dropped) {
-                writer.key_with_note("tries", tries as i64, "dropped calls before a fax fails");
+            if let Some(max_dropped_calls) =
+                self.failure_limit(|call| call.outcome == CallOutcome::Dropped)
+            {
+                writer.key_with_note(
+                    "tries",
+                    max_dropped_calls as i64,
+                    "dropped calls before a fax fails",
+                );
             }
             for (key, interval) in intervals {
                 if let Some(interval) = interval {
@@ -147,7 +162,7 @@ impl SiteLog {
             let failed = self.failed_receptions.iter().map(|fax| self.first_call(fax));
             calls.extend(failed.map(|call| (call.start, call.duration.unwrap_or_default())));
         }
-        let Some(mean) = mean_secs(calls.iter().map(|call| call.1)) else { return };
+        let Some(mean_call_secs) = mean_secs(calls.iter().map(|call| call.1)) else { return };
         let writer = writer.table(&["trunks", "trunk"]);
         writer.key_with_note(
             "channels",
@@ -156,20 +171,20 @@ impl SiteLog {
         );
         let stages = fit_stages(calls.iter().map(|call| call.0), self.start, self.hours);
         let every = period_name(self.hours);
-        let load = |it: FittedStage| {
-            let load = it.rate() * mean / HOUR.as_secs_f64();
-            stage_table(it, every, ("load", format!("{} erlang", (load * 1e3).round() / 1e3)))
+        let load_stage = |it: FittedStage| {
+            let erlangs = it.rate() * mean_call_secs / HOUR.as_secs_f64();
+            stage_table(it, every, ("load", format!("{} erlang", (erlangs * 1e3).round() / 1e3)))
         };
         writer.key_with_note(
             "other-traffic",
-            stages.into_iter().map(load).collect::<Vec<_>>(),
+            stages.into_iter().map(load_stage).collect::<Vec<_>>(),
             "non-fax calls",
         );
-        writer.key("other-call-time", format_seconds(mean.max(1.0)));
+        writer.key("other-call-time", format_seconds(mean_call_secs.max(1.0)));
     }
 
-    /// Estimates the retry limit: the smallest number of failed calls matching `makes_servers_wait`
-    /// after which more faxes were abandoned than retried.
+    /// Estimates the retry limit: the smallest number of failed calls matching `is_counted` after
+    /// which more faxes were abandoned than retried.
     fn failure_limit(&self, is_counted: impl Fn(&Call) -> bool) -> Option<usize> {
         // Faxes in the last three hours may have been retried after the log ends.
         let cutoff = self.start + HOUR * self.hours.saturating_sub(3);
@@ -183,28 +198,32 @@ impl SiteLog {
                 .count();
             let last = &self.log.calls[fax.last_call()];
             let ends_in_failure = !fax.is_completed && is_counted(last);
-            for number in 1..=failures - usize::from(ends_in_failure) {
-                *retried.entry(number).or_default() += 1;
+            for failure_count in 1..=failures - usize::from(ends_in_failure) {
+                *retried.entry(failure_count).or_default() += 1;
             }
             if ends_in_failure && last.start < cutoff {
                 *abandoned.entry(failures).or_default() += 1;
             }
         }
-        let is_mostly_abandoned =
-            |&(number, faxes): &(&usize, &usize)| retried.get(number).is_none_or(|it| it < faxes);
-        abandoned.iter().find(is_mostly_abandoned).map(|(number, _)| (*number).min(1_000))
+        let is_mostly_abandoned = |&(failure_count, faxes): &(&usize, &usize)| {
+            retried.get(failure_count).is_none_or(|it| it < faxes)
+        };
+        abandoned
+            .iter()
+            .find(is_mostly_abandoned)
+            .map(|(failure_count, _)| (*failure_count).min(1_000))
     }
 
-    /// Estimates the mean time, in seconds, from the end of a call with outcome `end` to the next
-    /// call for the same fax. Intervals more than a minute above the median are excluded, because
-    /// those retries waited for a line.
-    fn retry_interval(&self, end: CallOutcome) -> Option<f64> {
+    /// Estimates the mean time, in seconds, from the end of a call with `outcome` to the next call
+    /// for the same fax. Intervals more than a minute above the median are excluded, because those
+    /// retries waited for a line.
+    fn retry_interval(&self, outcome: CallOutcome) -> Option<f64> {
         let mut intervals = Vec::new();
         for fax in self.faxes(Direction::Outgoing) {
             let pairs = fax.calls().zip(fax.calls().skip(1));
             for (call, next) in pairs {
                 let [call, next]: [&Call; 2] = [call, next].map(|it| &self.log.calls[it]);
-                if call.outcome == end {
+                if call.outcome == outcome {
                     let duration = call.duration.unwrap_or_default().as_secs_f64();
                     intervals.push(next.start.since(call.start).as_secs_f64() - duration);
                 }
@@ -219,17 +238,18 @@ impl SiteLog {
 
     /// Returns the numbers that were called repeatedly and never answered.
     fn dead_numbers(&self) -> BTreeSet<StringId> {
+        // For each dialled number: how often it was called, and whether it ever answered.
         let mut calls: BTreeMap<StringId, (usize, bool)> = BTreeMap::new();
-        for dial in self.outgoing_calls().filter(|it| !self.log.resolve(it.far.name).is_empty()) {
-            let (count, has_answered) = calls.entry(dial.far.name).or_default();
+        for call in self.outgoing_calls().filter(|it| !self.log.resolve(it.far.name).is_empty()) {
+            let (count, has_answered) = calls.entry(call.far.name).or_default();
             *count += 1;
-            *has_answered |= matches!(dial.outcome, CallOutcome::Completed | CallOutcome::Dropped);
+            *has_answered |= matches!(call.outcome, CallOutcome::Completed | CallOutcome::Dropped);
         }
-        let is_dead = |(number, (count, has_answered)): (StringId, (usize, bool))| {
+        let number_if_dead = |(number, (count, has_answered)): (StringId, (usize, bool))| {
             (count >= DEAD_NUMBER_MIN_CALLS && !has_answered).then_some(number)
         };
-        let dead: BTreeSet<_> = calls.into_iter().filter_map(is_dead).collect_by_insertion();
-        // If every number looks dead, the site itself cannot make calls.
+        let dead: BTreeSet<_> = calls.into_iter().filter_map(number_if_dead).collect_by_insertion();
+        // If every number looks dead, the fault is the site's, so no number is reported as dead.
         if self.outgoing_calls().all(|it| dead.contains(&it.far.name)) {
             BTreeSet::new()
         } else {
@@ -242,10 +262,11 @@ impl SiteLog {
         // Round down, so that the probabilities sum to at most 1.
         let fraction =
             |count: usize, total: usize| (count as f64 / total.max(1) as f64 * 1e4).floor() / 1e4;
-        let count_ending =
-            |calls: &[&Call], end: CallOutcome| calls.iter().filter(|it| it.outcome == end).count();
+        let count_with_outcome = |calls: &[&Call], outcome: CallOutcome| {
+            calls.iter().filter(|it| it.outcome == outcome).count()
+        };
         let (to_dead, to_live): (Vec<_>, Vec<_>) =
-            self.outgoing_calls().partition(|dial| dead.contains(&dial.far.name));
+            self.outgoing_calls().partition(|call| dead.contains(&call.far.name));
         writer.table(&["facsimiles", REMOTE_NAME]).key_with_note(
             "lines",
             1_000,
@@ -255,36 +276,39 @@ impl SiteLog {
             let total = to_live.len();
             writer.key_with_note(
                 "busy",
-                fraction(count_ending(&to_live, CallOutcome::Busy), total),
+                fraction(count_with_outcome(&to_live, CallOutcome::Busy), total),
                 "probability that the far end is busy",
             );
-            writer.key("no-answer", fraction(count_ending(&to_live, CallOutcome::NoAnswer), total));
+            writer.key(
+                "no-answer",
+                fraction(count_with_outcome(&to_live, CallOutcome::NoAnswer), total),
+            );
         } else {
             writer.key_with_note("busy", 0.0, "the log contains only answered calls");
         }
-        let broken = count_ending(&to_live, CallOutcome::Dropped);
-        if broken > 0 {
+        let dropped = count_with_outcome(&to_live, CallOutcome::Dropped);
+        if dropped > 0 {
             let pages: usize = to_live
                 .iter()
                 .map(|it| it.pages.max(u32::from(it.outcome == CallOutcome::Completed)) as usize)
                 .sum();
             writer.key_with_note(
                 "fails-in-page",
-                fraction(broken, pages + broken),
+                fraction(dropped, pages + dropped),
                 "probability per page that the call drops; the retry resumes at that page",
             );
         }
         if self.caller_name() != REMOTE_NAME {
             let facsimile = writer.table(&["facsimiles", CALLERS_NAME]);
             facsimile.key_with_note("lines", 1_000, "the remote fax machines that call this site");
-            if let Some(failures) = self.reception_failure_probability() {
+            if let Some(probability) = self.reception_failure_probability() {
                 let note =
                     "probability per call, fitted to the line time of failed calls in the log";
-                facsimile.key_with_note("fails-before-page", failures, note);
+                facsimile.key_with_note("fails-before-page", probability, note);
             }
         }
         if !to_dead.is_empty() {
-            let busy = fraction(count_ending(&to_dead, CallOutcome::Busy), to_dead.len());
+            let busy = fraction(count_with_outcome(&to_dead, CallOutcome::Busy), to_dead.len());
             let facsimile = writer.table(&["facsimiles", "dead"]);
             facsimile.key_with_note(
                 "lines",
@@ -311,22 +335,22 @@ impl SiteLog {
     /// probability is therefore fitted to the total line time of the failed calls, not to their
     /// number.
     fn reception_failure_probability(&self) -> Option<f64> {
-        let failed = self.failed_receptions.len() as f64;
-        let time = |fax: &LoggedFax| self.first_call(fax).duration;
+        let failed_calls = self.failed_receptions.len() as f64;
+        let duration_of = |fax: &LoggedFax| self.first_call(fax).duration;
         let received = self.faxes(Direction::Incoming);
         let mean_success_secs =
             mean_secs(received.filter_map(|fax| self.log.calls[fax.last_call()].duration));
-        let mean_failure_secs = mean_secs(self.failed_receptions.iter().filter_map(time));
-        let failures = match (mean_failure_secs, mean_success_secs) {
+        let mean_failure_secs = mean_secs(self.failed_receptions.iter().filter_map(duration_of));
+        let equivalent_failures = match (mean_failure_secs, mean_success_secs) {
             (Some(mean_failure_secs), Some(mean_success_secs)) => {
-                failed * mean_failure_secs * 2.0 / mean_success_secs
+                failed_calls * mean_failure_secs * 2.0 / mean_success_secs
             }
-            _ => failed,
+            _ => failed_calls,
         };
-        let received = self.faxes(Direction::Incoming).count() as f64;
-        let probability = (failures / (failures + received)).min(0.99);
+        let received_count = self.faxes(Direction::Incoming).count() as f64;
+        let probability = (equivalent_failures / (equivalent_failures + received_count)).min(0.99);
         let probability = (probability * 1e4).round() / 1e4;
-        (0.0 < probability && received > 0.0).then_some(probability)
+        (0.0 < probability && received_count > 0.0).then_some(probability)
     }
 
     /// Writes a document type for each direction and size class, and returns the classes.
@@ -348,15 +372,15 @@ impl SiteLog {
             writer
                 .table(&["documents", &self.class_name(label, *index)])
                 .key("pages", vec!["itu1"]);
-            let pages: Vec<_> = class.page_histogram.iter().collect();
-            let count = if let [(pages, _)] = pages[..] {
+            let histogram: Vec<_> = class.page_histogram.iter().collect();
+            let page_count = if let [(pages, _)] = histogram[..] {
                 Value::from(i64::from(*pages))
             } else {
                 let pair =
                     |&(pages, count): &(&u32, &u32)| [*pages, *count].map(i64::from).to_vec();
-                empirical_distribution(pages.iter().map(pair))
+                empirical_distribution(histogram.iter().map(pair))
             };
-            writer.key("count", count);
+            writer.key("count", page_count);
             match class.binned_durations(!self.recorded_details().has_pages)[..] {
                 [] => {}
                 [time] => drop(writer.key("holding-time", format_seconds(time))),
@@ -386,53 +410,56 @@ impl SiteLog {
     /// Returns the page count of `fax` and, if known, the total duration of the calls that carried
     /// its pages. Returns `None` for an outgoing fax that was not delivered.
     fn pages_and_duration(&self, fax: &LoggedFax) -> Option<(u32, Option<Span>)> {
-        let is_received = self.first_call(fax).direction == Direction::Incoming;
-        if !fax.is_completed && !is_received {
+        let is_incoming = self.first_call(fax).direction == Direction::Incoming;
+        if !fax.is_completed && !is_incoming {
             return None;
         }
         let calls = fax.calls().map(|call| &self.log.calls[call]);
         let mut with_pages = calls
             .filter(|call| matches!(call.outcome, CallOutcome::Completed | CallOutcome::Dropped));
-        let time = with_pages.try_fold(Span::ZERO, |sum, call| Some(sum + call.duration?));
+        let duration = with_pages.try_fold(Span::ZERO, |sum, call| Some(sum + call.duration?));
         // A line is also occupied while it rings and while the server dials.
-        let known = self.recorded_details();
-        let has_setup = if is_received { known.includes_ringing } else { known.includes_dialling };
+        let details = self.recorded_details();
+        let has_setup =
+            if is_incoming { details.includes_ringing } else { details.includes_dialling };
         let setup = if has_setup { Span::ZERO } else { DEFAULT_SETUP_TIME };
-        let truncation = if known.has_seconds { Span::ZERO } else { MEAN_TRUNCATION };
-        let time = time.filter(|time| *time > Span::ZERO).map(|time| time + truncation + setup);
+        let truncation = if details.has_seconds { Span::ZERO } else { MEAN_TRUNCATION };
+        let time = duration.filter(|time| *time > Span::ZERO).map(|time| time + truncation + setup);
         Some((fax.pages.unwrap_or(1), time))
     }
 
+    /// Writes the traffic sources of each server: regular faxes in each direction, bulk mailings,
+    /// and faxes to dead numbers.
     fn write_traffic(
         &self,
-        names: &[String],
+        server_names: &[String],
         dead: &BTreeSet<StringId>,
         classes: &SizeClasses,
         writer: &mut ScenarioWriter,
     ) {
         let callers = self.caller_name();
-        for (server, name) in names.iter().enumerate() {
+        for (server_index, server) in server_names.iter().enumerate() {
             for (direction, label) in DIRECTIONS {
                 let faxes = self
                     .faxes(direction)
-                    .filter(|it| self.servers.index_of(self.first_call(it)) == server);
+                    .filter(|it| self.servers.index_of(self.first_call(it)) == server_index);
                 let (to_dead, faxes): (Vec<_>, Vec<_>) =
                     faxes.partition(|it| dead.contains(&self.first_call(it).far.name));
-                let is_sent = direction == Direction::Outgoing;
-                let remote = if is_sent { REMOTE_NAME } else { callers };
+                let is_outgoing = direction == Direction::Outgoing;
+                let remote = if is_outgoing { REMOTE_NAME } else { callers };
                 let (mailings, faxes) = self.split_mailings(&faxes);
                 self.write_source(
-                    &format!("{label}-{name}"),
-                    (label, name, remote),
+                    &format!("{label}-{server}"),
+                    (label, server, remote),
                     &faxes,
                     classes,
                     writer,
                 );
-                let source = format!("mailings-{name}");
-                self.write_source(&source, (label, name, remote), &mailings, classes, writer);
-                if is_sent {
-                    let source = format!("to-dead-numbers-{name}");
-                    self.write_source(&source, (label, name, "dead"), &to_dead, classes, writer);
+                let source = format!("mailings-{server}");
+                self.write_source(&source, (label, server, remote), &mailings, classes, writer);
+                if is_outgoing {
+                    let source = format!("to-dead-numbers-{server}");
+                    self.write_source(&source, (label, server, "dead"), &to_dead, classes, writer);
                 }
             }
         }
@@ -484,9 +511,9 @@ impl SiteLog {
         if faxes.is_empty() {
             return;
         }
-        let is_sent = label == DIRECTIONS[0].1;
+        let is_outgoing = label == DIRECTIONS[0].1;
         let (clients, remote) = (clients_name(server), remote.to_owned());
-        let (from, to) = if is_sent { (clients, remote) } else { (remote, clients) };
+        let (from, to) = if is_outgoing { (clients, remote) } else { (remote, clients) };
         writer.array_table("traffic").key("name", source);
         writer.key("from", from).key("to", to);
         let mut weights: BTreeMap<usize, i64> = BTreeMap::new();
@@ -510,12 +537,13 @@ impl SiteLog {
                 .map(|(class, count)| (self.class_name(label, class), Value::from(count)));
             writer.key("documents", weights.collect::<Table>());
         }
-        if !is_sent {
-            // Allow enough redials that nearly every fax eventually gets through.
-            let failures = self.reception_failure_probability().map_or(0.0, |probability| {
+        if !is_outgoing {
+            // Allow enough redials that nearly every fax eventually gets through: solve
+            // `probability ^ redials = MAX_GIVE_UP_PROBABILITY`.
+            let needed_redials = self.reception_failure_probability().map_or(0.0, |probability| {
                 libm::log(MAX_GIVE_UP_PROBABILITY) / libm::log(probability)
             });
-            let redials = i64::from(MIN_REDIALS).max(failures.ceil().min(1e3) as i64);
+            let redials = i64::from(MIN_REDIALS).max(needed_redials.ceil().min(1e3) as i64);
             writer.key_with_note(
                 "redials",
                 redials,
@@ -535,13 +563,14 @@ impl SiteLog {
         let every = period_name(self.hours);
         let stages = fit_stages(dates, self.start, self.hours);
         writer.key("every", every);
-        let rate = |it: FittedStage| {
+        let rate_stage = |it: FittedStage| {
             stage_table(it, every, ("rate", format!("{} /h", (it.rate() * 1e3).round() / 1e3)))
         };
-        writer.key("stages", stages.into_iter().map(rate).collect::<Vec<_>>());
+        writer.key("stages", stages.into_iter().map(rate_stage).collect::<Vec<_>>());
     }
 }
 
+/// Returns the name of the terminal that represents the clients of `server`.
 fn clients_name(server: &str) -> String {
     format!("clients-of-{server}")
 }
@@ -571,7 +600,8 @@ fn period_name(hours: u64) -> &'static str {
 
 /// Returns the TOML table for a stage: its start time in the week or day, and `key = value`.
 fn stage_table(stage: FittedStage, every: &str, (key, value): (&str, String)) -> Value {
-    let clock = Clock::default().after(Time::ZERO + HOUR * stage.hour).to_string();
+    let clock = Clock::default().after(Time::ZERO + HOUR * stage.start_hour).to_string();
+    // `clock` has the form "Mon 08:00". Daily stages omit the weekday.
     let at = if every == "day" { clock[4..].to_owned() } else { clock };
     let pairs = [("at", at), (key, value)];
     Value::Table(

@@ -14,32 +14,36 @@ const CRITICAL_VALUE: f64 = 6.63;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct FittedStage {
     /// The first hour of the stage, counted from the start of the week or day.
-    pub(super) hour: u64,
-    documents: f64,
-    /// The hours of log time in which `documents` were counted.
-    hours: f64,
+    pub(super) start_hour: u64,
+    arrivals: f64,
+    /// The hours of log time in which `arrivals` were counted.
+    observed_hours: f64,
 }
 
 impl FittedStage {
-    /// Returns the rate in documents per hour.
+    /// Returns the rate in arrivals per hour.
     pub(super) fn rate(self) -> f64 {
-        if self.hours == 0.0 { 0.0 } else { self.documents / self.hours }
+        if self.observed_hours == 0.0 { 0.0 } else { self.arrivals / self.observed_hours }
     }
 
     fn merge(self, next: Self) -> Self {
-        Self { documents: self.documents + next.documents, hours: self.hours + next.hours, ..self }
+        Self {
+            arrivals: self.arrivals + next.arrivals,
+            observed_hours: self.observed_hours + next.observed_hours,
+            ..self
+        }
     }
 
     /// Returns the Poisson log-likelihood of the stage, without the terms that do not depend on how
     /// hours are grouped.
     fn log_likelihood(self) -> f64 {
-        if self.documents == 0.0 { 0.0 } else { self.documents * libm::log(self.rate()) }
+        if self.arrivals == 0.0 { 0.0 } else { self.arrivals * libm::log(self.rate()) }
     }
 
     /// Returns the likelihood-ratio statistic for this stage and `next` having different rates. It
     /// is infinite if the log covers only one of them, so that they are never merged.
     fn test_statistic(self, next: Self) -> f64 {
-        if (self.hours == 0.0) != (next.hours == 0.0) {
+        if (self.observed_hours == 0.0) != (next.observed_hours == 0.0) {
             return f64::INFINITY;
         }
         2.0 * (self.log_likelihood() + next.log_likelihood() - self.merge(next).log_likelihood())
@@ -54,47 +58,50 @@ pub(super) fn period_hours(hours: u64) -> u64 {
 /// Monday to Friday. These days are pooled if the log is too short to estimate each separately.
 const BUSINESS_DAYS: std::ops::Range<u64> = 0..5;
 
-/// Fits rate stages to the arrival `dates` of a log that covers `hours` hours from `begin`.
+/// Fits rate stages to the arrival `dates` of a log that covers `hours` hours from `start`.
 ///
 /// The stages repeat weekly, or daily if the log covers at most one day. If it covers less than two
 /// weeks, Monday to Friday share one rate for each hour of the day. Any other hour that the log
 /// does not cover has a rate of zero.
 pub(super) fn fit_stages(
     dates: impl Iterator<Item = Date>,
-    begin: Date,
+    start: Date,
     hours: u64,
 ) -> Vec<FittedStage> {
     let period = period_hours(hours);
-    let hour = |date: Date| date.since_monday().as_nanos() / HOUR.as_nanos();
-    let mut stages: Vec<_> =
-        (0..period).map(|hour| FittedStage { hour, documents: 0.0, hours: 0.0 }).collect();
+    let hour_of_week = |date: Date| date.since_monday().as_nanos() / HOUR.as_nanos();
+    let mut stages: Vec<_> = (0..period)
+        .map(|start_hour| FittedStage { start_hour, arrivals: 0.0, observed_hours: 0.0 })
+        .collect();
     for offset in 0..hours {
-        stages[((hour(begin) + offset) % period) as usize].hours += 1.0;
+        stages[((hour_of_week(start) + offset) % period) as usize].observed_hours += 1.0;
     }
     for date in dates {
-        stages[(hour(date) % period) as usize].documents += 1.0;
+        stages[(hour_of_week(date) % period) as usize].arrivals += 1.0;
     }
     if period == HOURS_PER_WEEK && hours < 2 * HOURS_PER_WEEK {
         for hour in 0..HOURS_PER_DAY {
             let days = BUSINESS_DAYS.map(|day| (day * HOURS_PER_DAY + hour) as usize);
-            let covered: Vec<_> = days.filter(|&at| stages[at].hours > 0.0).collect();
+            let covered: Vec<_> =
+                days.filter(|&index| stages[index].observed_hours > 0.0).collect();
             let sum = |value: fn(&FittedStage) -> f64| {
-                covered.iter().map(|&at| value(&stages[at])).sum::<f64>()
+                covered.iter().map(|&index| value(&stages[index])).sum::<f64>()
             };
-            let (documents, hours) = (sum(|it| it.documents), sum(|it| it.hours));
-            for at in BUSINESS_DAYS.map(|day| (day * HOURS_PER_DAY + hour) as usize) {
-                (stages[at].documents, stages[at].hours) = (documents, hours);
+            let (arrivals, observed_hours) = (sum(|it| it.arrivals), sum(|it| it.observed_hours));
+            for index in BUSINESS_DAYS.map(|day| (day * HOURS_PER_DAY + hour) as usize) {
+                (stages[index].arrivals, stages[index].observed_hours) = (arrivals, observed_hours);
             }
         }
     }
+    // Merge the most similar pair of adjacent stages until all pairs differ significantly.
     while stages.len() > 1 {
         let statistics = stages.windows(2).map(|pair| pair[0].test_statistic(pair[1]));
         let smallest = statistics.enumerate().min_by(|a, b| a.1.total_cmp(&b.1));
-        let Some((at, _)) = smallest.filter(|(_, statistic)| *statistic < CRITICAL_VALUE) else {
+        let Some((index, _)) = smallest.filter(|(_, statistic)| *statistic < CRITICAL_VALUE) else {
             break;
         };
-        stages[at] = stages[at].merge(stages[at + 1]);
-        stages.remove(at + 1);
+        stages[index] = stages[index].merge(stages[index + 1]);
+        stages.remove(index + 1);
     }
     stages
 }
@@ -119,16 +126,16 @@ mod tests {
         let rates = |days: u64| -> Vec<_> {
             let fitted =
                 fit_stages(dates(&day, days).into_iter(), Date::MONDAY, days * HOURS_PER_DAY);
-            fitted.iter().map(|stage| (stage.hour, stage.rate())).collect()
+            fitted.iter().map(|stage| (stage.start_hour, stage.rate())).collect()
         };
         assert_eq!(rates(1), [(0, 1.0), (8, 30.0), (18, 1.0)]);
         // Monday to Friday are pooled, and the weekend, which the log does not cover, has a rate of
         // zero.
         let fitted = rates(3);
-        let ends = [&fitted[..4], &fitted[fitted.len() - 3..]].concat();
+        let first_and_last = [&fitted[..4], &fitted[fitted.len() - 3..]].concat();
         let expected =
             [(0, 1.0), (8, 30.0), (18, 1.0), (32, 30.0), (104, 30.0), (114, 1.0), (120, 0.0)];
-        assert_eq!(ends, expected);
+        assert_eq!(first_and_last, expected);
     }
 
     #[test]
@@ -136,8 +143,8 @@ mod tests {
         let mut week = dates(&[10; 24], 5);
         week.extend(week.clone().into_iter().map(|date| date + HOUR * HOURS_PER_WEEK));
         let fitted = fit_stages(week.iter().copied(), Date::MONDAY, 2 * HOURS_PER_WEEK);
-        assert_eq!(fitted.iter().map(|stage| stage.hour).collect::<Vec<_>>(), [0, 120]);
-        let documents: f64 = fitted.iter().map(|stage| stage.documents).sum();
-        assert!((documents - week.len() as f64).abs() < 1e-9, "{documents}");
+        assert_eq!(fitted.iter().map(|stage| stage.start_hour).collect::<Vec<_>>(), [0, 120]);
+        let arrivals: f64 = fitted.iter().map(|stage| stage.arrivals).sum();
+        assert!((arrivals - week.len() as f64).abs() < 1e-9, "{arrivals}");
     }
 }

@@ -37,28 +37,34 @@ pub(super) fn class_name(prefix: &str, class: usize) -> String {
 }
 
 impl SizeClass {
-    pub(super) fn add(&mut self, pages: u32, time: Option<Span>) {
+    pub(super) fn add(&mut self, pages: u32, duration: Option<Span>) {
         *self.page_histogram.entry(pages).or_default() += 1;
-        self.durations.extend(time.map(Span::as_secs_f64));
+        self.durations.extend(duration.map(Span::as_secs_f64));
     }
 
     /// Splits the sorted call durations into bins of equal weight and returns the mean of each,
     /// which preserves the overall mean. `is_only_class` selects the larger number of bins.
     pub(super) fn binned_durations(&self, is_only_class: bool) -> Vec<f64> {
-        let mut times = self.durations.clone();
-        times.sort_unstable_by(f64::total_cmp);
-        let bins =
-            times.len().min(if is_only_class { SINGLE_CLASS_DURATION_BINS } else { DURATION_BINS });
-        let bin_size = times.len() as f64 / bins as f64;
+        let mut durations = self.durations.clone();
+        durations.sort_unstable_by(f64::total_cmp);
+        let bins = durations.len().min(if is_only_class {
+            SINGLE_CLASS_DURATION_BINS
+        } else {
+            DURATION_BINS
+        });
+        let bin_size = durations.len() as f64 / bins as f64;
+        // Bin boundaries can be fractional. A duration that straddles one counts towards both bins,
+        // in proportion to its overlap with each.
         let mean = |bin: usize| {
-            let (begin, end) = (bin as f64 * bin_size, (bin + 1) as f64 * bin_size);
-            let weighted = |(at, time): (usize, &f64)| {
-                let (from, to) = (begin.max(at as f64), end.min(at as f64 + 1.0));
-                (to - from).max(0.0) * time
+            let (start, end) = (bin as f64 * bin_size, (bin + 1) as f64 * bin_size);
+            let weighted = |(index, duration): (usize, &f64)| {
+                let (from, to) = (start.max(index as f64), end.min(index as f64 + 1.0));
+                (to - from).max(0.0) * duration
             };
-            let first = begin as usize;
-            let last = (end.ceil() as usize).min(times.len());
-            (first..last).map(|at| weighted((at, &times[at]))).sum::<f64>() / bin_size
+            let first = start as usize;
+            let past_last = (end.ceil() as usize).min(durations.len());
+            (first..past_last).map(|index| weighted((index, &durations[index]))).sum::<f64>()
+                / bin_size
         };
         (0..bins).map(mean).collect()
     }
@@ -92,10 +98,10 @@ mod tests {
         for seconds in (1..=25).rev() {
             class.add(1, Some(Span::from_secs(seconds)));
         }
-        let times = class.binned_durations(false);
-        assert_eq!(times.len(), 10);
-        assert!((times[0] - 1.8).abs() < 1e-9, "1, 2 and half of 3: {times:?}");
-        assert!((times.iter().sum::<f64>() / 10.0 - 13.0).abs() < 1e-9);
+        let bin_means = class.binned_durations(false);
+        assert_eq!(bin_means.len(), 10);
+        assert!((bin_means[0] - 1.8).abs() < 1e-9, "1, 2 and half of 3: {bin_means:?}");
+        assert!((bin_means.iter().sum::<f64>() / 10.0 - 13.0).abs() < 1e-9);
         assert_eq!(class.binned_durations(true).len(), 25);
     }
 }

@@ -43,20 +43,20 @@ impl SiteLog {
         let pages: u64 = calls.iter().map(|it| u64::from(it.pages)).sum();
         let line_secs: f64 = calls.iter().filter_map(|it| it.duration).map(Span::as_secs_f64).sum();
 
-        let mut by_hour = vec![0_u32; self.hours as usize + 1];
+        let mut arrivals_by_hour = vec![0_u32; self.hours as usize + 1];
         for fax in &self.faxes {
             let hour = self.arrival(fax).since(self.start).as_nanos() / HOUR.as_nanos();
-            by_hour[hour.min(self.hours) as usize] += 1;
+            arrivals_by_hour[hour.min(self.hours) as usize] += 1;
         }
 
-        let (mut dials, mut busy) = (0, 0);
+        let (mut outgoing_calls, mut busy_signals) = (0, 0);
         for call in self.outgoing_calls() {
-            dials += 1;
-            busy += u32::from(call.outcome == CallOutcome::Busy);
+            outgoing_calls += 1;
+            busy_signals += u32::from(call.outcome == CallOutcome::Busy);
         }
         let sent = self.faxes(Direction::Outgoing).count();
         let starts = self.call_starts();
-        let mut times: Vec<_> = self
+        let mut delivery_secs: Vec<_> = self
             .faxes(Direction::Outgoing)
             .filter_map(|fax| {
                 let delivered_at = starts[fax.last_call()] + self.successful_call(fax)?.duration?;
@@ -64,20 +64,20 @@ impl SiteLog {
                 Some(delivered_at.since(arrival).as_secs_f64())
             })
             .collect();
-        times.sort_unstable_by(f64::total_cmp);
+        delivery_secs.sort_unstable_by(f64::total_cmp);
         let quantile = |fraction: f64| {
-            let rank = (fraction * times.len() as f64).ceil() as usize;
-            times.get(rank.max(1) - 1).copied().unwrap_or(f64::NAN)
+            let rank = (fraction * delivery_secs.len() as f64).ceil() as usize;
+            delivery_secs.get(rank.max(1) - 1).copied().unwrap_or(f64::NAN)
         };
-        let on_time = times.partition_point(|line_secs| *line_secs <= ON_TIME_LIMIT.as_secs_f64());
+        let on_time = delivery_secs.partition_point(|secs| *secs <= ON_TIME_LIMIT.as_secs_f64());
         let (peak_calls, all_busy_minutes) = self.line_occupancy(&starts);
         SiteSummary {
             sent: sent as f64,
             received: (self.faxes.len() - sent) as f64,
             pages: pages as f64,
             line_minutes: line_secs / 60.0,
-            busy_hour_faxes: f64::from(by_hour.iter().max().copied().unwrap_or(0)),
-            busy_fraction: f64::from(busy) / f64::from(dials),
+            busy_hour_faxes: f64::from(arrivals_by_hour.iter().max().copied().unwrap_or(0)),
+            busy_fraction: f64::from(busy_signals) / f64::from(outgoing_calls),
             on_time_fraction: on_time as f64 / sent as f64,
             delivery_percentiles: [quantile(0.5), quantile(0.95)],
             peak_calls,
@@ -96,13 +96,13 @@ impl SiteLog {
     }
 
     /// Returns the peak number of concurrent calls, and the minutes during which all lines were
-    /// busy.
+    /// busy. `starts` holds the start time of each call.
     fn line_occupancy(&self, starts: &[Date]) -> (f64, f64) {
         let mut changes = Vec::with_capacity(2 * self.log.calls.len());
-        for (call, &begin) in self.log.calls.iter().zip(starts) {
-            let time = call.duration.or(self.estimated_duration(call)).unwrap_or_default();
-            if time > Span::ZERO {
-                changes.extend([(begin, 1), (begin + time, -1)]);
+        for (call, &start) in self.log.calls.iter().zip(starts) {
+            let duration = call.duration.or(self.estimated_duration(call)).unwrap_or_default();
+            if duration > Span::ZERO {
+                changes.extend([(start, 1), (start + duration, -1)]);
             }
         }
         // At equal times, call ends (-1) sort before call starts (+1).

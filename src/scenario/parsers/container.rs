@@ -198,11 +198,11 @@ impl<S: Section> ValueParser for SectionParser<S, Array> {
         let Value::List(items) = &node.value else {
             return Err(reader.type_error(node, &self.expected()));
         };
-        let item = |item: &Node| match &item.value {
+        let read_item = |item: &Node| match &item.value {
             Value::Table(table) => S::read(table, reader),
             _ => Err(reader.type_error(item, &self.expected())),
         };
-        items.iter().map(item).collect()
+        items.iter().map(read_item).collect()
     }
 
     fn content(&self) -> KeyContent {
@@ -213,7 +213,7 @@ impl<S: Section> ValueParser for SectionParser<S, Array> {
 // The following helpers are not generic, so that they are compiled only once.
 
 fn list_schema(item: &Json, min_len: usize, allow_single: bool) -> Json {
-    // A single group name can expand to several items, so the schema requires at most one.
+    // A single group name can expand to several items, so `minItems` is never more than 1.
     let list = json!({ "type": "array", "items": item, "minItems": min_len.min(1) });
     if allow_single { json!({ "anyOf": [item, list] }) } else { list }
 }

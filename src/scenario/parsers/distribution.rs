@@ -56,7 +56,7 @@ impl Domain {
         }
     }
 
-    /// Reads a value that must be greater than zero.
+    /// Reads a mean, which must be greater than zero.
     fn read_positive(self, node: &Node, reader: &ScenarioReader) -> Result<f64, ScenarioError> {
         match self.read_value(node, reader)? {
             0.0 => Err(reader.error_at(&node.location, "the mean must be greater than zero")),
@@ -249,8 +249,8 @@ impl DistributionParser {
             let (low, high) =
                 (self.domain.read_value(low, reader)?, self.domain.read_value(high, reader)?);
             if low <= high {
-                // Counts are rounded samples. Widening the range by 0.5 makes the bounds as likely
-                // as the values between them.
+                // A count is a continuous sample rounded to the nearest integer. Widening the range
+                // by 0.5 on each side makes the bounds as likely as the values between them.
                 let margin = if self.domain == Domain::Counts { 0.5 } else { 0.0 };
                 return Ok(Distribution::Uniform { low: low - margin, high: high + margin });
             }
@@ -273,7 +273,9 @@ impl DistributionParser {
         };
         reader.reject_unknown_fields(table, &[parameter, "mean"])?;
         match (table.get(parameter), table.get("mean")) {
-            (Some(node), Some(mean)) => build(node, self.domain.read_positive(mean, reader)?),
+            (Some(parameter_node), Some(mean)) => {
+                build(parameter_node, self.domain.read_positive(mean, reader)?)
+            }
             _ => Err(reader
                 .error_at(&table.location, format!("a parameter is missing; expected {expected}"))),
         }
@@ -288,7 +290,7 @@ impl DistributionParser {
         let Value::List(items) = &node.value else {
             return Err(reader.type_error(node, expected));
         };
-        let item =
+        let read_item =
             |item: &Node| match &item.value {
                 Value::List(pair) => match &pair[..] {
                     [value, weight] => Ok((
@@ -300,7 +302,7 @@ impl DistributionParser {
                 },
                 _ => Ok((self.domain.read_value(item, reader)?, 1.0)),
             };
-        let values = items.iter().map(item).collect::<Result<Vec<_>, _>>()?;
+        let values = items.iter().map(read_item).collect::<Result<Vec<_>, _>>()?;
         if values.iter().all(|&(_, weight)| weight == 0.0) {
             let message = format!("no value has a weight above zero; expected {expected}");
             return Err(reader.error_at(&node.location, message));

@@ -84,7 +84,8 @@ impl ValueParser for MomentParser {
     }
 }
 
-/// Accepts a [`Moment`] and resolves it to its first occurrence in the run.
+/// Accepts a [`Moment`] (a clock time or a duration since the start) and resolves it to the
+/// simulation time of its first occurrence in the run.
 pub(in crate::scenario) fn instant() -> InstantParser {
     InstantParser
 }
@@ -175,18 +176,18 @@ pub(in crate::scenario) fn check_ascending(
     node: &Node,
     reader: &ScenarioReader,
 ) -> Result<(), ScenarioError> {
-    let Some(earlier) = instants.windows(2).position(|pair| pair[1] <= pair[0]) else {
+    let Some(previous_index) = instants.windows(2).position(|pair| pair[1] <= pair[0]) else {
         return Ok(());
     };
     let location = match &node.value {
-        Value::List(items) => &items[earlier + 1].location,
+        Value::List(items) => &items[previous_index + 1].location,
         _ => &node.location,
     };
     let message = format!(
         "this time is {} after the start, but the previous one is {} after it; list them in \
          ascending order (a clock time means its first occurrence at or after the start, {})",
-        instants[earlier + 1].since(Time::ZERO),
-        instants[earlier].since(Time::ZERO),
+        instants[previous_index + 1].since(Time::ZERO),
+        instants[previous_index].since(Time::ZERO),
         reader.start,
     );
     Err(reader.error_at(location, message))

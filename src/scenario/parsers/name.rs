@@ -171,6 +171,7 @@ fn read_weight(entry: &Entry, reader: &ScenarioReader) -> Result<(usize, f64), S
 }
 
 impl ValueParser for DocumentWeightsParser {
+    /// The index and weight of each document type.
     type Output = Vec<(usize, f64)>;
 
     fn schema(&self) -> Json {

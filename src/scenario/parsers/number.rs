@@ -82,15 +82,15 @@ impl ValueParser for FloatParser {
     type Output = f64;
 
     fn schema(&self) -> Json {
-        let low = if self.low.1 { "minimum" } else { "exclusiveMinimum" };
-        let high = if self.high.1 { "maximum" } else { "exclusiveMaximum" };
-        json!({ "type": "number", low: bound_to_json(self.low.0), high: bound_to_json(self.high.0) })
+        let low_keyword = if self.low.1 { "minimum" } else { "exclusiveMinimum" };
+        let high_keyword = if self.high.1 { "maximum" } else { "exclusiveMaximum" };
+        json!({ "type": "number", low_keyword: bound_to_json(self.low.0), high_keyword: bound_to_json(self.high.0) })
     }
 
     fn expected(&self) -> String {
-        let low = if self.low.1 { "at least" } else { "more than" };
-        let high = if self.high.1 { "at most" } else { "less than" };
-        format!("a number {low} {} and {high} {}", self.low.0, self.high.0)
+        let low_phrase = if self.low.1 { "at least" } else { "more than" };
+        let high_phrase = if self.high.1 { "at most" } else { "less than" };
+        format!("a number {low_phrase} {} and {high_phrase} {}", self.low.0, self.high.0)
     }
 
     fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<f64, ScenarioError> {

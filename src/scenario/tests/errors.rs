@@ -350,13 +350,14 @@ fn oversized_file_is_rejected() {
 #[test]
 fn common_encodings_and_line_endings_are_accepted() {
     let text = FULL_SCENARIO.replace("Everything at once", "Büro 🖷");
-    let utf16 = |unit: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(unit).collect::<Vec<_>>();
-    let [little, big] = [utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)];
+    let utf16 =
+        |to_bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(to_bytes).collect::<Vec<_>>();
+    let [little_endian, big_endian] = [utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)];
     let encodings = [
-        [b"\xff\xfe", &little[..]].concat(),
-        [b"\xfe\xff", &big[..]].concat(),
-        little,
-        big,
+        [b"\xff\xfe", &little_endian[..]].concat(),
+        [b"\xfe\xff", &big_endian[..]].concat(),
+        little_endian,
+        big_endian,
         format!("\u{feff}{text}").into_bytes(),
         text.replace('\n', "\r").into_bytes(),
         text.replace('\n', "\r\n").into_bytes(),
@@ -369,6 +370,7 @@ fn common_encodings_and_line_endings_are_accepted() {
         let scenario = loaded.unwrap_or_else(|error| panic!("{index}: {error}")).scenario;
         assert_eq!(scenario, parse_text(&text).unwrap().scenario, "{index}");
     }
+    // Invalid UTF-16: an unpaired surrogate, and an odd number of octets.
     for (octets, line_and_column) in [(&b"a\0\n\0b\0\0\xd8"[..], "2:2"), (b"a\0\n\0b", "2:1")] {
         let message = error_for_file("office.toml", Some(octets));
         assert!(
@@ -397,10 +399,9 @@ fn deep_nesting_is_rejected() {
 fn crlf_and_byte_order_mark_are_accepted() {
     assert!(parse_text(&FULL_SCENARIO.replace('\n', "\r\n")).is_ok());
     assert!(parse_text(&format!("\u{feff}{FULL_SCENARIO}")).is_ok());
-    let message =
-        parse_text(&FULL_SCENARIO.replace("seed = 42", "sede = 42").replace('\n', "\r\n"));
+    let result = parse_text(&FULL_SCENARIO.replace("seed = 42", "sede = 42").replace('\n', "\r\n"));
     assert_eq!(
-        message.unwrap_err().to_string(),
+        result.unwrap_err().to_string(),
         "office.toml:3:1: unknown key `sede`; did you mean `seed`?\n3 | sede = 42\n  | ^^^^"
     );
 }
@@ -409,10 +410,11 @@ fn crlf_and_byte_order_mark_are_accepted() {
 fn load_with_log(content: &[u8]) -> Result<Scenario, String> {
     let directory = tempfile::tempdir().unwrap();
     std::fs::write(directory.path().join("calls.csv"), content).unwrap();
-    let name = directory.path().join("office.toml").display().to_string();
-    let source = "from = \"pc52\"\nto = \"fax57\"\ndocuments = \"letter\"\nrate = \"0.5 /min\"";
-    let text = FULL_SCENARIO.replace(source, "log = \"calls.csv\"");
-    let loaded = parse(&name, &text, &Overrides::default());
+    let scenario_path = directory.path().join("office.toml").display().to_string();
+    let traffic_keys =
+        "from = \"pc52\"\nto = \"fax57\"\ndocuments = \"letter\"\nrate = \"0.5 /min\"";
+    let text = FULL_SCENARIO.replace(traffic_keys, "log = \"calls.csv\"");
+    let loaded = parse(&scenario_path, &text, &Overrides::default());
     loaded.map(|loaded| loaded.scenario).map_err(|error| {
         error.to_string().replace(&directory.path().display().to_string(), "DIRECTORY")
     })
@@ -428,7 +430,7 @@ fn csv_log_rows_are_parsed() {
     };
     assert_eq!(rows.len(), 2);
     let expected = LogRow {
-        at: super::at_hour(24),
+        at: super::hours_after_start(24),
         direction: Direction::Incoming,
         terminal: TerminalId(1),
         facsimile: FacsimileId(0),

@@ -80,8 +80,8 @@ fn scenario_with(options: &[&str]) -> Scenario {
     load_with(options).unwrap_or_else(|error| panic!("{error}")).scenario
 }
 
-fn names<T>(parts: &[Named<T>]) -> Vec<&str> {
-    parts.iter().map(|part| part.name.as_str()).collect()
+fn names<T>(entities: &[Named<T>]) -> Vec<&str> {
+    entities.iter().map(|entity| entity.name.as_str()).collect()
 }
 
 #[test]
@@ -116,8 +116,11 @@ fn group_reference_expands_according_to_its_key() {
         "every member is a possible sender"
     );
     let faults: Vec<_> = scenario.faults.iter().map(|it| (it.name.as_str(), it.part)).collect();
-    let unit = |number| Part::Unit(ServerId(number));
-    assert_eq!(faults, [("fault1-s1", unit(1)), ("fault1-s2", unit(2)), ("fault1-s3", unit(3))]);
+    let fax_modem = |number| Part::Unit(ServerId(number));
+    assert_eq!(
+        faults,
+        [("fault1-s1", fax_modem(1)), ("fault1-s2", fax_modem(2)), ("fault1-s3", fax_modem(3))]
+    );
     let drains: Vec<_> = scenario.drains.iter().map(|drain| drain.server.id()).collect();
     assert_eq!(drains, [1, 2, 3].map(ServerId));
     let disturbed = [1, 2, 3].map(|number| Node::Server(ServerId(number)));
@@ -125,8 +128,8 @@ fn group_reference_expands_according_to_its_key() {
     let peers = scenario_with(&["s.peers=[\"s\", \"centre\"]"]).servers[2].peers.clone();
     let peers: Vec<_> = peers.iter().flatten().map(Name::id).collect();
     assert_eq!(peers, [1, 3, 0].map(ServerId), "all but the server itself");
-    let to = scenario_with(&["traffic1.to=[\"pc2\", \"pc5\"]"]);
-    let Arrivals::Poisson { mix, .. } = &to.traffic[0].arrivals else {
+    let with_recipients = scenario_with(&["traffic1.to=[\"pc2\", \"pc5\"]"]);
+    let Arrivals::Poisson { mix, .. } = &with_recipients.traffic[0].arrivals else {
         panic!("expected Poisson arrivals")
     };
     let Route::BetweenTerminals(_, to) = &mix.route else {
@@ -174,8 +177,8 @@ fn explain_keeps_groups_unexpanded() {
 #[test]
 fn documented_group_example_behaves_as_described() {
     let page = include_str!("../../../docs/scenarios.md");
-    let (_, groups) = page.split_once("\n## Groups\n").expect("the page has a Groups section");
-    let (_, rest) = groups.split_once("```toml\n").expect("the section has a TOML example");
+    let (_, section) = page.split_once("\n## Groups\n").expect("the page has a Groups section");
+    let (_, rest) = section.split_once("```toml\n").expect("the section has a TOML example");
     let (example, _) = rest.split_once("```").expect("the code fence is closed");
     let read = |set: &[&str]| {
         let set = set.iter().map(|option| (*option).to_owned()).collect();

@@ -8,6 +8,7 @@ use crate::scenario::{Arrivals, LoadedScenario, Overrides, Route, Scenario, pars
 /// The smallest scenario with any traffic.
 const MINIMAL: &str = "[servers.fax]\nlines = 4\n[[traffic]]\nrate = \"100 /h\"\n";
 
+/// Parses `text`, and asserts that its `explain` output parses back to the same scenario.
 fn load_checked(text: &str) -> LoadedScenario {
     let loaded = parse_text(text).unwrap_or_else(|error| panic!("{error}"));
     assert_explain_round_trips(&loaded);
@@ -68,23 +69,30 @@ fn declared_entities_take_precedence_over_defaults() {
     let declared = "[facsimiles.shop]\n[documents.order]\npages = [\"itu1\"]\n";
     let scenario = load_checked(&format!("{MINIMAL}{declared}")).scenario;
     assert_eq!((scenario.facsimiles.len(), scenario.documents.len()), (1, 1));
-    let idle = load_checked("[lans.a]\n[servers.fax]\nlan = \"a\"\n").scenario;
-    assert!(idle.terminals.is_empty() && idle.facsimiles.is_empty() && idle.documents.is_empty());
+    let without_traffic = load_checked("[lans.a]\n[servers.fax]\nlan = \"a\"\n").scenario;
+    assert!(
+        without_traffic.terminals.is_empty()
+            && without_traffic.facsimiles.is_empty()
+            && without_traffic.documents.is_empty()
+    );
 }
 
 #[test]
 fn ambiguous_keys_are_reported_as_missing() {
     let error_for = |text: String| parse_text(&text).unwrap_err().to_string();
-    let two_lans = error_for(format!("{MINIMAL}[lans.a]\n[lans.b]\n"));
+    let lan_error = error_for(format!("{MINIMAL}[lans.a]\n[lans.b]\n"));
     assert!(
-        two_lans.starts_with("office.toml:1:10: `lan` is missing; add `lan = ...`"),
-        "{two_lans}"
+        lan_error.starts_with("office.toml:1:10: `lan` is missing; add `lan = ...`"),
+        "{lan_error}"
     );
-    let board = error_for(format!("{MINIMAL}service = \"board\"\n"));
-    assert!(board.starts_with("office.toml:3:1: `to` is missing; "), "{board}");
+    let recipient_error = error_for(format!("{MINIMAL}service = \"board\"\n"));
+    assert!(recipient_error.starts_with("office.toml:3:1: `to` is missing; "), "{recipient_error}");
     let documents = "[documents.a]\npages = [\"itu1\"]\n[documents.b]\npages = [\"itu1\"]\n";
-    let documents = error_for(format!("{MINIMAL}{documents}"));
-    assert!(documents.starts_with("office.toml:3:1: `documents` is missing; "), "{documents}");
+    let documents_error = error_for(format!("{MINIMAL}{documents}"));
+    assert!(
+        documents_error.starts_with("office.toml:3:1: `documents` is missing; "),
+        "{documents_error}"
+    );
 }
 
 #[test]

@@ -1,5 +1,8 @@
 //! Black-box tests of scenario loading. This file checks the values that valid scenarios are parsed
 //! into.
+//!
+//! The `rules` key selects the policy. As a policy name, `seed` is the patent as written; it has
+//! nothing to do with the random seed.
 
 mod errors;
 mod groups;
@@ -26,7 +29,8 @@ fn parse_text(text: &str) -> Result<LoadedScenario, ScenarioError> {
     parse("office.toml", text, &Overrides::default())
 }
 
-fn at_hour(hours: u64) -> Time {
+/// Returns the simulation time `hours` after the start of the run.
+fn hours_after_start(hours: u64) -> Time {
     Time::ZERO + Span::from_secs(hours * 3_600)
 }
 
@@ -62,9 +66,9 @@ fn full_scenario_is_parsed() {
         keep_pages: Span::from_secs(3_600),
         mutant: None,
     };
-    let rules = scenario.rules_of("hardened").unwrap();
-    assert_eq!(rules.hardened(), Some(&hardened));
-    assert!(rules.full_hardened_settings().unwrap().ask_in_turn);
+    let hardened_rules = scenario.rules_of("hardened").unwrap();
+    assert_eq!(hardened_rules.hardened(), Some(&hardened));
+    assert!(hardened_rules.full_hardened_settings().unwrap().ask_in_turn);
     let gossip =
         HardenedSettings { choose: SelectionStrategy::Gossip(Span::from_secs(60)), ..hardened };
     assert_eq!(scenario.rules_of("hardened/gossip").unwrap().hardened(), Some(&gossip));
@@ -75,9 +79,12 @@ fn full_scenario_is_parsed() {
     let names: Vec<_> = scenario.lans.iter().map(|lan| lan.name.as_str()).collect();
     assert_eq!(names, ["lan12", "lan11", "lan9"], "in the order of the file");
     assert_eq!(scenario.lans[1].rate, BitRate::new(100_000_000));
-    assert_eq!(scenario.lans[1].other_traffic[1], OtherTraffic { at: at_hour(24), load: 0.0 });
-    let joins: Vec<_> = scenario.bridges[0].joins.iter().map(Name::id).collect();
-    assert_eq!(joins, [LanId(1), LanId(0)]);
+    assert_eq!(
+        scenario.lans[1].other_traffic[1],
+        OtherTraffic { at: hours_after_start(24), load: 0.0 }
+    );
+    let joined_lans: Vec<_> = scenario.bridges[0].joins.iter().map(Name::id).collect();
+    assert_eq!(joined_lans, [LanId(1), LanId(0)]);
 
     let server = &scenario.servers[0];
     let peers: Vec<_> = server.peers.iter().flatten().map(Name::id).collect();
@@ -108,7 +115,8 @@ fn full_scenario_is_parsed() {
     assert!(!scenario.facsimiles[0].in_directory);
 }
 
-/// The default queue is on the first server's LAN and has the combined storage of all servers.
+/// The default queue is on the first server's LAN and has the combined storage of all servers. It
+/// is called `queue`, so there is no default if another entity has that name.
 #[test]
 fn shared_queue_policy_gets_a_default_queue() {
     let text = template();
@@ -120,8 +128,9 @@ fn shared_queue_policy_gets_a_default_queue() {
     assert_eq!((queue.name.as_str(), queue.lines), ("queue", 0));
     assert_eq!(queue.lan, servers[0].lan);
     assert_eq!(queue.storage, servers.iter().map(|server| server.storage).sum());
-    let name_taken = text.replace("sales", "queue");
-    let message = parse("office.toml", &name_taken, &overrides).unwrap_err().to_string();
+    let with_default_name_taken = text.replace("sales", "queue");
+    let message =
+        parse("office.toml", &with_default_name_taken, &overrides).unwrap_err().to_string();
     assert!(message.contains("this policy needs a queue; add a table [queues.NAME]"), "{message}");
 }
 
@@ -136,9 +145,9 @@ fn mirroring_requires_a_second_server() {
         "office.toml:7:10: `copies` is 2, but there is no other server to hold the second copy; \
          add a server or set `copies = 1`\n7 | copies = 2\n  |          ^"
     );
-    let without_peers =
+    let peerless_servers =
         "[servers.server]\nlan = \"lan\"\npeers = []\n[servers.other]\nlan = \"lan\"\npeers = []\n";
-    let without_peers = mirrored.replace("[servers.server]\nlan = \"lan\"\n", without_peers);
+    let without_peers = mirrored.replace("[servers.server]\nlan = \"lan\"\n", peerless_servers);
     let error = parse_text(&without_peers).unwrap_err().to_string();
     assert!(error.contains("no peer to hold the second copy"), "{error}");
     assert!(parse_text(&mirrored.replace("hardened\"", "seed\"")).is_ok());
@@ -161,52 +170,58 @@ fn documents_are_resolved_to_sizes() {
 fn traffic_is_resolved_to_simulation_time() {
     let scenario = parse_text(FULL_SCENARIO).unwrap().scenario;
     let rate = |text: &str| text.parse::<EventRate>().unwrap();
-    let [morning, numbered, once, notices, senders, steady] = &scenario.traffic[..] else {
+    let [morning, unnamed, once, notices, finite_source, fixed_interval] = &scenario.traffic[..]
+    else {
         panic!("expected six traffic sources")
     };
-    assert_eq!((morning.name.as_str(), numbered.name.as_str()), ("morning", "traffic2"));
+    assert_eq!((morning.name.as_str(), unnamed.name.as_str()), ("morning", "traffic2"));
     let Arrivals::Poisson { stages, period, mix } = &morning.arrivals else {
         panic!("expected Poisson arrivals")
     };
     let expected = [(0, "20 /h"), (10, "2 /h"), (23, "6 /h")];
     assert_eq!(
         *stages,
-        expected.map(|(hour, text)| RateStage { at: at_hour(hour), rate: rate(text) })
+        expected.map(|(hour, text)| RateStage { at: hours_after_start(hour), rate: rate(text) })
     );
     assert_eq!(*period, Some(calendar::DAY));
-    let to = vec![TerminalId(0), TerminalId(1)];
-    assert_eq!(mix.route, Route::ToTerminal(vec![FacsimileId(0)], to));
+    let recipients = vec![TerminalId(0), TerminalId(1)];
+    assert_eq!(mix.route, Route::ToTerminal(vec![FacsimileId(0)], recipients));
     assert_eq!(mix.documents, [(0, 0.7), (1, 0.3)]);
-    let Arrivals::Poisson { stages, period: None, mix } = &numbered.arrivals else {
+    let Arrivals::Poisson { stages, period: None, mix } = &unnamed.arrivals else {
         panic!("expected a constant Poisson rate")
     };
     assert_eq!(*stages, [RateStage { at: Time::ZERO, rate: rate("0.5 /min") }]);
     assert_eq!(mix.route, Route::ToFacsimile(vec![TerminalId(0)], vec![FacsimileId(0)]));
-    assert_eq!((numbered.priority, numbered.expires_after), (7, Some(Span::from_secs(6 * 3_600))));
-    let send_at = numbered.send_at.expect("`send-at` is set");
-    assert_eq!(send_at.next(scenario.start, at_hour(15)), at_hour(38));
+    assert_eq!((unnamed.priority, unnamed.expires_after), (7, Some(Span::from_secs(6 * 3_600))));
+    let send_at = unnamed.send_at.expect("`send-at` is set");
+    assert_eq!(send_at.next(scenario.start, hours_after_start(15)), hours_after_start(38));
     let Arrivals::At { mix, .. } = &notices.arrivals else {
         panic!("expected fixed arrival times")
     };
-    let readers = [0, 1].map(|reader| Endpoint::Terminal(TerminalId(reader)));
+    let readers = [0, 1].map(|index| Endpoint::Terminal(TerminalId(index)));
     let board = Route::ToAll(Service::Board, vec![TerminalId(1)], readers.into());
     assert_eq!(mix.route, board);
     let Arrivals::At { instants, .. } = &once.arrivals else {
         panic!("expected fixed arrival times")
     };
-    assert_eq!(*instants, [Time::ZERO + Span::from_secs(90), at_hour(25)]);
+    assert_eq!(*instants, [Time::ZERO + Span::from_secs(90), hours_after_start(25)]);
     let constant = |seconds| Distribution::Constant(seconds);
     let exponential = Distribution::Exponential { mean: 3_600.0 };
-    let Arrivals::Sources { sources: 9, think_time, .. } = &senders.arrivals else {
+    let Arrivals::Sources { sources: 9, think_time, .. } = &finite_source.arrivals else {
         panic!("expected nine finite sources")
     };
     assert_eq!(*think_time, exponential);
-    let Arrivals::Renewal { interval: Distribution::Constant(600.0), .. } = &steady.arrivals else {
+    let Arrivals::Renewal { interval: Distribution::Constant(600.0), .. } =
+        &fixed_interval.arrivals
+    else {
         panic!("expected a constant interval")
     };
-    assert_eq!((&steady.batch, steady.at_most), (&Distribution::Constant(1.0), None));
+    assert_eq!(
+        (&fixed_interval.batch, fixed_interval.at_most),
+        (&Distribution::Constant(1.0), None)
+    );
     assert_eq!((&once.batch, once.at_most), (&Distribution::Constant(2.0), Some(3)));
-    assert_eq!((once.redial_chance, steady.redial_chance), (0.5, 1.0));
+    assert_eq!((once.redial_chance, fixed_interval.redial_chance), (0.5, 1.0));
     assert_eq!((once.redials, &once.redial_after), (0, &constant(60.0)));
     let other_numbers: Vec<_> =
         once.other_numbers.iter().map(|number| &number.servers[..]).collect();
@@ -236,8 +251,11 @@ fn faults_drains_and_disturbances_are_resolved_to_simulation_time() {
         ]
     );
     let repair_time = Some(Span::from_secs(3_600));
-    let at = |instants| FaultSchedule::At { instants, repair_after: repair_time };
-    assert_eq!(scenario.faults[0].when, at(vec![at_hour(1), at_hour(26)]));
+    let schedule_at = |instants| FaultSchedule::At { instants, repair_after: repair_time };
+    assert_eq!(
+        scenario.faults[0].when,
+        schedule_at(vec![hours_after_start(1), hours_after_start(26)])
+    );
     let random = FaultSchedule::Random {
         mean_time_to_failure: Span::from_secs(30 * 86_400),
         mean_time_to_repair: Span::from_secs(7_200),
@@ -246,8 +264,8 @@ fn faults_drains_and_disturbances_are_resolved_to_simulation_time() {
     assert_eq!((scenario.faults[1].lines, scenario.faults[1].slows_to), (2, None));
     assert_eq!(scenario.faults[1].name, "fault2");
     let between = FaultSchedule::Between {
-        earliest: at_hour(1),
-        latest: at_hour(3),
+        earliest: hours_after_start(1),
+        latest: hours_after_start(3),
         repair_after: Some(Span::from_secs(600)),
     };
     assert_eq!(scenario.faults[7].when, between);
@@ -255,24 +273,32 @@ fn faults_drains_and_disturbances_are_resolved_to_simulation_time() {
     let active: Vec<_> = scenario.faults.iter().map(|fault| fault.active).collect();
     assert_eq!(active, [true, true, true, true, true, true, true, true, false, true, true]);
 
-    let [drain, second] = &scenario.drains[..] else { panic!("expected two drains") };
+    let [drain, inactive_drain] = &scenario.drains[..] else { panic!("expected two drains") };
     assert_eq!((drain.name.as_str(), drain.server.id(), drain.active), ("drain1", server, true));
-    assert_eq!((drain.at, drain.r#for), (at_hour(2), Span::from_secs(1_200)));
-    assert!(!second.active);
+    assert_eq!((drain.at, drain.r#for), (hours_after_start(2), Span::from_secs(1_200)));
+    assert!(!inactive_drain.active);
 
-    let [late, partition] = &scenario.disturbances[..] else { panic!("expected two disturbances") };
+    let [delay, partition] = &scenario.disturbances[..] else {
+        panic!("expected two disturbances")
+    };
     let queue_node = Node::Server(ServerId(2));
-    assert_eq!(late.from, Some(vec![Node::Server(server), queue_node]));
-    assert_eq!(late.to, Some(vec![Node::Terminal(TerminalId(0))]));
+    assert_eq!(delay.from, Some(vec![Node::Server(server), queue_node]));
+    assert_eq!(delay.to, Some(vec![Node::Terminal(TerminalId(0))]));
     assert_eq!(
-        (late.effect, late.messages, late.by),
+        (delay.effect, delay.messages, delay.by),
         (MessageFault::Late, Some(3), Span::from_secs(20))
     );
     let (from, to) = (queue_node, Node::Terminal(TerminalId(0)));
-    assert!(late.applies_to(at_hour(1), from, to) && !late.applies_to(at_hour(2), from, to));
-    assert!(!late.applies_to(at_hour(1), to, from), "the disturbance affects one direction only");
+    assert!(
+        delay.applies_to(hours_after_start(1), from, to)
+            && !delay.applies_to(hours_after_start(2), from, to)
+    );
+    assert!(
+        !delay.applies_to(hours_after_start(1), to, from),
+        "the disturbance affects one direction only"
+    );
     assert_eq!((partition.name.as_str(), partition.effect), ("partition", MessageFault::Lost));
-    assert!(!partition.applies_to(at_hour(2), from, to), "the partition is inactive");
+    assert!(!partition.applies_to(hours_after_start(2), from, to), "the partition is inactive");
 }
 
 #[test]

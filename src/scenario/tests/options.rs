@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 
-use super::{FULL_SCENARIO, at_hour, parse_text};
+use super::{FULL_SCENARIO, hours_after_start, parse_text};
 use crate::ids::{LanId, ServerId};
 use crate::protocol::Mutant;
 use crate::scenario::{
@@ -10,11 +10,13 @@ use crate::scenario::{
 };
 use crate::units::{Octets, Span};
 
+/// Loads the full scenario with each of `options` as a `--set` option.
 fn load_with(options: &[&str]) -> Result<LoadedScenario, ScenarioError> {
     let set = options.iter().map(|option| (*option).to_owned()).collect();
     parse("office.toml", FULL_SCENARIO, &Overrides { seed: None, set })
 }
 
+/// Like `load_with` for a single option, which must be valid.
 fn scenario_with(option: &str) -> Scenario {
     load_with(&[option]).unwrap_or_else(|error| panic!("{error}")).scenario
 }
@@ -48,12 +50,13 @@ fn set_overrides_top_level_keys_and_named_entities() {
     let Arrivals::At { instants, .. } = &scenario_with("once.at=09:00").traffic[2].arrivals else {
         panic!("expected fixed arrival times")
     };
-    assert_eq!(*instants, [at_hour(1)]);
+    assert_eq!(*instants, [hours_after_start(1)]);
     let twice = load_with(&["server14.lines=6", "server14.lines=7"]).unwrap();
     assert_eq!(twice.scenario.servers[0].lines, 7, "the last option wins");
 }
 
-/// Both names select the same policy, and `seed` is the canonical one.
+/// `patent` and `seed` name the same policy, and `seed` is the canonical name. The top-level key
+/// `seed` is unrelated: it is the random seed.
 #[test]
 fn patent_is_an_alias_of_the_seed_policy() {
     assert_eq!(scenario_with("rules=patent").rules, "seed");
@@ -81,32 +84,34 @@ fn terminal_resolution_and_poll_interval_can_be_set() {
     let unchanged = &scenario_with("seed=1").terminals[0];
     assert_eq!((unchanged.resolution, unchanged.search_every), (None, None));
     for resolution in ["72 dpi", "300x600 dpi"] {
-        let set = format!("pc52.resolution={resolution}");
-        let text = scenario_with(&set).terminals[0].resolution.map(|dots| dots.to_string());
+        let option = format!("pc52.resolution={resolution}");
+        let text = scenario_with(&option).terminals[0].resolution.map(|dpi| dpi.to_string());
         assert_eq!(text.as_deref(), Some(resolution));
-        assert!(load_with(&[&set]).unwrap().explain().contains(&format!("\"{resolution}\"")));
+        assert!(load_with(&[&option]).unwrap().explain().contains(&format!("\"{resolution}\"")));
     }
     let poll_interval = scenario_with("pc52.search-every=30 min").terminals[0].search_every;
     assert_eq!(poll_interval, Some(Span::from_secs(1_800)));
     let expected = "expected dots per inch from 1 to 10000, such as \"72 dpi\" or \"300x600 dpi\" \
                   (horizontal x vertical)";
     for invalid in ["300 dots", "0 dpi", "300x20000 dpi", "fine"] {
-        let text = load_with(&[&format!("pc52.resolution={invalid}")]).unwrap_err().to_string();
-        assert!(text.contains(&format!("invalid resolution; {expected}")), "{text}");
+        let message = load_with(&[&format!("pc52.resolution={invalid}")]).unwrap_err().to_string();
+        assert!(message.contains(&format!("invalid resolution; {expected}")), "{message}");
     }
-    let text = load_with(&["pc52.resolution=300"]).unwrap_err().to_string();
-    assert!(text.contains(expected), "{text}");
+    let message = load_with(&["pc52.resolution=300"]).unwrap_err().to_string();
+    assert!(message.contains(expected), "{message}");
 }
 
 #[test]
 fn hardened_policy_accepts_a_mutant_setting() {
-    let mutant =
+    let mutant_of =
         |scenario: &Scenario| scenario.rules_of("hardened").unwrap().hardened().unwrap().mutant;
-    assert_eq!(mutant(&scenario_with("seed=1")), None);
-    for &known in Mutant::ALL {
-        let set = format!("settings.hardened.mutant={known}");
-        assert_eq!(mutant(&scenario_with(&set)), Some(known));
-        assert!(load_with(&[&set]).unwrap().explain().contains(&format!("mutant = \"{known}\"")));
+    assert_eq!(mutant_of(&scenario_with("seed=1")), None);
+    for &mutant in Mutant::ALL {
+        let option = format!("settings.hardened.mutant={mutant}");
+        assert_eq!(mutant_of(&scenario_with(&option)), Some(mutant));
+        assert!(
+            load_with(&[&option]).unwrap().explain().contains(&format!("mutant = \"{mutant}\""))
+        );
     }
     let message = load_with(&["settings.hardened.mutant=send-again"]).unwrap_err().to_string();
     assert!(message.contains("did you mean `sent-again`?"), "{message}");
@@ -182,8 +187,8 @@ fn errors_quote_the_invalid_option() {
 fn unconfigured_policies_use_default_settings() {
     // The template enables `ask-in-turn`, so reset it to its default.
     let set = vec!["settings.hardened.ask-in-turn=false".to_owned()];
-    let set = Overrides { set, ..Overrides::default() };
-    let scenario = crate::scenario::parse("a.toml", template(), &set).unwrap().scenario;
+    let overrides = Overrides { set, ..Overrides::default() };
+    let scenario = crate::scenario::parse("a.toml", template(), &overrides).unwrap().scenario;
     for entry in crate::systems::entries() {
         assert_eq!(
             scenario.rules_of(entry.name()),
@@ -199,13 +204,13 @@ pub(super) fn assert_explain_round_trips(loaded: &LoadedScenario) {
     let explained = loaded.explain();
     let reloaded = parse_text(&explained).unwrap_or_else(|error| panic!("{error}\n{explained}"));
     assert_eq!(reloaded.scenario, loaded.scenario, "{explained}");
-    let values = |text: &str| {
-        let value = |line: &str| {
+    let without_comments = |text: &str| {
+        let strip_comment = |line: &str| {
             line.rsplit_once("  # ").map_or(line, |(value, _)| value).trim_end().to_owned()
         };
-        text.lines().map(value).collect::<Vec<_>>()
+        text.lines().map(strip_comment).collect::<Vec<_>>()
     };
-    assert_eq!(values(&reloaded.explain()), values(&explained));
+    assert_eq!(without_comments(&reloaded.explain()), without_comments(&explained));
 }
 
 #[test]
@@ -228,6 +233,7 @@ proptest! {
     #[test]
     fn arbitrary_title_round_trips_through_explain(title: String) {
         let quoted = serde_json::Value::from(title.as_str()).to_string();
+        // TOML has the same escapes as JSON, but also requires DEL to be escaped.
         let quoted = quoted.replace('\u{7f}', "\\u007f");
         let loaded = parse_text(&FULL_SCENARIO.replace("\"Everything at once\"", &quoted)).unwrap();
         prop_assert_eq!(&loaded.scenario.title, &title);

@@ -11,19 +11,20 @@ use super::{FULL_SCENARIO, parse_text};
 use crate::scenario::schema;
 
 /// A minimal JSON Schema validator. Returns the first violation of `schema` in `value`, if any.
-/// Panics on an unsupported keyword.
+/// `path` locates `value` in the messages. Panics on an unsupported keyword.
 fn find_violation(schema: &Json, value: &Json, path: &str) -> Option<String> {
-    let length = value.as_array().map_or(0, Vec::len) as f64;
+    let item_count = value.as_array().map_or(0, Vec::len) as f64;
     let items = || value.as_array().into_iter().flatten().enumerate();
     let members = || value.as_object().into_iter().flatten();
     let check_child = |schema: &Json, value: &Json, key_or_index: &dyn std::fmt::Display| {
         find_violation(schema, value, &format!("{path}.{key_or_index}"))
     };
-    let limit = |is_satisfied: &dyn Fn(f64, f64) -> bool, value: Option<f64>, limit: &Json| {
-        let is_satisfied =
-            value.is_none_or(|it| is_satisfied(it, limit.as_f64().expect("the limit is a number")));
-        (!is_satisfied).then(|| format!("{path}: {value:?} is beyond {limit}"))
-    };
+    let check_limit =
+        |is_satisfied: &dyn Fn(f64, f64) -> bool, value: Option<f64>, limit: &Json| {
+            let is_satisfied = value
+                .is_none_or(|it| is_satisfied(it, limit.as_f64().expect("the limit is a number")));
+            (!is_satisfied).then(|| format!("{path}: {value:?} is beyond {limit}"))
+        };
     let entries = schema.as_object().expect("the schema is an object").iter();
     let mut violations = entries.filter_map(|(keyword, argument)| match keyword.as_str() {
         "type" => {
@@ -40,6 +41,7 @@ fn find_violation(schema: &Json, value: &Json, path: &str) -> Option<String> {
         }
         "anyOf" => {
             let alternatives = argument.as_array().expect("`anyOf` is an array").iter();
+            // A violation, the last one, is returned only if every alternative has one.
             alternatives
                 .map(|schema| find_violation(schema, value, path))
                 .collect::<Option<Vec<_>>>()?
@@ -51,27 +53,34 @@ fn find_violation(schema: &Json, value: &Json, path: &str) -> Option<String> {
         }
         "pattern" => {
             let pattern = Regex::new(argument.as_str().expect("a pattern")).expect("a pattern");
-            let fits = value.as_str().is_none_or(|text| pattern.is_match(text));
-            (!fits).then(|| format!("{path}: {value} is not like {argument}"))
+            let is_match = value.as_str().is_none_or(|text| pattern.is_match(text));
+            (!is_match).then(|| format!("{path}: {value} is not like {argument}"))
         }
-        "minimum" => limit(&|it, min| it >= min, value.as_f64(), argument),
-        "exclusiveMinimum" => limit(&|it, min| it > min, value.as_f64(), argument),
-        "maximum" => limit(&|it, max| it <= max, value.as_f64(), argument),
-        "exclusiveMaximum" => limit(&|it, max| it < max, value.as_f64(), argument),
-        "minItems" => limit(&|it, min| it >= min, value.is_array().then_some(length), argument),
-        "maxItems" => limit(&|it, max| it <= max, value.is_array().then_some(length), argument),
-        "items" => {
-            items().find_map(|(key_or_index, item)| check_child(argument, item, &key_or_index))
+        "minimum" => check_limit(&|it, min| it >= min, value.as_f64(), argument),
+        "exclusiveMinimum" => check_limit(&|it, min| it > min, value.as_f64(), argument),
+        "maximum" => check_limit(&|it, max| it <= max, value.as_f64(), argument),
+        "exclusiveMaximum" => check_limit(&|it, max| it < max, value.as_f64(), argument),
+        "minItems" => {
+            check_limit(&|it, min| it >= min, value.is_array().then_some(item_count), argument)
         }
+        "maxItems" => {
+            check_limit(&|it, max| it <= max, value.is_array().then_some(item_count), argument)
+        }
+        "items" => items().find_map(|(index, item)| check_child(argument, item, &index)),
         "prefixItems" => {
             let schemas = argument.as_array().expect("`prefixItems` is an array").iter();
             items()
                 .zip(schemas)
-                .find_map(|((key_or_index, item), schema)| check_child(schema, item, &key_or_index))
+                .find_map(|((index, item), schema)| check_child(schema, item, &index))
         }
         "properties" => members().find_map(|(key, it)| check_child(argument.get(key)?, it, key)),
         "additionalProperties" => members().find_map(|(key, it)| match argument {
-            _ if schema.get("properties").is_some_and(|entries| entries.get(key).is_some()) => None,
+            _ if schema
+                .get("properties")
+                .is_some_and(|properties| properties.get(key).is_some()) =>
+            {
+                None
+            }
             Json::Bool(true) => None,
             Json::Bool(false) => Some(format!("{path}: {key} is not known")),
             schema => check_child(schema, it, key),
@@ -126,10 +135,11 @@ fn schema_accepts_every_scenario_in_the_repository() {
 #[test]
 fn schema_agrees_with_the_loader_on_edge_cases() {
     let schema = schema();
-    let scenario = |snippet: &str| {
-        let [root, server] =
+    // Puts a `storage` snippet into the server's table, and any other at the top level.
+    let scenario_with = |snippet: &str| {
+        let [top_level_keys, server_keys] =
             if snippet.starts_with("storage") { ["", snippet] } else { [snippet, ""] };
-        format!("{root}\n[servers.s]\n{server}\n[[traffic]]\nrate = \"10 /h\"\n")
+        format!("{top_level_keys}\n[servers.s]\n{server_keys}\n[[traffic]]\nrate = \"10 /h\"\n")
     };
     for snippet in [
         "length = \"3\u{a0}h\"",
@@ -143,14 +153,14 @@ fn schema_agrees_with_the_loader_on_edge_cases() {
         let text = if snippet.starts_with("lans") {
             format!("{snippet}\n[[traffic]]\nrate = \"10 /h\"\n")
         } else {
-            scenario(snippet)
+            scenario_with(snippet)
         };
         assert_eq!(parse_text(&text).map(drop), Ok(()), "{text}");
         assert_eq!(find_violation_in_toml(&schema, &text), None, "{text}");
     }
     for snippet in ["length = \"3 hours\"", "length = 3", "start = \"Monday\"", "storage = \"20\""]
     {
-        let text = scenario(snippet);
+        let text = scenario_with(snippet);
         assert!(
             parse_text(&text).is_err() && find_violation_in_toml(&schema, &text).is_some(),
             "{text}"

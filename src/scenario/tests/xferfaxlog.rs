@@ -25,7 +25,7 @@ server = "server14"
 pages = ["itu1", "itu4"]
 "#;
 
-const TRAFFIC: &str = "[[traffic]]\nxferfaxlog = \"first\"\nterminals = [\"pc52\", \"pc53\"]\n\
+const LOG_TRAFFIC: &str = "[[traffic]]\nxferfaxlog = \"first\"\nterminals = [\"pc52\", \"pc53\"]\n\
                        facsimiles = [\"fax57\", \"fax58\"]\ndocuments = \"letter\"\n";
 
 /// Loads [`NETWORK`] with the given top-level keys and traffic. The `logs` are written to files
@@ -39,52 +39,55 @@ fn load_with_logs(
     for (name, log) in ["first", "second"].iter().zip(logs) {
         std::fs::write(directory.path().join(name), log).unwrap();
     }
-    let name = directory.path().join("office.toml").display().to_string();
+    let scenario_path = directory.path().join("office.toml").display().to_string();
     let text = format!("{top_level_keys}{NETWORK}{traffic}");
-    parse(&name, &text, &Overrides::default()).map_err(|error| {
+    parse(&scenario_path, &text, &Overrides::default()).map_err(|error| {
         error.to_string().replace(&directory.path().display().to_string(), "DIRECTORY")
     })
 }
 
 fn replays(loaded: &LoadedScenario) -> Vec<&Replay> {
     let traffic = loaded.scenario.traffic.iter();
-    let replay = traffic.map(|traffic| match &traffic.arrivals {
+    let replays = traffic.map(|traffic| match &traffic.arrivals {
         Arrivals::Log(replay) => replay,
         _ => panic!("expected replayed traffic"),
     });
-    replay.collect()
+    replays.collect()
 }
 
 /// Returns the arrival time in seconds and the page count of each document in `log`.
 fn times_and_pages(log: &str) -> Vec<(f64, Option<u32>)> {
-    let loaded = load_with_logs("", TRAFFIC, &[log]).unwrap();
+    let loaded = load_with_logs("", LOG_TRAFFIC, &[log]).unwrap();
     replays(&loaded)[0].rows.iter().map(|row| (row.at.as_secs_f64(), row.pages)).collect()
 }
 
 /// Formats a 14-field log row, with fixed values for the fields that the tests do not vary.
+///
+/// `endpoints` holds the sender, the called number and the remote machine's station ID. `reason` is
+/// the error message, or empty if the call succeeded.
 fn row(
-    date: &str,
+    time_of_day: &str,
     kind: &str,
     job: &str,
     endpoints: [&str; 3],
     pages: u32,
     reason: &str,
 ) -> String {
-    let [sender, number, station] = endpoints;
+    let [sender, number, station_id] = endpoints;
     format!(
-        "03/30/08 {date}\t{kind}\t000000001\tttyS0\t{job}\t\"\"\t{sender}\t\"{number}\"\t\"{station}\"\t\
+        "03/30/08 {time_of_day}\t{kind}\t000000001\tttyS0\t{job}\t\"\"\t{sender}\t\"{number}\"\t\"{station_id}\"\t\
          0\t{pages}\t0:57\t0:42\t\"{reason}\"\n"
     )
 }
 
-fn send_row(date: &str, job: &str, pages: u32, reason: &str) -> String {
-    row(date, "SEND", job, ["anna@host", "555", ""], pages, reason)
+fn send_row(time_of_day: &str, job: &str, pages: u32, reason: &str) -> String {
+    row(time_of_day, "SEND", job, ["anna@host", "555", ""], pages, reason)
 }
 
 #[test]
 fn real_log_is_replayed() {
     // Prepend a byte order mark, as some editors do.
-    let loaded = load_with_logs("", TRAFFIC, &[&format!("\u{feff}{REAL_LOG}")]).unwrap();
+    let loaded = load_with_logs("", LOG_TRAFFIC, &[&format!("\u{feff}{REAL_LOG}")]).unwrap();
     assert_eq!(loaded.scenario.start.to_string(), "Sun 03:09", "the start is taken from the log");
     let replay = replays(&loaded)[0];
     let rows: Vec<_> = replay
@@ -97,6 +100,7 @@ fn real_log_is_replayed() {
     let (pc52, pc53) = (TerminalId(0), TerminalId(1));
     let (fax57, fax58) = (FacsimileId(0), FacsimileId(1));
     let outgoing = Direction::Outgoing;
+    // Minutes since the start, direction, terminal, facsimile and page count.
     let expected = [
         (0.0, outgoing, pc52, fax57, None),
         (26.0, outgoing, pc52, fax58, None),
@@ -117,7 +121,8 @@ fn attempts_of_one_job_are_one_document() {
         send_row("08:06", "7", 3, ""),
         send_row("08:09", "7", 5, ""),
     ];
-    // A row with the same job ID after a successful delivery is a new document.
+    // The first three rows of job 7 are one document of 0 + 2 + 3 pages. Its fourth row follows a
+    // successful delivery, so it is a new document.
     let expected = [(0.0, Some(5)), (300.0, Some(4)), (540.0, Some(5))];
     assert_eq!(times_and_pages(&log.concat()), expected);
 }
@@ -132,7 +137,9 @@ fn same_job_id_to_another_number_is_a_separate_document() {
 
 #[test]
 fn each_file_received_is_a_document() {
-    let receive = |date, file, reason| row(date, "RECV", file, ["fax", "100", "555"], 2, reason);
+    let receive = |time_of_day, file, reason| {
+        row(time_of_day, "RECV", file, ["fax", "100", "555"], 2, reason)
+    };
     let log = [
         receive("08:00", "fax1.tif", ""),
         receive("08:01", "fax2.tif", "T.30 T2 timeout"),
@@ -141,7 +148,7 @@ fn each_file_received_is_a_document() {
         receive("08:03", "", ""),
     ]
     .concat();
-    let loaded = load_with_logs("", TRAFFIC, &[&log]).unwrap();
+    let loaded = load_with_logs("", LOG_TRAFFIC, &[&log]).unwrap();
     let rows = &replays(&loaded)[0].rows;
     assert_eq!(rows.len(), 4);
     assert!(rows.iter().all(|row| row.direction == Direction::Incoming));
@@ -149,8 +156,9 @@ fn each_file_received_is_a_document() {
 
 #[test]
 fn jobinfo_field_supplies_total_page_count() {
-    let fields = "\t\"\"\t\"\"\t\"\"\t\"anna\"\t\"\"\t9/1/1/1/12/1/3\n";
-    let log = send_row("08:00", "7", 2, "No carrier detected").replace('\n', fields);
+    // The last of these extra fields is `jobinfo`, which begins with the total page count.
+    let extra_fields = "\t\"\"\t\"\"\t\"\"\t\"anna\"\t\"\"\t9/1/1/1/12/1/3\n";
+    let log = send_row("08:00", "7", 2, "No carrier detected").replace('\n', extra_fields);
     assert_eq!(times_and_pages(&log), [(0.0, Some(9))]);
 }
 
@@ -182,7 +190,7 @@ fn rows_of_other_kinds_are_counted() {
     let call = row("07:59", "CALL", "", ["fax", "100", ""], 0, "");
     let submit = "03/30/08 08:00\tSUBMIT\t\"\"\t\"\"\t7\n";
     let log = [&call, submit, &call, &send_row("08:00", "7", 1, "")].concat();
-    let loaded = load_with_logs("", TRAFFIC, &[&log]).unwrap();
+    let loaded = load_with_logs("", LOG_TRAFFIC, &[&log]).unwrap();
     let replay = replays(&loaded)[0];
     assert_eq!(replay.left_out, [("CALL", 2)]);
     assert_eq!(replay.rows[0].at, Time::ZERO + Span::from_secs(60), "the log begins with a call");
@@ -209,9 +217,11 @@ fn fax_arrives_at_its_submission_time() {
 /// A modem does not start a call before its previous call has ended.
 #[test]
 fn calls_on_one_modem_do_not_overlap() {
-    let short = |time: &str, job: &str| send_row(time, job, 1, "").replace("0:57", "0:40");
-    let other = |time: &str, job: &str| short(time, job).replace("ttyS0", "ttyS1");
-    let log = short("08:00", "1") + &short("08:00", "2") + &other("08:00", "3");
+    let short_call = |time: &str, job: &str| send_row(time, job, 1, "").replace("0:57", "0:40");
+    let call_on_other_modem =
+        |time: &str, job: &str| short_call(time, job).replace("ttyS0", "ttyS1");
+    let log =
+        short_call("08:00", "1") + &short_call("08:00", "2") + &call_on_other_modem("08:00", "3");
     let times: Vec<_> = times_and_pages(&log).into_iter().map(|(time, _)| time).collect();
     assert_eq!(times, [0.0, 40.0, 40.0]);
 }
@@ -231,18 +241,18 @@ fn unknown_endpoints_get_default_stand_ins() {
 
 #[test]
 fn logs_of_several_servers_share_one_start_date() {
-    let second = TRAFFIC.replace("first", "second");
+    let second = LOG_TRAFFIC.replace("first", "second");
     let logs = [&*send_row("08:30", "1", 1, ""), &*send_row("08:10", "1", 1, "")];
-    let traffic = format!("{TRAFFIC}{second}");
+    let traffic = format!("{LOG_TRAFFIC}{second}");
     let loaded = load_with_logs("", &traffic, &logs).unwrap();
-    let first_arrivals = |loaded: &LoadedScenario| {
+    let first_arrival_minutes = |loaded: &LoadedScenario| {
         let minutes = |replay: &&Replay| replay.rows[0].at.as_secs_f64() / 60.0;
         replays(loaded).iter().map(minutes).collect::<Vec<_>>()
     };
     assert_eq!(loaded.scenario.start.to_string(), "Sun 08:10");
-    assert_eq!(first_arrivals(&loaded), [20.0, 0.0]);
+    assert_eq!(first_arrival_minutes(&loaded), [20.0, 0.0]);
     let loaded = load_with_logs("start = \"Sun 08:00\"\n", &traffic, &logs).unwrap();
-    assert_eq!(first_arrivals(&loaded), [30.0, 10.0]);
+    assert_eq!(first_arrival_minutes(&loaded), [30.0, 10.0]);
     assert_eq!(loaded.scenario.date(Time::ZERO).to_string(), "03/30/08 08:00");
     assert!(loaded.explain().contains("xferfaxlog = \"second\""));
 }
@@ -252,20 +262,21 @@ fn log_errors_include_line_and_column() {
     let good = send_row("08:00", "1", 1, "");
     let bad = good.replace("\t1\t0:57", "\tone\t0:57");
     let call = row("07:59", "CALL", "", ["fax", "100", ""], 0, "");
-    let with_key = |key: &str| format!("{TRAFFIC}{key}\n");
+    let with_key = |key: &str| format!("{LOG_TRAFFIC}{key}\n");
     let without = |key: &str| {
-        let lines = TRAFFIC.lines().filter(|line| !line.starts_with(key));
+        let lines = LOG_TRAFFIC.lines().filter(|line| !line.starts_with(key));
         lines.collect::<Vec<_>>().join("\n")
     };
-    let documents = TRAFFIC.replace("\"letter\"", "{ letter = 1, other = 2 }")
+    let with_two_documents = LOG_TRAFFIC.replace("\"letter\"", "{ letter = 1, other = 2 }")
         + "[documents.other]\npages = [\"itu1\"]\n";
+    // Pairs of a traffic section and the content of its log.
     let cases = [
-        (TRAFFIC.to_owned(), format!("{good}\n{bad}")),
-        (TRAFFIC.to_owned(), call),
-        (TRAFFIC.to_owned(), String::new()),
-        (TRAFFIC.replace("\"first\"", "\"nowhere\""), good.clone()),
-        (TRAFFIC.replace("\"first\"", "5"), good.clone()),
-        (documents, good.clone()),
+        (LOG_TRAFFIC.to_owned(), format!("{good}\n{bad}")),
+        (LOG_TRAFFIC.to_owned(), call),
+        (LOG_TRAFFIC.to_owned(), String::new()),
+        (LOG_TRAFFIC.replace("\"first\"", "\"nowhere\""), good.clone()),
+        (LOG_TRAFFIC.replace("\"first\"", "5"), good.clone()),
+        (with_two_documents, good.clone()),
         (with_key("from = \"pc52\""), good.clone()),
         (with_key("service = \"broadcast\""), good.clone()),
         (with_key("rate = \"1 /h\""), good.clone()),
