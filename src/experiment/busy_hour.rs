@@ -19,16 +19,16 @@ pub struct BusyHour {
 
 /// Returns the busy hour of `scenario`.
 pub fn busy_hour(scenario: &Scenario) -> BusyHour {
-    let steps = step_times(scenario);
+    let sample_times = step_times(scenario);
     let active = || scenario.traffic.iter().filter(|traffic| traffic.active);
     let arrivals_until = |&at: &Time| {
         active().map(|traffic| traffic.expected_arrivals_until(scenario.load, at)).sum()
     };
-    let cumulative: Vec<f64> = steps.iter().map(arrivals_until).collect();
+    let cumulative: Vec<f64> = sample_times.iter().map(arrivals_until).collect();
     let (first, last) = busiest_hours(&cumulative)[0];
-    let (begin, end) = (steps[first], steps[last]);
-    let measured = steps[steps.len() - 1].since(steps[0]);
-    let time_fraction = end.since(begin).as_secs_f64() / measured.as_secs_f64();
+    let (begin, end) = (sample_times[first], sample_times[last]);
+    let measured_length = sample_times[sample_times.len() - 1].since(sample_times[0]);
+    let time_fraction = end.since(begin).as_secs_f64() / measured_length.as_secs_f64();
     let total_arrivals = cumulative[cumulative.len() - 1] - cumulative[0];
     let ratio = if total_arrivals > 0.0 {
         (cumulative[last] - cumulative[first]) / total_arrivals / time_fraction
@@ -59,11 +59,12 @@ mod tests {
     #[test]
     fn busy_hour_is_earliest_hour_with_most_arrivals() {
         assert_eq!(busy_hour_of("rate = \"20 /h\""), (30, 90, 1.0));
-        let day = "every = \"day\"\nstages = [{ at = \"09:00\", rate = \"10 /h\" }, { at = \"10:15\", rate = \
+        let daily_profile = "every = \"day\"\nstages = [{ at = \"09:00\", rate = \"10 /h\" }, { at = \"10:15\", rate = \
                    \"30 /h\" }, { at = \"12:00\", rate = \"0 /h\" }]";
-        // 65 arrivals a day, none of them in the warm-up.
+        // There are 65 arrivals a day and none in the warm-up, so 195 in the 71.5 measured hours.
+        // The busy hour has 30.
         assert_eq!(
-            busy_hour_of(day),
+            busy_hour_of(daily_profile),
             (255, 315, (30.0 * 71.5 / 195.0 * 100.0_f64).round() / 100.0)
         );
         assert_eq!(

@@ -1,5 +1,5 @@
 //! The criteria that a candidate configuration must meet: each target, in each time window in which
-//! it is evaluated.
+//! it is evaluated. A probe is a metric that each run measures, possibly limited to a time window.
 
 use crate::record::metrics::{self, canonical_name};
 use crate::record::window::{Window, WindowedMetric};
@@ -11,6 +11,7 @@ const MAX_OUTAGES: usize = 32;
 /// The service targets for capacity planning.
 #[derive(Clone, Debug)]
 pub(crate) struct Targets {
+    /// The targets, each a limit on one metric, such as `calls.busy <= 2 %`.
     pub(crate) claims: Vec<MetricClaim>,
     /// Whether the user gave no targets. Default targets must also hold during the scenario's
     /// scheduled outages and outside the busy hour.
@@ -20,6 +21,7 @@ pub(crate) struct Targets {
 /// The part of a run in which targets are evaluated.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Period {
+    /// The whole measured period.
     WholeRun,
     /// An outage and the busy hour within it.
     Outage(Window),
@@ -42,16 +44,17 @@ pub(crate) struct TargetCheck {
     /// Index into `Criteria::claims`.
     pub(crate) target: usize,
     /// Index of the probe that measures the target's metric.
-    pub(crate) value: usize,
+    pub(crate) value_probe: usize,
     /// If the metric is a fraction, the index of the probe for its denominator (calls or faxes).
-    pub(crate) weight: Option<usize>,
+    pub(crate) weight_probe: Option<usize>,
     /// Index of the probe that counts offered faxes. Runs that offer none are ignored.
-    pub(crate) offered: Option<usize>,
+    pub(crate) offered_probe: Option<usize>,
 }
 
 /// The checks for all targets, and the probes that each run must measure for them.
 #[derive(Clone, Debug)]
 pub(crate) struct Criteria {
+    /// The targets, each a limit on one metric.
     pub(crate) claims: Vec<MetricClaim>,
     /// A target has no checks if the period has no traffic of its kind.
     pub(crate) checks: Vec<TargetCheck>,
@@ -88,14 +91,20 @@ impl Criteria {
     }
 
     fn add_check(&mut self, target: usize, metric: &str, window: Option<Window>) {
-        let value = self.ensure_probe(metric, window);
-        if self.checks.iter().any(|check| (check.target, check.value) == (target, value)) {
+        let value_probe = self.ensure_probe(metric, window);
+        if self
+            .checks
+            .iter()
+            .any(|check| (check.target, check.value_probe) == (target, value_probe))
+        {
             return;
         }
-        let weight = metrics::denominator(metric).map(|count| self.ensure_probe(&count, window));
+        let weight_probe =
+            metrics::denominator(metric).map(|denominator| self.ensure_probe(&denominator, window));
         let needs_jobs = window.is_none() && metrics::is_about_jobs(metric);
-        let offered = needs_jobs.then(|| self.ensure_probe(&metrics::offered_metric(metric), None));
-        self.checks.push(TargetCheck { target, value, weight, offered });
+        let offered_probe =
+            needs_jobs.then(|| self.ensure_probe(&metrics::offered_metric(metric), None));
+        self.checks.push(TargetCheck { target, value_probe, weight_probe, offered_probe });
     }
 
     /// Returns the index of the probe for `metric` in `window`, adding the probe if it is new.
@@ -107,13 +116,14 @@ impl Criteria {
         })
     }
 
+    /// Returns the target that `check` tests.
     pub(crate) fn claim(&self, check: usize) -> &MetricClaim {
         &self.claims[self.checks[check].target]
     }
 
     /// Returns the probe that measures the value of `check`.
     pub(crate) fn probe_of(&self, check: usize) -> &WindowedMetric {
-        &self.probes[self.checks[check].value]
+        &self.probes[self.checks[check].value_probe]
     }
 
     /// Returns the indices of the checks for `target`.
@@ -130,7 +140,8 @@ fn outage_windows(scenario: &Scenario, metric: &str, outage: Window) -> Vec<Wind
         return vec![outage];
     }
     let direction = metrics::direction(metric);
-    let busy_hours = [None, direction].map(|load| scenario.busy_hour_within(outage, load));
+    let busy_hours = [None, direction]
+        .map(|traffic_direction| scenario.busy_hour_within(outage, traffic_direction));
     let candidates = std::iter::once(outage).chain(busy_hours.into_iter().flatten());
     candidates.filter(|&window| scenario.has_traffic(window, direction)).collect()
 }

@@ -1,5 +1,5 @@
-//! The design of a study: its variations, policies and metrics, and the units of work into which it
-//! is split. This module does no I/O.
+//! The design of a study: its variations (sets of changes to the scenario), policies and metrics,
+//! and the units of work into which it is split. This module does no I/O.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -64,7 +64,9 @@ pub struct WorkUnit {
 }
 
 impl Design {
-    /// Parses every scenario of the study and checks that its runs produce `metrics`.
+    /// Parses every scenario of the study and checks that its runs produce `metrics`. `rules` names
+    /// the policies to run, and `baseline` is the index of the policy with which the others are
+    /// compared.
     pub fn new(
         source: Source<'_>,
         variations: Vec<Variation>,
@@ -74,11 +76,12 @@ impl Design {
     ) -> Result<Self, StudyError> {
         let metrics: Vec<_> = metrics.iter().map(|name| canonical_name(name)).collect();
         let load_variation = |variation: &Variation| {
-            let load_with_policy = |rules| -> Result<_, ScenarioError> {
-                let rules = format!("rules={rules}");
-                let set = variation.set.iter().cloned().chain([rules]).collect();
+            let load_with_policy = |policy| -> Result<_, ScenarioError> {
+                let policy_option = format!("rules={policy}");
+                let set = variation.set.iter().cloned().chain([policy_option]).collect();
                 let mut scenario = parse_with_overrides(source, set)?;
-                // Runs produce a parameterized metric only if their scenario names it.
+                // Runs produce a parameterized metric, such as `within(10 min)`, only if their
+                // scenario names it.
                 scenario.study.metrics = Some(metrics.clone());
                 Ok(scenario)
             };
@@ -121,8 +124,8 @@ impl Design {
         }
     }
 
-    /// Adds the probes that have a time window to the plan. Each probe must name a metric that the
-    /// runs produce.
+    /// Adds to the plan a metric for each of `probes` that is limited to a time window. Each probe
+    /// must name a metric that the runs produce.
     pub(crate) fn measure_in_windows(&mut self, probes: &[WindowedMetric], outage: Option<Window>) {
         let probes: Vec<_> =
             probes.iter().filter(|probe| probe.window.is_some()).cloned().collect();
@@ -216,18 +219,19 @@ impl Design {
             scenario.faults.extend(outage.map(|(_, fault)| fault.clone()));
             scenario
         });
-        let (window_probes, outage) = &self.windows;
+        let (window_probes, outage_window) = &self.windows;
         if !window_probes.is_empty() {
-            let probe = |name: &String| {
+            let probe_named = |name: &String| {
+                // The name of a windowed metric contains `@`.
                 let window_probe =
                     window_probes.iter().find(|probe| name.contains('@') && probe.name() == *name);
                 window_probe
                     .cloned()
                     .unwrap_or_else(|| WindowedMetric { metric: name.clone(), window: None })
             };
-            let probes: Vec<_> = metrics.iter().map(probe).collect();
+            let probes: Vec<_> = metrics.iter().map(probe_named).collect();
             let measure = |scenario| {
-                simulation::measure_probes(&scenario, &probes, *outage, &mut (), &mut |_| {
+                simulation::measure_probes(&scenario, &probes, *outage_window, &mut (), &mut |_| {
                     should_continue()
                 })
             };
@@ -236,9 +240,9 @@ impl Design {
         let by_policy: Vec<_> = scenarios
             .map(|scenario| self.run_batches(&scenario, should_continue))
             .collect::<Option<_>>()?;
-        let batches = 0..self.plan.batches as usize;
+        let batch_indices = 0..self.plan.batches as usize;
         let by_batch =
-            batches.flat_map(|batch| by_policy.iter().map(move |results| &results[batch]));
+            batch_indices.flat_map(|batch| by_policy.iter().map(move |results| &results[batch]));
         Some(by_batch.map(|results| metric_values(results, metrics)).collect())
     }
 
@@ -260,8 +264,8 @@ impl Design {
 /// Looks up the value of each of `metrics` in a run's results.
 fn metric_values(results: &Results, metrics: &[String]) -> Vec<Option<f64>> {
     let values = results.values();
-    // Most metrics are in the same order as the results, so try the next position first. Positions
-    // are not fixed: they depend on the nodes that the policy creates.
+    // Most metrics are in the same order as the results, so try the next position first. A metric's
+    // position cannot be computed once and reused, because it depends on the policy.
     let mut next = 0;
     let value = |name: &String| {
         let is_next = values.get(next).is_some_and(|value| value.name == *name);
@@ -308,12 +312,12 @@ fn resolve_metrics(
         let unit = found.ok_or_else(|| unknown_metric_error(name, &values))?.unit;
         Ok(StudyMetric { name: name.clone(), unit, better: better(name), exact: None })
     };
-    let measured = names.iter().map(metric).collect::<Result<_, StudyError>>()?;
+    let study_metrics = names.iter().map(metric).collect::<Result<_, StudyError>>()?;
     let mut all_names = names;
     let mut listed: BTreeSet<String> = all_names.iter().cloned().collect_by_insertion();
     all_names
         .extend(values.into_iter().map(|it| it.name).filter(|name| listed.insert(name.clone())));
-    Ok((measured, all_names))
+    Ok((study_metrics, all_names))
 }
 
 fn unknown_metric_error(name: &str, values: &[MetricValue]) -> StudyError {
@@ -323,8 +327,8 @@ fn unknown_metric_error(name: &str, values: &[MetricValue]) -> StudyError {
 }
 
 /// Returns the analytic value of `metric` for each variation, from the first policy to which a
-/// formula applies; the choice of policy does not affect the value. Only values from the same
-/// formula as the first one are kept.
+/// formula applies; the choice of policy does not affect the value. The result names a single
+/// formula, the first one found, so variations that need a different formula get no value.
 fn analytic_values(metric: &str, scenarios: &[Vec<Scenario>]) -> Option<ExactValues> {
     let solutions =
         scenarios.iter().map(|by_policy| by_policy.iter().find_map(|it| theory::exact(it, metric)));
@@ -339,20 +343,25 @@ pub fn path_of(option: &str) -> &str {
     option.split_once('=').map_or(option, |(path, _)| path).trim()
 }
 
-/// Expands `axes` into variations: one for each combination of values that satisfies all
-/// `constraints`. Without axes, the result is a single variation named `as it is`. Every variation
-/// applies the options in `set` first.
+/// Expands `axes`, each a scenario key with a list of values, into variations: one for each
+/// combination of values that satisfies all `constraints`. Without axes, the result is a single
+/// variation named `as it is`. Every variation applies the `--set` options in `set` first.
 pub fn variations(
     axes: &[Axis],
     combine: Combine,
     constraints: &[Constraint],
     set: &[String],
 ) -> Result<Vec<Variation>, String> {
-    let mut varied = axes.iter().map(|axis| axis.path.as_str());
-    if set.iter().map(|option| path_of(option)).chain(varied.clone()).any(|path| path == "seed") {
+    let mut varied_paths = axes.iter().map(|axis| axis.path.as_str());
+    if set
+        .iter()
+        .map(|option| path_of(option))
+        .chain(varied_paths.clone())
+        .any(|path| path == "seed")
+    {
         return Err("`seed` cannot be set or varied: each replication has its own random seed (1, 2, 3 and so on)".to_owned());
     }
-    if varied.any(|path| path == "rules") {
+    if varied_paths.any(|path| path == "rules") {
         return Err(
             "`rules` cannot be varied; compare policies with `faxsim compare --policy`".to_owned()
         );
@@ -366,16 +375,16 @@ pub fn variations(
                 format!("there are more than {MAX_VARIATIONS} variations; vary fewer values")
             })?,
         Combine::Lockstep => {
-            let first = axes.first().map_or(1, |axis| axis.values.len());
-            if let Some(axis) = axes.iter().find(|axis| axis.values.len() != first) {
+            let first_len = axes.first().map_or(1, |axis| axis.values.len());
+            if let Some(axis) = axes.iter().find(|axis| axis.values.len() != first_len) {
                 return Err(format!(
-                    "in lockstep, all lists must have the same number of values: `{}` has {}, `{}` has {first}",
+                    "in lockstep, all lists must have the same number of values: `{}` has {}, `{}` has {first_len}",
                     axis.path,
                     axis.values.len(),
                     axes[0].path,
                 ));
             }
-            first
+            first_len
         }
     };
     let mut variations = Vec::new();
@@ -385,11 +394,12 @@ pub fn variations(
         if !satisfied.collect::<Result<Vec<_>, _>>()?.into_iter().all(|holds| holds) {
             continue;
         }
-        let name = values.iter().map(|(path, value)| format!("{path}={}", unquote(value)));
-        let name: Vec<_> = name.collect();
-        let name = if axes.is_empty() { "as it is".to_owned() } else { name.join(", ") };
-        let varied = values.iter().map(|(path, value)| format!("{path}={value}"));
-        variations.push(Variation { name, set: set.iter().cloned().chain(varied).collect() });
+        let name_parts = values.iter().map(|(path, value)| format!("{path}={}", unquote(value)));
+        let name_parts: Vec<_> = name_parts.collect();
+        let name = if axes.is_empty() { "as it is".to_owned() } else { name_parts.join(", ") };
+        let varied_options = values.iter().map(|(path, value)| format!("{path}={value}"));
+        variations
+            .push(Variation { name, set: set.iter().cloned().chain(varied_options).collect() });
     }
     Ok(variations)
 }

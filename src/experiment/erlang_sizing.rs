@@ -4,14 +4,15 @@ use crate::record::metrics;
 use crate::scenario::{Comparison, MetricClaim};
 use crate::statistics::erlang;
 
-/// The largest number of lines that is recommended.
+/// The upper bound of the search for a line count.
 const MAX_LINES: u32 = 100_000;
 
 /// A group of lines that share their traffic.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct LineGroup {
     pub(crate) erlangs: f64,
-    /// The number of servers in the group that each get the line count being sized.
+    /// The number of the group's servers that are being sized. Each of them gets the same line
+    /// count.
     pub(crate) servers: u32,
     /// Lines of the group's other servers, which are not being sized.
     pub(crate) fixed_lines: u32,
@@ -42,26 +43,33 @@ enum Quantity {
 }
 
 impl ErlangTarget {
-    /// Converts `claim` to an Erlang target, or returns `None` if no formula applies.
-    /// `holding_time` is the mean call duration in seconds.
-    pub(crate) fn from_claim(claim: &MetricClaim, holding_time: f64) -> Option<Self> {
+    /// Converts `target`, a limit on a metric, to an Erlang target. Returns `None` if no formula
+    /// applies. `holding_time` is the mean call duration in seconds.
+    pub(crate) fn from_claim(target: &MetricClaim, holding_time: f64) -> Option<Self> {
         if holding_time <= 0.0 {
             return None;
         }
-        let MetricClaim { measure, limit, .. } = claim;
-        // A delivery time includes the call itself.
-        let wait_before = |delivery: f64| ((delivery - holding_time) / holding_time).max(0.0);
+        let MetricClaim { measure, limit, .. } = target;
+        // Converts a delivery time in seconds to the wait that it allows, in mean holding times.
+        // The delivery time includes the call itself.
+        let allowed_wait =
+            |delivery_secs: f64| ((delivery_secs - holding_time) / holding_time).max(0.0);
         let is_blocking = ["blocked", ".busy"].iter().any(|it| measure.contains(it));
-        let (quantity, limit) = match (metrics::span(measure), claim.unit, claim.is_upper_bound()) {
-            (Some(span), _, false) => {
-                (Quantity::WaitBeyond(wait_before(span.as_secs_f64())), 1.0 - limit)
+        // The unit is "1" for a fraction and "s" for a time.
+        let (quantity, limit) = match (metrics::span(measure), target.unit, target.is_upper_bound())
+        {
+            (Some(deadline), _, false) => {
+                (Quantity::WaitBeyond(allowed_wait(deadline.as_secs_f64())), 1.0 - limit)
             }
             (_, "1", true) if is_blocking => (Quantity::Blocking, *limit),
             (_, "1", false) if measure.contains(".answered") => (Quantity::Blocking, 1.0 - limit),
             (_, "s", true) => {
-                let (time, statistic) = measure.rsplit_once('.')?;
-                let wait =
-                    if time.ends_with("wait") { limit / holding_time } else { wait_before(*limit) };
+                let (time_metric, statistic) = measure.rsplit_once('.')?;
+                let wait = if time_metric.ends_with("wait") {
+                    limit / holding_time
+                } else {
+                    allowed_wait(*limit)
+                };
                 match statistic {
                     "mean" => (Quantity::MeanWait, wait),
                     "p50" => (Quantity::WaitBeyond(wait), 0.50),
@@ -72,7 +80,7 @@ impl ErlangTarget {
             }
             _ => return None,
         };
-        let is_inclusive = matches!(claim.comparison, Comparison::AtMost | Comparison::AtLeast);
+        let is_inclusive = matches!(target.comparison, Comparison::AtMost | Comparison::AtLeast);
         Some(Self { quantity, limit, is_inclusive })
     }
 
@@ -85,7 +93,7 @@ impl ErlangTarget {
     }
 
     /// Returns the fewest lines per server with which the combined traffic of `groups` meets the
-    /// target.
+    /// target, or `None` if `MAX_LINES` are not enough.
     pub(crate) fn required_lines(self, groups: &[LineGroup]) -> Option<u32> {
         let total: f64 = groups.iter().map(|group| group.erlangs).sum();
         erlang::min_lines(MAX_LINES, |lines| {
@@ -119,7 +127,7 @@ mod tests {
         ErlangTarget::from_claim(&site.claim(target).unwrap(), 60.0)?.required_lines(groups)
     }
 
-    /// One line blocks exactly half of one erlang.
+    /// With one erlang offered, a single line blocks exactly half of the calls.
     #[test]
     fn only_inclusive_target_is_met_exactly_at_the_limit() {
         let group = [LineGroup::single(1.0)];
@@ -127,7 +135,8 @@ mod tests {
         assert_eq!(required_lines("calls.busy < 50 %", &group), Some(2));
     }
 
-    /// B(6, 2) is 1.2 %, B(7, 2) is 0.3 %, and B(10, 4) is 0.5 %.
+    /// With B(lines, erlangs) as the blocking probability: B(6, 2) is 1.2 %, B(7, 2) is 0.3 %, and
+    /// B(10, 4) is 0.5 %.
     #[test]
     fn separate_groups_need_more_lines_than_one_pool() {
         let pooled = LineGroup { erlangs: 4.0, servers: 2, fixed_lines: 0 };

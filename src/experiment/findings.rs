@@ -1,5 +1,6 @@
 //! Accumulates the statistics of a study one replication at a time, in memory that does not grow
-//! with the number of replications.
+//! with the number of replications. A finding is the estimate of one metric for one variation under
+//! one policy, with its difference from the baseline policy.
 
 use crate::record::study::{Finding, ReplicationValues, StudyPlan};
 use crate::statistics::autocorrelation::SuccessiveDifferences;
@@ -28,8 +29,8 @@ struct Cell {
 impl Findings {
     /// Creates empty statistics for `plan`.
     pub fn new(plan: StudyPlan) -> Self {
-        let cells = plan.variations.len() * plan.rules.len() * plan.metrics.len();
-        Self { plan, cells: vec![Cell::default(); cells] }
+        let cell_count = plan.variations.len() * plan.rules.len() * plan.metrics.len();
+        Self { plan, cells: vec![Cell::default(); cell_count] }
     }
 
     /// Returns the variations, policies and metrics being compared.
@@ -42,26 +43,28 @@ impl Findings {
     ///
     /// # Panics
     ///
-    /// Panics if `outcome` does not have the shape that the plan requires.
-    pub fn add(&mut self, variation: usize, outcome: &ReplicationValues) {
+    /// Panics if `replication` does not have the shape that the plan requires.
+    pub fn add(&mut self, variation: usize, replication: &ReplicationValues) {
         let StudyPlan { rules, metrics, baseline, batches, .. } = &self.plan;
         let cells_per_variation = rules.len() * metrics.len();
         let variation_cells =
             &mut self.cells[variation * cells_per_variation..][..cells_per_variation];
         assert_eq!(
-            outcome.len(),
+            replication.len(),
             rules.len() * *batches as usize,
             "one row for each policy and batch"
         );
-        for batch in outcome.chunks(rules.len()) {
+        for batch in replication.chunks(rules.len()) {
             for (values, cells) in batch.iter().zip(variation_cells.chunks_mut(metrics.len())) {
                 assert_eq!(values.len(), metrics.len(), "a value for each metric");
-                for ((cell, value), base) in cells.iter_mut().zip(values).zip(&batch[*baseline]) {
+                for ((cell, value), baseline_value) in
+                    cells.iter_mut().zip(values).zip(&batch[*baseline])
+                {
                     cell.autocorrelation.add(*value);
                     if let Some(value) = value {
                         cell.value.add(*value);
-                        if let Some(base) = base {
-                            cell.difference.add(value - base);
+                        if let Some(baseline_value) = baseline_value {
+                            cell.difference.add(value - baseline_value);
                         }
                     }
                 }
@@ -76,15 +79,18 @@ impl Findings {
     /// applies to each mean individually, and to all differences jointly.
     pub fn all(&self, level: f64) -> impl Iterator<Item = Finding> {
         let StudyPlan { variations, rules, metrics, .. } = &self.plan;
-        let (variations, rules, metrics) = (variations.len(), rules.len(), metrics.len());
-        (0..variations).flat_map(move |variation| {
-            (0..metrics).flat_map(move |metric| {
-                (0..rules).map(move |policy| self.finding_at([variation, policy, metric], level))
+        let (variation_count, policy_count, metric_count) =
+            (variations.len(), rules.len(), metrics.len());
+        (0..variation_count).flat_map(move |variation| {
+            (0..metric_count).flat_map(move |metric| {
+                (0..policy_count)
+                    .map(move |policy| self.finding_at([variation, policy, metric], level))
             })
         })
     }
 
-    /// Returns the finding at the indices `[variation, policy, metric]`.
+    /// Returns the finding at the indices `[variation, policy, metric]`, with intervals at the
+    /// confidence `level`.
     pub fn finding_at(&self, at: [usize; 3], level: f64) -> Finding {
         let StudyPlan { rules, metrics, baseline, .. } = &self.plan;
         let [variation, policy, metric] = at;

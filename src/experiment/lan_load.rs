@@ -37,7 +37,8 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
         };
         let octets =
             traffic.expected_arrivals_until(scenario.load, end) * mean_octets(scenario, mix);
-        let endpoints: &[(&[_], f64)] = match &mix.route {
+        // Each entry is a group of terminals and the fraction of `octets` that the group transfers.
+        let terminal_groups: &[(&[_], f64)] = match &mix.route {
             Route::ToFacsimile(terminals, _) | Route::ToTerminal(_, terminals) => {
                 &[(terminals, 1.0)]
             }
@@ -45,7 +46,7 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
             // A broadcast is submitted only once, but `octets` counts it once for each recipient.
             Route::ToAll(_, from, to) => &[(from, 1.0 / to.len() as f64)],
         };
-        for &(terminals, fraction) in endpoints {
+        for &(terminals, fraction) in terminal_groups {
             let per_terminal = octets * fraction / terminals.len() as f64;
             for &terminal in terminals {
                 add_transfer(terminal.index(), per_terminal);
@@ -62,7 +63,7 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
         .collect()
 }
 
-/// Returns the mean bitmap size of a document from `mix`.
+/// Returns the mean uncompressed size of a document from `mix`.
 fn mean_octets(scenario: &Scenario, mix: &TrafficMix) -> f64 {
     let total_weight: f64 = mix.documents.iter().map(|(_, weight)| weight).sum();
     let documents = mix.documents.iter();
@@ -71,13 +72,14 @@ fn mean_octets(scenario: &Scenario, mix: &TrafficMix) -> f64 {
         .sum()
 }
 
-/// Returns the mean bitmap size of `document` with `pages` pages, or with its own mean page count
-/// if that is `None`.
+/// Returns the mean uncompressed size of `document` with `pages` pages, or with its own mean page
+/// count if `pages` is `None`.
 fn document_octets(document: &DocumentSpec, pages: Option<f64>) -> f64 {
-    let listed = document.pages.len() as f64;
-    let count = document.count.as_ref().map_or(listed, |count| count.mean().max(1.0));
-    let raw: f64 = document.pages.iter().map(|page| page.raw.get() as f64).sum();
-    raw / listed * pages.unwrap_or(count)
+    let listed_pages = document.pages.len() as f64;
+    let mean_pages =
+        document.count.as_ref().map_or(listed_pages, |mean_pages| mean_pages.mean().max(1.0));
+    let listed_octets: f64 = document.pages.iter().map(|page| page.raw.get() as f64).sum();
+    listed_octets / listed_pages * pages.unwrap_or(mean_pages)
 }
 
 #[cfg(test)]
@@ -93,7 +95,8 @@ mod tests {
                     [documents.two]\npages = [\"p\", \"p\"]\n[[traffic]]\nrate = \"900 /h\"\n";
         let loaded =
             parse("lans.toml", text, &Overrides::default()).expect("the scenario is valid");
-        // 900 documents of 4 Mbit an hour are 1 Mbit/s. The two LANs carry 0.5 and 9.2 Mbit/s.
+        // 900 documents of 4 Mbit an hour are 1 Mbit/s. The usable capacities of the two LANs are
+        // 0.5 and 9.2 Mbit/s.
         let loads = lan_loads(&loaded.scenario);
         assert!((loads[0] - 2.0).abs() < 0.01 && (loads[1] - 1.0 / 9.2).abs() < 0.01, "{loads:?}");
     }

@@ -1,6 +1,7 @@
-//! Studies: many runs of one scenario and their combined statistics. Each variation runs under
-//! several policies, and every combination uses the same seeds (common random numbers), so all see
-//! the same arrivals, pages and faults. This module does no I/O.
+//! Studies: many runs of one scenario and their combined statistics. Each variation (a set of
+//! changes to the scenario) runs under several policies, and every combination uses the same seeds
+//! (common random numbers), so all see the same arrivals, pages and faults. This module does no
+//! I/O.
 
 pub mod busy_hour;
 pub(crate) mod capacity;
@@ -84,16 +85,18 @@ pub fn study(
             (1..=replications).map(move |replication| WorkUnit { variation, replication })
         })
         .collect();
-    let outcomes = in_order::map(&units, effort.threads, |&unit| {
+    let replication_values = in_order::map(&units, effort.threads, |&unit| {
         design.run(unit, &mut || true).expect(NOT_CANCELLED)
     });
-    let by_variation = variations.iter().zip(outcomes.chunks(replications as usize));
-    let rows = by_variation.flat_map(|(variation, outcomes)| {
+    let by_variation = variations.iter().zip(replication_values.chunks(replications as usize));
+    let rows = by_variation.flat_map(|(variation, replication_values)| {
         policies.iter().enumerate().map(move |(policy_index, &policy)| Row {
             variation: variation.name.clone(),
             rules: policy.to_owned(),
             samples: (0..metrics.len())
-                .map(|metric| Sample(outcomes.iter().map(|it| it[policy_index][metric]).collect()))
+                .map(|metric| {
+                    Sample(replication_values.iter().map(|it| it[policy_index][metric]).collect())
+                })
                 .collect(),
         })
     });
@@ -149,6 +152,7 @@ mod tests {
     fn results_do_not_depend_on_thread_count() {
         let metrics = ["offered", "outgoing.delivery_time.mean"];
         let rows = |threads| {
+            // "seed" is the name of a load-sharing policy, not a random seed.
             study(OFFICE, &variations(), &["seed"], &metrics, effort(4, threads)).unwrap()
         };
         let single_threaded = rows(1);
@@ -158,9 +162,9 @@ mod tests {
 
     #[test]
     fn every_variation_has_a_row_for_every_policy() {
-        let rules = ["conventional", "seed"];
+        let policies = ["conventional", "seed"];
         let metrics = ["offered", "takeovers", "server15.sent", "reading_time.mean"];
-        let rows = study(OFFICE, &variations(), &rules, &metrics, effort(3, 2)).unwrap();
+        let rows = study(OFFICE, &variations(), &policies, &metrics, effort(3, 2)).unwrap();
         let names: Vec<_> =
             rows.iter().map(|row| (row.variation.as_str(), row.rules.as_str())).collect();
         let expected = [
@@ -171,12 +175,14 @@ mod tests {
         ];
         assert_eq!(names, expected);
         let [standalone, load_sharing, ..] = &rows[..] else { panic!("four rows") };
-        // The same seeds produce the same jobs. Takeovers occur only under the load-sharing policy.
+        // The same random seeds produce the same jobs (sample 0). Takeovers (sample 1) occur only
+        // under the load-sharing policy, "seed".
         assert_eq!(load_sharing.samples[0], standalone.samples[0]);
         assert_eq!(standalone.samples[1], Sample(vec![Some(0.0); 3]));
         let takeovers = load_sharing.samples[1].mean(DEFAULT_CONFIDENCE).unwrap();
         assert!(takeovers.value > 0.0 && takeovers.interval.is_some());
         assert_eq!(load_sharing.samples[1].0.len(), 3);
+        // Every fax that server15 sends (sample 2) is one that it took over.
         assert_eq!(
             load_sharing.samples[2].mean(DEFAULT_CONFIDENCE),
             load_sharing.samples[1].mean(DEFAULT_CONFIDENCE)
@@ -190,9 +196,9 @@ mod tests {
 
     #[test]
     fn invalid_input_is_reported_before_any_run() {
-        let error_message = |set: &str, rules, metric| {
-            let invalid = Variation { name: "odd".to_owned(), set: vec![set.to_owned()] };
-            study(OFFICE, &[invalid], &[rules], &[metric], effort(1, 1)).unwrap_err().to_string()
+        let error_message = |option: &str, policy, metric| {
+            let invalid = Variation { name: "odd".to_owned(), set: vec![option.to_owned()] };
+            study(OFFICE, &[invalid], &[policy], &[metric], effort(1, 1)).unwrap_err().to_string()
         };
         let unknown_metric =
             "this scenario has no metric `server14.sen`; did you mean `server14.sent`?";

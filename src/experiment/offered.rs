@@ -58,25 +58,28 @@ pub fn offered(
     let max_runs = if analytic.is_some() && per_server.len() == 1 { 1 } else { MAX_RUNS };
     let mut runs = 0;
     while runs < max_runs && total.calls < TARGET_CALLS {
-        // As in other pilot runs, the seeds differ from those of the replications.
+        // As in other pilot runs, use the largest seeds, which no replication uses.
         let seed = i64::MAX as u64 - runs;
         let run = Scenario { seed, ..unconstrained.clone() };
-        let mut calls = CallObserver { end: Time::ZERO + scenario.length, per_server };
+        let mut observer = CallObserver { end: Time::ZERO + scenario.length, per_server };
         // Use a trait object, so that the simulation is not compiled again for this observer type.
-        Simulation::new(&run, &mut calls as &mut dyn Observer).run(&mut |_| should_continue())?;
-        per_server = calls.per_server;
+        Simulation::new(&run, &mut observer as &mut dyn Observer)
+            .run(&mut |_| should_continue())?;
+        per_server = observer.per_server;
         total = sum(&per_server);
         runs += 1;
     }
-    let scale = runs as f64 * measured_secs;
+    // So far the loads are sums over all runs. Convert them to rates.
+    let total_secs = runs as f64 * measured_secs;
     let analytic = analytic.filter(|_| total.calls > 0.0);
-    let (erlang, calls) = analytic.map_or((1.0 / scale, 1.0 / scale), |(erlang, calls)| {
-        (erlang / total.erlang, calls / total.calls)
-    });
+    let (erlang_factor, call_factor) = analytic
+        .map_or((1.0 / total_secs, 1.0 / total_secs), |(erlang, calls)| {
+            (erlang / total.erlang, calls / total.calls)
+        });
     for load in &mut per_server {
-        load.erlang *= erlang;
-        load.calls *= calls;
-        load.pages *= calls;
+        load.erlang *= erlang_factor;
+        load.calls *= call_factor;
+        load.pages *= call_factor;
     }
     Some(per_server)
 }
@@ -109,7 +112,7 @@ fn with_unlimited_capacity(scenario: &Scenario) -> Scenario {
 }
 
 /// Sums the line seconds, calls and pages of the calls between servers and facsimiles that begin
-/// before `end`.
+/// before `end`. The `erlang` field holds line seconds until `offered` converts the sums to rates.
 struct CallObserver {
     end: Time,
     per_server: Vec<OfferedLoad>,

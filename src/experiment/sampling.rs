@@ -1,5 +1,5 @@
-//! Sequential sampling: replications of one candidate are added until its targets are decided. The
-//! caller supplies the runs.
+//! Sequential sampling: adds replications of one candidate configuration until it is clear whether
+//! it meets its targets. A check is one target in one time window. The caller supplies the runs.
 
 use super::criteria::{Criteria, TargetCheck};
 use super::sizing::Search;
@@ -9,8 +9,8 @@ use crate::statistics::moments::Moments;
 /// A target on a fraction counts as met only if the runs contain enough calls or faxes to expect
 /// this many failures at the limit. Failures come in bursts, so a few runs may easily show none.
 const MIN_EXPECTED_FAILURES: f64 = 10.0;
-/// Replaces `MIN_EXPECTED_FAILURES` after the last replication. This is the rule of three (Hanley
-/// and Lippman-Hand 1983, JAMA 249, 1743-1745).
+/// Replaces `MIN_EXPECTED_FAILURES` once the replication limit is reached. This is the rule of
+/// three (Hanley and Lippman-Hand 1983, JAMA 249, 1743-1745).
 const FINAL_MIN_EXPECTED_FAILURES: f64 = 3.0;
 
 /// Executes runs, each given as a case index and a replication number (from 1), and returns their
@@ -92,13 +92,17 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
     }
 
     fn evaluate_check(&self, case: usize, check: usize, search: &Search) -> TargetVerdict {
-        let (claim, sample) = (self.criteria.claim(check), self.sample(case, check));
-        let met = search.holds(claim, &sample.excess_over(claim.limit));
-        let allowed_fraction = if claim.is_upper_bound() { claim.limit } else { 1.0 - claim.limit };
-        let is_last =
+        let (target, sample) = (self.criteria.claim(check), self.sample(case, check));
+        let met = search.holds(target, &sample.excess_over(target.limit));
+        let allowed_fraction =
+            if target.is_upper_bound() { target.limit } else { 1.0 - target.limit };
+        let is_at_replication_limit =
             search.checkpoints().last().is_some_and(|last| self.runs[case].len() >= last as usize);
-        let min_failures =
-            if is_last { FINAL_MIN_EXPECTED_FAILURES } else { MIN_EXPECTED_FAILURES };
+        let min_failures = if is_at_replication_limit {
+            FINAL_MIN_EXPECTED_FAILURES
+        } else {
+            MIN_EXPECTED_FAILURES
+        };
         let has_too_few_events = sample
             .total_weight_if_varying()
             .is_some_and(|total| allowed_fraction > 0.0 && total * allowed_fraction < min_failures);
@@ -160,15 +164,17 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
         self.worst(&mut pairs).map_or(0, |(case, _)| case)
     }
 
+    /// Returns the `(case, check)` pair with the worst verdict and, among those, the least slack.
     fn worst(&self, pairs: &mut dyn Iterator<Item = (usize, usize)>) -> Option<(usize, usize)> {
         let scored = pairs.map(|(case, check)| {
-            let claim = self.criteria.claim(check);
-            let excess = self.moments(case, check).mean().map_or(0.0, |it| it - claim.limit);
-            let slack = if claim.is_upper_bound() { -excess } else { excess };
-            // Scale the slack by the limit's allowance, so that different targets can be compared.
+            let target = self.criteria.claim(check);
+            let excess = self.moments(case, check).mean().map_or(0.0, |it| it - target.limit);
+            let slack = if target.is_upper_bound() { -excess } else { excess };
+            // Divide the slack by what the target allows (for a success rate, the allowed
+            // failures), so that different targets can be compared.
             let is_success_fraction =
-                self.criteria.checks[check].weight.is_some() && !claim.is_upper_bound();
-            let allowed = if is_success_fraction { 1.0 - claim.limit } else { claim.limit };
+                self.criteria.checks[check].weight_probe.is_some() && !target.is_upper_bound();
+            let allowed = if is_success_fraction { 1.0 - target.limit } else { target.limit };
             ((case, check), rank(self.verdicts[case][check]), slack / allowed.max(1e-6))
         });
         let worst = scored.min_by(|a, b| a.1.cmp(&b.1).then(a.2.total_cmp(&b.2)));
@@ -176,28 +182,30 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
     }
 }
 
-/// The values of a check in several runs, each with its weight.
+/// A check's `(value, weight)` in each of several runs. For a fraction, the weight is the run's
+/// number of calls or faxes; otherwise it is 1.
 pub(crate) struct WeightedSample(Vec<(f64, f64)>);
 
 impl WeightedSample {
     pub(crate) fn new(check: &TargetCheck, runs: &mut dyn Iterator<Item = &[Option<f64>]>) -> Self {
-        let runs = runs.filter(|run| check.offered.is_none_or(|at| run[at] > Some(0.0)));
+        let runs = runs.filter(|run| check.offered_probe.is_none_or(|at| run[at] > Some(0.0)));
         let weight =
-            |run: &[Option<f64>]| check.weight.and_then(|at| run[at]).unwrap_or(1.0).max(1.0);
-        Self(runs.filter_map(|run| Some((run[check.value]?, weight(run)))).collect())
+            |run: &[Option<f64>]| check.weight_probe.and_then(|at| run[at]).unwrap_or(1.0).max(1.0);
+        Self(runs.filter_map(|run| Some((run[check.value_probe]?, weight(run)))).collect())
     }
 
-    /// Returns the estimate minus `limit`, as moments. Their mean is the fraction pooled over all
-    /// calls, and their standard error is that of the ratio estimator (Cochran 1977, Sampling
-    /// Techniques, section 6.3). The plain mean of the per-run fractions would be too low, because
-    /// runs with more calls also block more of them.
+    /// Returns the moments of the estimate minus `limit`. The estimate is the weighted mean, which
+    /// for a fraction pools all calls. Its standard error is that of the ratio estimator (Cochran
+    /// 1977, Sampling Techniques, section 6.3). The plain mean of the per-run fractions would be
+    /// too low, because runs with more calls also block more of them.
     pub(crate) fn excess_over(&self, limit: f64) -> Moments {
-        let total: f64 = self.0.iter().map(|(_, weight)| weight).sum();
+        let total_weight: f64 = self.0.iter().map(|(_, weight)| weight).sum();
         let Some(&(first, _)) = self.0.first() else { return Moments::default() };
         // Sum offsets from the first value, so that equal values cause no rounding error.
         let pooled = first
-            + self.0.iter().map(|(value, weight)| (value - first) * weight).sum::<f64>() / total;
-        let mean_weight = total / self.0.len() as f64;
+            + self.0.iter().map(|(value, weight)| (value - first) * weight).sum::<f64>()
+                / total_weight;
+        let mean_weight = total_weight / self.0.len() as f64;
         self.0
             .iter()
             .map(|(value, weight)| pooled - limit + (value - pooled) * weight / mean_weight)

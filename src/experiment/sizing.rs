@@ -24,7 +24,8 @@ pub struct Search {
     undecided: Option<(usize, usize)>,
     /// Maximum replications of each candidate.
     max_replications: u32,
-    /// The number of checks that each candidate must pass.
+    /// The number of statistical tests that each candidate must pass, such as one for each time
+    /// window.
     checks: usize,
 }
 
@@ -41,8 +42,8 @@ impl Search {
         }
     }
 
-    /// Sets the number of checks that a candidate must pass to meet the target. The confidence
-    /// level is corrected for it.
+    /// Sets the number of statistical tests that a candidate must pass to meet the target. The
+    /// confidence level is corrected for this number.
     #[must_use]
     pub const fn with_checks(self, checks: usize) -> Self {
         Self { checks, ..self }
@@ -106,8 +107,9 @@ impl Search {
         })
     }
 
-    /// Tests a claim about a mean. `excess` holds each replication's value minus the limit. If all
-    /// values equal the limit, the verdict depends on whether the comparison is inclusive.
+    /// Tests whether a mean meets `claim`, a limit on a metric. `excess` holds the moments of each
+    /// replication's value minus the limit. If all values equal the limit, the verdict depends on
+    /// whether the comparison is inclusive.
     pub fn holds(&self, claim: &MetricClaim, excess: &Moments) -> TargetVerdict {
         let is_inclusive = matches!(claim.comparison, Comparison::AtMost | Comparison::AtLeast);
         let wants_less = claim.is_upper_bound();
@@ -116,19 +118,21 @@ impl Search {
             return TargetVerdict::No;
         }
         if (excess.mean(), excess.variance()) == (Some(0.0), Some(0.0)) {
-            // Require as many replications as for any other constant result.
+            // Every value equals the limit. Test a constant positive excess instead, so that the
+            // verdict takes as many replications as for any other constant result. Only an
+            // inclusive comparison is to pass, so only it asks for a positive excess.
             let constant = (0..excess.count()).map(|_| 1.0).collect();
             return self.evaluate(&constant, !is_inclusive);
         }
         self.evaluate(excess, wants_less)
     }
 
-    /// Tests whether a mean is on the wanted side of its limit. `excess` holds each replication's
-    /// value minus the limit. The confidence level is corrected for multiple testing, so that it
-    /// applies to all verdicts of a search jointly.
+    /// Tests whether a mean is below its limit if `wants_less`, or above it otherwise. `excess`
+    /// holds the moments of each replication's value minus the limit. The confidence level is
+    /// corrected for multiple testing, so that it applies to all verdicts of a search jointly.
     pub fn evaluate(&self, excess: &Moments, wants_less: bool) -> TargetVerdict {
-        let found = self.difference(excess);
-        match (found.map(|Difference { verdict, .. }| verdict), wants_less) {
+        let difference = self.difference(excess);
+        match (difference.map(|Difference { verdict, .. }| verdict), wants_less) {
             (Some(PairedVerdict::Less), true) | (Some(PairedVerdict::More), false) => {
                 TargetVerdict::Yes
             }
@@ -145,6 +149,8 @@ impl Search {
         Some((interval.high - interval.low) / 2.0)
     }
 
+    /// Tests whether the mean of `values` differs from zero, correcting for the largest number of
+    /// tests that one search can make.
     fn difference(&self, values: &Moments) -> Option<Difference> {
         let max_tries = 2 * self.count.ilog2() as usize + 3;
         significance::difference(
@@ -166,10 +172,10 @@ mod tests {
     fn search(count: usize, threshold: usize) -> (Option<usize>, Vec<usize>) {
         let mut search = Search::new(count, 100);
         let mut tried = Vec::new();
-        while let Some(value) = search.next() {
-            tried.push(value);
-            let met = if value >= threshold { TargetVerdict::Yes } else { TargetVerdict::No };
-            search.record(value, met);
+        while let Some(index) = search.next() {
+            tried.push(index);
+            let met = if index >= threshold { TargetVerdict::Yes } else { TargetVerdict::No };
+            search.record(index, met);
         }
         (search.answer(), tried)
     }
@@ -192,13 +198,13 @@ mod tests {
     ) -> (Option<usize>, Range<usize>, usize) {
         let mut search = Search::new(count, 100);
         let mut tries = 0;
-        while let Some(value) = search.next() {
+        while let Some(index) = search.next() {
             tries += 1;
             search.record(
-                value,
-                match value {
-                    _ if value < misses_below => TargetVerdict::No,
-                    _ if value < meets_from => TargetVerdict::Undecided,
+                index,
+                match index {
+                    _ if index < misses_below => TargetVerdict::No,
+                    _ if index < meets_from => TargetVerdict::Undecided,
                     _ => TargetVerdict::Yes,
                 },
             );
@@ -275,9 +281,9 @@ mod tests {
             count in 1_usize..200, a in 0_usize..200, b in 0_usize..200,
         ) {
             let (misses_below, meets_from) = (a.min(b).min(count - 1), a.max(b).min(count - 1));
-            let (answer, between, tries) =
+            let (answer, undecided, tries) =
                 search_with_inconclusive_range(count, misses_below, meets_from);
-            prop_assert_eq!((answer, between), (Some(meets_from), misses_below..meets_from));
+            prop_assert_eq!((answer, undecided), (Some(meets_from), misses_below..meets_from));
             prop_assert!(tries <= 2 * count.ilog2() as usize + 3);
         }
     }

@@ -17,8 +17,8 @@ pub struct Precision {
     pub share: f64,
 }
 
-/// Replications before precision is first checked. Confidence intervals from fewer are often far
-/// too narrow.
+/// Replications before precision is first checked. With fewer replications, confidence intervals
+/// are often far too narrow.
 pub(super) const MIN_REPLICATIONS: u32 = 10;
 
 /// Decides how many replications each variation gets.
@@ -32,8 +32,9 @@ pub struct StoppingRule {
 }
 
 impl StoppingRule {
-    /// Returns the total number of replications that `variation` should reach, given that it has
-    /// `completed`. The result equals `completed` when the variation is finished.
+    /// Returns the total number of replications that `variation` should reach, given that
+    /// `completed` of them have been run. The result equals `completed` when the variation is
+    /// finished. `level` is the confidence level.
     ///
     /// Precision is checked only at a few fixed counts, each 1.5 times the previous one, because an
     /// interval that is checked after every replication sooner or later becomes narrow by luck (Law
@@ -59,8 +60,8 @@ impl StoppingRule {
     /// Returns whether every variation has reached the required precision.
     pub fn is_met(&self, findings: &Findings, level: f64) -> bool {
         self.precision.as_ref().is_none_or(|precision| {
-            let variations = findings.plan().variations.len();
-            (0..variations).all(|it| is_precise(findings, it, precision, level))
+            let variation_count = findings.plan().variations.len();
+            (0..variation_count).all(|it| is_precise(findings, it, precision, level))
         })
     }
 }
@@ -77,6 +78,6 @@ fn is_precise(findings: &Findings, variation: usize, required: &Precision, level
 /// Returns the interval's half-width as a fraction of the mean's magnitude; `None` without an
 /// interval.
 fn relative_half_width(mean: &MeanEstimate) -> Option<f64> {
-    let half = mean.interval?.high - mean.value;
-    Some(if half == 0.0 { 0.0 } else { half / mean.value.abs() })
+    let half_width = mean.interval?.high - mean.value;
+    Some(if half_width == 0.0 { 0.0 } else { half_width / mean.value.abs() })
 }

@@ -30,14 +30,14 @@ pub fn exact(scenario: &Scenario, metric: &str) -> Option<(&'static str, f64)> {
             _ => None,
         };
     }
-    let holding = offered.exponential_mean?;
+    let mean_holding_secs = offered.exponential_mean?;
     if scenario.servers.len() > 1 || queue_limits().any(|limit| limit.is_some()) {
         return None;
     }
-    let wait = erlang::mean_wait(lines, offered.erlang)?;
+    let wait_in_holding_times = erlang::mean_wait(lines, offered.erlang)?;
     match metric {
         "wait.share" => Some(("Erlang C", erlang::delay(lines, offered.erlang))),
-        "wait.mean" => Some(("Erlang C", wait * holding)),
+        "wait.mean" => Some(("Erlang C", wait_in_holding_times * mean_holding_secs)),
         _ => None,
     }
 }
@@ -50,8 +50,8 @@ pub(super) fn total_traffic(scenario: &Scenario) -> Option<(f64, f64)> {
 
 /// Returns whether documents wait in a single unbounded queue for all servers.
 pub(super) fn has_shared_queue(scenario: &Scenario) -> bool {
-    let rules = scenario.rules_of(scenario.rules);
-    rules.is_some_and(|rules| rules.have_queue() || rules.are_ideal())
+    let policy = scenario.rules_of(scenario.rules);
+    policy.is_some_and(|policy| policy.have_queue() || policy.are_ideal())
 }
 
 /// The offered load, computed from the scenario's rates and holding times.
@@ -64,9 +64,10 @@ struct AnalyticLoad {
     exponential_mean: Option<f64>,
 }
 
-/// The offered load, or `None` if results depend on more than load and line count.
+/// Returns the offered load, or `None` if the scenario's results depend on more than its load and
+/// `lines`, the total number of its servers' lines.
 fn analytic_load(scenario: &Scenario, lines: u32) -> Option<AnalyticLoad> {
-    let is_undisturbed = !has_shared_queue(scenario)
+    let is_idealized = !has_shared_queue(scenario)
         && scenario.lans.iter().all(|lan| lan.ideal)
         && scenario.setup_time == Span::ZERO
         && scenario.servers.iter().all(|it| it.diagnosis_time == Span::ZERO && it.own_lines == 0)
@@ -74,7 +75,7 @@ fn analytic_load(scenario: &Scenario, lines: u32) -> Option<AnalyticLoad> {
         && !scenario.faults.iter().any(|fault| fault.active)
         && !scenario.drains.iter().any(|drain| drain.active)
         && !scenario.disturbances.iter().any(|disturbance| disturbance.active);
-    if !is_undisturbed {
+    if !is_idealized {
         return None;
     }
     let mut distributions: Vec<&Distribution> = Vec::new();
@@ -83,17 +84,17 @@ fn analytic_load(scenario: &Scenario, lines: u32) -> Option<AnalyticLoad> {
         let Traffic { arrivals: Arrivals::Poisson { stages, mix, .. }, .. } = traffic else {
             return None;
         };
-        let is_plain = traffic.batch == Distribution::Constant(1.0)
+        let is_simple_outgoing = traffic.batch == Distribution::Constant(1.0)
             && traffic.at_most.is_none()
             && traffic.send_at.is_none()
             && traffic.priority == scenario.traffic[0].priority
             && matches!(mix.route, Route::ToFacsimile(..));
-        let ([stage], true) = (&stages[..], is_plain) else { return None };
+        let ([stage], true) = (&stages[..], is_simple_outgoing) else { return None };
         let total_weight: f64 = mix.documents.iter().map(|(_, weight)| weight).sum();
         for (document, weight) in &mix.documents {
             let document = &scenario.documents[*document];
-            let largest = document.pages.iter().map(|page| page.raw).max()?;
-            let is_slow = |rate: BitRate| rate.time_for(largest) > NEGLIGIBLE_DELAY;
+            let largest_page = document.pages.iter().map(|page| page.raw).max()?;
+            let is_slow = |rate: BitRate| rate.time_for(largest_page) > NEGLIGIBLE_DELAY;
             if scenario.servers.iter().any(|server| is_slow(server.imaging_rate)) {
                 return None;
             }
@@ -124,9 +125,9 @@ mod tests {
 
     #[track_caller]
     fn assert_formula(found: Option<(&'static str, f64)>, formula: &str, value: f64) {
-        let (name, found) = found.expect("a formula applies");
+        let (name, actual) = found.expect("a formula applies");
         assert_eq!(name, formula);
-        assert!((found / value - 1.0).abs() < 1e-6, "{found} is not {value}");
+        assert!((actual / value - 1.0).abs() < 1e-6, "{actual} is not {value}");
     }
 
     #[test]

@@ -40,7 +40,7 @@ pub fn warm_up(
     Some(WarmUp::Lasts(longest))
 }
 
-/// Records the time of each delivery and the job's delivery time in seconds.
+/// Records when each job is delivered, and how many seconds its delivery took.
 #[derive(Debug, Default)]
 struct DeliveryObserver {
     delivered_at: Vec<Time>,
@@ -49,9 +49,9 @@ struct DeliveryObserver {
 
 impl Observer for DeliveryObserver {
     fn see(&mut self, now: Time, event: &TraceEvent) {
-        if let TraceEvent::Delivered(_, span) = event {
+        if let TraceEvent::Delivered(_, duration) = event {
             self.delivered_at.push(now);
-            self.durations.push(span.as_secs_f64());
+            self.durations.push(duration.as_secs_f64());
         }
     }
 }
@@ -60,8 +60,8 @@ impl DeliveryObserver {
     fn warm_up_length(&self) -> Option<Span> {
         match mser5(&self.durations)? {
             0 => Some(Span::ZERO),
-            truncated => {
-                let until = self.delivered_at[truncated - 1].since(Time::ZERO);
+            discarded_count => {
+                let until = self.delivered_at[discarded_count - 1].since(Time::ZERO);
                 Some(Span::from_secs(until.as_nanos().div_ceil(1_000_000_000)))
             }
         }

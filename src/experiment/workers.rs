@@ -24,9 +24,9 @@ pub fn run_parallel<T: Sync, R: Send>(
     let worker = || {
         while !stopped.load(Ordering::Relaxed) {
             let Some(item) = items.get(next.fetch_add(1, Ordering::Relaxed)) else { return };
-            let should_continue = work(item).is_some_and(|outcome| {
+            let should_continue = work(item).is_some_and(|result| {
                 // A poisoned mutex stops all workers.
-                on_result.lock().is_ok_and(|mut on_result| on_result(item, outcome))
+                on_result.lock().is_ok_and(|mut on_result| on_result(item, result))
             });
             if !should_continue {
                 stopped.store(true, Ordering::Relaxed);

@@ -1,5 +1,5 @@
-//! Detects failures that the user's targets do not measure. For example, `calls.busy` is zero while
-//! a server is down, and delivery times exclude faxes that are never delivered.
+//! Detects blind spots: failures that the user's targets do not measure. For example, `calls.busy`
+//! is zero while a server is down, and delivery times exclude faxes that are never delivered.
 
 use super::trial::Trial;
 use crate::experiment::criteria::{Criteria, TargetCheck};
@@ -10,27 +10,29 @@ use crate::record::metrics;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 
-const ANSWERED: &str = "calls.incoming.answered";
-const IN_TIME: &str = "outgoing.within(15 min)";
-/// The fractions of unanswered calls and of late or undelivered faxes above which a blind spot is
-/// reported. They match the default targets.
-const TOLERATED: [f64; 2] = [0.01, 0.05];
+const ANSWERED_METRIC: &str = "calls.incoming.answered";
+const ON_TIME_METRIC: &str = "outgoing.within(15 min)";
+/// The failure fractions above which a blind spot is reported, as `[unanswered calls, late or
+/// undelivered faxes]`. They match the default targets.
+const TOLERATED_FAILURES: [f64; 2] = [0.01, 0.05];
 /// Maximum number of scheduled outages to inspect.
 const MAX_OUTAGES: usize = 8;
 
-/// The probes that detect blind spots.
+/// The extra measurements (probes) that each run takes to detect blind spots.
 #[derive(Clone, Debug, Default)]
 pub(super) struct BlindSpotProbes(Vec<BlindSpotCheck>);
 
 #[derive(Clone, Debug)]
 struct BlindSpotCheck {
     metric: &'static str,
+    /// The outage to measure in, or `None` for the whole run.
     window: Option<Window>,
+    /// The largest failure fraction that is not reported.
     tolerated: f64,
     /// The fraction of calls or faxes that succeed.
     success: TargetCheck,
-    /// A fraction of failures that does not count as a blind spot (busy signals).
-    excused: Option<TargetCheck>,
+    /// The fraction of calls that get a busy signal. These failures may be discounted.
+    busy_signals: Option<TargetCheck>,
 }
 
 impl BlindSpotProbes {
@@ -49,76 +51,80 @@ impl BlindSpotProbes {
             |direction| criteria.claims.iter().any(|it| counts_failures(&it.measure, direction));
         let [ignores_calls, ignores_faxes] =
             [Direction::Incoming, Direction::Outgoing].map(|it| !is_counted(it));
-        let mut check = |metric: &str, window| {
+        let mut add_probes = |metric: &str, window| {
             let weight =
                 metrics::denominator(metric).map(|count| criteria.ensure_probe(&count, window));
             TargetCheck {
                 target: 0,
-                value: criteria.ensure_probe(metric, window),
-                weight,
-                offered: None,
+                value_probe: criteria.ensure_probe(metric, window),
+                weight_probe: weight,
+                offered_probe: None,
             }
         };
         let mut checks = Vec::new();
         for window in outages.iter().copied().chain(whole_run).filter(|_| ignores_calls) {
-            let excused = Some(check("calls.incoming.busy", window));
-            let success = check(ANSWERED, window);
+            let busy_signals = Some(add_probes("calls.incoming.busy", window));
+            let success = add_probes(ANSWERED_METRIC, window);
             checks.push(BlindSpotCheck {
-                metric: ANSWERED,
+                metric: ANSWERED_METRIC,
                 window,
-                tolerated: TOLERATED[0],
+                tolerated: TOLERATED_FAILURES[0],
                 success,
-                excused,
+                busy_signals,
             });
         }
         for &window in outages.iter().filter(|_| ignores_faxes) {
-            let success = check(IN_TIME, window);
+            let success = add_probes(ON_TIME_METRIC, window);
             checks.push(BlindSpotCheck {
-                metric: IN_TIME,
+                metric: ON_TIME_METRIC,
                 window,
-                tolerated: TOLERATED[1],
+                tolerated: TOLERATED_FAILURES[1],
                 success,
-                excused: None,
+                busy_signals: None,
             });
         }
         Self(checks)
     }
 
-    /// Returns the worst blind spot over all cases and windows: at most one for calls and one for
-    /// faxes.
+    /// Returns the worst blind spot over all time windows and all cases of the trial (such as one
+    /// case for each server that may fail): at most one for calls and one for faxes.
     pub(super) fn find(&self, trial: &Trial<'_>) -> Vec<BlindSpot> {
         let situation = trial.situation;
-        let blind_spot = |(case, monitored): (usize, &BlindSpotCheck)| {
+        let blind_spot = |(case, spot_check): (usize, &BlindSpotCheck)| {
             let fraction = |check: &TargetCheck| {
                 let mut runs = trial.samples.runs(case).iter().map(AsRef::as_ref);
                 WeightedSample::new(check, &mut runs).excess_over(0.0).mean()
             };
-            let failure_fraction = 1.0 - fraction(&monitored.success)?;
-            // Busy signals are expected outside an outage, and are no blind spot if a target
-            // measures them.
+            let failure_fraction = 1.0 - fraction(&spot_check.success)?;
+            // Discount busy signals over the whole run, where they are expected. During an outage,
+            // discount them only if a target measures them.
             let measures_busy =
                 || situation.criteria.claims.iter().any(|it| it.measure.contains(".busy"));
-            let is_excused = monitored.window.is_none() || measures_busy();
-            let excused =
-                monitored.excused.as_ref().filter(|_| is_excused).and_then(fraction).unwrap_or(0.0);
-            let BlindSpotCheck { metric, window, tolerated, .. } = *monitored;
-            let failed = situation.failed_part(case);
-            (failure_fraction - excused > tolerated).then_some(BlindSpot {
+            let discounts_busy = spot_check.window.is_none() || measures_busy();
+            let discounted_fraction = spot_check
+                .busy_signals
+                .as_ref()
+                .filter(|_| discounts_busy)
+                .and_then(fraction)
+                .unwrap_or(0.0);
+            let BlindSpotCheck { metric, window, tolerated, .. } = *spot_check;
+            let failed_part = situation.failed_part(case);
+            (failure_fraction - discounted_fraction > tolerated).then_some(BlindSpot {
                 metric,
                 fraction: failure_fraction,
                 window,
-                failed_part: failed,
+                failed_part,
             })
         };
         let worst = |metric: &str| {
-            let monitored = self.0.iter().filter(|monitored| monitored.metric == metric);
+            let spot_check = self.0.iter().filter(|spot_check| spot_check.metric == metric);
             let pairs =
-                monitored.flat_map(|it| (0..situation.cases.len()).map(move |case| (case, it)));
+                spot_check.flat_map(|it| (0..situation.cases.len()).map(move |case| (case, it)));
             pairs
                 .filter_map(blind_spot)
                 .reduce(|worst, it| if it.fraction > worst.fraction { it } else { worst })
         };
-        [ANSWERED, IN_TIME].into_iter().filter_map(worst).collect()
+        [ANSWERED_METRIC, ON_TIME_METRIC].into_iter().filter_map(worst).collect()
     }
 }
 

@@ -16,12 +16,14 @@ impl<E> Planner<'_, '_, E> {
         let scenario = self.request.situations[0].scenario();
         let resource = &self.request.resource;
         let candidates = self.candidate_capacities(&SituationKind::Baseline);
-        let measured = scenario.length.saturating_sub(scenario.warm_up);
-        // Scales the measured length of one run to the period that the prices refer to.
-        let runs_per_period = prices.period.as_secs_f64() / measured.as_secs_f64();
-        let line_cost =
+        let measured_length = scenario.length.saturating_sub(scenario.warm_up);
+        // Converts a count per run to a count per price period.
+        let runs_per_period = prices.period.as_secs_f64() / measured_length.as_secs_f64();
+        let capacity_cost =
             |capacity: u32| prices.per_line * f64::from(capacity * resource.server_count());
         let noun = resource.noun();
+        // Search for the first index at which the step to the next capacity does not pay off. The
+        // last candidate has no such step, and a single candidate leaves nothing to search.
         let mut search =
             Search::new(candidates.len().saturating_sub(1).max(1), self.request.max_runs);
         while let (Some(index), Some(_)) = (search.next(), candidates.get(1)) {
@@ -30,45 +32,48 @@ impl<E> Planner<'_, '_, E> {
                 Some(enough) => format!("more than {enough} {noun} do not pay off"),
                 None => "costs".to_owned(),
             };
-            let mut met = TargetVerdict::Undecided;
-            for checkpoint in search.checkpoints() {
+            let mut is_enough = TargetVerdict::Undecided;
+            for run_count in search.checkpoints() {
                 let [losses, next_losses] = [
-                    self.lost_faxes(capacity, checkpoint, &progress)?,
-                    self.lost_faxes(next_capacity, checkpoint, &progress)?,
+                    self.lost_faxes(capacity, run_count, &progress)?,
+                    self.lost_faxes(next_capacity, run_count, &progress)?,
                 ];
-                let saved = losses
+                let savings = losses
                     .iter()
                     .zip(&next_losses)
                     .map(|(current, next)| (current - next) * prices.per_lost_fax);
-                let net_gain: Moments = saved
-                    .map(|saved| {
-                        saved * runs_per_period - (line_cost(next_capacity) - line_cost(capacity))
+                let net_gain: Moments = savings
+                    .map(|saving| {
+                        saving * runs_per_period
+                            - (capacity_cost(next_capacity) - capacity_cost(capacity))
                     })
                     .collect();
-                met = search.evaluate(&net_gain, true);
-                if met != TargetVerdict::Undecided {
+                // The capacity is enough if the net gain of the next one is significantly negative.
+                is_enough = search.evaluate(&net_gain, true);
+                if is_enough != TargetVerdict::Undecided {
                     break;
                 }
             }
-            search.record(index, met);
+            search.record(index, is_enough);
         }
         let cheapest = search.answer().map(|index| candidates[index]);
         let inconclusive =
             cheapest.map_or_else(Vec::new, |_| candidates[search.undecided()].to_vec());
         let center =
             candidates.iter().position(|it| Some(*it) == cheapest).unwrap_or(candidates.len() - 1);
-        let listed =
+        // List the cheapest capacity, the inconclusive ones below it, and two more on each side.
+        let listed_range =
             center.saturating_sub(inconclusive.len() + 2)..(center + 3).min(candidates.len());
         let mut rows = Vec::new();
-        for &capacity in &candidates[listed] {
+        for &capacity in &candidates[listed_range] {
             let lost =
                 self.lost_faxes(capacity, self.request.max_runs.min(MIN_REPORTED_RUNS), "costs")?;
-            let faxes = runs_per_period * lost.iter().sum::<f64>() / lost.len() as f64;
+            let lost_per_period = runs_per_period * lost.iter().sum::<f64>() / lost.len() as f64;
             rows.push(CostEstimate {
                 capacity,
-                capacity_cost: line_cost(capacity),
-                lost_faxes: faxes,
-                loss_cost: faxes * prices.per_lost_fax,
+                capacity_cost: capacity_cost(capacity),
+                lost_faxes: lost_per_period,
+                loss_cost: lost_per_period * prices.per_lost_fax,
             });
         }
         let callers_redial = scenario.traffic.iter().any(has_redials);
@@ -81,7 +86,8 @@ impl<E> Planner<'_, '_, E> {
         })
     }
 
-    /// Returns the number of faxes lost in each run at `capacity`, from at least `min_runs` runs.
+    /// Returns the number of faxes lost in each run of the baseline situation at `capacity`, from
+    /// at least `min_runs` runs.
     fn lost_faxes(&mut self, capacity: u32, min_runs: u32, progress: &str) -> Result<Vec<f64>, E> {
         let (trial, executor) = self.trial(0, capacity);
         trial.extend_all(min_runs, executor, progress)?;

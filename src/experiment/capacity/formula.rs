@@ -9,53 +9,57 @@ use crate::record::metrics;
 use crate::record::window::Window;
 use crate::scenario::{Arrivals, Direction, FacsimileSpec, MetricClaim, Route, Scenario, Traffic};
 
-/// Returns the analytic estimate for the limiting target, or else for the first target that has a
-/// formula. Only the baseline situation has an estimate.
+/// Returns the analytic estimate for the target that limits the capacity, or else for the first
+/// target that has a formula. Returns `None` unless `result` belongs to the baseline situation (the
+/// scenario as written).
 pub(super) fn analytic_estimate(
     scenario: &Scenario,
     resource: &SizedResource,
     targets: &[MetricClaim],
-    baseline: &SituationResult,
+    result: &SituationResult,
 ) -> Option<FormulaEstimate> {
-    if baseline.kind != SituationKind::Baseline {
+    if result.kind != SituationKind::Baseline {
         return None;
     }
     let mut sources = scenario.traffic.iter().filter(|traffic| traffic.active);
+    // Traffic at fixed times has an estimate only if it is the sole source.
     if sources.clone().any(|traffic| matches!(traffic.arrivals, Arrivals::At { .. })) {
         let source = sources.next().filter(|_| sources.next().is_none())?;
-        return broadcast_estimate(scenario, source, resource, baseline);
+        return broadcast_estimate(scenario, source, resource, result);
     }
     let hour = busy_hour(scenario);
     let hour = Window { from: hour.begin, until: hour.end };
     let mut streams = Vec::new();
     for traffic in scenario.traffic.iter().filter(|traffic| traffic.active) {
-        let seconds = traffic
+        let mean_call_secs = traffic
             .mean_call_secs(scenario)
-            .unwrap_or_else(|| baseline.at_current_capacity.counts.mean_call_seconds());
-        let per_hour = 3_600.0 / hour.length().as_secs_f64();
+            .unwrap_or_else(|| result.at_current_capacity.counts.mean_call_seconds());
+        let to_hourly_rate = 3_600.0 / hour.length().as_secs_f64();
         let stream = |(servers, calls): (Vec<usize>, f64)| CallStream {
             servers,
-            calls: calls * per_hour,
-            seconds,
+            calls_per_hour: calls * to_hourly_rate,
+            mean_call_secs,
         };
         streams.extend(calls_by_servers(scenario, traffic, hour).into_iter().map(stream));
     }
-    let calls: f64 = streams.iter().map(|stream| stream.calls).sum();
-    let seconds = streams.iter().map(|stream| stream.calls * stream.seconds).sum::<f64>() / calls;
-    if !(calls > 0.0 && seconds > 0.0) {
+    let calls_per_hour: f64 = streams.iter().map(|stream| stream.calls_per_hour).sum();
+    let mean_call_secs =
+        streams.iter().map(|stream| stream.calls_per_hour * stream.mean_call_secs).sum::<f64>()
+            / calls_per_hour;
+    if !(calls_per_hour > 0.0 && mean_call_secs > 0.0) {
         return None;
     }
     let groups = line_groups(scenario, resource, &streams)?;
-    let mut claims = std::iter::once(&targets[baseline.limiting_target]).chain(targets);
+    let mut claims = std::iter::once(&targets[result.limiting_target]).chain(targets);
     let (name, required) = claims.find_map(|claim| {
-        let target = ErlangTarget::from_claim(claim, seconds)?;
+        let target = ErlangTarget::from_claim(claim, mean_call_secs)?;
         Some((target.name(), target.required_lines(&groups)?))
     })?;
     let ignored = ignored_features(scenario);
     Some(FormulaEstimate {
         name,
-        calls,
-        call_seconds: seconds,
+        calls: calls_per_hour,
+        call_seconds: mean_call_secs,
         bulk_deadline: None,
         required,
         groups: groups.len(),
@@ -66,10 +70,10 @@ pub(super) fn analytic_estimate(
 /// Calls that can be carried by the same set of servers.
 struct CallStream {
     servers: Vec<usize>,
-    /// Calls per hour.
-    calls: f64,
-    /// Mean call duration.
-    seconds: f64,
+    /// The expected calls in the busy hour, as an hourly rate.
+    calls_per_hour: f64,
+    /// The mean call duration, in seconds.
+    mean_call_secs: f64,
 }
 
 /// Returns the expected calls of `traffic` in `window`, each count paired with the servers that can
@@ -82,7 +86,7 @@ fn calls_by_servers(
     let assumptions = scenario.rules_of(scenario.rules).map(|rules| rules.assumptions());
     let is_pool = assumptions.is_some_and(|it| it.one_dispatcher);
     let shares_lines = is_pool || assumptions.is_some_and(|it| it.knows_peers || it.has_queue);
-    let servers = |direction: Direction, terminal: usize| {
+    let usable_servers = |direction: Direction, terminal: usize| {
         let terminal = &scenario.terminals[terminal];
         match direction {
             Direction::Outgoing if !shares_lines => vec![terminal.servers[0].index()],
@@ -94,7 +98,9 @@ fn calls_by_servers(
     };
     if let Arrivals::Log(replay) = &traffic.arrivals {
         let rows = replay.rows.iter().filter(|row| window.contains(row.at));
-        return rows.map(|row| (servers(row.direction, row.terminal.index()), 1.0)).collect();
+        return rows
+            .map(|row| (usable_servers(row.direction, row.terminal.index()), 1.0))
+            .collect();
     }
     let (direction, terminals) = match route(traffic) {
         Some(Route::ToFacsimile(from, _) | Route::ToAll(_, from, _)) => (Direction::Outgoing, from),
@@ -104,7 +110,10 @@ fn calls_by_servers(
     let [before, after] =
         [window.from, window.until].map(|at| traffic.expected_arrivals_until(scenario.load, at));
     let per_terminal = (after - before) / terminals.len() as f64;
-    terminals.iter().map(|terminal| (servers(direction, terminal.index()), per_terminal)).collect()
+    terminals
+        .iter()
+        .map(|terminal| (usable_servers(direction, terminal.index()), per_terminal))
+        .collect()
 }
 
 /// Returns the groups of lines to size, with their traffic. Servers that share any traffic form one
@@ -114,7 +123,7 @@ fn line_groups(
     resource: &SizedResource,
     streams: &[CallStream],
 ) -> Option<Vec<LineGroup>> {
-    let erlangs = |stream: &CallStream| stream.calls * stream.seconds / 3_600.0;
+    let erlangs = |stream: &CallStream| stream.calls_per_hour * stream.mean_call_secs / 3_600.0;
     let SizedResource::Lines(sized_servers) = resource else {
         let single_group = vec![LineGroup::single(streams.iter().map(erlangs).sum())];
         let is_shared =
@@ -146,28 +155,29 @@ fn line_groups(
     groups.iter().all(|group| group.servers > 0).then_some(groups)
 }
 
-/// Estimates the lines needed to send a batch of faxes, all submitted at once, back to back within
-/// the deadline.
+/// Estimates the lines needed to send a batch of faxes that are all submitted at once. The calls
+/// are made back to back, and the target's fraction of them must finish within the target's
+/// deadline.
 fn broadcast_estimate(
     scenario: &Scenario,
     traffic: &Traffic,
     resource: &SizedResource,
     baseline: &SituationResult,
 ) -> Option<FormulaEstimate> {
-    let (calls, seconds) = (baseline.expected_faxes, traffic.mean_call_secs(scenario)?);
+    let (calls, mean_call_secs) = (baseline.expected_faxes, traffic.mean_call_secs(scenario)?);
     let is_single_batch =
         matches!(&traffic.arrivals, Arrivals::At { instants, .. } if instants.len() == 1);
     let target = &baseline.at_current_capacity.targets[baseline.limiting_target].target;
-    let within =
+    let deadline =
         metrics::span(&target.metric).filter(|_| is_single_batch && !target.is_upper_bound)?;
-    let lines = (calls * seconds * target.limit / within.as_secs_f64()).ceil() as u32;
+    let lines = (calls * mean_call_secs * target.limit / deadline.as_secs_f64()).ceil() as u32;
     let required = lines.div_ceil(resource.server_count());
-    let (within, ignored) = (Some(within), Vec::new());
+    let (deadline, ignored) = (Some(deadline), Vec::new());
     Some(FormulaEstimate {
         name: "Arithmetic",
         calls,
-        call_seconds: seconds,
-        bulk_deadline: within,
+        call_seconds: mean_call_secs,
+        bulk_deadline: deadline,
         required,
         groups: 1,
         ignored_features: ignored,
@@ -177,12 +187,12 @@ fn broadcast_estimate(
 /// Returns the features of `scenario` that the Erlang formulas ignore.
 fn ignored_features(scenario: &Scenario) -> Vec<&'static str> {
     let [has_outgoing, has_incoming] = traffic_directions(scenario);
-    let can_fail =
+    let calls_can_fail =
         |it: &FacsimileSpec| it.busy + it.no_answer + it.fails_before_page + it.fails_in_page > 0.0;
     let features = [
         (has_outgoing && has_incoming, "queued faxes that take a free line before the next caller"),
         (scenario.traffic.iter().any(has_redials), "redials by blocked callers"),
-        (scenario.facsimiles.iter().any(|it| can_fail(it)), "retries of failed calls"),
+        (scenario.facsimiles.iter().any(|it| calls_can_fail(it)), "retries of failed calls"),
         (scenario.faults.iter().any(|fault| fault.active), "the faults in the scenario"),
     ];
     features

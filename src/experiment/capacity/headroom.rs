@@ -1,5 +1,5 @@
-//! Finds the headroom: how far the fax volume, page count and call duration can change before the
-//! verdict changes.
+//! Finds the headroom: how far the fax volume, page count and call duration can grow before a
+//! target is missed, or how far they must shrink before all targets are met.
 
 use super::situations::has_rate;
 use super::trial::{RunExecutor, Situation, Trial};
@@ -12,18 +12,18 @@ use crate::scenario::Scenario;
 /// Maximum runs for each scaled input.
 const MAX_RUNS: u32 = 50;
 
-/// Finds the headroom of one case of a situation, given its verdict `met` and its expected number
-/// of `faxes`.
+/// Finds the headroom of one case of a situation, such as the outage of one particular server.
+/// `verdict` tells whether that case meets the targets, and `expected_faxes` is its current volume.
 ///
 /// For the baseline, every input is varied: upwards if the targets are met, downwards if they are
 /// missed. For an outage, only the volume is varied, and only if the targets are met.
 pub(super) fn find_headroom<E>(
     (situation, case): (&Situation, usize),
-    (met, faxes): (TargetVerdict, f64),
+    (verdict, expected_faxes): (TargetVerdict, f64),
     max_runs: u32,
     executor: RunExecutor<'_, E>,
 ) -> Result<Vec<Headroom>, E> {
-    let inputs: &[PlanningInput] = match (&situation.kind, met) {
+    let inputs: &[PlanningInput] = match (&situation.kind, verdict) {
         (SituationKind::Baseline, TargetVerdict::Yes | TargetVerdict::No) => {
             &[PlanningInput::Faxes, PlanningInput::Pages, PlanningInput::CallTime]
         }
@@ -31,14 +31,18 @@ pub(super) fn find_headroom<E>(
         _ => &[],
     };
     // Scale factors in steps of 0.1, from the heaviest load to the lightest.
-    let tenths = if met == TargetVerdict::Yes { 10..=30 } else { 1..=9 };
+    let tenths = if verdict == TargetVerdict::Yes { 10..=30 } else { 1..=9 };
     let factors: Vec<f64> = tenths.rev().map(|tenths| f64::from(tenths) / 10.0).collect();
     let mut results = Vec::new();
     for &input in inputs {
-        let Some(current) = current_value(input, situation.scenario(), faxes) else { continue };
-        let checks = situation.criteria.checks.len();
-        let mut search = Search::new(factors.len(), MAX_RUNS.min(max_runs)).with_checks(checks);
-        if met == TargetVerdict::Yes {
+        let Some(current) = current_value(input, situation.scenario(), expected_faxes) else {
+            continue;
+        };
+        let check_count = situation.criteria.checks.len();
+        let mut search =
+            Search::new(factors.len(), MAX_RUNS.min(max_runs)).with_checks(check_count);
+        if verdict == TargetVerdict::Yes {
+            // The last factor is 1, which is already known to meet the targets.
             search.record(factors.len() - 1, TargetVerdict::Yes);
         }
         while let Some(index) = search.next() {
@@ -48,7 +52,7 @@ pub(super) fn find_headroom<E>(
             search.record(index, trial.decide(&search, executor, "headroom")?);
         }
         let missed_at = search.undecided().start.checked_sub(1).map(|index| factors[index]);
-        let missed_at = missed_at.or((met == TargetVerdict::No).then_some(1.0));
+        let missed_at = missed_at.or((verdict == TargetVerdict::No).then_some(1.0));
         results.extend(search.answer().map(|index| Headroom {
             input,
             current,
@@ -61,12 +65,13 @@ pub(super) fn find_headroom<E>(
 
 /// Returns the configured value of `input`; `None` if it cannot be scaled or has several different
 /// values.
-fn current_value(input: PlanningInput, scenario: &Scenario, faxes: f64) -> Option<f64> {
+fn current_value(input: PlanningInput, scenario: &Scenario, expected_faxes: f64) -> Option<f64> {
     let documents = scenario.documents.iter().map(|document| &document.spec);
     match input {
         PlanningInput::Faxes => {
-            scenario.traffic.iter().filter(|it| it.active).all(has_rate).then_some(faxes)
+            scenario.traffic.iter().filter(|it| it.active).all(has_rate).then_some(expected_faxes)
         }
+        // Scaling by 1 only tests whether a distribution can be scaled.
         PlanningInput::Pages => {
             common_value(documents.map(|it| match (&it.holding_time, &it.count) {
                 (None, Some(count)) => scale_distribution(count, 1.0).map(|_| count.mean()),
@@ -82,16 +87,16 @@ fn current_value(input: PlanningInput, scenario: &Scenario, faxes: f64) -> Optio
 
 /// Multiplies `input` in `scenario` by `factor`.
 fn scale_input(input: PlanningInput, factor: f64, scenario: &mut Scenario) {
-    let change = |distribution: &mut Option<Distribution>| {
+    let scale = |distribution: &mut Option<Distribution>| {
         *distribution = distribution.as_ref().and_then(|it| scale_distribution(it, factor));
     };
     match input {
         PlanningInput::Faxes => scenario.load *= factor,
         PlanningInput::Pages => {
-            scenario.documents.iter_mut().for_each(|it| change(&mut it.spec.count));
+            scenario.documents.iter_mut().for_each(|it| scale(&mut it.spec.count));
         }
         PlanningInput::CallTime => {
-            scenario.documents.iter_mut().for_each(|it| change(&mut it.spec.holding_time));
+            scenario.documents.iter_mut().for_each(|it| scale(&mut it.spec.holding_time));
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Capacity planning for interactive use, refined one run at a time: first at the current capacity,
 //! then at others. All capacities use common random numbers, and cached runs are reused by the next
-//! request for the same site.
+//! request for the same site (a scenario, apart from its capacity). A curve shows a target's metric
+//! as a function of capacity.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -18,7 +19,8 @@ const INITIAL_CURVE_RUNS: u64 = 2;
 
 /// The completed runs of one site.
 pub(crate) struct RunCache {
-    /// The criteria that define the values of each run.
+    /// The criteria for which the runs were measured. They define the meaning and order of each
+    /// run's values.
     criteria: Criteria,
     /// Keyed by capacity (lines or channels) and seed.
     runs: BTreeMap<(u32, u64), RunObservation>,
@@ -32,8 +34,8 @@ impl RunCache {
             .count() as u32
     }
 
-    /// Returns a curve for each target: its mean in the worst window, at each of `capacities`. All
-    /// points use the same number of runs.
+    /// Returns a curve for each target, as `(capacity, mean in the worst time window)` for each of
+    /// `capacities`. All points use the same number of runs.
     fn curves(&self, capacities: &[u32]) -> Vec<Vec<(u32, f64)>> {
         let runs: u64 =
             capacities.iter().map(|&capacity| self.run_count(capacity)).min().unwrap_or(0).into();
@@ -66,8 +68,8 @@ pub(crate) struct IncrementalPlanner {
 }
 
 impl IncrementalPlanner {
-    /// Creates a planner for a request that has one situation with one case. `cache` holds earlier
-    /// runs of the same site, if there are any.
+    /// Creates a planner for a request that has one situation with one case, which means a single
+    /// scenario to simulate. `cache` holds earlier runs of the same site, if there are any.
     pub(crate) fn new(
         request: CapacityRequest,
         curve_capacities: Vec<u32>,
@@ -94,7 +96,8 @@ impl IncrementalPlanner {
         self.cache
     }
 
-    /// Executes the most useful missing run. Returns `false` if no run is missing.
+    /// Executes the next missing run, as chosen by `next_run`. Returns `false` if no run is
+    /// missing.
     pub(crate) fn step(&mut self) -> bool {
         let Some((capacity, seed)) = self.next_run() else { return false };
         let situation = &self.request.situations[0];
@@ -106,12 +109,14 @@ impl IncrementalPlanner {
         true
     }
 
-    /// Returns the capacity and seed of the next run to execute.
+    /// Returns the capacity and seed of the next run to execute. The order is: runs at the current
+    /// capacity, a few for each curve point, those that the search needs, and the remaining runs
+    /// for the curves. Stores the final answer once the search is complete.
     fn next_run(&mut self) -> Option<(u32, u64)> {
         let first_missing = |capacities: &[u32], runs: u64| {
             let required = (1..=runs)
                 .flat_map(|seed| capacities.iter().map(move |capacity| (*capacity, seed)));
-            required.into_iter().find(|run| !self.cache.runs.contains_key(run))
+            required.into_iter().find(|key| !self.cache.runs.contains_key(key))
         };
         let initial = first_missing(&[self.current_capacity], MIN_REPORTED_RUNS.into())
             .or_else(|| first_missing(&self.curve_capacities, INITIAL_CURVE_RUNS));
@@ -132,8 +137,8 @@ impl IncrementalPlanner {
         let resource = &self.request.resource;
         let mut executor = |_: &str, batch: &[RunSpec], _: RunFn<'_>| {
             let observations = batch.iter().map(|RunSpec { scenario, .. }| {
-                let run = (resource.capacity(scenario), scenario.seed);
-                self.cache.runs.get(&run).cloned().ok_or(run)
+                let key = (resource.capacity(scenario), scenario.seed);
+                self.cache.runs.get(&key).cloned().ok_or(key)
             });
             observations.collect()
         };
@@ -198,8 +203,11 @@ mod tests {
         );
         while planner.step() {}
         assert_eq!(planner.answer(), (expected, true));
-        let [busy] = &planner.curves()[..] else { panic!("one target") };
-        assert!(busy[0].0 == 4 && busy[0].1 > busy[1].1, "{busy:?}");
+        let [busy_signal_curve] = &planner.curves()[..] else { panic!("one target") };
+        assert!(
+            busy_signal_curve[0].0 == 4 && busy_signal_curve[0].1 > busy_signal_curve[1].1,
+            "{busy_signal_curve:?}"
+        );
         // A second request for the same site needs no new runs.
         let cache = planner.into_cache();
         assert!(

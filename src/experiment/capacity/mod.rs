@@ -1,6 +1,7 @@
 //! Capacity planning: decides whether a site has enough lines or trunk channels. For each situation
-//! (baseline, growth, outage), it finds the required capacity, the bottleneck if no capacity is
-//! enough, and the headroom of the inputs. This module does no I/O.
+//! (an operating condition such as the baseline, growth or an outage), it finds the required
+//! capacity, and the bottleneck if no capacity is enough. It also finds the headroom: how far
+//! inputs such as the load can change before the verdict does. This module does no I/O.
 
 mod blind_spots;
 mod costs;
@@ -65,12 +66,12 @@ fn preliminary_answer<E>(
         trial.samples.update_verdicts(&search);
     }
     trial.extend_all(completed_runs, executor, "")?;
-    let found = SituationResult::for_current_capacity(
+    let result = SituationResult::for_current_capacity(
         situation,
         trial.assess(&search),
         request.current_capacity(),
     );
-    Ok(request.build_answer(vec![found], &trial))
+    Ok(request.build_answer(vec![result], &trial))
 }
 
 /// Evaluates a situation at its current capacity, with at most `max_runs` runs. If a target is
@@ -82,9 +83,11 @@ pub(crate) fn assess<E>(
 ) -> Result<(Assessment, Option<Bottleneck>), E> {
     let mut trial = Trial::new(situation, &|_| {});
     let assessment = trial.run_and_assess(max_runs, executor, "causes")?;
-    let missed = assessment.targets.iter().position(|result| result.verdict == TargetVerdict::No);
-    let bottleneck =
-        missed.and_then(|target| remedy::find_bottleneck(&trial, target)).filter(|bottleneck| {
+    let missed_target =
+        assessment.targets.iter().position(|result| result.verdict == TargetVerdict::No);
+    let bottleneck = missed_target
+        .and_then(|target| remedy::find_bottleneck(&trial, target))
+        .filter(|bottleneck| {
             !situation
                 .resource
                 .as_ref()
@@ -104,8 +107,8 @@ pub(crate) mod tests {
     use crate::record::capacity::SituationKind;
     use crate::scenario::{Overrides, parse};
 
-    /// Plans capacity for the scenario `text` with `targets`, in the baseline and in
-    /// `extra_situations`.
+    /// Plans capacity for the scenario `text`, in the baseline and in `extra_situations`. If
+    /// `targets` is empty, the default targets apply.
     pub(crate) fn answer_for(
         text: &str,
         targets: &[&str],
@@ -122,21 +125,25 @@ pub(crate) mod tests {
     ) -> CapacityRequest {
         let loaded = parse("office.toml", text, &Overrides::default()).unwrap();
         let baseline = &loaded.scenario;
-        let claim = |target: &&str| loaded.claim(target).unwrap();
-        let explicit = |texts: &[&str]| Targets {
-            claims: texts.iter().map(claim).collect(),
+        let parse_target = |target: &&str| loaded.claim(target).unwrap();
+        let explicit_targets = |texts: &[&str]| Targets {
+            claims: texts.iter().map(parse_target).collect(),
             are_default: false,
         };
         let targets = match targets {
-            [] => Targets { are_default: true, ..explicit(&default_targets(baseline)) },
-            _ => explicit(targets),
+            [] => Targets { are_default: true, ..explicit_targets(&default_targets(baseline)) },
+            _ => explicit_targets(targets),
         };
         let mut situations = vec![(SituationKind::Baseline, targets.clone())];
         for text in extra_situations {
             let (kind, own_targets) = situations::parse(text, baseline).unwrap();
             situations.push((
                 kind,
-                if own_targets.is_empty() { targets.clone() } else { explicit(&own_targets) },
+                if own_targets.is_empty() {
+                    targets.clone()
+                } else {
+                    explicit_targets(&own_targets)
+                },
             ));
         }
         let source = Source { name: "office.toml", text };
@@ -147,9 +154,10 @@ pub(crate) mod tests {
         request
     }
 
+    /// Plans capacity for `request`, executing all runs on the current thread.
     pub(crate) fn solve(request: &CapacityRequest) -> CapacityPlan {
-        let mut executor = |_: &str, batch: &[RunSpec], work: RunFn<'_>| {
-            let observations = batch.iter().map(|run| work(run, &mut || true).unwrap());
+        let mut executor = |_: &str, batch: &[RunSpec], simulate: RunFn<'_>| {
+            let observations = batch.iter().map(|run| simulate(run, &mut || true).unwrap());
             Ok::<_, Infallible>(observations.collect())
         };
         plan_capacity(request, &mut executor).unwrap()
@@ -170,8 +178,11 @@ pub(crate) mod tests {
         let formula = answer.formula.unwrap();
         assert_eq!((formula.name, formula.required), ("Erlang B", 15));
         assert!((formula.erlangs() - 9.0).abs() < 1e-9, "{}", formula.erlangs());
-        let needed = &answer.situations[0].needed;
-        assert!(needed.min_sufficient == Some(15) || needed.undecided.contains(&15), "{needed:?}");
+        let required = &answer.situations[0].needed;
+        assert!(
+            required.min_sufficient == Some(15) || required.undecided.contains(&15),
+            "{required:?}"
+        );
         assert_eq!(answer.situations[0].at_current_capacity.verdict, TargetVerdict::Yes);
     }
 }

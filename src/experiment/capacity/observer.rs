@@ -19,7 +19,8 @@ const HOUR: Span = Span::from_secs(3_600);
 /// The observations from one run.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct RunObservation {
-    /// The value of each probe, in the order of the probes.
+    /// The value of each probe (a metric, possibly limited to a time window), in the order of
+    /// `Criteria::probes`.
     pub(super) values: Vec<Option<f64>>,
     pub(super) counts: Counters,
     /// How many calls or faxes encountered each obstacle.
@@ -43,7 +44,8 @@ pub(super) enum Affected {
     Fax(Direction),
 }
 
-/// The period, failed part and deadline that an observer uses.
+/// The settings of an observer: which faxes it counts, which day it records, and when a fax is
+/// late.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ObservationScope {
     /// The outage, or the whole measured period if there is none.
@@ -52,7 +54,7 @@ pub(super) struct ObservationScope {
     pub(super) failed: Option<Part>,
     /// The start of the day for which hourly usage is recorded.
     pub(super) day_start: Time,
-    /// A fax that takes longer misses a target.
+    /// A fax that takes longer than this to reach its destination counts as late.
     pub(super) deadline: Span,
 }
 
@@ -69,7 +71,9 @@ pub(super) struct CapacityObserver {
     /// For each server, whether its calls use the resource being sized.
     uses_resource: Vec<bool>,
     scope: ObservationScope,
+    /// The time up to which usage has been added to `hours`.
     now: Time,
+    /// The number of lines or channels of the sized resource that are in use now.
     in_use: u32,
     hours: [HourlyUsage; HOURS_PER_DAY],
     counts: Counters,
@@ -82,10 +86,10 @@ impl CapacityObserver {
         resource: Option<&SizedResource>,
         scope: ObservationScope,
     ) -> Self {
-        let is_user =
+        let uses_resource =
             |server| resource.is_some_and(|resource| resource.is_used_by(scenario, server));
         Self {
-            uses_resource: (0..scenario.servers.len()).map(is_user).collect(),
+            uses_resource: (0..scenario.servers.len()).map(uses_resource).collect(),
             scope,
             now: Time::ZERO,
             in_use: 0,
@@ -118,7 +122,8 @@ impl CapacityObserver {
         }
     }
 
-    /// Advances the clock to `until`, adding the current usage to each hour on the way.
+    /// Advances the clock to `until`, adding the current usage to each hour on the way. Time
+    /// outside the recorded day is skipped.
     fn advance_to(&mut self, until: Time) {
         let in_use = f64::from(self.in_use);
         while self.now < until {
@@ -128,22 +133,26 @@ impl CapacityObserver {
                 continue;
             };
             let hour = elapsed / HOUR.as_nanos();
-            let next = until.min(self.scope.day_start + HOUR * (hour + 1));
+            let step_end = until.min(self.scope.day_start + HOUR * (hour + 1));
             let Some(usage) = self.hours.get_mut(hour as usize) else { break };
-            usage.busy_secs += in_use * next.since(self.now).as_secs_f64();
+            usage.busy_secs += in_use * step_end.since(self.now).as_secs_f64();
             usage.peak = usage.peak.max(in_use);
-            self.now = next;
+            self.now = step_end;
         }
         self.now = until;
     }
 
-    fn update_usage(&mut self, now: Time, caller: CallParties, is_start: bool) {
+    fn update_usage(&mut self, now: Time, parties: CallParties, is_start: bool) {
         self.advance_to(now);
-        let servers = [Some(caller.server), caller.peer].into_iter().flatten();
-        let count = servers.filter(|server| self.uses_resource.get(server.index()) == Some(&true));
-        let count = count.count() as u32;
-        self.in_use =
-            if is_start { self.in_use + count } else { self.in_use.saturating_sub(count) };
+        let servers = [Some(parties.server), parties.peer].into_iter().flatten();
+        let resource_users =
+            servers.filter(|server| self.uses_resource.get(server.index()) == Some(&true));
+        let line_count = resource_users.count() as u32;
+        self.in_use = if is_start {
+            self.in_use + line_count
+        } else {
+            self.in_use.saturating_sub(line_count)
+        };
     }
 
     fn on_call_over(&mut self, now: Time, call: &FinishedCall) {
@@ -175,11 +184,14 @@ impl CapacityObserver {
         let is_cut_off =
             breakdown.end == Some(FailureReason::CallerBroken) && breakdown.failed_part.is_some();
         self.count_if(Counter::CallerDropped, is_cut_off);
-        for (count, end) in [
+        for (counter, reason) in [
             (Counter::Expired, FailureReason::Expired),
             (Counter::TooLarge, FailureReason::TooLarge),
         ] {
-            self.count_if(count, category == Counter::SendFailed && breakdown.end == Some(end));
+            self.count_if(
+                counter,
+                category == Counter::SendFailed && breakdown.end == Some(reason),
+            );
         }
     }
 
@@ -207,8 +219,9 @@ impl CapacityObserver {
     }
 }
 
-/// Returns the obstacle that made a fax fail or miss `deadline`. Unanswered inbound calls are
-/// counted as calls instead.
+/// Returns the obstacle that made a fax fail or miss `deadline`, or `None` if the fax was on time
+/// or no obstacle is to blame. An inbound fax that is held up by unanswered calls also gives
+/// `None`, because the obstacles of those calls are recorded separately.
 fn find_obstacle(
     job: &Settlement,
     breakdown: &LatencyBreakdown,
@@ -219,6 +232,7 @@ fn find_obstacle(
     if !has_failed && job.arrived + spent.total() <= breakdown.due + deadline {
         return None;
     }
+    // `end` is the reason why the fax failed, if it did.
     let cause = match (breakdown.end, breakdown.failed_part) {
         (Some(FailureReason::TooLarge), _) => Cause::Storage,
         (Some(FailureReason::NoLine), _) => Cause::Line,
@@ -233,6 +247,8 @@ fn find_obstacle(
         (Cause::Caller | Cause::Down, _) if job.direction == Direction::Incoming => return None,
         (Cause::Call, _) if has_failed => return None,
         (Cause::Down, Some(outage)) if outage.lacked_second_copy => Obstacle::SecondCopy,
+        // Most of the delay was spent in the backlog that the outage left, so capacity is the
+        // obstacle.
         (Cause::Down, Some(outage)) if outage.in_backlog * 2 > spent.on(Cause::Down) => {
             if outage.backlog_lacked_channel {
                 Obstacle::Channels(None)
@@ -242,8 +258,8 @@ fn find_obstacle(
         }
         (Cause::Down, _) if job.stranded => Obstacle::NoFailover,
         (Cause::Down, Some(outage)) => Obstacle::Outage(outage.part),
-        // If the fax also waited for a line, the disk filled up because of the lines and is not the
-        // bottleneck.
+        // If the fax also waited for a line or channel, that shortage is what filled the disk, so
+        // the disk is not the obstacle.
         (Cause::Storage, _) if spent.on(Cause::Line) >= MIN_NOTICEABLE_DELAY => {
             Obstacle::Lines(None)
         }
@@ -261,8 +277,8 @@ fn find_obstacle(
 impl Observer for CapacityObserver {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         match *event {
-            TraceEvent::CallBegins(caller) => self.update_usage(now, caller, true),
-            TraceEvent::CallEnds(caller) => self.update_usage(now, caller, false),
+            TraceEvent::CallBegins(parties) => self.update_usage(now, parties, true),
+            TraceEvent::CallEnds(parties) => self.update_usage(now, parties, false),
             TraceEvent::CallOver(ref call) => self.on_call_over(now, call),
             TraceEvent::Dialled(ref dial) => {
                 self.count_if(Counter::IncomingCalls, dial.direction == Direction::Incoming);
@@ -284,10 +300,10 @@ impl Observer for CapacityObserver {
                     self.record_obstacle(Affected::Call, call.obstacle);
                 }
             }
-            AnnotationKind::Duplicate { is_result_only: false, failed_part: during, .. } => {
+            AnnotationKind::Duplicate { is_result_only: false, failed_part, .. } => {
                 self.count_if(
                     Counter::Duplicates,
-                    window.contains(now) || failed.is_some() && during == failed,
+                    window.contains(now) || failed.is_some() && failed_part == failed,
                 );
             }
             AnnotationKind::Duplicate { .. }
@@ -297,18 +313,19 @@ impl Observer for CapacityObserver {
         }
     }
 
+    // Called with each fax's final record and the breakdown of its time by cause.
     fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         let line_wait = breakdown.spent.on(Cause::Line) + breakdown.spent.on(Cause::Channel);
         let is_undelivered =
             job.outcome.map_or(line_wait >= MIN_NOTICEABLE_DELAY, |it| it != Outcome::Delivered);
         self.count_if(Counter::Undelivered, is_undelivered);
         let ObservationScope { window, failed, deadline, .. } = self.scope;
-        let is_offered = window.contains(job.arrived) || window.contains(breakdown.due);
-        let causes = [breakdown.failed_part, breakdown.outage.map(|outage| outage.part)];
-        if is_offered || failed.is_some() && causes.contains(&failed) {
+        let is_in_window = window.contains(job.arrived) || window.contains(breakdown.due);
+        let blamed_parts = [breakdown.failed_part, breakdown.outage.map(|outage| outage.part)];
+        if is_in_window || failed.is_some() && blamed_parts.contains(&failed) {
             self.count_failure_or_delay(job, breakdown);
         }
-        if is_offered {
+        if is_in_window {
             if job.direction == Direction::Outgoing {
                 self.count_waits(breakdown);
             }

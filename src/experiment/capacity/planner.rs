@@ -1,4 +1,6 @@
-//! Finds the number of lines or channels that each situation needs.
+//! Finds the number of lines or channels that each situation (an operating condition such as the
+//! baseline, growth or an outage) needs. A trial is the set of runs of one situation at one
+//! capacity.
 
 use std::collections::BTreeMap;
 
@@ -12,13 +14,15 @@ use crate::record::capacity::{
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Scenario, Traffic};
 
-/// Minimum runs for each point of a curve.
+/// Minimum runs for each point of a curve that plots a metric against capacity.
 pub(super) const MIN_CURVE_RUNS: u32 = 10;
 /// Approximate number of points on a curve.
 const CURVE_POINTS: u32 = 12;
-/// Maximum recommendation, as a multiple of current capacity.
+/// The default search range ends at this multiple of the current capacity, scaled by any growth in
+/// load.
 const MAX_FACTOR: u32 = 4;
-/// Maximum recommendation, in lines or channels.
+/// The default search range never goes beyond this many lines or channels, unless the current
+/// capacity does.
 const MAX_CAPACITY: u32 = 10_000;
 
 /// Searches for the required capacity, and keeps each trial so that its runs can be reused.
@@ -53,8 +57,9 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             .resource
             .as_ref()
             .expect("every situation of a request has a resource to size");
-        let new = || Trial::new(situation, &|scenario| resource.set_capacity(scenario, capacity));
-        (self.trials.entry((index, capacity)).or_insert_with(new), &mut *self.executor)
+        let new_trial =
+            || Trial::new(situation, &|scenario| resource.set_capacity(scenario, capacity));
+        (self.trials.entry((index, capacity)).or_insert_with(new_trial), &mut *self.executor)
     }
 
     /// Returns the capacities to search in a situation of this `kind`, in ascending order.
@@ -75,8 +80,8 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         candidates.iter().copied().filter(|capacity| *capacity >= min_capacity).collect()
     }
 
-    /// Evaluates the situation at `index`: its verdict, required capacity, remedy, curve and
-    /// headroom.
+    /// Evaluates the situation at `index`: its verdict and required capacity and, where they apply,
+    /// its remedy, curve and headroom.
     pub(super) fn evaluate_situation(&mut self, index: usize) -> Result<SituationResult, E> {
         let (request, current) = (self.request, self.current_capacity);
         let situation = &request.situations[index];
@@ -87,38 +92,39 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             &format!("are {current} {} enough?", request.resource.noun()),
         )?;
         let worst_case = trial.samples.worst_case();
-        let mut found = SituationResult::for_current_capacity(situation, assessment, current);
-        if found.at_current_capacity.is_vacuous() {
-            return Ok(found);
+        let mut result = SituationResult::for_current_capacity(situation, assessment, current);
+        if result.at_current_capacity.is_vacuous() {
+            return Ok(result);
         }
-        found.needed = self.find_required_capacity(index, found.at_current_capacity.verdict)?;
-        let too_few =
-            found.needed.max_insufficient.map(|capacity| &self.trials[&(index, capacity)]);
-        let missed = too_few.and_then(|trial| trial.samples.missed_target());
-        found.limiting_target = missed
-            .or_else(|| found.at_current_capacity.targets.iter().position(|it| it.applies))
+        result.needed = self.find_required_capacity(index, result.at_current_capacity.verdict)?;
+        let insufficient_trial =
+            result.needed.max_insufficient.map(|capacity| &self.trials[&(index, capacity)]);
+        let missed_target = insufficient_trial.and_then(|trial| trial.samples.missed_target());
+        result.limiting_target = missed_target
+            .or_else(|| result.at_current_capacity.targets.iter().position(|it| it.applies))
             .unwrap_or(0);
-        if found.needed.is_out_of_reach() {
-            found.remedy =
-                self.find_remedy(index, found.needed.max_tried, found.limiting_target)?;
+        if result.needed.is_out_of_reach() {
+            result.remedy =
+                self.find_remedy(index, result.needed.max_tried, result.limiting_target)?;
         }
         if request.wants_curves {
-            found.curve = self.compute_curve(index, &found)?;
+            result.curve = self.compute_curve(index, &result)?;
         }
-        if request.varies_other_inputs && found.remedy.is_none() {
-            let verdict_and_faxes = (found.at_current_capacity.verdict, found.expected_faxes);
-            found.headroom = find_headroom(
+        if request.varies_other_inputs && result.remedy.is_none() {
+            let verdict_and_faxes = (result.at_current_capacity.verdict, result.expected_faxes);
+            result.headroom = find_headroom(
                 (situation, worst_case),
                 verdict_and_faxes,
                 request.max_runs,
                 self.executor,
             )?;
         }
-        Ok(found)
+        Ok(result)
     }
 
-    /// Searches below the current capacity if its `verdict` is that the targets are met, above it
-    /// if they are missed, and on both sides otherwise.
+    /// Finds the smallest sufficient capacity for the situation at `index`. `verdict` is the
+    /// verdict at the current capacity. The search goes below that capacity if the targets are met,
+    /// above it if they are missed, and to both sides otherwise.
     fn find_required_capacity(
         &mut self,
         index: usize,
@@ -154,10 +160,11 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             };
             search.record(position, met);
         }
-        let inconclusive = search.undecided();
-        let insufficient = inconclusive.start.checked_sub(1).map(|position| candidates[position]);
+        let undecided_positions = search.undecided();
+        let insufficient =
+            undecided_positions.start.checked_sub(1).map(|position| candidates[position]);
         let insufficient = insufficient.or((verdict == TargetVerdict::No).then_some(current));
-        let inconclusive = candidates[inconclusive]
+        let undecided = candidates[undecided_positions]
             .iter()
             .copied()
             .filter(|&capacity| Some(capacity) > insufficient)
@@ -165,12 +172,15 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         Ok(RequiredCapacity {
             min_sufficient: search.answer().map(|position| candidates[position]),
             max_insufficient: insufficient,
-            undecided: inconclusive,
+            undecided,
             max_tried: candidates[candidates.len() - 1],
         })
     }
 
-    /// Finds the remedy for a situation in which `target` is missed even at `max_capacity`.
+    /// Finds the remedy for a situation in which `target` is missed even at `max_capacity`. The
+    /// remedy names the bottleneck. Where possible, a second search relieves that bottleneck, by
+    /// enabling failover or by sizing another resource, to find the capacity that is then required
+    /// or the next bottleneck.
     fn find_remedy(
         &mut self,
         index: usize,
@@ -186,13 +196,13 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         else {
             return Ok(None);
         };
-        let mut relaxed = situation.clone();
+        let mut remedied = situation.clone();
         if bottleneck == Bottleneck::NoFailover {
-            relaxed.cases.iter_mut().for_each(|case| case.scenario.failover = true);
+            remedied.cases.iter_mut().for_each(|case| case.scenario.failover = true);
         } else {
-            relaxed.resource = remedy::resource_for(&bottleneck, situation.scenario());
+            remedied.resource = remedy::resource_for(&bottleneck, situation.scenario());
         }
-        let Some(resource) = relaxed.resource.clone().filter(|_| request.varies_other_inputs)
+        let Some(resource) = remedied.resource.clone().filter(|_| request.varies_other_inputs)
         else {
             return Ok(Some(Remedy { bottleneck, capacities: None, next_bottleneck: None }));
         };
@@ -201,7 +211,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         } else {
             Vec::new()
         };
-        let situations = vec![relaxed];
+        let situations = vec![remedied];
         let request = CapacityRequest {
             resource,
             situations,
@@ -222,13 +232,14 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
     }
 
     /// Returns the limiting target's metric at capacities around the required and the current one.
+    /// The limiting target is the one that rules out a smaller capacity.
     fn compute_curve(
         &mut self,
         index: usize,
-        found: &SituationResult,
+        result: &SituationResult,
     ) -> Result<Vec<(u32, f64)>, E> {
         let (request, current) = (self.request, self.current_capacity);
-        let required = found.needed.min_sufficient.unwrap_or(current);
+        let required = result.needed.min_sufficient.unwrap_or(current);
         let padding = (required / 3).max(3);
         let low = required
             .min(current)
@@ -242,7 +253,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         for capacity in (low..=high).filter(is_plotted) {
             let (trial, executor) = self.trial(index, capacity);
             trial.extend_all(MIN_CURVE_RUNS, executor, "chart")?;
-            let worst = trial.samples.worst_for_target(found.limiting_target);
+            let worst = trial.samples.worst_for_target(result.limiting_target);
             let mean = worst.and_then(|(case, check)| trial.samples.moments(case, check).mean());
             curve.extend(mean.map(|mean| (capacity, mean)));
         }

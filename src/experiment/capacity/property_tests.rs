@@ -1,5 +1,6 @@
-//! Checks the planner's verdicts on generated sites against the Erlang formulas, and against total
-//! outages. The formulas here share no code with the simulator's.
+//! Checks the planner's verdicts on generated sites: they must agree with the Erlang formulas, and
+//! no capacity may be enough during a total outage. The formulas here share no code with the
+//! simulator's.
 
 use std::fmt::Write as _;
 
@@ -36,13 +37,17 @@ fn erlang_c(lines: u32, erlangs: f64) -> f64 {
     if erlangs >= lines { 1.0 } else { lines * blocking / (lines - erlangs * (1.0 - blocking)) }
 }
 
-/// A generated site whose last situation has an exact solution.
+/// A generated site with an exact solution for its last situation: `extra_situation` if there is
+/// one, otherwise the baseline.
 struct TestSite {
+    /// The scenario, as TOML.
     text: String,
+    /// The service target, or `None` to use the default targets.
     target: Option<String>,
     extra_situation: Option<String>,
     capacity: u32,
-    /// The fraction of calls that may fail.
+    /// The fraction of calls that may fail, which means being blocked or, in a delay system, having
+    /// to wait.
     allowed: f64,
     /// The exact fraction that fails, as a function of the number of lines or channels.
     exact: Box<dyn Fn(u32) -> f64>,
@@ -66,15 +71,17 @@ fn loss_system(rng: &mut ChaCha8Rng) -> TestSite {
         .unwrap();
     // With a peak, the outage lies outside the day's busy hour and has a busy hour of its own.
     let has_peak = layout == "outage" && rng.random_bool(0.5);
+    // A call takes 2 minutes on average, so one erlang is 30 calls an hour.
     let erlangs = f64::from(per_hour) / 30.0;
-    let exact = move |number: u32| match layout {
-        "pooled" => erlang_b(number * servers, erlangs),
-        "separate" => erlang_b(number, erlangs / f64::from(servers)),
-        "trunk" => erlang_b(number, erlangs),
-        _ => erlang_b(number * (servers - 1), erlangs),
+    let exact = move |lines_or_channels: u32| match layout {
+        "pooled" => erlang_b(lines_or_channels * servers, erlangs),
+        "separate" => erlang_b(lines_or_channels, erlangs / f64::from(servers)),
+        "trunk" => erlang_b(lines_or_channels, erlangs),
+        _ => erlang_b(lines_or_channels * (servers - 1), erlangs),
     };
-    let needed = (1..100).find(|number| exact(*number) <= allowed).unwrap();
-    let capacity = (needed + rng.random_range(0..=4)).saturating_sub(2).max(1);
+    let exact_required =
+        (1..100).find(|lines_or_channels| exact(*lines_or_channels) <= allowed).unwrap();
+    let capacity = (exact_required + rng.random_range(0..=4)).saturating_sub(2).max(1);
     let lines = if layout == "trunk" { 60 } else { capacity };
     let mut text = format!(
         "start = \"Mon 08:00\"\nrules = \"conventional\"\nfailover = true\nlength = \"6 h\"\nwarm-up = \"20 min\"\n\
@@ -157,51 +164,58 @@ fn plan_last_situation(
 }
 
 /// Checks the site generated from `seed`, and panics if a clear case is decided wrongly. Returns
-/// whether the site is borderline, and whether any verdict was wrong.
+/// `[is_borderline, has_wrong_verdict]`.
 fn check_against_erlang(seed: u64) -> [bool; 2] {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
     let site = if seed % 4 == 3 { delay_system(&mut rng) } else { loss_system(&mut rng) };
     let TestSite { text, target, extra_situation, capacity, allowed, exact, tolerance, samples } =
         &site;
-    let found = plan_last_situation(text, target.as_deref(), extra_situation.as_deref(), MAX_RUNS);
-    let result = &found.at_current_capacity.targets[0];
+    let planned =
+        plan_last_situation(text, target.as_deref(), extra_situation.as_deref(), MAX_RUNS);
+    let result = &planned.at_current_capacity.targets[0];
     let context =
-        format!("seed {seed}: {} fail where {allowed} may\n{text}\n{found:#?}", exact(*capacity));
-    let is_clear = |number: u32| {
-        let error = (exact(number) / (samples * f64::from(MAX_RUNS))).sqrt();
-        let is_far = !(allowed / CLEAR_FACTOR..allowed * CLEAR_FACTOR).contains(&exact(number));
-        is_far && (exact(number) - allowed).abs() > CLEAR_STD_ERRORS * error
+        format!("seed {seed}: {} fail where {allowed} may\n{text}\n{planned:#?}", exact(*capacity));
+    let is_clear = |lines_or_channels: u32| {
+        let std_error = (exact(lines_or_channels) / (samples * f64::from(MAX_RUNS))).sqrt();
+        let is_far =
+            !(allowed / CLEAR_FACTOR..allowed * CLEAR_FACTOR).contains(&exact(lines_or_channels));
+        is_far && (exact(lines_or_channels) - allowed).abs() > CLEAR_STD_ERRORS * std_error
     };
-    if found.at_current_capacity.verdict == TargetVerdict::Undecided {
+    if planned.at_current_capacity.verdict == TargetVerdict::Undecided {
         let distance = (result.mean.unwrap().value - result.target.limit).abs();
         assert!(
             distance <= result.margin.unwrap() && !is_clear(*capacity),
             "inconclusive outside the margin, {context}"
         );
     }
-    let needed = (1..100).find(|number| exact(*number) <= *allowed).unwrap();
+    let exact_required =
+        (1..100).find(|lines_or_channels| exact(*lines_or_channels) <= *allowed).unwrap();
     let required =
-        found.needed.min_sufficient.unwrap_or_else(|| panic!("no capacity is enough, {context}"));
+        planned.needed.min_sufficient.unwrap_or_else(|| panic!("no capacity is enough, {context}"));
     assert!(
-        !found.needed.undecided.iter().copied().any(is_clear),
+        !planned.needed.undecided.iter().copied().any(is_clear),
         "a clear case is inconclusive, {context}"
     );
-    let present = [(found.at_current_capacity.verdict != TargetVerdict::Undecided)
-        .then_some((*capacity, found.at_current_capacity.verdict == TargetVerdict::Yes))];
-    let verdicts = present
+    // Each verdict is a capacity and whether the planner found it to be enough.
+    let current_verdict = [(planned.at_current_capacity.verdict != TargetVerdict::Undecided)
+        .then_some((*capacity, planned.at_current_capacity.verdict == TargetVerdict::Yes))];
+    let verdicts = current_verdict
         .into_iter()
-        .chain([Some((required, true)), found.needed.max_insufficient.map(|it| (it, false))]);
+        .chain([Some((required, true)), planned.needed.max_insufficient.map(|it| (it, false))]);
     let mut is_wrong = false;
-    for (number, is_enough) in verdicts.flatten() {
+    for (lines_or_channels, is_enough) in verdicts.flatten() {
         let is_contradicted = if is_enough {
-            exact(number) > allowed * tolerance
+            exact(lines_or_channels) > allowed * tolerance
         } else {
-            exact(number) < allowed / tolerance
+            exact(lines_or_channels) < allowed / tolerance
         };
-        assert!(!(is_contradicted && is_clear(number)), "wrong about {number}, {context}");
+        assert!(
+            !(is_contradicted && is_clear(lines_or_channels)),
+            "wrong about {lines_or_channels}, {context}"
+        );
         is_wrong |= is_contradicted;
     }
-    [!is_clear(needed) || !is_clear(needed - 1), is_wrong]
+    [!is_clear(exact_required) || !is_clear(exact_required - 1), is_wrong]
 }
 
 /// Runs `check` for each seed, on two threads.
@@ -233,42 +247,43 @@ fn verdicts_and_capacities_agree_with_erlang_on_many_sites() {
     assert_agrees_with_erlang(1_000..1_500);
 }
 
-/// Fails the only server or the only trunk, with a random policy, start time and duration.
+/// Fails the only server or the only trunk, with a random policy, start time and duration. Asserts
+/// that no capacity is enough, and that the bottleneck is a single point of failure.
 fn assert_total_outage_misses_targets(seed: u64) {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
-    let rules = *["conventional", "seed", "hardened", "shared-queue", "ideal-pool"]
+    let policy = *["conventional", "seed", "hardened", "shared-queue", "ideal-pool"]
         .choose(&mut rng)
         .unwrap();
-    let is_trunk = rng.random_bool(0.5);
-    let servers = if is_trunk { rng.random_range(1..=3) } else { 1 };
+    let fails_trunk = rng.random_bool(0.5);
+    let servers = if fails_trunk { rng.random_range(1..=3) } else { 1 };
     let stages = (8..12).map(|hour| {
         format!("{{ at = \"{hour:02}:00\", rate = \"{} /h\" }}", rng.random_range(20..80))
     });
     let stages = stages.collect::<Vec<_>>().join(", ");
     let (lines, redials) = (rng.random_range(6..=12), rng.random_range(0..=3));
     let mut text = format!(
-        "start = \"Mon 08:00\"\nrules = \"{rules}\"\nfailover = {}\nlength = \"4 h\"\n[servers.fax]\ncount = {servers}\n\
+        "start = \"Mon 08:00\"\nrules = \"{policy}\"\nfailover = {}\nlength = \"4 h\"\n[servers.fax]\ncount = {servers}\n\
          lines = {lines}\n[documents.letter]\npages = [\"itu1\"]\nholding-time = \"1 min\"\n[[traffic]]\nfrom = \"remote\"\n\
          stages = [{stages}]\nredials = {redials}\n",
         rng.random_bool(0.5),
     );
-    if is_trunk {
+    if fails_trunk {
         writeln!(text, "[trunks.sip]\nchannels = {lines}").unwrap();
     }
-    let part = if is_trunk { "provider" } else { "server" };
+    let part = if fails_trunk { "provider" } else { "server" };
     let duration = ["", " for 5 min", " for 45 min", " for 2 h"].choose(&mut rng).unwrap();
     let extra_situation = format!(
         "{part} down at {:02}:{:02}{duration}",
         rng.random_range(8..12),
         rng.random_range(0..50)
     );
-    let found = plan_last_situation(&text, None, Some(&extra_situation), 30);
+    let planned = plan_last_situation(&text, None, Some(&extra_situation), 30);
     assert!(
-        found.at_current_capacity.verdict == TargetVerdict::No
-            && found.needed.min_sufficient.is_none(),
-        "seed {seed}: {extra_situation}\n{text}\n{found:#?}"
+        planned.at_current_capacity.verdict == TargetVerdict::No
+            && planned.needed.min_sufficient.is_none(),
+        "seed {seed}: {extra_situation}\n{text}\n{planned:#?}"
     );
-    let bottleneck = found.remedy.map(|remedy| remedy.bottleneck);
+    let bottleneck = planned.remedy.map(|remedy| remedy.bottleneck);
     let is_single_point =
         matches!(bottleneck, Some(crate::record::capacity::Bottleneck::SinglePoint(_)));
     assert!(is_single_point, "seed {seed}: {extra_situation}\n{text}\n{bottleneck:?}");

@@ -1,5 +1,5 @@
 //! Identifies the bottleneck when more lines or channels do not help: the obstacle that affects the
-//! most calls and faxes in the runs.
+//! most calls and faxes in a trial (the runs of one configuration in one operating condition).
 
 use super::observer::Affected;
 use super::resource::SizedResource;
@@ -9,8 +9,8 @@ use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
 use crate::scenario::Scenario;
 
-/// Returns the bottleneck that keeps `target` from being met in its worst case; `None` if the runs
-/// do not reveal one.
+/// Returns the bottleneck that keeps `target` from being met in the trial's worst case (scenario
+/// variant), or `None` if the runs do not reveal one.
 pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottleneck> {
     let (case, _) = trial.samples.worst_for_target(target)?;
     let (runs, scenario) = (trial.samples.runs(case), &trial.situation.cases[case].scenario);
@@ -18,10 +18,10 @@ pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottle
     let policy = scenario.rules_of(scenario.rules);
     if metric.ends_with("lost") {
         let has_one_copy = policy.is_some_and(|policy| policy.assumptions().copies < 2);
-        let has_losses = runs
+        let has_lost_faxes = runs
             .iter()
             .any(|run| run.counts.get(Counter::Unread) + run.counts.get(Counter::Lost) > 0.0);
-        return (has_one_copy && has_losses && trial.situation.kind.outage().is_some())
+        return (has_one_copy && has_lost_faxes && trial.situation.kind.outage().is_some())
             .then_some(Bottleneck::SingleCopy);
     }
     let mut totals: Vec<(Obstacle, u64)> = Vec::new();
@@ -34,14 +34,15 @@ pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottle
         }
     }
     let (dominant, count) = totals.iter().copied().max_by_key(|(_, count)| *count)?;
-    // A full disk may be a symptom: faxes that expire waiting for disk space hide that the faxes on
-    // the disk are waiting for lines.
-    let queues =
+    // A full disk may be only a symptom: the faxes that fill it may be waiting for lines or
+    // channels. So blame the lines or channels instead if they affected at least a quarter as many
+    // faxes as the disk did.
+    let line_shortages =
         totals.iter().filter(|it| matches!(it.0, Obstacle::Lines(_) | Obstacle::Channels(_)));
-    let queue = queues
+    let root_cause = line_shortages
         .max_by_key(|it| it.1)
         .filter(|it| matches!(dominant, Obstacle::Disk(_)) && it.1 * 4 >= count);
-    Some(to_bottleneck(queue.map_or(dominant, |it| it.0), scenario))
+    Some(to_bottleneck(root_cause.map_or(dominant, |it| it.0), scenario))
 }
 
 /// Returns whether obstacles to `subject` make `metric` worse.

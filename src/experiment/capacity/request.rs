@@ -1,5 +1,5 @@
-//! The input of capacity planning: the resource to size, the situations, and the limits of the
-//! search.
+//! The input of capacity planning: the resource to size, the situations (operating conditions such
+//! as the baseline, growth or an outage), and the limits of the search.
 
 use super::formula;
 use super::resource::SizedResource;
@@ -27,14 +27,16 @@ pub(crate) struct CapacityRequest {
     pub(crate) prices: Option<Prices>,
     /// Maximum runs for each capacity.
     pub(crate) max_runs: u32,
-    /// Whether to compute the limiting metric as a function of capacity.
+    /// Whether to compute curves: the metric that limits the capacity, at several capacities.
     pub(crate) wants_curves: bool,
-    /// Whether to vary inputs other than the capacity, to find headroom and to size remedies.
+    /// Whether to vary inputs other than the capacity. This finds how far each input can change
+    /// (its headroom), and how much of another resource would relieve a bottleneck.
     pub(crate) varies_other_inputs: bool,
 }
 
 impl CapacityRequest {
-    /// Creates a request to size `resource` in `situations`, each with its own targets.
+    /// Creates a request to size `resource` in `situations`, each with its own targets. `baseline`
+    /// is the scenario from `source` with the `--set` options in `set` applied.
     pub(crate) fn new(
         source: Source<'_>,
         set: &[String],
@@ -43,7 +45,7 @@ impl CapacityRequest {
         situations: Vec<(SituationKind, Targets)>,
         max_runs: u32,
     ) -> Result<Self, String> {
-        let situation = |(kind, targets): (SituationKind, Targets)| {
+        let build_situation = |(kind, targets): (SituationKind, Targets)| {
             let (scenario, resource) = if let SituationKind::Overrides(overrides) = &kind {
                 let set = set.iter().chain(overrides).cloned().collect();
                 let changed =
@@ -56,7 +58,7 @@ impl CapacityRequest {
             Situation::new(kind, scenario, &targets, Some(resource))
         };
         let mut situations =
-            situations.into_iter().map(situation).collect::<Result<Vec<_>, _>>()?;
+            situations.into_iter().map(build_situation).collect::<Result<Vec<_>, _>>()?;
         let first = &mut situations[0];
         if let Some(metric) = busy_calls_metric(first) {
             first.criteria.ensure_probe(&metric, None);
@@ -78,8 +80,8 @@ impl CapacityRequest {
         self.resource.capacity(self.situations[0].scenario())
     }
 
-    /// Combines the results of the `situations` with facts about the scenario. `trial` is the first
-    /// situation's trial at the current capacity.
+    /// Builds the plan from the results of the `situations` and facts about the scenario. `trial`
+    /// holds the runs of the first situation at the current capacity.
     pub(super) fn build_answer(
         &self,
         situations: Vec<SituationResult>,
@@ -87,20 +89,26 @@ impl CapacityRequest {
     ) -> CapacityPlan {
         let first = &self.situations[0];
         let baseline = first.scenario();
-        let busy_calls = busy_calls_metric(first).and_then(|metric| {
+        let call_blocking = busy_calls_metric(first).and_then(|metric| {
             let value = first
                 .criteria
                 .probes
                 .iter()
                 .position(|it| it.metric == metric && it.window.is_none())?;
-            let check = TargetCheck { target: 0, value, weight: None, offered: None };
+            let check = TargetCheck {
+                target: 0,
+                value_probe: value,
+                weight_probe: None,
+                offered_probe: None,
+            };
             let mut runs = trial.samples.runs(0).iter().map(AsRef::as_ref);
             Some((metric, WeightedSample::new(&check, &mut runs).excess_over(0.0).mean()?))
         });
-        let hour = busy_hour(baseline);
+        let busiest_hour = busy_hour(baseline);
         let active = || baseline.traffic.iter().filter(|it| it.active);
         let has_fixed_times = |it: &Traffic| matches!(it.arrivals, Arrivals::At { .. });
-        let has_peak = hour.ratio > 1.05 && !active().any(has_fixed_times);
+        // The load has a peak if the busy hour is more than 5 % above the mean.
+        let has_peak = busiest_hour.ratio > 1.05 && !active().any(has_fixed_times);
         CapacityPlan {
             resource: self.resource.noun(),
             servers: self.resource.server_count(),
@@ -113,19 +121,19 @@ impl CapacityRequest {
             ),
             situations,
             busy_hours: if has_peak { busy_periods(baseline) } else { Vec::new() },
-            has_constant_rate: active().all(has_rate) && hour.ratio <= 1.05,
+            has_constant_rate: active().all(has_rate) && busiest_hour.ratio <= 1.05,
             start: baseline.start.since_monday(),
             days: baseline.measured_window().length().as_secs_f64() / 86_400.0,
             end: baseline.measured_window().until,
             shown_day_start: first.day_start,
-            call_blocking: busy_calls,
+            call_blocking,
             costs: None,
         }
     }
 }
 
-/// Returns the metric for calls that get a busy signal, if a target counts faxes and callers
-/// redial.
+/// Returns the metric for calls that get a busy signal, if a target limits blocked faxes and their
+/// callers redial. With redials, the fraction of blocked calls differs from that of blocked faxes.
 fn busy_calls_metric(situation: &Situation) -> Option<String> {
     situation
         .criteria

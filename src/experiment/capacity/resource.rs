@@ -5,7 +5,8 @@ use crate::experiment::design::parse_with_overrides;
 use crate::experiment::offered::UNLIMITED_LINES;
 use crate::scenario::{Axis, Scenario};
 
-/// A channel count larger than any real trunk's, used to detect which trunk an axis changes.
+/// A channel count larger than any real trunk's, used to detect which trunk a varied scenario key
+/// belongs to.
 const SENTINEL_CHANNELS: u32 = 100_000;
 
 /// The lines or channels whose number is being sized.
@@ -44,8 +45,9 @@ impl SizedResource {
         }
     }
 
-    /// Returns the lines or channels that `axis` varies, if any. To find them, the scenario is
-    /// loaded with the options in `set` and a sentinel value for the axis.
+    /// Returns the lines or channels that `axis` (a scenario key with a list of values) varies, if
+    /// any. To find them, this loads the scenario with the `--set` options in `set`, gives the key
+    /// a sentinel value, and looks for where that value appears.
     pub(crate) fn from_axis(source: Source<'_>, set: &[String], axis: &Axis) -> Option<Self> {
         let load_with = |capacity: u32| {
             let set = set.iter().cloned().chain([format!("{}={capacity}", axis.path)]).collect();
@@ -63,9 +65,10 @@ impl SizedResource {
             return None;
         }
         let servers = load_with(UNLIMITED_LINES)?.servers;
-        let chosen = (0..servers.len()).filter(|server| servers[*server].lines == UNLIMITED_LINES);
-        let chosen: Vec<_> = chosen.collect();
-        (!chosen.is_empty()).then_some(Self::Lines(chosen))
+        let sized_servers =
+            (0..servers.len()).filter(|server| servers[*server].lines == UNLIMITED_LINES);
+        let sized_servers: Vec<_> = sized_servers.collect();
+        (!sized_servers.is_empty()).then_some(Self::Lines(sized_servers))
     }
 
     /// Returns the corresponding resource in `changed`, which is `baseline` with some values
@@ -75,12 +78,12 @@ impl SizedResource {
         baseline: &Scenario,
         changed: &Scenario,
     ) -> Result<Self, String> {
-        let servers = changed.servers.len();
+        let server_count = changed.servers.len();
         let resource = match self {
             Self::Lines(sized) if sized.len() == baseline.servers.len() => {
-                Self::Lines((0..servers).collect())
+                Self::Lines((0..server_count).collect())
             }
-            Self::Lines(_) if servers != baseline.servers.len() => {
+            Self::Lines(_) if server_count != baseline.servers.len() => {
                 return Err("a situation cannot change the number of servers when only some servers' lines are being sized".to_owned());
             }
             _ => self.clone(),
@@ -136,7 +139,8 @@ impl SizedResource {
         }
     }
 
-    /// Returns the number of servers that each get the capacity; 1 for a trunk.
+    /// Returns the number of servers whose lines are being sized, or 1 for a trunk. Multiplying the
+    /// capacity by this gives the total number of lines or channels.
     pub(crate) const fn server_count(&self) -> u32 {
         match self {
             Self::Channels(_) => 1,

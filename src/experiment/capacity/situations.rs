@@ -21,10 +21,12 @@ pub(crate) fn parse<'t>(
     Ok((parse_kind(description.trim(), baseline)?, targets.collect()))
 }
 
+/// Parses a situation without its targets. A change in load is always a `HigherLoad`, with a factor
+/// below 1 for a decrease.
 fn parse_kind(description: &str, baseline: &Scenario) -> Result<SituationKind, String> {
     if description.contains('=') {
         return Ok(SituationKind::Overrides(
-            description.split(" and ").map(|set| set.trim().to_owned()).collect(),
+            description.split(" and ").map(|option| option.trim().to_owned()).collect(),
         ));
     }
     let unknown = || format!("unknown situation; {EXAMPLES}");
@@ -39,7 +41,7 @@ fn parse_kind(description: &str, baseline: &Scenario) -> Result<SituationKind, S
     }
     let mut words =
         description.split_whitespace().filter(|word| !["a", "one", "the", "is"].contains(word));
-    let part = match words.next() {
+    let target = match words.next() {
         Some("server") => OutageTarget::EachServer,
         Some("provider" | "trunk") => OutageTarget::EachTrunk,
         _ => return Err(unknown()),
@@ -64,7 +66,7 @@ fn parse_kind(description: &str, baseline: &Scenario) -> Result<SituationKind, S
             _ => return Err(unknown()),
         }
     }
-    schedule_outage(part, at, duration, baseline).map(SituationKind::Outage)
+    schedule_outage(target, at, duration, baseline).map(SituationKind::Outage)
 }
 
 /// Parses a time such as "10:00" into the time since midnight.
@@ -83,7 +85,7 @@ pub(crate) fn default_failure_time(scenario: &Scenario) -> Time {
 /// Creates an outage that starts at the time of day `at` on the day of the busy hour, or at
 /// [`default_failure_time`] if `at` is `None`.
 pub(crate) fn schedule_outage(
-    part: OutageTarget,
+    target: OutageTarget,
     at: Option<Span>,
     duration: Option<Span>,
     baseline: &Scenario,
@@ -92,10 +94,13 @@ pub(crate) fn schedule_outage(
     let from = match at {
         None => default_failure_time(baseline),
         Some(at) => {
+            /// One day in nanoseconds.
             const DAY: u64 = 86_400_000_000_000;
-            let midnight = (hour.begin.as_nanos() + DAY)
+            // The extra day keeps the value positive if that midnight precedes the start of the
+            // run. It is subtracted again below.
+            let shifted_midnight = (hour.begin.as_nanos() + DAY)
                 .checked_sub(baseline.start.after(hour.begin).since_monday().as_nanos() % DAY);
-            let at = midnight
+            let at = shifted_midnight
                 .map(|midnight| midnight + at.as_nanos())
                 .and_then(|at| at.checked_sub(DAY));
             at.map(Time::from_nanos).ok_or("the outage starts before the run begins")?
@@ -107,14 +112,14 @@ pub(crate) fn schedule_outage(
     let window = baseline
         .outage_window(from, duration)
         .ok_or("the outage lies outside the measured period")?;
-    Ok(OutageSpec { part, at: from, duration, window })
+    Ok(OutageSpec { part: target, at: from, duration, window })
 }
 
 /// One scenario of a situation. For example, "server down" has one case for each server.
 #[derive(Clone, Debug)]
 pub(super) struct Case {
     pub(super) scenario: Scenario,
-    /// The part that fails in this case.
+    /// The component that fails in this case.
     pub(super) failed: Option<Part>,
 }
 
@@ -123,12 +128,13 @@ pub(super) const fn has_rate(traffic: &Traffic) -> bool {
     matches!(traffic.arrivals, Arrivals::Poisson { .. })
 }
 
-/// Returns the cases of a situation. The worst case decides its verdict.
+/// Returns the cases of a situation: one for each server or trunk that can fail in it, or else a
+/// single case.
 pub(super) fn expand_cases(
     kind: &SituationKind,
     mut scenario: Scenario,
 ) -> Result<Vec<Case>, String> {
-    let OutageSpec { part, at, duration, .. } = match kind {
+    let OutageSpec { part: target, at, duration, .. } = match kind {
         SituationKind::Outage(outage) => outage,
         SituationKind::Baseline | SituationKind::Overrides(_) => {
             return Ok(vec![Case { scenario, failed: None }]);
@@ -146,7 +152,7 @@ pub(super) fn expand_cases(
             return Ok(vec![Case { scenario, failed: None }]);
         }
     };
-    let parts: Vec<_> = match part {
+    let parts: Vec<_> = match target {
         OutageTarget::Scripted(component) => {
             return Ok(vec![Case { scenario, failed: Some(component.part) }]);
         }
@@ -160,7 +166,7 @@ pub(super) fn expand_cases(
     if parts.is_empty() {
         return Err("the scenario has no trunk that could fail; add [trunks.NAME]".to_owned());
     }
-    let case = |part: Part| {
+    let case_with_failed = |part: Part| {
         let mut scenario = scenario.clone();
         scenario.faults.push(Fault {
             name: format!("{} stops", part.owner(&scenario)),
@@ -173,5 +179,5 @@ pub(super) fn expand_cases(
         });
         Case { scenario, failed: Some(part) }
     };
-    Ok(parts.into_iter().map(case).collect())
+    Ok(parts.into_iter().map(case_with_failed).collect())
 }

@@ -1,4 +1,5 @@
-//! Runs one configuration in one situation and assesses it against the situation's criteria.
+//! Trials: the runs of one configuration in one situation (an operating condition), and their
+//! assessment against the situation's targets.
 
 use super::blind_spots::BlindSpotProbes;
 use super::observer::{CapacityObserver, ObservationScope, RunObservation};
@@ -35,7 +36,8 @@ pub(crate) type RunExecutor<'r, E> =
 pub(crate) type RunFn<'w> =
     &'w (dyn Fn(&RunSpec, &mut dyn FnMut() -> bool) -> Option<RunObservation> + Sync);
 
-/// A run to execute: the index of its case, and its scenario with the seed set.
+/// A run to execute: the index of its case in `Situation::cases`, and its scenario with the seed
+/// set.
 pub(crate) struct RunSpec {
     pub(super) case: usize,
     pub(super) scenario: Scenario,
@@ -45,12 +47,15 @@ pub(crate) struct RunSpec {
 #[derive(Clone, Debug)]
 pub(crate) struct Situation {
     pub(super) kind: SituationKind,
+    /// The scenarios to run, such as one for each server that can fail. The worst decides the
+    /// verdict.
     pub(super) cases: Vec<Case>,
     pub(super) criteria: Criteria,
     /// The lines or channels being sized, if any.
     pub(super) resource: Option<SizedResource>,
     /// The start of the day for which hourly usage is reported.
     pub(super) day_start: Time,
+    /// Extra measurements that reveal poor service which the targets do not cover.
     blind_spots: BlindSpotProbes,
 }
 
@@ -83,9 +88,11 @@ impl Situation {
         &self.cases[0].scenario
     }
 
-    /// Creates a search over `candidates` values, each of which must pass all checks in all cases.
-    pub(super) fn new_search(&self, candidates: usize, max_runs: u32) -> Search {
-        Search::new(candidates, max_runs).with_checks(self.criteria.checks.len() * self.cases.len())
+    /// Creates a search over `candidate_count` values, each of which must pass all checks in all
+    /// cases.
+    pub(super) fn new_search(&self, candidate_count: usize, max_runs: u32) -> Search {
+        Search::new(candidate_count, max_runs)
+            .with_checks(self.criteria.checks.len() * self.cases.len())
     }
 
     /// Simulates `run`. Returns `None` if `should_continue` cancels it.
@@ -132,6 +139,7 @@ fn deadline(claim: &MetricClaim) -> Option<Span> {
 
 /// Returns the midnight before the busy hour, or the start of the run if that is later.
 fn busy_day_start(scenario: &Scenario) -> Time {
+    /// One day in nanoseconds.
     const DAY: u64 = 86_400_000_000_000;
     let begin = busy_hour(scenario).begin;
     let time_of_day = scenario.start.after(begin).since_monday().as_nanos() % DAY;
@@ -152,6 +160,7 @@ impl<'s> Trial<'s> {
         Self::for_cases(situation, 0..situation.cases.len(), change)
     }
 
+    /// Like [`Self::new`], but runs only the cases whose indices are in `cases`.
     pub(super) fn for_cases(
         situation: &'s Situation,
         cases: std::ops::Range<usize>,
@@ -226,8 +235,8 @@ impl<'s> Trial<'s> {
         self.with_sampler(executor, progress, |samples, sampler| samples.decide(search, sampler))
     }
 
-    /// Decides this configuration outside a capacity search, and adds enough runs to report its
-    /// figures.
+    /// Decides whether this configuration meets the targets, as the only candidate of a search.
+    /// Then adds enough runs to report its figures.
     pub(super) fn run_and_assess<E>(
         &mut self,
         max_runs: u32,
@@ -271,6 +280,7 @@ impl<'s> Trial<'s> {
         let observations = samples.runs(case);
         let counts = Counters::mean(&observations.iter().map(|run| run.counts).collect::<Vec<_>>());
         let hourly_usage = |hour: usize| {
+            // Average the hour's `[mean, peak]` usage over the runs.
             [0, 1].map(|statistic| {
                 observations.iter().map(|run| run.in_use[hour][statistic]).sum::<f64>()
                     / observations.len() as f64
@@ -301,16 +311,17 @@ impl<'s> Trial<'s> {
 
     /// Returns the most common cause of waiting among outgoing faxes, unless it is negligible.
     fn main_wait(&self, assessment: &Assessment) -> Option<Counter> {
-        /// The utilisation from which the lines count as saturated.
+        /// The lines count as saturated if their mean utilisation in the busiest hour is at least
+        /// this.
         const SATURATED: f64 = 0.95;
         let counts = &assessment.counts;
         let dominant =
             Counter::WAITS.into_iter().max_by(|a, b| counts.get(*a).total_cmp(&counts.get(*b)))?;
         let (_, scenario) = &self.cases[0];
-        let capacity =
+        let total_capacity =
             self.situation.resource.as_ref().map(|it| it.capacity(scenario) * it.server_count());
-        let is_saturated =
-            capacity.is_some_and(|total| assessment.peak_use()[0] >= SATURATED * f64::from(total));
+        let is_saturated = total_capacity
+            .is_some_and(|total| assessment.peak_use()[0] >= SATURATED * f64::from(total));
         // When all lines are busy, disks fill with faxes waiting for a line, so the lines are the
         // root cause.
         let root_cause = if dominant == Counter::WaitedForServer && is_saturated {
