@@ -1,5 +1,9 @@
-//! Evaluates a scenario's expectations. A single run is evaluated by its value, and several runs by
-//! the confidence interval of their mean.
+//! Evaluates a scenario's expectations, which consist of claims. A claim compares a metric with a
+//! number, its `limit`. A single run is evaluated by its value, and several runs by the confidence
+//! interval of their mean.
+//!
+//! An agreement claim says that the mean equals an exact value known from theory. Its `limit` is
+//! that value.
 
 use crate::record::Record;
 use crate::record::metrics::{self, MetricValue};
@@ -43,46 +47,51 @@ pub const AGREEMENT_LEVEL: f64 = 0.99;
 /// errors.
 const FAR_LEVEL: f64 = 0.999_999;
 
-/// The maximum probability that correct values exceed `misses_allowed` in one invocation.
+/// The maximum probability that chance alone causes more misses than `misses_allowed` permits.
 const FALSE_ALARM_RATE: f64 = 0.01;
 
-/// Returns how many of `count` exact values may be [missed](Agreement::Missed). If all are correct
-/// and independent, this limit is exceeded with a probability of at most 0.01.
+/// Returns how many of `count` agreement claims may [miss](Agreement::Missed) their exact value. If
+/// all the claims are true and independent, there are more misses than this with a probability of
+/// at most 0.01.
 pub fn misses_allowed(count: usize) -> usize {
     max_chance_failures(count, 1.0 - AGREEMENT_LEVEL, FALSE_ALARM_RATE)
 }
 
-/// Returns the maximum half-width of a mean's confidence interval when comparing it with an exact
-/// value. `within` is a fraction of that value; the default is 1 %, or 5 % for a probability below
-/// 0.01.
+/// Returns the maximum half-width of a mean's confidence interval when comparing the mean with an
+/// exact value. `within` gives the half-width as a fraction of that value; the default is 1 %, or
+/// 5 % for a probability below 0.01.
 pub fn max_half_width(claim: &MetricClaim, within: Option<f64>) -> f64 {
-    let is_small = claim.unit == "1" && claim.limit < 0.01;
-    claim.limit * within.unwrap_or(if is_small { 0.05 } else { 0.01 })
+    // The unit "1" means dimensionless.
+    let is_small_probability = claim.unit == "1" && claim.limit < 0.01;
+    claim.limit * within.unwrap_or(if is_small_probability { 0.05 } else { 0.01 })
 }
 
-/// Evaluates whether the mean of `values` agrees with the claim's exact value. `allowance` is the
-/// tolerated error of the theory, as a fraction of that value. If the half-width of the mean's
-/// interval exceeds `width`, a pass becomes undecided.
+/// Evaluates whether the mean of `values`, which holds each run's seed and value, agrees with the
+/// claim's exact value. `allowance` is the tolerated error of the theory, as a fraction of the
+/// exact value. If the half-width of the mean's interval exceeds `half_width_limit`, a pass becomes
+/// undecided.
 pub fn evaluate_agreement(
     claim: &MetricClaim,
     allowance: f64,
-    width: Option<f64>,
+    half_width_limit: Option<f64>,
     values: &[(u64, Option<f64>)],
 ) -> Evaluation {
     let sample: Vec<_> = values.iter().filter_map(|&(_, value)| value).collect();
     let mean = interval::mean(&sample, AGREEMENT_LEVEL);
     let tolerance = allowance * claim.limit;
-    let contains_limit = |mean: Option<MeanEstimate>| {
+    let contains_exact_value = |mean: Option<MeanEstimate>| {
         mean.and_then(|mean| mean.interval).is_some_and(|it| {
             it.low - tolerance <= claim.limit && claim.limit <= it.high + tolerance
         })
     };
-    let too_wide = |it: Interval| width.is_some_and(|width| (it.high - it.low) / 2.0 > width);
+    let too_wide = |it: Interval| {
+        half_width_limit.is_some_and(|half_width_limit| (it.high - it.low) / 2.0 > half_width_limit)
+    };
     let (verdict, agreement) = match mean {
         None => (CheckVerdict::Vacuous, None),
         Some(MeanEstimate { interval: None, .. }) => (CheckVerdict::Undecided, None),
-        _ if contains_limit(mean) => (CheckVerdict::Passed, Some(Agreement::Inside)),
-        _ if contains_limit(interval::mean(&sample, FAR_LEVEL)) => {
+        _ if contains_exact_value(mean) => (CheckVerdict::Passed, Some(Agreement::Inside)),
+        _ if contains_exact_value(interval::mean(&sample, FAR_LEVEL)) => {
             (CheckVerdict::Failed, Some(Agreement::Missed))
         }
         _ => (CheckVerdict::Failed, Some(Agreement::Far)),
@@ -104,15 +113,15 @@ pub fn metric_value(claim: &MetricClaim, record: &Record) -> Option<f64> {
 
 /// Like [`metric_value`], but takes the run's metric values.
 pub(crate) fn find_metric_value(claim: &MetricClaim, values: &[MetricValue]) -> Option<f64> {
-    let value = |name: &str| values.iter().find(|value| value.name == name)?.value;
-    let offered = value(&metrics::offered_metric(&claim.measure));
-    let is_defined = offered > Some(0.0) || !metrics::is_about_jobs(&claim.measure);
-    let value = value(&claim.measure).filter(|_| is_defined)?;
+    let value_of = |name: &str| values.iter().find(|metric| metric.name == name)?.value;
+    let offered_faxes = value_of(&metrics::offered_metric(&claim.measure));
+    let is_defined = offered_faxes > Some(0.0) || !metrics::is_about_jobs(&claim.measure);
+    let value = value_of(&claim.measure).filter(|_| is_defined)?;
     // Percentiles of large samples are approximate, so treat a value within the approximation error
     // of the limit as equal to the limit.
     let is_percentile =
         [".p50", ".p95", ".p99"].iter().any(|suffix| claim.measure.ends_with(suffix));
-    let is_approximate = is_percentile && offered > Some(MAX_EXACT_VALUES as f64);
+    let is_approximate = is_percentile && offered_faxes > Some(MAX_EXACT_VALUES as f64);
     let is_at_limit =
         is_approximate && (value - claim.limit).abs() <= claim.limit * MAX_RELATIVE_ERROR;
     Some(if is_at_limit { claim.limit } else { value })
@@ -162,10 +171,10 @@ pub fn evaluate(
 fn interval_verdict(claim: &MetricClaim, Interval { low, high }: Interval) -> CheckVerdict {
     let MetricClaim { comparison, limit, .. } = *claim;
     let holds_at_ends = [low, high].map(|end| comparison.holds(end, limit));
-    let is_inside = low < limit && limit < high;
+    let contains_limit = low < limit && limit < high;
     match (comparison, holds_at_ends) {
         // A value between the ends may equal the limit.
-        (Comparison::Equal | Comparison::Unequal, _) if is_inside => CheckVerdict::Undecided,
+        (Comparison::Equal | Comparison::Unequal, _) if contains_limit => CheckVerdict::Undecided,
         (_, [true, true]) => CheckVerdict::Passed,
         (_, [false, false]) => CheckVerdict::Failed,
         _ => CheckVerdict::Undecided,
@@ -231,13 +240,17 @@ mod tests {
     fn agreement(
         limit: f64,
         allowance: f64,
-        width: Option<f64>,
+        half_width_limit: Option<f64>,
     ) -> (CheckVerdict, Option<Agreement>) {
         // The mean is 3 and its standard error 0.707: t is 4.604 at 99 %, and about 41 at 99.9999
         // %.
         let values: Vec<_> = (1..).zip([1.0, 2.0, 3.0, 4.0, 5.0].map(Some)).collect();
-        let evaluation =
-            evaluate_agreement(&claim(Comparison::Agrees, limit), allowance, width, &values);
+        let evaluation = evaluate_agreement(
+            &claim(Comparison::Agrees, limit),
+            allowance,
+            half_width_limit,
+            &values,
+        );
         (evaluation.verdict, evaluation.agreement)
     }
 

@@ -1,8 +1,8 @@
 //! Golden records of runs, stored as small TOML files.
 //!
 //! Version 2 holds a `transcript` of the run. Version 1 holds the run's digest at four levels of
-//! detail, and checkpoints that locate where another run diverges. Two of those levels depend on
-//! engine internals.
+//! detail, and checkpoints that locate where another run diverges. Two of those levels, `timing`
+//! and `draws` (random numbers), depend on engine internals.
 
 mod file;
 mod transcript;
@@ -35,8 +35,9 @@ const MAX_CHECKPOINTS: usize = 256;
 
 const CHECKPOINTS_PER_LINE: usize = 16;
 
-/// Records a run's digest at regular checkpoints. The interval starts at one event and doubles
-/// whenever the number of checkpoints reaches the limit.
+/// Records a run's digest at regular checkpoints. The interval starts at one event. Whenever the
+/// number of checkpoints reaches the limit, the interval doubles and every other checkpoint is
+/// dropped.
 #[derive(Clone, Debug)]
 pub struct Checkpoints {
     /// The number of events between checkpoints: a power of two.
@@ -80,10 +81,12 @@ impl Observer for Checkpoints {
 /// A version 1 golden record: digests and checkpoints.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GoldenRecord {
-    /// In the order of `DIGEST_LEVELS`.
-    digest: [u64; 4],
+    /// One digest per level, in the order of `DIGEST_LEVELS`.
+    level_digests: [u64; 4],
     events: u64,
+    /// The number of events between checkpoints.
     interval: u64,
+    /// The shortened digest at each checkpoint.
     checkpoints: Vec<u16>,
 }
 
@@ -96,6 +99,7 @@ struct FileV1 {
     timing: String,
     draws: String,
     events: u64,
+    /// The number of events between checkpoints.
     every: u64,
     checkpoints: String,
 }
@@ -116,7 +120,7 @@ impl GoldenRecord {
     /// Creates the record of a run.
     pub fn new(digest: &Digest, events: u64, checkpoints: &Checkpoints) -> Self {
         Self {
-            digest: DIGEST_LEVELS.map(|(_, level)| digest.get(level)),
+            level_digests: DIGEST_LEVELS.map(|(_, level)| digest.get(level)),
             events,
             interval: checkpoints.interval,
             checkpoints: checkpoints.entries.iter().map(|checkpoint| checkpoint.digest).collect(),
@@ -125,7 +129,12 @@ impl GoldenRecord {
 
     /// Creates a record from a run's stored results, without checkpoints.
     fn from_record(record: &Record) -> Self {
-        Self { digest: record.digest, events: record.events, interval: 1, checkpoints: Vec::new() }
+        Self {
+            level_digests: record.digest,
+            events: record.events,
+            interval: 1,
+            checkpoints: Vec::new(),
+        }
     }
 
     /// Parses a version 1 golden file.
@@ -137,7 +146,7 @@ impl GoldenRecord {
 
     /// Validates and converts the fields of a golden file.
     fn from_fields(
-        digests: [&str; 4],
+        hex_digests: [&str; 4],
         events: u64,
         interval: u64,
         checkpoints: &str,
@@ -148,20 +157,20 @@ impl GoldenRecord {
         if !interval.is_power_of_two() {
             return Err(format!("`every` is {interval}, but must be a power of two"));
         }
-        let mut digest = [0; 4];
-        for (digest, hex) in digest.iter_mut().zip(digests) {
+        let mut level_digests = [0; 4];
+        for (digest, hex) in level_digests.iter_mut().zip(hex_digests) {
             *digest = u64::from_str_radix(hex, 16)
                 .map_err(|_| format!("`{hex}` is not a valid digest"))?;
         }
         let checkpoints =
             checkpoints.split_whitespace().map(parse_checkpoint).collect::<Result<_, _>>()?;
-        Ok(Self { digest, events, interval, checkpoints })
+        Ok(Self { level_digests, events, interval, checkpoints })
     }
 
     /// Formats this record as the version 1 golden file for the scenario `name`.
     pub fn to_text(&self, name: &str) -> String {
         let mut text = header_comment(name);
-        for ((level, _), digest) in DIGEST_LEVELS.iter().zip(self.digest) {
+        for ((level, _), digest) in DIGEST_LEVELS.iter().zip(self.level_digests) {
             writeln!(text, "{level} = \"{digest:016x}\"").expect("writing to a String cannot fail");
         }
         writeln!(text, "events = {}", self.events).expect("writing to a String cannot fail");
@@ -182,7 +191,7 @@ impl GoldenRecord {
 
     /// Returns the names of the digest levels at which the two records differ, from coarse to fine.
     pub fn differing(&self, other: &Self) -> Vec<&'static str> {
-        let pairs = DIGEST_LEVELS.iter().zip(self.digest.iter().zip(other.digest));
+        let pairs = DIGEST_LEVELS.iter().zip(self.level_digests.iter().zip(other.level_digests));
         pairs.filter(|(_, (digest, other))| *digest != other).map(|((name, _), _)| *name).collect()
     }
 
@@ -197,16 +206,19 @@ impl GoldenRecord {
         let [golden_stride, run_stride] = [self.interval, run.interval]
             .map(|source_interval| (interval / source_interval) as usize);
         let golden = self.checkpoints.iter().skip(golden_stride - 1).step_by(golden_stride);
-        let count: Vec<_> = run.entries.iter().skip(run_stride - 1).step_by(run_stride).collect();
+        let run_checkpoints: Vec<_> =
+            run.entries.iter().skip(run_stride - 1).step_by(run_stride).collect();
         let matching = golden
-            .zip(&count)
+            .zip(&run_checkpoints)
             .take_while(|(golden, checkpoint)| **golden == checkpoint.digest)
             .count();
-        let events = |count: usize| count as u64 * interval;
+        let events_at = |checkpoint_count: usize| checkpoint_count as u64 * interval;
         Divergence {
-            same: events(matching),
-            same_at: matching.checked_sub(1).map(|last| count[last].at),
-            differs: count.get(matching).map(|checkpoint| (events(matching + 1), checkpoint.at)),
+            same: events_at(matching),
+            same_at: matching.checked_sub(1).map(|last| run_checkpoints[last].at),
+            differs: run_checkpoints
+                .get(matching)
+                .map(|checkpoint| (events_at(matching + 1), checkpoint.at)),
         }
     }
 }
@@ -220,7 +232,8 @@ fn header_comment(name: &str) -> String {
 mod tests {
     use super::*;
 
-    /// Simulates a run of `events` events, in which event number `changed` differs.
+    /// Simulates a run of `events` events. If `changed` is given, the event with that number
+    /// differs from the standard run.
     fn run(events: u64, changed: Option<u64>) -> (GoldenRecord, Checkpoints) {
         let (mut digest, mut checkpoints) = (Digest::default(), Checkpoints::default());
         for event in 1..=events {
@@ -239,9 +252,9 @@ mod tests {
         }
         assert!(GoldenRecord::parse("outcome = 3").is_err());
         let (golden, _) = run(3, None);
-        let odd = golden.to_text("a").replace("every = 1", "every = 3");
+        let with_bad_interval = golden.to_text("a").replace("every = 1", "every = 3");
         assert_eq!(
-            GoldenRecord::parse(&odd),
+            GoldenRecord::parse(&with_bad_interval),
             Err("`every` is 3, but must be a power of two".into())
         );
     }

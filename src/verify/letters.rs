@@ -1,7 +1,8 @@
-//! Expected message sequences, in which each message is identified by the patent's letter for it.
-//! `faxsim trace --format letters` prints them, and they can be written by hand. Each line is one
-//! message, `from to letter route`, with an optional `#` comment. A line `...` matches any number
-//! of messages.
+//! Expected message sequences, in which each message is identified by its letter: a one-character
+//! code for its type, taken from the patent if the message appears there.
+//! `faxsim trace --format letters` prints such sequences, and they can be written by hand. Each
+//! line is one message, `from to letter route`, with an optional `#` comment. The route is `lan` or
+//! `pstn`. A gap, written as the line `...`, matches any number of messages.
 
 use std::fmt;
 
@@ -21,7 +22,7 @@ pub struct ExpectedMessage {
     pub from: String,
     /// The receiver's name.
     pub to: String,
-    /// The patent's letter for the message.
+    /// The one-character code for the message's type.
     pub letter: char,
     /// Whether the message goes over the PSTN.
     pub pstn: bool,
@@ -79,9 +80,9 @@ pub(crate) fn parse_segments(text: &str) -> Result<Vec<Vec<ExpectedMessage>>, St
     Ok(segments)
 }
 
-/// Finds the first segment that does not occur in the messages of `run`. Returns its index and the
-/// position in `run` at which the search for it began. The first segment must match at the start of
-/// the run, and the last segment at the end.
+/// Matches `segments`, in order, against the message lines in `run`. If one is missing, returns its
+/// index and the position in `run` at which the search for it began. The first segment must match
+/// at the start of the run, and the last segment at the end.
 pub(crate) fn find_missing_segment(
     segments: &[Vec<ExpectedMessage>],
     run: &[String],
@@ -107,6 +108,7 @@ pub(crate) fn find_missing_segment(
     None
 }
 
+/// Parses one message. The caller fills in the line number.
 fn parse_message(content: &str, comment: &str) -> Option<ExpectedMessage> {
     let words: Vec<_> = content.split_whitespace().collect();
     let [from, to, letter, medium] = words[..] else { return None };
@@ -134,11 +136,11 @@ mod tests {
     fn comments_and_blank_lines_are_skipped() {
         let text =
             "# Figure 3\n\npc52  server14 a lan   # [0029] image data\nserver14 fax57 k pstn\n";
-        let letters = parse(text).unwrap();
-        let lines: Vec<_> = letters.iter().map(ToString::to_string).collect();
+        let messages = parse(text).unwrap();
+        let lines: Vec<_> = messages.iter().map(ToString::to_string).collect();
         assert_eq!(lines, ["pc52 server14 a lan", "server14 fax57 k pstn"]);
-        assert_eq!((letters[0].line, letters[0].comment.as_str()), (3, "[0029] image data"));
-        assert_eq!(letters[1].comment, "");
+        assert_eq!((messages[0].line, messages[0].comment.as_str()), (3, "[0029] image data"));
+        assert_eq!(messages[1].comment, "");
         assert!(has_comments(text) && !has_comments(&lines.join("\n")));
     }
 

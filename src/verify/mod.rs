@@ -1,16 +1,16 @@
 //! Verification: checks that the protocol never loses or duplicates a fax, and that its behaviour
 //! has not changed.
 //!
-//! The real server logic runs in an untimed [`world`] that must satisfy the [`invariants`]. A
-//! random [`walk`] samples that world, and a [`check`] explores it exhaustively. Each violation
-//! comes with a [`log`] that [`replay`] can repeat. The [`mutants`] of the protocol show that the
-//! invariants detect bugs. The world uses no network model: anything that the server logic's
-//! interface allows can happen in it.
+//! The real server logic runs in an untimed model, the [`world`], which must satisfy the
+//! [`invariants`]. A random [`walk`] samples the model's states, and a [`check`] explores them
+//! exhaustively. Each violation comes with a [`log`] that [`replay`] can repeat. The [`mutants`] of
+//! the protocol show that the invariants detect bugs. The world uses no network model: anything
+//! that the server logic's interface allows can happen in it.
 //!
 //! Full simulation runs are checked too. [`fuzz`] generates random runs and checks invariants on
-//! them, [`expect`] evaluates a scenario's expectations, and runs are compared with [`golden`]
-//! records and with sequences of [`letters`]. When an expectation fails, `suspect` finds a fax that
-//! illustrates the failure.
+//! them, and [`expect`] evaluates the expectations that a scenario states about its own results.
+//! Runs are also compared with [`golden`] records and with expected message sequences
+//! ([`letters`]). When an expectation fails, `suspect` finds a fax that illustrates the failure.
 
 pub mod check;
 pub mod expect;

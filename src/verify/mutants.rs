@@ -1,5 +1,6 @@
-//! Mutation testing for the `hardened` protocol. Defines, for each mutant, a small system in which
-//! the model checker detects it, and the scenario overrides with which fuzzing detects it.
+//! Mutation testing for the `hardened` protocol. A mutant is the protocol with one deliberate bug.
+//! For each mutant, this module defines a small system in which the model checker detects it, and
+//! the scenario overrides with which fuzzing detects it.
 
 use std::fmt;
 use std::num::NonZeroUsize;
@@ -22,7 +23,7 @@ pub struct MutantSetup {
     pub servers: u32,
     /// The number of one-page faxes.
     pub faxes: u32,
-    /// The maximum number of failures of a server or one of its parts.
+    /// The maximum number of failures of a server or one of its components.
     pub faults: u8,
     /// The maximum number of lost messages, documents and calls, and of duplicated messages.
     pub losses: u8,
@@ -36,7 +37,7 @@ impl MutantSetup {
     /// The default system for the unmutated protocol.
     pub const DEFAULT: Self = Self::new(2, 1, 1);
 
-    /// Disk capacity in pages per fax. It is small so that servers need helpers.
+    /// Disk capacity in pages per fax. It is small so that servers need help from their peers.
     pub const PAGES_PER_FAX: u32 = 1;
 
     const fn new(servers: u32, faults: u8, losses: u8) -> Self {
@@ -110,8 +111,8 @@ impl MutantSetup {
         let Self { servers, faxes, faults, losses, copies, delivery } = self;
         let settings = HardenedSettings { copies, delivery, mutant, ..HardenedSettings::default() };
         let rules = check::timeless(Rules::Hardened(settings).into());
-        let (room, services, reductions) = (self.disk_pages(), false, Reductions::ALL);
-        System { rules, servers, faxes, services, room, faults, losses, reductions }
+        let (disk_pages, services, reductions) = (self.disk_pages(), false, Reductions::ALL);
+        System { rules, servers, faxes, services, room: disk_pages, faults, losses, reductions }
     }
 }
 
@@ -126,18 +127,18 @@ impl fmt::Display for MutantSetup {
             (losses.into(), "loss", "losses"),
         ];
         let nonzero = counts.into_iter().filter(|&(count, ..)| count > 0);
-        let mut parts: Vec<String> = nonzero
+        let mut phrases: Vec<String> = nonzero
             .map(|(count, singular, plural)| {
                 format!("{count} {}", if count == 1 { singular } else { plural })
             })
             .collect();
         if copies > 1 {
-            parts.push("second copies".to_owned());
+            phrases.push("second copies".to_owned());
         }
         if delivery == Delivery::AtMostOnce {
-            parts.push("at most once".to_owned());
+            phrases.push("at most once".to_owned());
         }
-        f.write_str(&parts.join(", "))
+        f.write_str(&phrases.join(", "))
     }
 }
 
@@ -163,11 +164,12 @@ const MAX_STATES: u32 = 300_000;
 pub fn find(mutant: Mutant, mut should_continue: impl FnMut() -> bool) -> Report {
     let system = MutantSetup::for_mutant(mutant).system(Some(mutant));
     let limits = Limits { states: MAX_STATES, threads: NonZeroUsize::MIN };
+    // Stop at the first violation.
     check::check(&system, &limits, |progress| progress.broken == 0 && should_continue())
 }
 
 /// The scenario whose network is fuzzed.
-const NETWORK: &str = include_str!("../../scenarios/office-1993.toml");
+const SCENARIO_TEXT: &str = include_str!("../../scenarios/office-1993.toml");
 
 /// The number of runs within which fuzzing must detect a mutant.
 const MAX_RUNS: u64 = 20_000;
@@ -189,8 +191,8 @@ pub fn find_in_runs(
     threads: NonZeroUsize,
     mut should_continue: impl FnMut() -> bool,
 ) -> CampaignResult {
-    let (name, set) = ("scenarios/office-1993.toml", scenario_overrides(mutant));
-    let loaded = scenario::parse(name, NETWORK, &Overrides { seed: None, set });
+    let (name, overrides) = ("scenarios/office-1993.toml", scenario_overrides(mutant));
+    let loaded = scenario::parse(name, SCENARIO_TEXT, &Overrides { seed: None, set: overrides });
     let network = BaseNetwork::new(name, &loaded.expect("the built-in scenario is valid"));
     let (seed, runs) = (*seeds.start(), seeds.count() as u64);
     let config = CampaignConfig { seed, runs, threads, only_first: true };

@@ -1,5 +1,6 @@
-//! Replays a log: applies each action that is enabled and checks the invariants after it. An
-//! optional random walk follows, and finally the world is run to quiescence.
+//! Replays an action log in the untimed model: applies each action that is enabled and checks the
+//! invariants after it. An optional random walk follows, and finally the model is run to
+//! quiescence.
 
 use strsim::damerau_levenshtein;
 
@@ -33,7 +34,7 @@ pub trait ReplayObserver {
 /// An observer that does nothing.
 impl ReplayObserver for () {}
 
-/// A random walk that follows a log.
+/// A random walk that continues from the end of a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RandomTail {
     /// The random seed.
@@ -49,8 +50,8 @@ pub struct SkippedLine {
     pub line: usize,
     /// The number of actions applied before this line.
     pub after: usize,
-    /// The text of the most similar enabled action, if one is close. The difference may be only in
-    /// the parenthesized part.
+    /// The text of the most similar enabled action, if one is close. It may equal the line's own
+    /// action text, if only the line's parenthesized suffix, such as `(2 of 2)`, is wrong.
     #[doc(alias = "suggestion")]
     pub near: Option<String>,
 }
@@ -85,33 +86,34 @@ pub struct ReplayResult {
     pub broken: Option<(ViolationPoint, Violation)>,
 }
 
-/// A world in which a log's actions are applied one by one.
+/// A state of the untimed model to which a log's actions are applied one by one.
 #[derive(Clone, Debug)]
 pub struct Replayer {
     world: World,
     use_reductions: bool,
 }
 
-/// A suggested action may differ in at most one of this many characters.
+/// A suggested action may differ from the line by at most one edit per this many characters.
 const CHARS_PER_EDIT: usize = 4;
 
 impl Replayer {
     /// Creates a replayer in the initial state described by `start`.
     pub fn new(start: &LogStart) -> Self {
-        let mut replay = Self { world: World::new(&start.setting), use_reductions: start.tidied };
-        replay.reduce();
-        // The log dictates which faults occur, so no fault budget applies.
-        replay.world.normalize_budget();
-        replay
+        let mut replayer = Self { world: World::new(&start.setting), use_reductions: start.tidied };
+        replayer.reduce();
+        // The log dictates which faults occur. Resetting the budget here and after each action
+        // keeps every kind of fault enabled.
+        replayer.world.normalize_budget();
+        replayer
     }
 
     /// Returns the log line for an enabled action.
     pub fn line(&self, chosen: &ChosenAction) -> ActionLine {
         let line = ActionLine::from_action(chosen);
         let candidates = self.actions_with_text(&line.action);
-        let which = candidates.iter().position(|action| *action == chosen.action);
+        let position = candidates.iter().position(|action| *action == chosen.action);
         let which =
-            which.filter(|_| candidates.len() > 1).map(|index| (index + 1, candidates.len()));
+            position.filter(|_| candidates.len() > 1).map(|index| (index + 1, candidates.len()));
         ActionLine { which, ..line }
     }
 
@@ -119,9 +121,11 @@ impl Replayer {
     fn actions_with_text(&self, text: &str) -> Vec<Action> {
         let mut world = self.world.clone();
         world.normalize_budget();
-        let explicit_only =
+        // `World::enabled` does not list mid-step crashes or new pauses, so parse those from the
+        // text.
+        let unlisted_action =
             Action::parse_stop_within(text).or_else(|| Action::parse_pause_or_resume(text));
-        if let Some(action) = explicit_only.filter(|action| world.is_enabled(action)) {
+        if let Some(action) = unlisted_action.filter(|action| world.is_enabled(action)) {
             return vec![action];
         }
         let mut actions = Vec::new();
@@ -136,14 +140,15 @@ impl Replayer {
     /// Returns the action that `line` denotes, or `None` if it is not enabled or its random choices
     /// are invalid.
     pub fn find(&self, line: &ActionLine) -> Option<ChosenAction> {
-        let index = line.which.map_or(0, |(index, _)| index - 1);
+        let index = line.which.map_or(0, |(ordinal, _)| ordinal - 1);
         let action = self.actions_with_text(&line.action).into_iter().nth(index)?;
         let chosen = ChosenAction { action, choices: line.choices.clone() };
-        let mut choices = ChoiceCursor { given: &chosen.choices, position: 0, all_in_range: true };
+        let mut cursor =
+            ChoiceCursor { recorded: &chosen.choices, position: 0, all_in_range: true };
         let mut world = self.world.clone();
         world.normalize_budget();
-        world.apply_choosing(&action, |n| choices.next_choice(n));
-        (choices.all_in_range && choices.position >= chosen.choices.len()).then_some(chosen)
+        world.apply_choosing(&action, |n| cursor.next_choice(n));
+        (cursor.all_in_range && cursor.position >= chosen.choices.len()).then_some(chosen)
     }
 
     /// Returns the text of the enabled action most similar to `line`, if one is close enough.
@@ -158,8 +163,8 @@ impl Replayer {
 
     /// Applies an enabled action.
     pub fn take(&mut self, chosen: &ChosenAction, observer: &mut impl ReplayObserver) {
-        // Skip reduction after duplicating a message or sending a heartbeat that is delivered next:
-        // it would remove the pending message before delivery.
+        // Skip reduction after duplicating a message or sending an instant heartbeat. The next
+        // action is to deliver that message, and reduction would remove it first.
         let skip_reduction = matches!(chosen.action, Action::Double(_))
             || self.world.is_instant_heartbeat(&chosen.action);
         self.apply_observed(chosen, observer);
@@ -171,12 +176,12 @@ impl Replayer {
 
     fn apply_observed(&mut self, chosen: &ChosenAction, observer: &mut impl ReplayObserver) {
         let ChosenAction { action, choices } = chosen;
-        let mut choices = ChoiceCursor { given: choices, position: 0, all_in_range: true };
+        let mut cursor = ChoiceCursor { recorded: choices, position: 0, all_in_range: true };
         observer.begins(&self.world, action);
         let on_step = |server, input: &Input, outputs: &[Output]| {
             observer.steps(server, input, outputs);
         };
-        self.world.apply_with(action, on_step, |n| choices.next_choice(n));
+        self.world.apply_with(action, on_step, |n| cursor.next_choice(n));
         observer.ends(&self.world);
     }
 
@@ -209,6 +214,8 @@ impl Replayer {
             else {
                 break;
             };
+            // Apply the action to a copy first, to sample its random choices and find the remaining
+            // budget.
             let mut world = self.world.clone();
             let mut choices = Vec::new();
             world.apply_choosing(&action, |n| {
@@ -225,17 +232,18 @@ impl Replayer {
     }
 
     /// Runs the world to quiescence and appends the actions to `actions`. `observer` sees them only
-    /// if an invariant is violated along the way.
+    /// if a safety invariant is violated along the way.
     fn run_to_quiescence(
         &mut self,
         actions: &mut Vec<Action>,
         observer: &mut impl ReplayObserver,
     ) -> Result<(), (ViolationPoint, Violation)> {
         let mut world = self.world.clone();
-        // As in a search, quick actions happen before repairs.
-        let quick_result =
+        // As in a search, let work in progress, such as message deliveries, finish before any
+        // repair.
+        let idle_result =
             if self.use_reductions { walk::run_until_idle(&mut world, actions) } else { Ok(()) };
-        let result = quick_result.and_then(|()| walk::run_to_quiescence(&mut world, actions));
+        let result = idle_result.and_then(|()| walk::run_to_quiescence(&mut world, actions));
         let is_safety_violation = invariants::check_safety(&world).is_err();
         if is_safety_violation {
             self.world.set_budget(walk::SETTLE_BUDGET);
@@ -257,36 +265,47 @@ pub fn replay(
     tail: Option<RandomTail>,
     observer: &mut impl ReplayObserver,
 ) -> ReplayResult {
-    let mut replay = Replayer::new(start);
-    let (lines_taken, skipped, calm) = (Vec::new(), Vec::new(), Vec::new());
-    let mut outcome = ReplayResult { taken: lines_taken, of_log: 0, skipped, calm, broken: None };
-    let result = (|| {
+    let mut replayer = Replayer::new(start);
+    let (lines_taken, skipped, quiescence_actions) = (Vec::new(), Vec::new(), Vec::new());
+    let mut result = ReplayResult {
+        taken: lines_taken,
+        of_log: 0,
+        skipped,
+        calm: quiescence_actions,
+        broken: None,
+    };
+    let verdict = (|| {
         let in_tail = |violation| (ViolationPoint::Tail, violation);
         for (index, line) in lines.iter().enumerate() {
-            let Some(found) = replay.find(line) else {
-                let (after, near) = (outcome.taken.len(), replay.suggest_action(line));
-                outcome.skipped.push(SkippedLine { line: index, after, near });
+            let Some(found) = replayer.find(line) else {
+                let (applied_count, suggestion) =
+                    (result.taken.len(), replayer.suggest_action(line));
+                result.skipped.push(SkippedLine {
+                    line: index,
+                    after: applied_count,
+                    near: suggestion,
+                });
                 continue;
             };
-            outcome.taken.push(replay.line(&found));
-            outcome.of_log += 1;
-            replay.take(&found, observer);
-            replay
+            result.taken.push(replayer.line(&found));
+            result.of_log += 1;
+            replayer.take(&found, observer);
+            replayer
                 .check_invariants()
                 .map_err(|violation| (ViolationPoint::Line(index), violation))?;
         }
         if let Some(tail) = tail {
-            replay.walk_randomly(tail, start, &mut outcome.taken, observer).map_err(in_tail)?;
+            replayer.walk_randomly(tail, start, &mut result.taken, observer).map_err(in_tail)?;
         }
-        replay.run_to_quiescence(&mut outcome.calm, observer)
+        replayer.run_to_quiescence(&mut result.calm, observer)
     })();
-    outcome.broken = result.err();
-    outcome
+    result.broken = verdict.err();
+    result
 }
 
 /// Supplies the random choices recorded in a line, defaulting to the first option.
 struct ChoiceCursor<'a> {
-    given: &'a [u32],
+    recorded: &'a [u32],
     /// The number of choices made so far.
     position: usize,
     all_in_range: bool,
@@ -294,7 +313,7 @@ struct ChoiceCursor<'a> {
 
 impl ChoiceCursor<'_> {
     fn next_choice(&mut self, n: u32) -> u32 {
-        let choice = self.given.get(self.position).copied().unwrap_or(0);
+        let choice = self.recorded.get(self.position).copied().unwrap_or(0);
         self.position += 1;
         self.all_in_range &= choice < n;
         if choice < n { choice } else { 0 }

@@ -1,5 +1,5 @@
 //! Checks whether the messages of some fax contain an expected sequence, allowing other messages in
-//! between.
+//! between. The sequences come from the `messages` key of the scenario's `expect` entries.
 
 use std::collections::BTreeMap;
 
@@ -31,14 +31,14 @@ impl<'s> SequenceMatcher<'s> {
     /// Creates a matcher for the scenario's expectations with the given indices.
     pub(crate) fn new(
         scenario: &'s Scenario,
-        expectations: impl IntoIterator<Item = usize>,
+        expectation_indices: impl IntoIterator<Item = usize>,
     ) -> Self {
-        let sequence = |expectation: usize| SequenceProgress {
-            expected: &scenario.expect[expectation].messages,
+        let new_progress = |index: usize| SequenceProgress {
+            expected: &scenario.expect[index].messages,
             matched: BTreeMap::new(),
             best: None,
         };
-        Self { scenario, sequences: expectations.into_iter().map(sequence).collect() }
+        Self { scenario, sequences: expectation_indices.into_iter().map(new_progress).collect() }
     }
 
     /// Returns the best match for each expectation.
@@ -54,6 +54,8 @@ impl Observer for SequenceMatcher<'_> {
         for SequenceProgress { expected, matched, best } in &mut self.sequences {
             let count = matched.get(&job).copied().unwrap_or(0);
             let Some(next) = expected.get(count) else { continue };
+            // An expected message is either just its one-letter type code or a full
+            // `from to letter route` line.
             let is_next = match next.len() {
                 1 => next.starts_with(departure.message.letter()),
                 _ => *next == letters::format_line(self.scenario, departure),

@@ -1,4 +1,4 @@
-//! Finds the fax that best illustrates why a metric missed its expectation.
+//! Finds the fax that best illustrates why a metric is higher or lower than the scenario expects.
 
 use std::collections::BTreeMap;
 
@@ -14,11 +14,14 @@ pub(crate) struct SuspectFinder {
     criterion: Criterion,
     /// Restricts the search to one direction, if the metric is specific to one.
     direction: Option<Direction>,
-    /// Restricts the search to one traffic source, if the metric is specific to one.
-    flow: Option<u32>,
+    /// Restricts the search to one traffic source, by its index in the scenario, if the metric is
+    /// specific to one.
+    source_index: Option<u32>,
     /// The submission time of each fax awaiting a result or, for `LongestWait`, the time of each
     /// fax's first call.
     timestamps: BTreeMap<JobId, Time>,
+    /// The selected fax so far, with the duration by which it is ranked. The `First*` criteria rank
+    /// every fax with zero, so that the first one stays selected.
     best: Option<(Span, JobId)>,
 }
 
@@ -41,7 +44,7 @@ enum Criterion {
 
 impl Criterion {
     /// Returns the criterion for a `metric` that is too high or too low, or `None` if no single fax
-    /// can illustrate that. The name must not have a direction or source prefix.
+    /// can illustrate that. `metric` must not have a direction or source prefix.
     fn for_metric(metric: &str, is_too_high: bool) -> Option<Self> {
         use Outcome::{Abandoned, Delivered, Lost, Refused};
         let name = metric.split(['.', '(']).next()?;
@@ -99,28 +102,29 @@ impl SuspectFinder {
             "internal" => Some(Direction::Internal),
             _ => None,
         };
-        let flow = scenario.traffic.iter().position(|flow| flow.name == prefix);
-        let has_prefix = direction.is_some() || flow.is_some();
+        let source_index = scenario.traffic.iter().position(|traffic| traffic.name == prefix);
+        let has_prefix = direction.is_some() || source_index.is_some();
         let criterion = Criterion::for_metric(if has_prefix { rest } else { metric }, is_too_high)?;
         if has_prefix && matches!(criterion, Criterion::FirstEvent(_)) {
             return None;
         }
-        let flow = flow.map(|index| index as u32);
-        Some(Self { criterion, direction, flow, timestamps: BTreeMap::new(), best: None })
+        let source_index = source_index.map(|index| index as u32);
+        Some(Self { criterion, direction, source_index, timestamps: BTreeMap::new(), best: None })
     }
 
     /// Returns the selected fax, once the run has ended at `now`.
     pub(crate) fn finish(mut self, now: Time) -> Option<JobId> {
         if matches!(self.criterion, Criterion::SlowestResult) {
-            for (job, arrived) in std::mem::take(&mut self.timestamps) {
-                self.consider(now.since(arrived), job);
+            for (job, submitted_at) in std::mem::take(&mut self.timestamps) {
+                self.consider(now.since(submitted_at), job);
             }
         }
         self.best.map(|(_, job)| job)
     }
 
-    fn matches_filter(&self, direction: Direction, flow: u32) -> bool {
-        self.direction.is_none_or(|it| it == direction) && self.flow.is_none_or(|it| it == flow)
+    fn matches_filter(&self, direction: Direction, source_index: u32) -> bool {
+        self.direction.is_none_or(|it| it == direction)
+            && self.source_index.is_none_or(|it| it == source_index)
     }
 
     /// Keeps `job` if its `span` is the longest so far. The earliest wins a tie.
@@ -150,11 +154,11 @@ impl SuspectFinder {
                 self.timestamps.remove(&settlement.job);
             }
             Criterion::LongestWait => {
-                let called = self.timestamps.remove(&settlement.job);
-                if let (Some(called), Some(encoded)) = (called, settlement.coded)
-                    && called >= encoded
+                let first_call_at = self.timestamps.remove(&settlement.job);
+                if let (Some(first_call_at), Some(encoded_at)) = (first_call_at, settlement.coded)
+                    && first_call_at >= encoded_at
                 {
-                    self.consider(called.since(encoded), settlement.job);
+                    self.consider(first_call_at.since(encoded_at), settlement.job);
                 }
             }
             _ => {}
@@ -182,12 +186,14 @@ impl Observer for SuspectFinder {
                 self.timestamps.insert(job, now);
             }
             (Criterion::SlowestResult, TraceEvent::Departure(departure)) => {
+                // Message `e` announces a received fax, and message `m` reports the result of a
+                // sent one.
                 let notifies_client = matches!(departure.to, Node::Terminal(_))
                     && matches!(departure.message.letter(), 'e' | 'm');
                 if let Some(job) = departure.message.job().filter(|_| notifies_client)
-                    && let Some(arrived) = self.timestamps.remove(&job)
+                    && let Some(submitted_at) = self.timestamps.remove(&job)
                 {
-                    self.consider(now.since(arrived), job);
+                    self.consider(now.since(submitted_at), job);
                 }
             }
             (Criterion::LongestWait, &TraceEvent::CallBegins(CallParties { job, .. })) => {

@@ -1,6 +1,6 @@
-//! Walks through a world's state space, either at random or following a log, and then runs the
-//! world to quiescence. The invariants are checked after every action. A walk that violates one can
-//! be shrunk.
+//! Walks through the state space of the untimed model, the [`World`], either at random or following
+//! a log, and then runs the model to quiescence. The invariants are checked after every action. A
+//! walk that violates one can be shrunk.
 
 use std::fmt;
 
@@ -17,7 +17,8 @@ pub use crate::compat::verify_walk::*;
 /// are ignored.
 #[derive(Clone, Copy, Debug)]
 pub struct ActionWeights {
-    /// One weight per [`ActionKind`], in declaration order.
+    /// One weight per [`ActionKind`], in declaration order: progress, timer, transient failure,
+    /// fault and recovery.
     pub weights: [u32; 5],
 }
 
@@ -44,12 +45,14 @@ impl ActionWeights {
             if is_enabled { self.weights[kind as usize] } else { 0 }
         });
         let sum: u32 = weights.iter().sum();
+        // The remainder of `choice` selects the kind, and the quotient selects an action of that
+        // kind.
         let mut remainder = choice.checked_rem(sum)?;
-        let pick = choice / sum;
+        let quotient = choice / sum;
         for (kind, weight) in KINDS.into_iter().zip(weights) {
             if remainder < weight {
                 let count = of_kind(kind).count();
-                return of_kind(kind).nth(pick as usize % count).copied();
+                return of_kind(kind).nth(quotient as usize % count).copied();
             }
             remainder -= weight;
         }
@@ -100,13 +103,14 @@ fn walk<T>(
     next_action: impl Fn(&World, &T) -> Option<Action>,
 ) -> Option<Failure> {
     let mut world = World::new(setting);
-    let (mut log, mut settling) = (Vec::with_capacity(steps.len()), Vec::new());
+    let (mut log, mut quiescence_actions) = (Vec::with_capacity(steps.len()), Vec::new());
     let result = steps.iter().try_for_each(|step| match next_action(&world, step) {
         Some(action) => apply_and_check(&mut world, &mut log, action),
         None => Ok(()),
     });
-    let violation = result.and_then(|()| run_to_quiescence(&mut world, &mut settling)).err()?;
-    Some(Failure { setting: setting.clone(), log, calm: settling, violation })
+    let violation =
+        result.and_then(|()| run_to_quiescence(&mut world, &mut quiescence_actions)).err()?;
+    Some(Failure { setting: setting.clone(), log, calm: quiescence_actions, violation })
 }
 
 /// Returns the shortest log found that violates the same invariant. Removes jobs, then chunks of
@@ -115,9 +119,9 @@ pub fn shorten(failure: Failure) -> Failure {
     let mut best = failure;
     loop {
         let previous_len = best.log.len();
-        for job in 0..best.setting.jobs.len() {
+        for job_index in 0..best.setting.jobs.len() {
             let mut setting = best.setting.clone();
-            setting.jobs[job] = JobSpec::Nothing;
+            setting.jobs[job_index] = JobSpec::Nothing;
             let log = best.log.clone();
             adopt_if_smaller(&mut best, &setting, &log);
         }
@@ -140,6 +144,8 @@ pub fn shorten(failure: Failure) -> Failure {
     }
 }
 
+/// Replays `log` in `setting`. Replaces `best` if the walk violates the same invariant with fewer
+/// jobs or actions, and returns whether it did.
 fn adopt_if_smaller(best: &mut Failure, setting: &Setting, log: &[Action]) -> bool {
     match follow_log(setting, log) {
         Some(candidate)
@@ -153,15 +159,16 @@ fn adopt_if_smaller(best: &mut Failure, setting: &Setting, log: &[Action]) -> bo
     }
 }
 
-/// The number of timer rounds within which the world must become quiescent.
+/// The number of timer rounds within which the world must become quiescent. A timer round fires
+/// each armed timer once.
 const MAX_SETTLE_ROUNDS: usize = 40;
 /// The number of timer rounds after which a draining server must be empty.
 const DRAIN_ROUNDS: usize = 12;
 /// The maximum number of actions between two timer rounds.
-const MAX_ACTIONS: usize = 2_000;
+const MAX_ACTIONS_PER_ROUND: usize = 2_000;
 
-/// The budget while running to quiescence. It allows losses only so that stalled calls can be
-/// dropped.
+/// The budget while running to quiescence. It allows no faults. It does allow losses, but only
+/// because dropping a stalled call counts as one.
 pub(super) const SETTLE_BUDGET: Budget =
     Budget { losses: u32::MAX, doubles: 0, stops: 0, deaths: 0, failures: 0, storages: 0 };
 
@@ -202,8 +209,8 @@ pub fn run_to_quiescence(world: &mut World, log: &mut Vec<Action>) -> Result<(),
     result
 }
 
-/// Fires every armed timer, except the heartbeat timeouts for running peers, whose heartbeats
-/// arrive in time.
+/// Fires every armed timer except the heartbeat timeouts for running peers, because those peers'
+/// heartbeats arrive in time.
 fn fire_timers(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
     let armed = |id: ServerId| {
         world.sites()[id.index()].station.volatile.timers.keys().map(move |&it| (id, it))
@@ -225,10 +232,10 @@ fn retry_stalled(
     log: &mut Vec<Action>,
     predicate: impl Fn(&Action) -> bool,
 ) -> Result<(), Violation> {
-    let in_call = world.transfers().iter().filter(|transfer| transfer.in_call);
-    let in_call: Vec<_> = in_call.map(|transfer| Action::Break(transfer.tie)).collect();
+    let call_transfers = world.transfers().iter().filter(|transfer| transfer.in_call);
+    let call_drops: Vec<_> = call_transfers.map(|transfer| Action::Break(transfer.tie)).collect();
     let retries = world.enabled().into_iter().filter(|action| predicate(action));
-    for action in retries.chain(in_call).collect::<Vec<_>>() {
+    for action in retries.chain(call_drops).collect::<Vec<_>>() {
         apply_and_check(world, log, action)?;
     }
     Ok(())
@@ -243,6 +250,8 @@ fn servers(world: &World) -> impl Iterator<Item = ServerId> + use<> {
     (0..world.sites().len()).map(ServerId::from)
 }
 
+/// If `action` is enabled, applies it, logs it and checks the safety invariants. Otherwise does
+/// nothing.
 fn apply_and_check(
     world: &mut World,
     log: &mut Vec<Action>,
@@ -271,7 +280,7 @@ fn repair_all(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation>
 /// Applies progress actions, other than attempts that clients and callers retry, until none is
 /// enabled.
 pub(super) fn run_until_idle(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
-    let max_len = log.len() + MAX_ACTIONS;
+    let max_len = log.len() + MAX_ACTIONS_PER_ROUND;
     loop {
         let mut actions = world.enabled();
         actions.retain(|action| action.kind() == ActionKind::Progress && !is_retried(action));

@@ -1,12 +1,12 @@
-//! Records which kinds of messages, timers and faults occurred in a search. A search verifies
-//! nothing about kinds that did not occur.
+//! Records which kinds of messages, timers and faults occurred in a model checker search. A search
+//! verifies nothing about kinds that did not occur.
 
 use crate::protocol::{Message, Part, Timer};
 use crate::systems::Rules;
 use crate::verify::world::{Action, PAUSE, Payload, World};
 
-/// Bit flags for the protocols that use a kind. This one stands for the built-in protocols other
-/// than `hardened` and `shared-queue`.
+/// The first of the bit flags that say which protocols use a kind. It stands for the built-in
+/// protocols other than `hardened` and `shared-queue`.
 const PATENT: u8 = 1;
 const HARDENED: u8 = 2;
 const SHARED_QUEUE: u8 = 4;
@@ -16,8 +16,8 @@ const BUILT_IN: u8 = PEER_TO_PEER | SHARED_QUEUE;
 const CUSTOM: u8 = 8;
 const ANY_PROTOCOL: u8 = BUILT_IN | CUSTOM;
 
-/// The name of each kind and the protocols that use it. A kind's index is its bit in
-/// [`ActionCoverage`].
+/// The name of each kind and the protocols that use it. A message's name includes its one-letter
+/// code. A kind's index is its bit in [`ActionCoverage`].
 const KINDS: [(&str, u8); 47] = [
     ("message a, an image", BUILT_IN),
     ("message k, encoded data", PEER_TO_PEER),
@@ -75,8 +75,8 @@ pub struct ActionCoverage(u64);
 impl ActionCoverage {
     /// Records the kind of `action`, which is enabled in `world`.
     pub(super) fn record(&mut self, action: &Action, world: &World) {
-        if let Some(kind) = action_kind_index(action, world) {
-            self.0 |= 1 << kind;
+        if let Some(kind_index) = action_kind_index(action, world) {
+            self.0 |= 1 << kind_index;
         }
     }
 
@@ -95,17 +95,20 @@ impl ActionCoverage {
         };
         let applicable =
             KINDS.iter().enumerate().filter(move |(_, (_, protocols))| protocols & protocol > 0);
-        applicable.filter(move |(kind, _)| self.0 & 1 << kind == 0).map(|(_, (name, _))| *name)
+        applicable
+            .filter(move |(kind_index, _)| self.0 & 1 << kind_index == 0)
+            .map(|(_, (name, _))| *name)
     }
 }
 
+/// Returns the index of the action's kind in `KINDS`, or `None` if its coverage is not tracked.
 fn action_kind_index(action: &Action, world: &World) -> Option<u8> {
     Some(match action {
-        Action::Carry(tie) => {
-            let transfer = world.transfers().iter().find(|transfer| transfer.tie == *tie)?;
+        Action::Carry(key) => {
+            let transfer = world.transfers().iter().find(|transfer| transfer.tie == *key)?;
             return message_kind_index(&transfer.message);
         }
-        Action::Deliver(mail) => match &mail.parcel {
+        Action::Deliver(envelope) => match &envelope.parcel {
             Payload::Message(message) => return message_kind_index(message),
             Payload::Told(_) | Payload::Shown(_) => return None,
         },
@@ -124,6 +127,7 @@ fn action_kind_index(action: &Action, world: &World) -> Option<u8> {
     })
 }
 
+/// Returns the index of the message's kind in `KINDS`, or `None` if its coverage is not tracked.
 const fn message_kind_index(message: &Message) -> Option<u8> {
     Some(match message {
         Message::Image { .. } => 0,
@@ -168,6 +172,7 @@ const fn message_kind_index(message: &Message) -> Option<u8> {
     })
 }
 
+/// Returns the index of the timer's kind in `KINDS`, or `None` if its coverage is not tracked.
 const fn timer_kind_index(timer: Timer) -> Option<u8> {
     Some(match timer {
         Timer::Answers(_) => 29,

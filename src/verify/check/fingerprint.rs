@@ -7,7 +7,8 @@
 
 use std::hash::{Hash, Hasher};
 
-/// Digits of the fractional part of π, the last made odd.
+/// The first 32 hexadecimal digits of the fractional part of π, with the last digit changed to be
+/// odd.
 const KEYS: [u64; 2] = [0x243f_6a88_85a3_08d3, 0x1319_8a2e_0370_7345];
 
 /// Multiplies into 128 bits and XORs the two halves, as wyhash and its descendants do.

@@ -1,5 +1,6 @@
 //! The state graph, with states identified by index. For each state it stores the step that first
-//! reached it and its outgoing edges. Steps that consume the fault or loss budget are not recorded
+//! reached it and its outgoing edges. The edges serve to check that every state can reach
+//! quiescence without further faults or message losses, so steps that inject those are not recorded
 //! as edges.
 
 /// The transition by which a state was first reached.
@@ -13,7 +14,10 @@ struct Parent {
 /// The state graph. States are numbered in order of discovery.
 #[derive(Debug, Default)]
 pub(super) struct StateGraph {
+    /// For each state, the state from which it was first reached, or `NO_PARENT`.
     parents: Vec<u32>,
+    /// For each state, the index of the step that first reached it. For an initial state (a root),
+    /// its index among the roots.
     steps: Vec<u16>,
     /// States that need no path to quiescence: they are quiescent or violate an invariant.
     final_states: Vec<u32>,
@@ -60,11 +64,11 @@ impl StateGraph {
 
     /// Adds an edge from the state that is being expanded.
     pub(super) fn add_edge(&mut self, to: u32) {
-        let count = self.out_degrees.last_mut().expect("a state is being expanded");
-        let start = self.edges.len() - usize::from(*count);
+        let out_degree = self.out_degrees.last_mut().expect("a state is being expanded");
+        let start = self.edges.len() - usize::from(*out_degree);
         if !self.edges[start..].contains(&to) {
             self.edges.push(to);
-            *count += 1;
+            *out_degree += 1;
         }
     }
 
@@ -92,7 +96,8 @@ impl StateGraph {
 
     /// Returns, for each depth from 0, the number of states at that depth or less.
     pub(super) fn cumulative_depth_counts(&self) -> Vec<u32> {
-        // States are numbered breadth first, so `parents` is sorted after the roots.
+        // States are numbered breadth first, so the roots come first and the rest of `parents` is
+        // sorted.
         let mut counts = Vec::new();
         let mut end = self.parents.partition_point(|&parent| parent == NO_PARENT);
         while counts.last() != Some(&(end as u32)) {
@@ -105,16 +110,16 @@ impl StateGraph {
     /// Returns the lowest-numbered state from which no final state is reachable.
     pub(super) fn first_stuck_state(&self) -> Option<u32> {
         let mut can_finish = vec![false; self.len()];
-        for &end in &self.final_states {
-            can_finish[end as usize] = true;
+        for &final_state in &self.final_states {
+            can_finish[final_state as usize] = true;
         }
         // Most edges lead to higher indices, so a few backward passes reach the fixed point.
         let mut has_changed = true;
         while has_changed {
             has_changed = false;
             let mut end = self.edges.len();
-            for (state, &count) in self.out_degrees.iter().enumerate().rev() {
-                let start = end - usize::from(count);
+            for (state, &out_degree) in self.out_degrees.iter().enumerate().rev() {
+                let start = end - usize::from(out_degree);
                 if !can_finish[state]
                     && self.edges[start..end].iter().any(|&to| can_finish[to as usize])
                 {
@@ -145,10 +150,10 @@ mod tests {
         let root = graph.add_root(5);
         let children = [graph.add_child(root, 0), graph.add_child(root, 7)];
         let last = graph.add_child(children[0], 2);
-        for edges in [&children[..], &[last], &[children[1]], &[]] {
+        for targets in [&children[..], &[last], &[children[1]], &[]] {
             graph.expand_next();
-            for &edge in edges {
-                graph.add_edge(edge);
+            for &target in targets {
+                graph.add_edge(target);
             }
         }
         graph.mark_final(last);
@@ -166,10 +171,10 @@ mod tests {
         let root = graph.add_root(0);
         let [first, second] = [graph.add_child(root, 0), graph.add_child(root, 1)];
         graph.add_child(second, 0);
-        for edge in [Some(first), None, Some(root), Some(second)] {
+        for target in [Some(first), None, Some(root), Some(second)] {
             graph.expand_next();
-            if let Some(edge) = edge {
-                graph.add_edge(edge);
+            if let Some(target) = target {
+                graph.add_edge(target);
             }
         }
         graph.mark_final(first);

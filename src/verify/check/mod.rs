@@ -111,7 +111,8 @@ pub struct Progress {
     pub broken: usize,
 }
 
-/// The number of expanded states between [`Progress`] reports. Each new violation is also reported.
+/// The number of expanded states between [`Progress`] reports. A new violation triggers an extra
+/// report.
 const PROGRESS_INTERVAL: u32 = 512;
 
 /// Explores the state space of `system` until it is exhausted, a limit is reached or
@@ -124,8 +125,8 @@ pub fn check(
     check_with(system, ExtraFaults::default(), limits, &mut should_continue)
 }
 
-/// Like [`check`], but servers can also crash in the middle of a step, before any one of their
-/// outputs.
+/// Like [`check`], but a server can also crash in the middle of a step, that is, partway through
+/// the outputs with which it reacts to an input.
 pub fn check_within_steps(
     system: &System,
     limits: &Limits,
@@ -155,8 +156,8 @@ pub fn check_with(
     if report.broken.is_empty() {
         return report;
     }
-    // A counterexample must use the servers' real IDs, so repeat the search without symmetry
-    // reduction. That may take twice as many states.
+    // Symmetry reduction swaps server IDs, but a counterexample must use the real ones. So repeat
+    // the search without that reduction, which may take twice as many states.
     let reductions = Reductions { exchange: false, ..system.reductions };
     let limits = Limits { states: limits.states.saturating_mul(2), ..*limits };
     search(&System { reductions, ..*system }, extra, &limits, should_continue)
@@ -205,9 +206,9 @@ fn search(
             states,
         }
     };
-    let mut violation_count: Vec<CounterexampleTrace> =
+    let mut counterexamples: Vec<CounterexampleTrace> =
         search.explored.violations.iter().map(build_trace).collect();
-    violation_count.stable_sort_by_key(|violation_count| violation_count.steps.len());
+    counterexamples.stable_sort_by_key(|counterexample| counterexample.steps.len());
     Report {
         is_exhausted,
         states: search.explored.graph.len() as u32,
@@ -216,6 +217,6 @@ fn search(
         by_depth: search.explored.graph.cumulative_depth_counts(),
         octets: search.memory_usage(),
         reached: search.explored.coverage,
-        broken: violation_count,
+        broken: counterexamples,
     }
 }

@@ -24,7 +24,7 @@ const BATCHES_IN_FLIGHT: usize = 8;
 #[derive(Debug)]
 pub(super) struct Search<'a> {
     system: &'a System,
-    extra: ExtraFaults,
+    extra_faults: ExtraFaults,
     /// Read by the workers while the merging thread inserts into it.
     visited: RwLock<VisitedTable>,
     pub(super) explored: ExploredSpace,
@@ -34,13 +34,15 @@ pub(super) struct Search<'a> {
 #[derive(Debug, Default)]
 pub(super) struct ExploredSpace {
     pub(super) graph: StateGraph,
-    /// Discovered states not yet assigned to a worker, in index order.
+    /// Discovered states not yet assigned to a worker, in index order. `None` stands for a state
+    /// that violates an invariant.
     frontier: VecDeque<Option<HashedState>>,
     /// The number of expanded states.
     pub(super) expanded: u32,
     pub(super) transitions: u64,
     pub(super) coverage: ActionCoverage,
-    /// For each violated invariant, the first state that violates it.
+    /// For each violated invariant, the index of the first state that violates it, and the
+    /// violation.
     pub(super) violations: Vec<(u32, Violation)>,
 }
 
@@ -50,9 +52,11 @@ type Batch = Vec<Option<HashedState>>;
 
 /// A transition to a successor state, as found by a worker.
 struct Transition {
+    /// The index of the step among those enabled in the parent state.
     step: u16,
     fingerprint: u64,
-    /// Whether the step is a graph edge, meaning that it consumes no fault or loss budget.
+    /// Whether the step is recorded as an edge of the graph. Only steps that inject no fault or
+    /// loss are.
     is_edge: bool,
     /// Whether the fingerprint was unknown when the worker looked it up. If so, the state is the
     /// next entry of [`Successors::new_states`].
@@ -83,9 +87,9 @@ struct Successors {
 
 impl<'a> Search<'a> {
     /// Creates a search in which the initial states have been discovered.
-    pub(super) fn new(system: &'a System, extra: ExtraFaults) -> Self {
+    pub(super) fn new(system: &'a System, extra_faults: ExtraFaults) -> Self {
         let (mut visited, mut explored) = (VisitedTable::new(), ExploredSpace::default());
-        for (root_index, root) in (0..).zip(system.roots_with(extra)) {
+        for (root_index, root) in (0..).zip(system.roots_with(extra_faults)) {
             let root = HashedState::new(root);
             let fingerprint = root.fingerprint();
             if visited.get(fingerprint).is_none() {
@@ -98,7 +102,7 @@ impl<'a> Search<'a> {
                 explored.add_discovered(index, root, status);
             }
         }
-        Self { system, extra, visited: RwLock::new(visited), explored }
+        Self { system, extra_faults, visited: RwLock::new(visited), explored }
     }
 
     /// Returns whether every discovered state has been expanded.
@@ -146,23 +150,23 @@ impl<'a> Search<'a> {
                 let (batch_rx, result_tx) = (&batch_rx, result_tx.clone());
                 scope.spawn(move || run_worker(Worker::new(system, visited), batch_rx, &result_tx));
             }
-            let (mut sent, mut merged) = (0, 0);
+            let (mut sent_count, mut merged_count) = (0, 0);
             let mut out_of_order = BTreeMap::new();
             'all: loop {
-                while sent - merged < threads * BATCHES_IN_FLIGHT
+                while sent_count - merged_count < threads * BATCHES_IN_FLIGHT
                     && let Some(batch) = explored.next_batch()
                 {
-                    batch_tx.send((sent, batch)).expect(NO_PANIC);
-                    sent += 1;
+                    batch_tx.send((sent_count, batch)).expect(NO_PANIC);
+                    sent_count += 1;
                 }
-                if sent == merged {
+                if sent_count == merged_count {
                     break;
                 }
                 let (batch_index, successors) = result_rx.recv().expect(NO_PANIC);
                 out_of_order
                     .insert(batch_index, successors.unwrap_or_else(|panic| resume_unwind(panic)));
-                while let Some(successors) = out_of_order.remove(&merged) {
-                    merged += 1;
+                while let Some(successors) = out_of_order.remove(&merged_count) {
+                    merged_count += 1;
                     if !explored.merge(successors, visited, should_continue) {
                         break 'all;
                     }
@@ -173,16 +177,17 @@ impl<'a> Search<'a> {
         });
     }
 
-    /// Returns the root index and the steps that lead to `state`, with the servers' real round
-    /// numbers instead of the canonical ones.
+    /// Returns the index of the initial state and the steps that lead from it to `state`. The
+    /// search renumbers the servers' rounds (their numbered requests to peers) canonically; the
+    /// steps returned have the real round numbers.
     pub(super) fn trace(&self, state: u32) -> (usize, Vec<Step>) {
         let (root, step_indices) = self.explored.graph.path(state);
         let real_system = System {
             reductions: Reductions { rounds: false, ..self.system.reductions },
             ..*self.system
         };
-        let mut canonical = self.system.roots_with(self.extra).swap_remove(root.into());
-        let mut real = real_system.roots_with(self.extra).swap_remove(root.into());
+        let mut canonical = self.system.roots_with(self.extra_faults).swap_remove(root.into());
+        let mut real = real_system.roots_with(self.extra_faults).swap_remove(root.into());
         let mut steps = Vec::with_capacity(step_indices.len());
         for step_index in step_indices {
             let mut successors = Vec::new();
@@ -245,7 +250,7 @@ impl ExploredSpace {
                 successors
                     .transitions
                     .iter()
-                    .filter(|child| visited.get(child.fingerprint).is_none())
+                    .filter(|transition| visited.get(transition.fingerprint).is_none())
                     .count()
             };
             let must_grow = {
@@ -276,11 +281,11 @@ impl ExploredSpace {
         self.transitions += transitions.len() as u64;
         let mut new_states = new_states.into_iter();
         for Transition { step, fingerprint, is_edge, is_new } in transitions {
-            let new_states = if is_new { new_states.next() } else { None };
+            let new_state = if is_new { new_states.next() } else { None };
             let index = visited.get(fingerprint).unwrap_or_else(|| {
                 let index = self.graph.add_child(parent, step);
                 visited.insert(fingerprint, index);
-                let (state, status) = new_states.expect("the worker returned the unvisited state");
+                let (state, status) = new_state.expect("the worker returned the unvisited state");
                 self.add_discovered(index, state, status);
                 index
             });
@@ -342,31 +347,27 @@ impl<'a> Worker<'a> {
         let mut successors = Successors::default();
         let state = &parent.state;
         let mut step_index = 0;
-        system.steps_with_buffer(
-            state,
-            actions,
-            |Step { crash: within, action, then, .. }, next| {
-                for action in [within, Some(action), then].into_iter().flatten() {
-                    successors.coverage.record(&action, &state.world);
-                }
-                let is_edge = (next.faults, next.losses) == (state.faults, state.losses);
-                let mut next = parent.successor(next);
-                let fingerprint = next.fingerprint();
-                let is_new = visited.get(fingerprint).is_none() && new_in_batch.insert(fingerprint);
-                if is_new {
-                    let status = classify(&next.state);
-                    interner.intern(&mut next);
-                    successors.new_states.push((next, status));
-                }
-                successors.transitions.push(Transition {
-                    step: step_index,
-                    fingerprint,
-                    is_edge,
-                    is_new,
-                });
-                step_index += 1;
-            },
-        );
+        system.steps_with_buffer(state, actions, |Step { crash, action, then, .. }, next| {
+            for action in [crash, Some(action), then].into_iter().flatten() {
+                successors.coverage.record(&action, &state.world);
+            }
+            let is_edge = (next.faults, next.losses) == (state.faults, state.losses);
+            let mut next = parent.successor(next);
+            let fingerprint = next.fingerprint();
+            let is_new = visited.get(fingerprint).is_none() && new_in_batch.insert(fingerprint);
+            if is_new {
+                let status = classify(&next.state);
+                interner.intern(&mut next);
+                successors.new_states.push((next, status));
+            }
+            successors.transitions.push(Transition {
+                step: step_index,
+                fingerprint,
+                is_edge,
+                is_new,
+            });
+            step_index += 1;
+        });
         successors
     }
 }
@@ -401,11 +402,11 @@ mod tests {
     }
 
     /// Despite all reductions, every state must be reachable with the real round numbers. This
-    /// fails if a server compares its own round numbers with a peer's, which is most likely between
-    /// owners and mirrors.
+    /// fails if a server compares its own round numbers with a peer's. That mistake is most likely
+    /// between a fax's owner and its mirror, the peer that keeps the second copy.
     #[test]
     fn every_state_can_be_traced() {
-        for (copies, faults, losses, stride) in [(1, 1, 2, 23), (2, 2, 0, 101)] {
+        for (copies, faults, losses, sample_interval) in [(1, 1, 2, 23), (2, 2, 0, 101)] {
             let settings = HardenedSettings { copies, ..HardenedSettings::default() };
             let rules = timeless(protocol::Rules::Hardened(settings).into());
             let (reductions, services, room, servers, faxes) = (Reductions::ALL, false, 2, 2, 1);
@@ -413,7 +414,7 @@ mod tests {
                 System { rules, servers, faxes, services, room, faults, losses, reductions };
             let mut search = Search::new(&system, ExtraFaults::default());
             search.run(1, |_| true);
-            for state in (0..search.explored.graph.len() as u32).step_by(stride) {
+            for state in (0..search.explored.graph.len() as u32).step_by(sample_interval) {
                 let (_, steps) = search.trace(state);
                 assert_eq!(steps.len() as u32, search.explored.graph.depth(state));
             }

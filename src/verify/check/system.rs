@@ -1,8 +1,10 @@
-//! The transition system under test: a few real servers, their initial states and the steps enabled
-//! in each state.
+//! The transition system under test: a few servers that run the real protocol code, their initial
+//! states and the steps enabled in each state. A *world* is the state of all servers, messages in
+//! flight and jobs.
 //!
-//! Two budgets bound the search: one for faults of all kinds and one for losses of all kinds. This
-//! module alone decides which budget an action consumes.
+//! Two budgets bound the search: one for faults of all kinds, and one for losses, which include
+//! duplicated and delayed messages, broken transfers and failed calls. This module alone decides
+//! which budget an action consumes.
 
 use std::collections::HashMap;
 use std::fmt;
@@ -38,7 +40,8 @@ pub struct System {
     pub services: bool,
     /// The capacity of each disk, in pages.
     pub room: u32,
-    /// The maximum number of failures of servers and their parts.
+    /// The maximum number of failures of servers and their parts (disk, fax modem or image
+    /// processing).
     pub faults: u8,
     /// The maximum combined number of lost messages, broken transfers, failed calls and duplicated
     /// messages.
@@ -84,7 +87,8 @@ pub fn timeless(rules: Rules) -> Rules {
 #[expect(clippy::struct_excessive_bools, reason = "the reductions are independent switches")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reductions {
-    /// Renumbers rounds canonically, preserving their order.
+    /// Renumbers rounds (a server's numbered requests to its peers) canonically, preserving their
+    /// order.
     pub rounds: bool,
     /// Immediately delivers no-op messages, which have no effect whenever they arrive.
     pub idle: bool,
@@ -204,39 +208,47 @@ impl System {
         let all_kinds =
             [FaxKind::Outgoing, FaxKind::Incoming, FaxKind::Deferred, FaxKind::Internal];
         let kinds = if self.services { &all_kinds[..] } else { &all_kinds[..2] };
+        // A mix lists the server index and kind of each fax.
         let mut mixes: Vec<Vec<(u32, FaxKind)>> = vec![Vec::new()];
         for _ in 0..self.faxes {
             mixes = mixes
                 .into_iter()
                 .flat_map(|mix| {
-                    let first_unused = mix.iter().map(|&(home, _)| home + 1).max().unwrap_or(0);
-                    let homes = 0..(first_unused + 1).min(self.servers);
-                    let faxes = homes.flat_map(|home| kinds.iter().map(move |&kind| (home, kind)));
-                    let repeatable = mix.last().filter(|(_, fax)| {
-                        matches!(fax, FaxKind::Outgoing | FaxKind::SameDocument)
+                    let first_unused =
+                        mix.iter().map(|&(server_index, _)| server_index + 1).max().unwrap_or(0);
+                    let server_indices = 0..(first_unused + 1).min(self.servers);
+                    let next_faxes = server_indices.flat_map(|server_index| {
+                        kinds.iter().map(move |&kind| (server_index, kind))
                     });
-                    faxes
-                        .chain(repeatable.map(|&(home, _)| (home, FaxKind::SameDocument)))
-                        .map(move |fax| mix.iter().copied().chain([fax]).collect())
+                    let repeatable = mix.last().filter(|(_, kind)| {
+                        matches!(kind, FaxKind::Outgoing | FaxKind::SameDocument)
+                    });
+                    next_faxes
+                        .chain(
+                            repeatable
+                                .map(|&(server_index, _)| (server_index, FaxKind::SameDocument)),
+                        )
+                        .map(move |kind| mix.iter().copied().chain([kind]).collect())
                         .collect::<Vec<_>>()
                 })
                 .collect();
         }
-        let lines = 1..=self.faxes.min(2);
+        let line_counts = 1..=self.faxes.min(2);
         let with_lines = |lines| mixes.iter().map(move |mix| self.setting(mix, lines));
-        lines.flat_map(with_lines).collect()
+        line_counts.flat_map(with_lines).collect()
     }
 
     fn setting(&self, mix: &[(u32, FaxKind)], lines: u32) -> Setting {
-        let urgent = JobOptions { priority: 0, deferred: true, expires: true };
-        let job_spec = |&(home, fax): &(u32, FaxKind)| {
-            let terminal = TerminalId(home);
-            match fax {
+        let deferred_options = JobOptions { priority: 0, deferred: true, expires: true };
+        let job_spec = |&(server_index, kind): &(u32, FaxKind)| {
+            let terminal = TerminalId(server_index);
+            match kind {
+                // Every fax has one page.
                 FaxKind::Outgoing => JobSpec::Outgoing(terminal, 1, JobOptions::PLAIN),
                 FaxKind::SameDocument => JobSpec::Again(terminal, 1, JobOptions::PLAIN),
                 FaxKind::Incoming => JobSpec::Incoming(terminal, 1),
-                FaxKind::Deferred => JobSpec::Outgoing(terminal, 1, urgent),
-                FaxKind::Internal => JobSpec::Internal(terminal, 1, urgent),
+                FaxKind::Deferred => JobSpec::Outgoing(terminal, 1, deferred_options),
+                FaxKind::Internal => JobSpec::Internal(terminal, 1, deferred_options),
             }
         };
         Setting {
@@ -266,14 +278,14 @@ impl System {
         self.settings().iter().map(initial_state).collect()
     }
 
-    /// Like [`System::roots`], with the `extra` faults enabled.
-    pub(super) fn roots_with(&self, extra: ExtraFaults) -> Vec<State> {
+    /// Like [`System::roots`], with `extra_faults` enabled.
+    pub(super) fn roots_with(&self, extra_faults: ExtraFaults) -> Vec<State> {
         let mut roots = self.roots();
         for root in &mut roots {
-            if extra.stops_within_steps {
+            if extra_faults.stops_within_steps {
                 root.world.enable_mid_step_crashes();
             }
-            if extra.pauses {
+            if extra_faults.pauses {
                 root.world.enable_pauses();
             }
         }
@@ -281,9 +293,12 @@ impl System {
     }
 
     /// Returns whether symmetry reduction applies to any initial state.
-    pub(super) fn uses_symmetry(&self, extra: ExtraFaults) -> bool {
+    pub(super) fn uses_symmetry(&self, extra_faults: ExtraFaults) -> bool {
         self.reductions.exchange
-            && self.roots_with(extra).iter().any(|root| root.world.with_servers_swapped().is_some())
+            && self
+                .roots_with(extra_faults)
+                .iter()
+                .any(|root| root.world.with_servers_swapped().is_some())
     }
 
     /// Returns the canonical form of `state`, which all equivalent states share.
@@ -322,8 +337,8 @@ impl System {
             };
             let budgets = (faults, losses);
             match action {
-                // No mid-step crashes here: a server handles the first copy exactly as it handles a
-                // single message.
+                // Skip mid-step crashes. A server handles the first copy exactly like a single
+                // message, so the plain delivery already covers them.
                 Action::Double(envelope) => {
                     let then = Some(Action::Deliver(envelope));
                     self.visit_step(&state.world, budgets, (None, action, then), &mut visit);
@@ -350,7 +365,8 @@ impl System {
         }
     }
 
-    /// Visits one step for every combination of its random choices.
+    /// Visits the step once for every combination of its random choices. `faults` and `losses` are
+    /// the budgets left after the step; `crash`, `action` and `then` are as in `Step`.
     fn visit_step(
         &self,
         world: &World,
@@ -415,7 +431,8 @@ impl System {
     }
 }
 
-/// Returns the world after a step. `observer` sees the server steps within the last action.
+/// Returns the world after a step. During the last action, `observer` receives each input that a
+/// server handles, with the resulting outputs.
 fn apply_step(
     world: &World,
     (crash, action, then): (Option<Action>, Action, Option<Action>),
@@ -452,7 +469,7 @@ fn crash_points(world: &World, action: Action, then: Option<Action>) -> Vec<Acti
     loop {
         let mut output_counts: SmallVec<[u32; 4]> = world.sites().iter().map(|_| 0).collect();
         let observer = |server: ServerId, _: &Input, outputs: &[Output]| {
-            let number = &mut output_counts[server.index()];
+            let output_count = &mut output_counts[server.index()];
             let mut add_point_before = |number: u32| {
                 let point = Action::StopWithin(server, CrashPoint::Output(number));
                 if !points.contains(&point) {
@@ -460,13 +477,14 @@ fn crash_points(world: &World, action: Action, then: Option<Action>) -> Vec<Acti
                 }
             };
             for output in outputs {
-                *number += 1;
+                *output_count += 1;
                 if output.is_externally_visible() {
-                    add_point_before(*number);
+                    add_point_before(*output_count);
                 }
             }
+            // A server may also crash just after accepting a job.
             if outputs.iter().any(|output| matches!(output, Output::Accept(_))) {
-                add_point_before(*number + 1);
+                add_point_before(*output_count + 1);
             }
         };
         apply_step(world, (None, action, then), observer, &mut choices);
@@ -497,15 +515,16 @@ fn cost(world: &World, action: &Action, pending: &PendingWork) -> StepCost {
         // The peer is up but its heartbeats are missing, so the link between the two servers has
         // failed.
         Action::Elapse(_, Timer::Silence(peer)) if world.is_responsive(peer) => StepCost::Fault,
-        // A faster action should have come first, so it counts as delayed or lost.
+        // A pending faster action should have come first. Letting this one overtake it amounts to a
+        // delay or loss.
         _ if is_slow(action) && pending.is_overtaken_by(action) => StepCost::Loss,
-        // A caller that is kept waiting eventually hangs up.
+        // A remote fax machine that is kept waiting eventually hangs up.
         Action::Hang(_) => StepCost::Free,
         // A server likewise hangs up a call to a peer that cannot make progress.
         Action::Break(key) => {
-            let can_progress = [Action::Begin(key), Action::Pass(key), Action::Carry(key)];
+            let progress_actions = [Action::Begin(key), Action::Pass(key), Action::Carry(key)];
             let in_call = world.transfers().iter().any(|it| it.tie == key && it.in_call);
-            let can_progress = can_progress.iter().any(|action| world.is_enabled(action));
+            let can_progress = progress_actions.iter().any(|action| world.is_enabled(action));
             if in_call && !can_progress { StepCost::Free } else { StepCost::Loss }
         }
         _ => match action.kind() {
@@ -516,7 +535,7 @@ fn cost(world: &World, action: &Action, pending: &PendingWork) -> StepCost {
     }
 }
 
-/// Returns whether `action` takes longer than a message: timers, user actions and repairs.
+/// Returns whether `action` takes longer than a message delivery: timers, user actions and repairs.
 const fn is_slow(action: &Action) -> bool {
     matches!(
         action,
@@ -534,8 +553,9 @@ const fn is_slow(action: &Action) -> bool {
 
 /// Work in progress that should complete before any slow action.
 struct PendingWork {
-    /// Whether a fast action is enabled: a message delivery, a LAN transfer, a diagnosis, encoding,
-    /// or a heartbeat that would have an effect.
+    /// Whether a fast action is enabled: a message delivery, a LAN transfer, a diagnosis (a
+    /// server's check of its own parts), encoding, dialling, a probe call, or a heartbeat that
+    /// would have an effect.
     has_fast_action: bool,
     /// Jobs with any activity in progress, including calls.
     jobs: SmallVec<[JobId; 4]>,
@@ -557,8 +577,8 @@ impl PendingWork {
             }
             _ => false,
         };
-        let is_fast = heartbeat_is_due || actions.iter().any(is_fast);
-        Self { has_fast_action: is_fast, jobs: actions.iter().filter_map(advanced_job).collect() }
+        let has_fast_action = heartbeat_is_due || actions.iter().any(is_fast);
+        Self { has_fast_action, jobs: actions.iter().filter_map(job_advanced_by).collect() }
     }
 
     /// Returns whether the slow `action` would happen before pending work that should precede it.
@@ -576,7 +596,7 @@ impl PendingWork {
 }
 
 /// Returns the job that `action` advances.
-fn advanced_job(action: &Action) -> Option<JobId> {
+fn job_advanced_by(action: &Action) -> Option<JobId> {
     match *action {
         Action::Arrive(job)
         | Action::Page(job)
@@ -604,14 +624,15 @@ struct ChoiceEnumerator {
     selected: Vec<u32>,
     /// The number of options at each choice.
     option_counts: Vec<u32>,
+    /// The index of the next choice in the current execution.
     cursor: usize,
 }
 
 impl ChoiceEnumerator {
-    fn choose(&mut self, n: u32) -> u32 {
+    fn choose(&mut self, option_count: u32) -> u32 {
         if self.cursor == self.selected.len() {
             self.selected.push(0);
-            self.option_counts.push(n);
+            self.option_counts.push(option_count);
         }
         self.cursor += 1;
         self.selected[self.cursor - 1]
@@ -631,42 +652,46 @@ impl ChoiceEnumerator {
     }
 }
 
-/// A state with the cached fingerprints of its servers. A successor shares most servers with its
-/// parent and reuses their fingerprints.
+/// A state with the cached fingerprints (hashes) of its sites, which hold the state of one server
+/// each. A successor shares most sites with its parent and reuses their fingerprints.
 #[derive(Debug)]
 pub(super) struct HashedState {
     pub(super) state: State,
-    site_hashes: SmallVec<[u64; 4]>,
+    site_fingerprints: SmallVec<[u64; 4]>,
 }
 
 impl HashedState {
     /// Hashes an initial state.
     pub(super) fn new(state: State) -> Self {
-        let site_hashes = state
+        let site_fingerprints = state
             .world
             .sites()
             .iter()
             .map(|site| FingerprintHasher::fingerprint(&**site))
             .collect();
-        Self { state, site_hashes }
+        Self { state, site_fingerprints }
     }
 
     /// Hashes `state`, a successor of `self`, reusing the fingerprints of unchanged servers.
     pub(super) fn successor(&self, state: State) -> Self {
-        let parent_sites = self.state.world.sites().iter().zip(&self.site_hashes);
+        let parent_sites = self.state.world.sites().iter().zip(&self.site_fingerprints);
         let pairs = state.world.sites().iter().zip(parent_sites);
-        let site_hash = |(site, (old, &site_hash)): (&Arc<Site>, (&Arc<Site>, &u64))| {
-            if Arc::ptr_eq(site, old) { site_hash } else { FingerprintHasher::fingerprint(&**site) }
+        let fingerprint_of = |(site, (old, &old_fingerprint)): (&Arc<Site>, (&Arc<Site>, &u64))| {
+            if Arc::ptr_eq(site, old) {
+                old_fingerprint
+            } else {
+                FingerprintHasher::fingerprint(&**site)
+            }
         };
-        let site_hashes = pairs.map(site_hash).collect();
-        Self { state, site_hashes }
+        let site_fingerprints = pairs.map(fingerprint_of).collect();
+        Self { state, site_fingerprints }
     }
 
     /// Returns the fingerprint of the entire state.
     pub(super) fn fingerprint(&self) -> u64 {
         use std::hash::Hasher;
         let mut hasher = FingerprintHasher::new();
-        self.site_hashes.iter().for_each(|&site| hasher.write_u64(site));
+        self.site_fingerprints.iter().for_each(|&fingerprint| hasher.write_u64(fingerprint));
         self.state.world.hash_without_sites(&mut hasher);
         hasher.write_u8(self.state.faults);
         hasher.write_u8(self.state.losses);
@@ -686,7 +711,7 @@ impl StateInterner {
     /// Replaces the servers and jobs of `hashed` with their interned copies.
     pub(super) fn intern(&mut self, hashed: &mut HashedState) {
         for (site, &fingerprint) in
-            hashed.state.world.sites_mut().iter_mut().zip(&hashed.site_hashes)
+            hashed.state.world.sites_mut().iter_mut().zip(&hashed.site_fingerprints)
         {
             self.sites.intern(site, fingerprint);
         }

@@ -1,5 +1,5 @@
-//! Runs a fuzzing campaign: many runs, each with a random plan generated from its seed. The results
-//! depend only on the seeds.
+//! Runs a fuzzing campaign: many runs, each with a random plan (traffic, faults and parameter
+//! changes) generated from its seed. The results depend only on the seeds.
 
 use std::num::NonZeroUsize;
 
@@ -15,11 +15,12 @@ use crate::verify::invariants::Violation;
 #[doc(hidden)]
 pub use crate::compat::verify_fuzz_campaign::*;
 
-/// Passing runs whose seed is a multiple of this are repeated to check determinism.
+/// A passing run is repeated to check determinism if its seed is a multiple of this. Failing runs
+/// are always repeated.
 const REPEAT_INTERVAL: u64 = 8;
 
 /// The number of runs per thread between calls to `should_continue`.
-const RUNS_PER_BATCH: usize = 32;
+const RUNS_PER_THREAD_PER_BATCH: usize = 32;
 
 /// The name of the invariant that runs are deterministic.
 pub const DETERMINISM: &str = "the same plan gives the same run";
@@ -77,52 +78,52 @@ pub fn run(
     should_continue: &mut dyn FnMut(&CampaignResult) -> bool,
 ) -> Result<CampaignResult, ScenarioError> {
     let CampaignConfig { seed, runs, threads, only_first } = config;
-    let mut outcome = CampaignResult::default();
-    while outcome.runs < runs
-        && should_continue(&outcome)
-        && (!only_first || outcome.broken.is_empty())
+    let mut results = CampaignResult::default();
+    while results.runs < runs
+        && should_continue(&results)
+        && (!only_first || results.broken.is_empty())
     {
-        let first_seed = seed + outcome.runs;
-        let count = (runs - outcome.runs).min((RUNS_PER_BATCH * threads.get()) as u64);
+        let first_seed = seed + results.runs;
+        let count = (runs - results.runs).min((RUNS_PER_THREAD_PER_BATCH * threads.get()) as u64);
         let seeds: Vec<u64> = (first_seed..first_seed + count).collect();
         let batch = in_order::map(&seeds, threads, |&seed| run_and_verify(network, seed));
-        for (seed, batch) in seeds.into_iter().zip(batch) {
-            let (trial, repeated) = batch?;
-            outcome.runs += 1;
-            outcome.twice += u64::from(repeated);
-            outcome.marks.add_run(&trial.marks);
-            if let Some(violation) = trial.broken {
-                outcome.broken.push((seed, violation));
+        for (seed, run_result) in seeds.into_iter().zip(batch) {
+            let (trial_result, repeated) = run_result?;
+            results.runs += 1;
+            results.twice += u64::from(repeated);
+            results.marks.add_run(&trial_result.marks);
+            if let Some(violation) = trial_result.broken {
+                results.broken.push((seed, violation));
                 if only_first {
                     break;
                 }
             }
         }
     }
-    Ok(outcome)
+    Ok(results)
 }
 
 /// Runs the plan for `seed`. Also returns whether the run was repeated to check determinism.
 fn run_and_verify(network: &BaseNetwork, seed: u64) -> Result<(TrialResult, bool), ScenarioError> {
-    let mut trial = run_seed(network, seed)?.trial;
-    let should_repeat = trial.broken.is_some() || seed.is_multiple_of(REPEAT_INTERVAL);
+    let mut trial_result = run_seed(network, seed)?.trial;
+    let should_repeat = trial_result.broken.is_some() || seed.is_multiple_of(REPEAT_INTERVAL);
     if should_repeat {
         let rerun = run_seed(network, seed)?.trial;
-        if (rerun.events, rerun.digest) != (trial.events, trial.digest) {
+        if (rerun.events, rerun.digest) != (trial_result.events, trial_result.digest) {
             let description = format!(
                 "two runs with the same seed have the digests {} and {}",
-                rerun.digest, trial.digest
+                rerun.digest, trial_result.digest
             );
-            trial.broken = Some(Violation { law: DETERMINISM, what: description });
+            trial_result.broken = Some(Violation { law: DETERMINISM, what: description });
         }
     }
-    Ok((trial, should_repeat))
+    Ok((trial_result, should_repeat))
 }
 
-/// Generates and runs the plan for `seed`. The result is a counterexample only if its trial has a
-/// violation.
+/// Generates and runs the plan for `seed`. Despite its type, the return value need not be a
+/// failure: it holds the plan and its result whether or not an invariant was violated.
 pub fn run_seed(network: &BaseNetwork, seed: u64) -> Result<Counterexample, ScenarioError> {
     let plan = generator::plan(network, seed);
-    let trial = trial::run(network, &plan)?;
-    Ok(Counterexample { plan, trial })
+    let trial_result = trial::run(network, &plan)?;
+    Ok(Counterexample { plan, trial: trial_result })
 }

@@ -149,7 +149,8 @@ impl CoverageCounts {
         self.0[point as usize]
     }
 
-    /// Returns the coverage points that were never hit.
+    /// Returns the points in [`CoveragePoint::ALL`] that were never hit. The additional situations
+    /// are not included.
     pub fn missing(&self) -> impl Iterator<Item = CoveragePoint> {
         CoveragePoint::ALL.iter().copied().filter(|&point| self.count(point) == 0)
     }
@@ -161,7 +162,7 @@ pub(super) struct CoverageTracker {
     pub(super) counts: CoverageCounts,
     /// How long a server waits for its peers' answers, if known.
     answer_time: Option<Span>,
-    /// When each server last asked its peers about a job.
+    /// When each server last asked its peers for help with a job.
     asked_at: BTreeMap<(ServerId, JobId), Time>,
 }
 
@@ -188,6 +189,7 @@ impl CoverageTracker {
             TraceEvent::Released { .. } => CoveragePoint::Released,
             TraceEvent::Elapsed { timer: Timer::Lease { .. }, .. } => CoveragePoint::LeaseOver,
             TraceEvent::Mirrored { .. } => CoveragePoint::Mirrored,
+            // `way` is the medium by which the peer can be reached; `None` if it is presumed dead.
             TraceEvent::Reach { way: None, .. } => CoveragePoint::PeerDead,
             TraceEvent::Reach { way: Some(Medium::Pstn), .. } => CoveragePoint::PeerByPstn,
             TraceEvent::Adopted { .. } => CoveragePoint::Adopted,
@@ -195,6 +197,7 @@ impl CoverageTracker {
             TraceEvent::GivenUp(_) => CoveragePoint::ResultUnknown,
             TraceEvent::Drained(_) => CoveragePoint::Drained,
             TraceEvent::FaultBegins { part: Part::Storage(_), .. } => CoveragePoint::StorageFailed,
+            // With `line: Some(_)`, the server pauses instead of crashing.
             TraceEvent::FaultBegins { part: Part::Server(_), line: None } => {
                 CoveragePoint::ServerStopped
             }
@@ -223,7 +226,8 @@ impl CoverageTracker {
             }
             Message::Answer { job, .. } => {
                 let asked_at = self.asked_at.get(&(to, job));
-                let deadline = asked_at.zip(self.answer_time).map(|(&at, span)| at + span);
+                let deadline =
+                    asked_at.zip(self.answer_time).map(|(&at, answer_time)| at + answer_time);
                 if deadline.is_some_and(|deadline| now > deadline) {
                     self.counts.record(CoveragePoint::OfferAfterDeadline);
                 }

@@ -1,12 +1,14 @@
-//! Functions that the plan generators use to inspect and modify a scenario.
+//! Helper functions for the fuzzer's plan generators. They inspect a scenario and build the actions
+//! that modify it.
 
 use toml::Value;
 
 use super::plan::PlanAction;
 use crate::scenario::{Named, Scenario};
 
-/// Returns whether every server has a peer that can hold a second copy.
+/// Returns whether every server has a peer that can hold a second copy of a job.
 pub(super) fn all_have_peers(scenario: &Scenario) -> bool {
+    // `None` means that the scenario does not restrict the server's peers.
     let has_peers = |peers: &Option<Vec<_>>| peers.as_ref().is_none_or(|it| !it.is_empty());
     scenario.servers.len() > 1 && scenario.servers.iter().all(|server| has_peers(&server.peers))
 }
@@ -37,13 +39,13 @@ pub(super) fn protocol_setting(
         .then(|| PlanAction::set(&["settings", rules.name(), key], value))
 }
 
-pub(super) fn names<T>(parts: &[Named<T>]) -> Vec<String> {
-    parts.iter().map(|part| part.name.clone()).collect()
+pub(super) fn names<T>(items: &[Named<T>]) -> Vec<String> {
+    items.iter().map(|item| item.name.clone()).collect()
 }
 
 /// Formats a duration in seconds for a scenario file, rounded to milliseconds and at least 1 ms.
-pub(super) fn format_seconds(span: f64) -> String {
-    format_millis((span * 1_000.0).round().max(1.0) as u64)
+pub(super) fn format_seconds(seconds: f64) -> String {
+    format_millis((seconds * 1_000.0).round().max(1.0) as u64)
 }
 
 pub(super) fn format_millis(millis: u64) -> String {

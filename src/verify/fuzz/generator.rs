@@ -1,5 +1,6 @@
-//! Generates random plans. Each run omits whole categories of faults and parameter changes, so that
-//! they cannot mask the effects of the others (swarm testing: Groce et al., ISSTA 2012).
+//! Generates random plans for the fuzzer. A plan lists the traffic, faults and parameter changes of
+//! one run. Each run omits whole categories of faults and parameter changes, so that they cannot
+//! mask the effects of the others (swarm testing: Groce et al., ISSTA 2012).
 
 use toml::{Table, Value};
 
@@ -17,8 +18,8 @@ use crate::units::{Span, Time};
 #[doc(hidden)]
 pub use crate::compat::verify_fuzz_generator::*;
 
-/// The minimum length of a run that does not become quiescent earlier. Most plans apply all their
-/// actions within two hours.
+/// The simulated time allowed for a run, which ends earlier if it becomes quiescent. Most plans
+/// apply all their actions within two hours; some need a longer run.
 const RUN_LENGTH: Span =
     Span::from_secs(2 * 3_600 + trial::STALL_TIMEOUT.as_nanos() / 1_000_000_000);
 
@@ -33,7 +34,7 @@ const WINDOW_SECS: [u32; 3] = [120, 600, 1_800];
 enum FaultKind {
     ServerCrash,
     QueueCrash,
-    UnitFailure,
+    ModemFailure,
     LineFailure,
     StuckLine,
     StorageFailure,
@@ -58,7 +59,7 @@ impl FaultKind {
     const ALL: [Self; 21] = [
         Self::ServerCrash,
         Self::QueueCrash,
-        Self::UnitFailure,
+        Self::ModemFailure,
         Self::LineFailure,
         Self::StuckLine,
         Self::StorageFailure,
@@ -80,10 +81,10 @@ impl FaultKind {
     ];
 
     /// Returns whether this fault applies to the network and its protocol. Most protocols rely on
-    /// reliable sessions and do not tolerate lost, duplicated or delayed messages. Those that do
-    /// also tolerate permanent server crashes.
+    /// reliable sessions and do not tolerate lost, duplicated or delayed messages. The protocols
+    /// that do tolerate them also tolerate permanent server crashes.
     fn is_applicable(self, scenario: &Scenario, rules: Option<Rules>) -> bool {
-        let expects_losses = rules.is_some_and(|rules| rules.assumptions().expects_losses);
+        let tolerates_losses = rules.is_some_and(|rules| rules.assumptions().expects_losses);
         match self {
             Self::QueueCrash => rules.is_some_and(|rules| rules.have_queue()),
             Self::BridgeFailure => !scenario.bridges.is_empty(),
@@ -95,10 +96,10 @@ impl FaultKind {
             | Self::MessageDelay
             | Self::IsolatedServer
             | Self::Partition
-            | Self::OneWayPartition => expects_losses,
-            // Two servers must remain to hold the copies.
+            | Self::OneWayPartition => tolerates_losses,
+            // After the crash, two servers must remain to hold the two copies of each job.
             Self::PermanentCrash => {
-                scenario.servers.len() > 2 && all_have_peers(scenario) && expects_losses
+                scenario.servers.len() > 2 && all_have_peers(scenario) && tolerates_losses
             }
             _ => true,
         }
@@ -128,12 +129,13 @@ pub fn plan(network: &BaseNetwork, seed: u64) -> FuzzPlan {
 fn limit_neighbours(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
     let mut rng = Sampler(RandomStreams::new(seed, 0).stream("neighbours"));
     let has_default_peers = scenario.servers.iter().all(|server| server.peers.is_none());
-    let max_pairs = (scenario.servers.len() as u32).saturating_sub(2) / 2;
-    (has_default_peers && max_pairs > 0 && rng.bernoulli(0.3))
-        .then(|| PlanAction::set(&["neighbours"], i64::from(2 + 2 * rng.below(max_pairs))))
+    let max_neighbour_pairs = (scenario.servers.len() as u32).saturating_sub(2) / 2;
+    (has_default_peers && max_neighbour_pairs > 0 && rng.bernoulli(0.3)).then(|| {
+        PlanAction::set(&["neighbours"], i64::from(2 + 2 * rng.below(max_neighbour_pairs)))
+    })
 }
 
-/// In some runs, makes documents that wait for a line ask the peers in turn.
+/// In some runs, makes the documents that wait for a line take turns asking the peers for one.
 fn enable_ask_in_turn(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
     let mut rng = Sampler(RandomStreams::new(seed, 0).stream("turns"));
     rng.bernoulli(0.5).then(|| protocol_setting(scenario, "ask-in-turn", true))?
@@ -152,19 +154,19 @@ fn enable_shortest_queue(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
     rng.bernoulli(0.3).then(|| protocol_setting(scenario, "waits-at", "shortest-queue"))?
 }
 
-/// In some runs, crashes servers between two outputs of a step, if the protocol tolerates message
-/// loss.
+/// In some runs, crashes servers partway through the outputs with which they react to an input, if
+/// the protocol tolerates message loss.
 fn mid_step_crashes(scenario: &Scenario, seed: u64) -> Vec<PlanAction> {
     let mut rng = Sampler(RandomStreams::new(seed, 0).stream("stops within steps"));
     let rules = scenario.rules_of(scenario.rules);
-    let expects_losses = rules.is_some_and(|rules| rules.assumptions().expects_losses);
-    if !(expects_losses && rng.bernoulli(0.3)) {
+    let tolerates_losses = rules.is_some_and(|rules| rules.assumptions().expects_losses);
+    if !(tolerates_losses && rng.bernoulli(0.3)) {
         return Vec::new();
     }
     let servers = names(&scenario.servers);
     let crash = |rng: &mut Sampler| {
-        let span = format_seconds(rng.log_uniform(0.1, 600.0));
-        let keys = [("part", rng.choose(&servers)), ("repair-after", span)];
+        let repair_after = format_seconds(rng.log_uniform(0.1, 600.0));
+        let keys = [("part", rng.choose(&servers)), ("repair-after", repair_after)];
         let mut action = PlanAction::new(PlanActionKind::Fault, keys);
         let output_number = rng.log_uniform(1.0, 3_000.0) as i64;
         action.keys.insert("before-output".to_owned(), output_number.into());
@@ -240,18 +242,18 @@ impl PlanGenerator<'_> {
         actions
     }
 
-    /// Sets `key` on a random subset of `parts` (a table name and its entries), sampling a separate
-    /// value for each.
+    /// Sets `key` on a random subset of `entries` (a table name and the names of its entries),
+    /// sampling a separate value for each.
     fn set_on_some<V: Into<Value>>(
         &mut self,
         actions: &mut Vec<PlanAction>,
-        parts: (&str, &[String]),
+        entries: (&str, &[String]),
         key: &str,
-        value: impl Fn(&mut Sampler) -> V,
+        sample_value: impl Fn(&mut Sampler) -> V,
     ) {
-        for name in parts.1 {
+        for name in entries.1 {
             if self.rng.bernoulli(0.7) {
-                actions.push(PlanAction::set(&[parts.0, name, key], value(&mut self.rng)));
+                actions.push(PlanAction::set(&[entries.0, name, key], sample_value(&mut self.rng)));
             }
         }
     }
@@ -360,7 +362,8 @@ impl PlanGenerator<'_> {
         }
     }
 
-    /// Makes terminals read their documents before the run ends.
+    /// Sets short enough delays for the terminals that they read their documents before the run
+    /// ends.
     fn set_read_times(&mut self, actions: &mut Vec<PlanAction>) {
         for terminal in names(&self.scenario.terminals) {
             let time = format_seconds(self.rng.log_uniform(1.0, 600.0));
@@ -373,12 +376,12 @@ impl PlanGenerator<'_> {
     fn random_documents(&mut self) -> Vec<PlanAction> {
         let (min_count, max_count) = DOCUMENT_COUNT_RANGE;
         let count = min_count + self.rng.below(max_count - min_count + 1);
-        let mut instants: Vec<_> = (0..count).map(|_| self.random_time()).collect();
-        instants.sort_unstable();
-        instants.into_iter().map(|at| self.random_document(at)).collect()
+        let mut times_ms: Vec<_> = (0..count).map(|_| self.random_time()).collect();
+        times_ms.sort_unstable();
+        times_ms.into_iter().map(|at| self.random_document(at)).collect()
     }
 
-    fn random_document(&mut self, at: u64) -> PlanAction {
+    fn random_document(&mut self, at_ms: u64) -> PlanAction {
         let Scenario { terminals, facsimiles, documents, .. } = self.scenario;
         let (terminals, facsimiles) = (names(terminals), names(facsimiles));
         let mut keys = Table::new();
@@ -386,9 +389,12 @@ impl PlanGenerator<'_> {
             keys.insert(key.to_owned(), value);
         };
         let rng = &mut self.rng;
-        put("at", format_millis(at).into());
+        put("at", format_millis(at_ms).into());
         put("documents", rng.choose(&names(documents)).into());
         let terminal = rng.choose(&terminals);
+        // A percentage selects the kind: 0..30 incoming, 30..75 outgoing, 75..82 between terminals,
+        // 82..89 broadcast, 89..95 circulation (passed from one recipient to the next), 95..100
+        // bulletin board.
         let roll = rng.below(100);
         if roll < 30 && !facsimiles.is_empty() {
             put("from", rng.choose(&facsimiles).into());
@@ -419,7 +425,7 @@ impl PlanGenerator<'_> {
             put("expires-after", format_seconds(rng.log_uniform(30.0, 3_600.0)).into());
         }
         if rng.bernoulli(0.1) && (30..75).contains(&roll) && !facsimiles.is_empty() {
-            let due = at + u64::from(rng.below(self.window_secs * 1_000));
+            let due = at_ms + u64::from(rng.below(self.window_secs * 1_000));
             put("send-at", format_millis(due).into());
         }
         PlanAction { kind: PlanActionKind::Traffic, keys }
@@ -433,7 +439,8 @@ impl PlanGenerator<'_> {
             .collect();
         enabled_kinds.retain(|_| self.rng.bernoulli(0.4));
         if enabled_kinds.contains(&FaultKind::PermanentCrash) {
-            // The number of lost disks must stay below the number of copies.
+            // A permanent crash already loses one disk, and fewer disks must be lost than each job
+            // has copies.
             enabled_kinds.retain(|&it| it != FaultKind::StorageFailure);
         }
         let mut actions = Vec::new();
@@ -451,29 +458,29 @@ impl PlanGenerator<'_> {
         actions
     }
 
-    fn fault_actions(&mut self, trouble: FaultKind) -> Vec<PlanAction> {
+    fn fault_actions(&mut self, fault_kind: FaultKind) -> Vec<PlanAction> {
         let Scenario { lans, bridges, servers, queues, trunks, facsimiles, .. } = self.scenario;
         let server = self.rng.choose(&names(servers));
         let part = |name: &str| format!("{server}.{name}");
-        let (at, span) = (self.random_time(), format_seconds(self.rng.log_uniform(0.1, 600.0)));
+        let (at, duration) = (self.random_time(), format_seconds(self.rng.log_uniform(0.1, 600.0)));
         let at = format_millis(at);
         let fault = |part: String| {
             PlanAction::new(
                 PlanActionKind::Fault,
-                [("part", part), ("at", at.clone()), ("repair-after", span.clone())],
+                [("part", part), ("at", at.clone()), ("repair-after", duration.clone())],
             )
         };
-        vec![match trouble {
+        vec![match fault_kind {
             FaultKind::ServerCrash => fault(server.clone()),
             FaultKind::PermanentCrash => {
                 PlanAction::new(PlanActionKind::Fault, [("part", server), ("at", at)])
             }
             FaultKind::QueueCrash => {
                 let queue = names(queues)[0].clone();
-                let storage = self.rng.bernoulli(0.2);
-                fault(if storage { format!("{queue}.storage") } else { queue })
+                let is_disk_fault = self.rng.bernoulli(0.2);
+                fault(if is_disk_fault { format!("{queue}.storage") } else { queue })
             }
-            FaultKind::UnitFailure => fault(part("unit")),
+            FaultKind::ModemFailure => fault(part("unit")),
             FaultKind::LineFailure => fault(part("line")),
             FaultKind::StuckLine => fault(part("hook")),
             FaultKind::StorageFailure => fault(part("storage")),
@@ -490,17 +497,17 @@ impl PlanGenerator<'_> {
             FaultKind::FacsimileOff => fault(self.rng.choose(&names(facsimiles))),
             FaultKind::LanCongestion => self.congestion(),
             FaultKind::ServerDrain => {
-                let span = format_seconds(self.rng.log_uniform(1.0, 1_200.0));
+                let duration = format_seconds(self.rng.log_uniform(1.0, 1_200.0));
                 PlanAction::new(
                     PlanActionKind::Drain,
-                    [("server", server), ("at", at), ("for", span)],
+                    [("server", server), ("at", at), ("for", duration)],
                 )
             }
             FaultKind::IsolatedServer | FaultKind::Partition | FaultKind::OneWayPartition => {
-                return self.partition(trouble, &at, &span);
+                return self.partition(fault_kind, &at, &duration);
             }
             FaultKind::MessageLoss | FaultKind::MessageDuplication | FaultKind::MessageDelay => {
-                self.disturbance(trouble, at, span)
+                self.disturbance(fault_kind, at, duration)
             }
         }]
     }
@@ -508,26 +515,27 @@ impl PlanGenerator<'_> {
     /// Returns background traffic that nearly saturates a LAN for a while.
     fn congestion(&mut self) -> PlanAction {
         let lan = self.rng.choose(&names(&self.scenario.lans));
-        let from = self.random_time();
-        let to = from + 1 + u64::from(self.rng.below(600_000));
+        let start_ms = self.random_time();
+        let end_ms = start_ms + 1 + u64::from(self.rng.below(600_000));
         let stage = |at: u64, load: f64| {
             Value::Table(Table::from_iter([
                 ("at".to_owned(), format_millis(at).into()),
                 ("load".to_owned(), load.into()),
             ]))
         };
-        let stages = vec![stage(from, 0.99), stage(to, 0.0)];
+        let stages = vec![stage(start_ms, 0.99), stage(end_ms, 0.0)];
         PlanAction::set(&["lans", &lan, "other-traffic"], Value::Array(stages))
     }
 
     /// Returns actions that drop messages for a while: all messages of one server, or those between
     /// two groups in one or both directions.
-    fn partition(&mut self, fault_kind: FaultKind, at: &str, span: &str) -> Vec<PlanAction> {
+    fn partition(&mut self, fault_kind: FaultKind, at: &str, duration: &str) -> Vec<PlanAction> {
         let servers = names(&self.scenario.servers);
-        let drop_messages = |ends: &[(&str, &[String])]| {
-            let ends = ends.iter().map(|&(end, group)| (end, Value::from(group.to_vec())));
-            let timing = [("at", Value::from(at)), ("for", Value::from(span))];
-            PlanAction::new(PlanActionKind::Disturbance, timing.into_iter().chain(ends))
+        let drop_messages = |endpoints: &[(&str, &[String])]| {
+            let endpoints =
+                endpoints.iter().map(|&(key, group)| (key, Value::from(group.to_vec())));
+            let timing = [("at", Value::from(at)), ("for", Value::from(duration))];
+            PlanAction::new(PlanActionKind::Disturbance, timing.into_iter().chain(endpoints))
         };
         if fault_kind == FaultKind::IsolatedServer {
             let isolated = [self.rng.choose(&servers)];
@@ -549,7 +557,7 @@ impl PlanGenerator<'_> {
     }
 
     /// Returns an action that drops, duplicates or delays a few messages.
-    fn disturbance(&mut self, fault_kind: FaultKind, at: String, span: String) -> PlanAction {
+    fn disturbance(&mut self, fault_kind: FaultKind, at: String, duration: String) -> PlanAction {
         let servers = names(&self.scenario.servers);
         let terminals = names(&self.scenario.terminals);
         let nodes: Vec<_> = servers.into_iter().chain(terminals).collect();
@@ -559,10 +567,10 @@ impl PlanGenerator<'_> {
         };
         let rng = &mut self.rng;
         put("at", at.into());
-        put("for", span.into());
-        for end in ["from", "to"] {
+        put("for", duration.into());
+        for key in ["from", "to"] {
             if rng.bernoulli(0.7) {
-                put(end, rng.choose(&nodes).into());
+                put(key, rng.choose(&nodes).into());
             }
         }
         put("messages", i64::from(1 + rng.below(3)).into());

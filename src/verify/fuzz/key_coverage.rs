@@ -1,5 +1,5 @@
-//! Tests that random plans exercise every fault kind and every scenario key, except keys exempted
-//! for a stated reason.
+//! Tests that the fuzzer's random plans exercise every fault kind and every scenario key, except
+//! keys exempted for a stated reason.
 
 use std::collections::BTreeSet;
 
@@ -9,6 +9,7 @@ use super::generator;
 use super::plan::BaseNetwork;
 use crate::scenario::{self, Fault, Overrides, Part};
 
+// The reasons for exemptions. Each continues the sentence "The key ...".
 const REPORTS: &str = "only changes what is measured or reported";
 const TOPOLOGY: &str = "describes the network, which the user provides";
 const TIMING: &str = "only changes how long things take, which generated keys already vary";
@@ -17,8 +18,8 @@ const ARRIVALS: &str =
 const ENDLESS: &str = "never ends, but a run must become quiescent";
 const POLICY: &str = "configures the protocol under test, which the user chooses";
 
-/// Keys that plans do not generate: the table, its space-separated keys (empty for all), and the
-/// reason.
+/// Keys that plans do not generate: the table (empty for the top level), its space-separated keys
+/// (empty for all), and the reason.
 const EXEMPT: &[(&str, &str, &str)] = &[
     ("", "warm-up late-after acceptable-wait", REPORTS),
     ("", "rules", POLICY),
@@ -94,8 +95,8 @@ fn add_keys(file: &Table, keys: &mut BTreeSet<(String, String)>) {
     }
 }
 
-/// Numbers the fault kinds. The match is exhaustive so that a new part must be added here, and then
-/// to the generator.
+/// Numbers the fault kinds. The match is exhaustive so that a new kind of `Part` must be added
+/// here. The test below then fails until the generator produces faults for it.
 const fn fault_kind_index(fault: &Fault, is_queue: bool) -> u32 {
     match fault.part {
         Part::Server(_) if is_queue => 0,
@@ -117,7 +118,7 @@ const fn fault_kind_index(fault: &Fault, is_queue: bool) -> u32 {
 
 #[test]
 fn every_key_and_fault_is_generated_or_exempt() {
-    let (mut generated, mut faults) = (BTreeSet::new(), BTreeSet::new());
+    let (mut generated_keys, mut generated_fault_kinds) = (BTreeSet::new(), BTreeSet::new());
     for rules in ["hardened", "shared-queue"] {
         let text = format!("rules = '{rules}'\n{NETWORK}");
         let network = BaseNetwork::new(
@@ -128,20 +129,21 @@ fn every_key_and_fault_is_generated_or_exempt() {
             let plan = generator::plan(&network, seed);
             let scenario = network.apply_plan(&plan).unwrap();
             let is_queue = |fault: &Fault| fault.part.server() == Some(scenario.queue_id());
-            faults.extend(
+            generated_fault_kinds.extend(
                 scenario.faults.iter().map(|fault| fault_kind_index(fault, is_queue(fault))),
             );
-            add_keys(&plan.apply_to_table(Table::new(), ""), &mut generated);
+            add_keys(&plan.apply_to_table(Table::new(), ""), &mut generated_keys);
         }
     }
-    assert_eq!(faults, (0..14).collect(), "every fault kind must be generated");
+    assert_eq!(generated_fault_kinds, (0..14).collect(), "every fault kind must be generated");
+    // Each key is a pair of its table and its name.
     let keys: Vec<_> = scenario::keys().into_iter().map(|key| (key.table, key.name)).collect();
     let covers = |(table, names, _): &(&str, &str, &str), key: &(String, String)| {
         *table == key.0 && (names.is_empty() || names.split(' ').any(|name| name == key.1))
     };
     let is_exempt = |key: &(String, String)| EXEMPT.iter().any(|entry| covers(entry, key));
     let mismatched: Vec<_> =
-        keys.iter().filter(|key| generated.contains(key) == is_exempt(key)).collect();
+        keys.iter().filter(|key| generated_keys.contains(key) == is_exempt(key)).collect();
     assert!(mismatched.is_empty(), "each key must be either generated or exempt: {mismatched:?}");
     for (table, names, _) in EXEMPT {
         let is_known = |name: &str| {

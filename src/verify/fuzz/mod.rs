@@ -2,7 +2,7 @@
 //! checked after every event.
 //!
 //! - `plan` describes the changes applied to a network in one run.
-//! - `generator` and `situations` generate random plans.
+//! - `generator` generates random plans, and `situations` adds special cases such as crash loops.
 //! - `trial` runs one plan; `invariants`, `observer` and `monitor` check the run.
 //! - `coverage_points` records which behaviours a run exercised.
 //! - `campaign` runs many plans.

@@ -2,6 +2,9 @@
 //! progress that stays possible must eventually happen. The run is sampled at fixed intervals. A
 //! violation is reported only if its condition holds at every sample for a grace period longer than
 //! all the timeouts of a generated run combined.
+//!
+//! A job's owner is the server responsible for it, its mirror is the peer that stores its second
+//! copy, and a helper is a peer to which the owner has handed it over.
 
 use std::collections::BTreeMap;
 
@@ -17,14 +20,16 @@ const RESTORES_COPIES: &str = "lost copies are restored";
 const SHARES_RESOURCES: &str = "no fax starves beside an idle peer";
 
 const SAMPLE_INTERVAL: Span = Span::from_secs(60);
-/// A helper asks for a line again after `check-after`, which is at most 15 minutes on a clock that
-/// may run at half speed.
+/// How long a job may wait although a peer could take it. A helper asks for a line again after
+/// `check-after`, which is at most 15 minutes. Its clock may run at half speed, which makes that 30
+/// minutes. The rest is a margin.
 const STARVATION_GRACE: Span = Span::from_secs(45 * 60);
-/// A dead peer may be detected only after `check-after`, and the job may then need a new owner and
-/// a new copy.
+/// How long a job may lack a copy that could be made. A dead peer may be detected only after
+/// `check-after`, and the job may then need a new owner and a new copy.
 const RESTORATION_GRACE: Span = Span::from_secs(90 * 60);
-/// A draining server finishes redialling the faxes it sends for peers, which can take an hour on a
-/// clock that may run at half speed.
+/// How long a server may keep draining although it could finish. A draining server finishes
+/// redialling the faxes it sends for peers, which can take an hour on a clock that may run at half
+/// speed.
 const DRAIN_GRACE: Span = Span::from_secs(150 * 60);
 
 /// Samples a run and tracks how long each liveness condition has held.
@@ -32,27 +37,27 @@ const DRAIN_GRACE: Span = Span::from_secs(150 * 60);
 pub(super) struct LivenessMonitor {
     pub(super) coverage: CoverageCounts,
     pub(super) next_sample_at: Time,
-    /// For each job, the server it waits at and a peer that could help: when the wait began.
+    /// When each wait began. The key is (job, server at which it waits, peer that could take it).
     starving_since: BTreeMap<(JobId, ServerId, ServerId), Time>,
-    /// For each job: since when it has had all its copies (`true`), or has lacked one that could be
-    /// made (`false`).
+    /// When each job entered its replication state. The key is (job, `true`) if the job has all its
+    /// copies, or (job, `false`) if it lacks one that could be made.
     copy_state_since: BTreeMap<(JobId, bool), Time>,
     /// For each draining server: since when it could have finished.
     drainable_since: BTreeMap<ServerId, Time>,
     /// For each job: the number of disks lost when it was last known to have all its copies.
-    losses_at_restore: BTreeMap<JobId, u32>,
+    disks_lost_at_restore: BTreeMap<JobId, u32>,
 }
 
-/// Updates `since` to the start times of the conditions in `holding`, and returns those that have
+/// Updates `since` to the start times of the conditions in `true_now`, and returns those that have
 /// held for at least `grace`.
 fn track_conditions<K: Ord + Copy>(
     since: &mut BTreeMap<K, Time>,
-    holding: Vec<K>,
+    true_now: Vec<K>,
     now: Time,
     grace: Span,
 ) -> Vec<K> {
     let previous = std::mem::take(since);
-    for key in holding {
+    for key in true_now {
         since.insert(key, previous.get(&key).copied().unwrap_or(now));
     }
     since.iter().filter(|(_, start)| now.since(**start) >= grace).map(|(key, _)| *key).collect()
@@ -60,7 +65,7 @@ fn track_conditions<K: Ord + Copy>(
 
 /// Returns whether `job` is in doubt under at-most-once delivery. Such a job waits for a server
 /// that knows the result, or is abandoned.
-fn is_on_hold(run: &ObservedRun<'_>, job: JobId) -> bool {
+fn is_blocked_in_doubt(run: &ObservedRun<'_>, job: JobId) -> bool {
     !run.observer().may_doubt && run.observer().in_doubt.contains(&job)
 }
 
@@ -78,7 +83,7 @@ impl LivenessMonitor {
         let is_stable =
             run.is_fault_free(now) && now.since(run.observer().last_change) > SAMPLE_INTERVAL;
         if guarantees.restores_copies && run.observer().copies > 1 {
-            self.check_losses(run)?;
+            self.check_restored_jobs_survive(run)?;
             to_result(RESTORES_COPIES, self.find_unrestored_copy(run, now, is_stable))?;
         }
         if guarantees.drains_end {
@@ -94,27 +99,31 @@ impl LivenessMonitor {
         if run.has_postponed_dials() {
             self.coverage.record_situation(Situation::SendWindow);
         }
+        // A fax counts as large if it fills at least three quarters of a disk.
         let fills_disk = |job: &JobFacts<'_>, server: ServerId| {
-            let disk = run.scenario().servers.get(server.index()).map(|it| it.storage);
-            disk.is_some_and(|disk| run.bitmap_size(job.id).get() * 4 >= disk.get() * 3)
+            let capacity = run.scenario().servers.get(server.index()).map(|it| it.storage);
+            capacity.is_some_and(|capacity| run.bitmap_size(job.id).get() * 4 >= capacity.get() * 3)
         };
         if run.jobs().any(|job| job.whole_at.iter().any(|&server| fills_disk(&job, server))) {
             self.coverage.record_situation(Situation::LargeFax);
         }
     }
 
-    /// Checks that a job whose copies were restored is not lost until another `copies` disks have
-    /// been lost.
-    pub(super) fn check_losses(&mut self, run: &ObservedRun<'_>) -> Result<(), Violation> {
+    /// Checks that restoring a job's copies also restores its fault tolerance: afterwards, the job
+    /// may be lost only once as many further disks have failed as a job has copies.
+    pub(super) fn check_restored_jobs_survive(
+        &mut self,
+        run: &ObservedRun<'_>,
+    ) -> Result<(), Violation> {
         to_result(NO_JOB_LOST, self.find_loss_after_restore(run))
     }
 
     fn find_loss_after_restore(&mut self, run: &ObservedRun<'_>) -> Option<String> {
         let (observer, disks_lost) = (run.observer(), invariants::durability::lost_disk_count(run));
-        let must_be_kept = |job: &JobId| {
-            self.losses_at_restore
+        let must_survive = |job: &JobId| {
+            self.disks_lost_at_restore
                 .get(job)
-                .is_some_and(|&earlier_losses| disks_lost - earlier_losses < observer.copies)
+                .is_some_and(|&lost_at_restore| disks_lost - lost_at_restore < observer.copies)
         };
         let is_gone = |job: &JobFacts<'_>| {
             job.outcome.is_none()
@@ -122,20 +131,23 @@ impl LivenessMonitor {
                 && !run.is_result_in_transit(job.id)
         };
         let gone = run.jobs().filter(is_gone).map(|job| job.id);
-        let job = gone.chain(observer.lost_jobs.iter().copied()).find(must_be_kept);
-        let has_survived = |job: JobFacts<'_>| {
-            let earlier_losses = self.losses_at_restore.get(&job.id);
+        let job = gone.chain(observer.lost_jobs.iter().copied()).find(must_survive);
+        let has_survived_further_disk_loss = |job: JobFacts<'_>| {
+            let lost_at_restore = self.disks_lost_at_restore.get(&job.id);
             job.outcome.is_none()
-                && earlier_losses.is_some_and(|&earlier_losses| {
-                    earlier_losses > 0 && earlier_losses < disks_lost
+                && lost_at_restore.is_some_and(|&lost_at_restore| {
+                    lost_at_restore > 0 && lost_at_restore < disks_lost
                 })
         };
-        if run.jobs().any(has_survived) {
+        if run.jobs().any(has_survived_further_disk_loss) {
             self.coverage.record_situation(Situation::SecondDeath);
         }
         job.map(|job| format!("job {} was lost after its copies had been restored", job.0))
     }
 
+    /// Describes a job that has lacked a copy for too long, if any. Also records which jobs have
+    /// had all their copies for the grace period. `is_stable` means that no fault is active and
+    /// that no fault or drain has just begun or ended.
     fn find_unrestored_copy(
         &mut self,
         run: &ObservedRun<'_>,
@@ -162,7 +174,7 @@ impl LivenessMonitor {
             run.peers_of(holder).into_iter().any(could_take).then_some((job.id, false))
         };
         let unsettled = run.jobs().filter(|job| {
-            is_stable && job.accepted && job.outcome.is_none() && !is_on_hold(run, job.id)
+            is_stable && job.accepted && job.outcome.is_none() && !is_blocked_in_doubt(run, job.id)
         });
         let persistent = track_conditions(
             &mut self.copy_state_since,
@@ -177,7 +189,7 @@ impl LivenessMonitor {
                     job.0
                 ));
             }
-            self.losses_at_restore.insert(job, invariants::durability::lost_disk_count(run));
+            self.disks_lost_at_restore.insert(job, invariants::durability::lost_disk_count(run));
         }
         None
     }
@@ -194,12 +206,13 @@ impl LivenessMonitor {
                 .filter(|job| run.stores_any_of(server, job.id))
                 .map(|job| run.bitmap_size(job.id))
                 .sum();
-            let can_help = |peer: &ServerId| {
+            let has_capacity = |peer: &ServerId| {
                 run.has_spare_space(*peer, total_size) && run.has_spare_line(*peer)
             };
             let peers = run.peers_of(server);
-            // New jobs cannot get a second copy if only one peer remains.
-            peers.iter().filter(|peer| can_help(peer)).count() as u32 >= run.observer().copies
+            // Require one such peer per copy. With two copies, a single remaining peer is not
+            // enough, because it would have nowhere to put the second copy of a new job.
+            peers.iter().filter(|peer| has_capacity(peer)).count() as u32 >= run.observer().copies
         };
         let servers = (0..run.scenario().servers.len()).map(ServerId::from);
         let draining =
@@ -226,8 +239,9 @@ impl LivenessMonitor {
             else {
                 continue;
             };
-            // After a restart or a refusal, an owner must ask its mirror whether it still owns the
-            // fax.
+            // After the owner has restarted, or after a refusal, the owner must ask its mirror
+            // whether the fax has been taken over. It cannot proceed while the mirror is
+            // unreachable.
             let can_reach_mirror = |owner| {
                 run.mirror_of(owner, job.id).is_none_or(|it| run.are_connected(now, owner, it))
             };
@@ -237,7 +251,7 @@ impl LivenessMonitor {
                 && run.is_draining(server)
                 && !job.accepted
                 && !job.whole_at.contains(&server);
-            if is_on_hold(run, job.id)
+            if is_blocked_in_doubt(run, job.id)
                 || is_turned_away
                 || job.accepted && !run.owner_of(job.id).is_none_or(can_reach_mirror)
             {

@@ -37,8 +37,10 @@ pub struct InvariantObserver {
     pub buried: Option<(ServerId, ServerId)>,
     coverage: CoverageTracker,
     pub(super) guarantees: Guarantees,
-    /// The number of calls per job and server since that server last received the job.
+    /// The number of outgoing calls per job and server since that server last received the job.
     pub(super) calls: BTreeMap<(JobId, ServerId), u32>,
+    /// Whether the protocol gets a fax back, undialled, if the server can no longer make a call
+    /// that it had requested.
     pub(super) takes_back_dials: bool,
     /// Jobs that have been dialled or sent from one server to another.
     pub(super) dispatched: BTreeSet<JobId>,
@@ -48,14 +50,15 @@ pub struct InvariantObserver {
     pub(super) has_single_copies: bool,
     /// All jobs that were lost, in order.
     pub(super) lost_jobs: Vec<JobId>,
-    /// When a part last failed or was repaired, or a drain began or ended.
+    /// When a part (a component that can fail) last failed or was repaired, or a drain began or
+    /// ended.
     pub(super) last_change: Time,
     /// The time at which each currently failed part went down.
     down_since: BTreeMap<Part, Time>,
     /// The number of crashes of each server.
-    crashes: BTreeMap<ServerId, u32>,
-    /// The parts that the scenario makes hang.
-    hanging: Vec<Part>,
+    crash_counts: BTreeMap<ServerId, u32>,
+    /// The parts whose faults make them hang instead of failing outright.
+    hanging_parts: Vec<Part>,
     trunk_count: usize,
 }
 
@@ -90,12 +93,14 @@ impl InvariantObserver {
             lost_jobs: Vec::new(),
             last_change: Time::ZERO,
             down_since: BTreeMap::new(),
-            crashes: BTreeMap::new(),
-            hanging: scenario.faults.iter().filter(|it| it.hangs).map(|it| it.part).collect(),
+            crash_counts: BTreeMap::new(),
+            hanging_parts: scenario.faults.iter().filter(|it| it.hangs).map(|it| it.part).collect(),
             trunk_count: scenario.trunks.len(),
         }
     }
 
+    /// Records the start of a fault. For a fault of a whole server, `line` is `Some` if the server
+    /// pauses and `None` if it crashes.
     fn on_fault(&mut self, now: Time, part: Part, line: Option<u32>) {
         self.last_change = now;
         self.down_since.insert(part, now);
@@ -103,14 +108,14 @@ impl InvariantObserver {
             (Part::Storage(_), _) => return self.storages_failed += 1,
             (Part::Server(_), Some(_)) => Situation::Pause,
             (Part::Server(server), None) => {
-                let crashes = self.crashes.entry(server).or_default();
-                *crashes += 1;
-                if *crashes != CRASH_LOOP_THRESHOLD {
+                let crash_count = self.crash_counts.entry(server).or_default();
+                *crash_count += 1;
+                if *crash_count != CRASH_LOOP_THRESHOLD {
                     return;
                 }
                 Situation::CrashLoop
             }
-            (Part::Line(_), _) if self.hanging.contains(&part) => Situation::HangingLine,
+            (Part::Line(_), _) if self.hanging_parts.contains(&part) => Situation::HangingLine,
             (Part::Trunk(_), _) if self.trunk_count > 1 => Situation::TrunkOutage,
             _ => return,
         };
@@ -147,12 +152,16 @@ impl Observer for InvariantObserver {
                         .extend(matches!(departure.from, Node::Server(_)).then_some(job));
                 }
             }
-            // The document may queue behind a failed bridge, and never depart.
+            // Count the job as dispatched already: its document may queue behind a failed bridge
+            // and never produce a `Departure` event.
             TraceEvent::Takeover(takeover) => _ = self.dispatched.insert(takeover.job),
+            // `Span::MAX` means that the client will never be notified.
             TraceEvent::NoResult(Span::MAX) => self.never_told = true,
             TraceEvent::InDoubt { job, .. } => {
                 self.in_doubt.insert(*job);
             }
+            // The server declares the peer dead (no medium reaches it), although the peer would
+            // answer.
             &TraceEvent::Reach { server, peer, way: None, answers: true } => {
                 self.buried = self.buried.or(Some((server, peer)));
             }

@@ -19,7 +19,7 @@ pub struct BaseNetwork {
     pub scenario: Scenario,
     /// The name used in error messages.
     pub name: String,
-    base: Table,
+    table: Table,
 }
 
 /// The scenario keys that a plan replaces, in addition to each LAN's `other-traffic`.
@@ -39,17 +39,17 @@ const REPLACED_KEYS: [&str; 10] = [
 impl BaseNetwork {
     /// Extracts the network from a loaded scenario.
     pub fn new(name: &str, loaded: &LoadedScenario) -> Self {
-        let mut base: Table =
+        let mut table: Table =
             toml::from_str(&loaded.to_toml()).expect("a loaded scenario serializes to valid TOML");
         for key in REPLACED_KEYS {
-            base.remove(key);
+            table.remove(key);
         }
-        if let Some(Value::Table(lans)) = base.get_mut("lans") {
+        if let Some(Value::Table(lans)) = table.get_mut("lans") {
             for (_, lan) in lans.iter_mut() {
                 lan.as_table_mut().map(|lan| lan.remove("other-traffic"));
             }
         }
-        Self { scenario: loaded.scenario.clone(), name: name.to_owned(), base }
+        Self { scenario: loaded.scenario.clone(), name: name.to_owned(), table }
     }
 
     /// Checks that plans can be generated for this network. The error names the missing table.
@@ -65,7 +65,7 @@ impl BaseNetwork {
 
     /// Returns the scenario file that results from applying `plan`, with `title` as its title.
     pub fn text(&self, plan: &FuzzPlan, title: &str) -> String {
-        toml::to_string(&plan.apply_to_table(self.base.clone(), title))
+        toml::to_string(&plan.apply_to_table(self.table.clone(), title))
             .expect("a TOML table is serializable")
     }
 
@@ -93,7 +93,7 @@ fn merge(target: &mut Table, source: &Table) {
 pub struct FuzzPlan {
     /// The seed of the run.
     pub seed: u64,
-    /// The minimum length of a run that does not become quiescent earlier.
+    /// The minimum length of the run, unless it becomes quiescent earlier.
     pub length: Span,
     /// The changes applied to the network.
     pub actions: Vec<PlanAction>,
@@ -108,11 +108,11 @@ impl FuzzPlan {
         root.insert("length".to_owned(), Value::String(self.length.to_string()));
         root.extend(network);
         for PlanAction { kind, keys } in &self.actions {
-            let Some(section) = kind.section() else {
+            let Some(list_key) = kind.list_key() else {
                 merge(&mut root, keys);
                 continue;
             };
-            let list = root.entry(section).or_insert_with(|| Value::Array(Vec::new()));
+            let list = root.entry(list_key).or_insert_with(|| Value::Array(Vec::new()));
             if let Value::Array(list) = list {
                 list.push(Value::Table(keys.clone()));
             }
@@ -123,9 +123,10 @@ impl FuzzPlan {
     /// Formats this plan as a log: the scenario name, its `--set` options, and one action per line.
     pub fn log(&self, scenario: &str, overrides: &[String]) -> String {
         let (scenario, overrides) = (scenario.to_owned(), overrides.to_vec());
-        let head = NetworkHeader { scenario, set: overrides, seed: self.seed, length: self.length };
+        let header =
+            NetworkHeader { scenario, set: overrides, seed: self.seed, length: self.length };
         let lines = self.actions.iter().map(|action| format!("{action}\n"));
-        iter::once(head.to_string()).chain(lines).collect()
+        iter::once(header.to_string()).chain(lines).collect()
     }
 }
 
@@ -145,7 +146,7 @@ pub enum PlanActionKind {
     Set,
     /// Submits a document.
     Traffic,
-    /// Makes a part fail.
+    /// Makes a component fail.
     Fault,
     /// Takes a server out of service.
     Drain,
@@ -153,8 +154,8 @@ pub enum PlanActionKind {
     Disturbance,
 }
 
-/// Each kind with the keyword that starts its lines and the scenario list that it extends, in
-/// variant order.
+/// One row per kind, in variant order: the kind, the keyword that starts its lines, and the key of
+/// the scenario list that it extends, if any.
 const KINDS: [(PlanActionKind, &str, Option<&str>); 5] = [
     (PlanActionKind::Set, "set", None),
     (PlanActionKind::Traffic, "traffic", Some("traffic")),
@@ -168,7 +169,7 @@ impl PlanActionKind {
         KINDS[self as usize].1
     }
 
-    const fn section(self) -> Option<&'static str> {
+    const fn list_key(self) -> Option<&'static str> {
         KINDS[self as usize].2
     }
 }
@@ -194,10 +195,10 @@ impl PlanAction {
     /// Parses one line of a plan.
     pub fn parse(line: &str) -> Result<Self, String> {
         let (keyword, keys) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
-        let Some(&(kind, ..)) = KINDS.iter().find(|kind| kind.1 == keyword) else {
-            let known = KINDS.map(|kind| kind.1).join(", ");
+        let Some(&(kind, ..)) = KINDS.iter().find(|row| row.1 == keyword) else {
+            let keywords = KINDS.map(|row| row.1).join(", ");
             return Err(format!(
-                "`{keyword}` is not an action; a line must begin with one of {known}"
+                "`{keyword}` is not an action; a line must begin with one of {keywords}"
             ));
         };
         let table: Table = toml::from_str(&format!("keys = {{ {keys} }}")).map_err(|_| {
@@ -223,12 +224,13 @@ impl fmt::Display for PlanAction {
     }
 }
 
-/// Appends a `dotted.path = value` string to `pairs` for each value in the nested `table`.
-fn flatten_table(table: &Table, path: &str, pairs: &mut Vec<String>) {
+/// Appends a `dotted.path = value` string to `pairs` for each value in the nested `table`. `prefix`
+/// is the path of `table` with a trailing dot, or empty at the root.
+fn flatten_table(table: &Table, prefix: &str, pairs: &mut Vec<String>) {
     for (key, value) in table {
         match value {
-            Value::Table(inner) => flatten_table(inner, &format!("{path}{key}."), pairs),
-            value => pairs.push(format!("{path}{key} = {value}")),
+            Value::Table(inner) => flatten_table(inner, &format!("{prefix}{key}."), pairs),
+            value => pairs.push(format!("{prefix}{key} = {value}")),
         }
     }
 }

@@ -1,5 +1,6 @@
-//! Shrinks a plan that violates an invariant. Removes actions in chunks of decreasing size, then
-//! simplifies the remaining ones, keeping each change only if the same invariant is still violated.
+//! Shrinks a fuzzing plan that violates an invariant. Removes actions in chunks of decreasing size,
+//! then simplifies the remaining ones, keeping each change only if the same invariant is still
+//! violated.
 
 use toml::{Table, Value};
 
@@ -19,7 +20,7 @@ pub struct Counterexample {
 }
 
 /// Returns the smallest plan found that violates the same invariant. Calls `should_continue` before
-/// every run.
+/// every run, and stops early if it returns false.
 pub fn shrink(
     network: &BaseNetwork,
     counterexample: Counterexample,
@@ -50,12 +51,14 @@ impl Shrinker<'_> {
             return false;
         }
         let Ok(trial) = trial::run(self.network, &plan) else { return false };
-        let invariant = |trial: &TrialResult| trial.broken.as_ref().map(|violation| violation.law);
-        let is_same = invariant(&trial) == invariant(&self.best.trial);
-        if is_same {
+        let violated_invariant =
+            |trial: &TrialResult| trial.broken.as_ref().map(|violation| violation.law);
+        let violates_same_invariant =
+            violated_invariant(&trial) == violated_invariant(&self.best.trial);
+        if violates_same_invariant {
             self.best = Counterexample { plan, trial };
         }
-        is_same
+        violates_same_invariant
     }
 
     fn remove_actions(&mut self) {
@@ -76,10 +79,10 @@ impl Shrinker<'_> {
     /// Removes keys, shortens lists, and rounds or reduces times.
     fn simplify_keys(&mut self) {
         for index in 0..self.best.plan.actions.len() {
-            let keys: Vec<_> = self.best.plan.actions[index].keys.keys().cloned().collect();
-            for key in keys {
-                let keys = &self.best.plan.actions[index].keys;
-                for candidate in simplifications(keys, &key) {
+            let key_names: Vec<_> = self.best.plan.actions[index].keys.keys().cloned().collect();
+            for key in key_names {
+                let table = &self.best.plan.actions[index].keys;
+                for candidate in simplifications(table, &key) {
                     let mut plan = self.best.plan.clone();
                     plan.actions[index].keys = candidate;
                     if self.try_candidate(plan) {
@@ -99,8 +102,9 @@ fn simplifications(table: &Table, key: &str) -> Vec<Table> {
         table
     };
     let mut candidates = Vec::new();
-    // A failed part must be repaired, or the run never becomes quiescent. A traffic entry keeps its
-    // sender, recipient and document, even though scenarios have defaults for them.
+    // Keep `repair-after`, because a run with an unrepaired fault never becomes quiescent. Also
+    // keep the sender, recipient and document of a traffic entry (one with `documents`), even
+    // though scenarios have defaults for them.
     let is_needed = match key {
         "repair-after" => true,
         "from" | "to" | "documents" => table.contains_key("documents"),
@@ -118,7 +122,8 @@ fn simplifications(table: &Table, key: &str) -> Vec<Table> {
         Value::String(text) => {
             let is_instant = matches!(key, "at" | "send-at");
             let times = simpler_times(text, is_instant);
-            candidates.extend(times.map(|time| with_value(Value::String(format!("{time} s")))));
+            candidates
+                .extend(times.map(|seconds| with_value(Value::String(format!("{seconds} s")))));
         }
         _ => {}
     }
@@ -128,10 +133,10 @@ fn simplifications(table: &Table, key: &str) -> Vec<Table> {
 /// Returns simpler values, in seconds, for the time in `text`: shorter ones if it is a duration,
 /// then the value rounded up.
 fn simpler_times(text: &str, is_instant: bool) -> impl Iterator<Item = f64> {
-    let time = text.strip_suffix(" s").and_then(|number| number.parse::<f64>().ok());
-    time.into_iter().flat_map(move |time| {
-        let shorter = [1.0, (time / 2.0).ceil()].into_iter().filter(move |&it| it < time);
+    let seconds = text.strip_suffix(" s").and_then(|number| number.parse::<f64>().ok());
+    seconds.into_iter().flat_map(move |seconds| {
+        let shorter = [1.0, (seconds / 2.0).ceil()].into_iter().filter(move |&it| it < seconds);
         let shorter = shorter.filter(move |_| !is_instant);
-        shorter.chain((time.fract() != 0.0).then_some(time.ceil()))
+        shorter.chain((seconds.fract() != 0.0).then_some(seconds.ceil()))
     })
 }

@@ -1,6 +1,7 @@
-//! Adds situations from real clusters to a random plan: those that last for hours or need several
-//! coordinated actions. Each uses its own random stream and appears in only a fraction of runs,
-//! because long runs are expensive.
+//! Adds situations to a random fuzzing plan. A situation is an operating condition from real
+//! clusters, such as a crash loop, that lasts for hours or needs several coordinated actions. Each
+//! uses its own random stream and appears in only a fraction of runs, because long runs are
+//! expensive.
 
 use toml::Value;
 
@@ -10,9 +11,10 @@ use super::random::Sampler;
 use crate::engine::RandomStreams;
 use crate::scenario::Scenario;
 
+/// One hour in seconds, the unit of all times in this module.
 const HOUR: f64 = 3_600.0;
 
-/// The name prefix for parts that plans add to a network.
+/// The name prefix for the trunks, pages and documents that plans add to a network.
 const NAME_PREFIX: &str = "fuzz";
 
 /// Adds the actions of one situation to a plan.
@@ -23,22 +25,22 @@ type AddSituation = fn(&mut SituationGenerator<'_>);
 const SITUATIONS: [(&str, f64, AddSituation); 11] = [
     ("trunks", 0.15, |it| it.add_trunk_failures()),
     ("large faxes", 0.1, |it| it.add_large_faxes()),
-    ("hanging lines", 0.1, |it| it.add_hanging_lines()),
+    ("hanging lines", 0.1, |it| it.add_hanging_line_faults()),
     ("crash loop", 0.08, |it| it.add_crash_loop()),
-    ("pauses", 0.12, |it| it.add_pauses()),
+    ("pauses", 0.12, |it| it.add_server_pauses()),
     ("long outages", 0.1, |it| it.add_long_outages()),
     ("second death", 0.04, |it| it.add_second_permanent_crash()),
     ("send windows", 0.08, |it| it.add_send_windows()),
     ("one copy", 0.1, |it| it.add_single_copy_period()),
-    ("rare keys", 0.2, |it| it.vary_rare_keys()),
+    ("rare keys", 0.2, |it| it.vary_rare_settings_and_fail_facsimiles()),
     ("slow disk", 0.02, |it| it.add_slow_disk()),
 ];
 
-/// Adds situations to `actions`, whose existing entries all start within `window` seconds.
+/// Adds situations to `actions`, whose existing entries all start within `horizon` seconds.
 pub(super) fn add_situations(
     scenario: &Scenario,
     seed: u64,
-    window: u32,
+    horizon: u32,
     actions: &mut Vec<PlanAction>,
 ) {
     let streams = RandomStreams::new(seed, 0);
@@ -47,8 +49,8 @@ pub(super) fn add_situations(
         scenario,
         servers: names(&scenario.servers),
         trunks: names(&scenario.trunks),
-        expects_losses: rules.is_some_and(|rules| rules.assumptions().expects_losses),
-        window: window.into(),
+        tolerates_losses: rules.is_some_and(|rules| rules.assumptions().expects_losses),
+        horizon: horizon.into(),
         is_long: false,
         rng: Sampler(streams.stream("situations")),
         actions,
@@ -70,8 +72,9 @@ struct SituationGenerator<'a> {
     servers: Vec<String>,
     trunks: Vec<String>,
     /// Whether the protocol tolerates message loss and permanent server crashes.
-    expects_losses: bool,
-    window: f64,
+    tolerates_losses: bool,
+    /// The length in seconds of the initial period in which the plan's ordinary actions start.
+    horizon: f64,
     /// Whether the run lasts for hours.
     is_long: bool,
     rng: Sampler,
@@ -101,12 +104,12 @@ impl SituationGenerator<'_> {
         self.actions.push(PlanAction::set(path, value));
     }
 
-    /// Returns a fault of `part` that starts within the window and lasts `span` seconds.
-    fn fault(&mut self, part: String, span: f64) -> PlanAction {
-        let at = format_seconds(self.time_before(self.window));
+    /// Returns a fault of `part` that starts before the horizon and lasts `duration` seconds.
+    fn fault(&mut self, part: String, duration: f64) -> PlanAction {
+        let at = format_seconds(self.time_before(self.horizon));
         PlanAction::new(
             PlanActionKind::Fault,
-            [("part", part), ("at", at), ("repair-after", format_seconds(span))],
+            [("part", part), ("at", at), ("repair-after", format_seconds(duration))],
         )
     }
 
@@ -125,32 +128,32 @@ impl SituationGenerator<'_> {
         )
     }
 
-    /// Adds faxes that stay on the servers for `span` seconds, because they are deferred or unread,
-    /// and ordinary traffic over the same period.
-    fn add_long_lived_faxes(&mut self, span: f64) {
+    /// Adds faxes that stay on the servers for `duration` seconds, because they are deferred or
+    /// unread, and ordinary traffic over the same period.
+    fn add_long_lived_faxes(&mut self, duration: f64) {
         self.is_long = true;
         for _ in 0..=self.rng.below(6) {
-            let at = self.time_before(self.window);
-            let due = format_seconds(span + self.time_before(HOUR));
+            let at = self.time_before(self.horizon);
+            let send_at = format_seconds(duration + self.time_before(HOUR));
             let fax = self.random_fax(at, true);
             self.actions.push(if self.scenario.facsimiles.is_empty() {
                 fax
             } else {
-                with_key(fax, "send-at", due)
+                with_key(fax, "send-at", send_at)
             });
         }
         if self.rng.bernoulli(0.5) {
             let terminal = self.rng.choose(&names(&self.scenario.terminals));
-            self.set(&["terminals", &terminal, "read-after"], format_seconds(span));
+            self.set(&["terminals", &terminal, "read-after"], format_seconds(duration));
         }
         for _ in 0..self.rng.below(12) {
-            let (at, is_outgoing) = (self.time_before(span), self.rng.bernoulli(0.7));
+            let (at, is_outgoing) = (self.time_before(duration), self.rng.bernoulli(0.7));
             let fax = self.random_fax(at, is_outgoing);
             self.actions.push(fax);
         }
     }
 
-    /// Adds trunk failures, first creating trunks if the network has none.
+    /// Adds up to three trunk failures, first creating trunks if the network has none.
     fn add_trunk_failures(&mut self) {
         if self.trunks.is_empty() {
             let count = (2 + self.rng.below(2) as usize).min(self.servers.len());
@@ -168,8 +171,9 @@ impl SituationGenerator<'_> {
             }
         }
         for _ in 0..self.rng.below(4) {
-            let (trunk, span) = (self.rng.choose(&self.trunks), self.rng.log_uniform(1.0, 900.0));
-            let fault = self.fault(trunk, span);
+            let (trunk, duration) =
+                (self.rng.choose(&self.trunks), self.rng.log_uniform(1.0, 900.0));
+            let fault = self.fault(trunk, duration);
             self.actions.push(fault);
         }
     }
@@ -189,7 +193,7 @@ impl SituationGenerator<'_> {
             self.set(&["servers", &server, "low-water"], "10 KiB");
         }
         for _ in 0..=self.rng.below(4) {
-            let (at, is_outgoing) = (self.time_before(self.window), self.rng.bernoulli(0.8));
+            let (at, is_outgoing) = (self.time_before(self.horizon), self.rng.bernoulli(0.8));
             let fax = with_key(self.random_fax(at, is_outgoing), "documents", document.clone());
             self.actions.push(fax);
         }
@@ -198,10 +202,11 @@ impl SituationGenerator<'_> {
         }
     }
 
-    fn add_hanging_lines(&mut self) {
+    /// Adds line faults in which the lines hang instead of failing outright.
+    fn add_hanging_line_faults(&mut self) {
         for _ in 0..=self.rng.below(3) {
-            let (server, span) = (self.random_server(), self.rng.log_uniform(10.0, 1_800.0));
-            let mut fault = with_key(self.fault(format!("{server}.line"), span), "hangs", true);
+            let (server, duration) = (self.random_server(), self.rng.log_uniform(10.0, 1_800.0));
+            let mut fault = with_key(self.fault(format!("{server}.line"), duration), "hangs", true);
             if self.rng.bernoulli(0.3) {
                 self.set(&["servers", &server, "lines"], 3);
                 fault = with_key(fault, "lines", 2);
@@ -212,66 +217,70 @@ impl SituationGenerator<'_> {
 
     /// Makes a server crash repeatedly, soon after each restart.
     fn add_crash_loop(&mut self) {
-        let (start, period) = (self.time_before(self.window), self.rng.log_uniform(12.0, 120.0));
+        let (start, period) = (self.time_before(self.horizon), self.rng.log_uniform(12.0, 120.0));
         let crash_times = (0..10 + self.rng.below(30))
             .map(|index| format_seconds(start + period * f64::from(index)));
         let crash_times: Vec<_> = crash_times.collect();
-        let (server, span) = (self.random_server(), self.rng.log_uniform(0.5, 10.0));
-        let fault = with_key(self.fault(server, span), "at", crash_times);
+        let (server, duration) = (self.random_server(), self.rng.log_uniform(0.5, 10.0));
+        let fault = with_key(self.fault(server, duration), "at", crash_times);
         self.actions.push(fault);
     }
 
     /// Freezes servers for a while. Requires a protocol that tolerates message loss, because a
     /// pause looks the same as lost messages.
-    fn add_pauses(&mut self) {
-        if !self.expects_losses {
+    fn add_server_pauses(&mut self) {
+        if !self.tolerates_losses {
             return;
         }
         for _ in 0..=self.rng.below(4) {
-            let (server, span) =
+            let (server, duration) =
                 (self.rng.choose(&self.servers), self.rng.log_uniform(0.5, 1_200.0));
-            let fault = with_key(self.fault(server, span), "hangs", true);
+            let fault = with_key(self.fault(server, duration), "hangs", true);
             self.actions.push(fault);
         }
     }
 
     /// Adds failures, drains or partitions that last for hours.
     fn add_long_outages(&mut self) {
-        let span = self.rng.log_uniform(1.2 * HOUR, 5.0 * HOUR);
+        let duration = self.rng.log_uniform(1.2 * HOUR, 5.0 * HOUR);
         for _ in 0..=self.rng.below(2) {
-            let (server, other) = (self.random_server(), self.random_server());
+            let (server, peer) = (self.random_server(), self.random_server());
             let timing = [
-                ("at", format_seconds(self.time_before(self.window))),
-                ("for", format_seconds(span)),
+                ("at", format_seconds(self.time_before(self.horizon))),
+                ("for", format_seconds(duration)),
             ];
+            // Case 2 is a partition, which drops messages from one server to another. A case whose
+            // guard fails falls through to a later one.
             let action = match self.rng.below(9) {
                 0 | 1 => with_key(PlanAction::new(PlanActionKind::Drain, timing), "server", server),
-                2 if self.expects_losses && server != other => with_key(
+                2 if self.tolerates_losses && server != peer => with_key(
                     with_key(PlanAction::new(PlanActionKind::Disturbance, timing), "from", server),
                     "to",
-                    other,
+                    peer,
                 ),
                 3 if !self.scenario.lans.is_empty() => {
                     let lan = self.rng.choose(&names(&self.scenario.lans));
-                    self.fault(lan, span)
+                    self.fault(lan, duration)
                 }
                 4 | 5 if !self.trunks.is_empty() => {
                     let trunk = self.rng.choose(&self.trunks);
-                    self.fault(trunk, span)
+                    self.fault(trunk, duration)
                 }
-                4 | 6 => self.fault(format!("{server}.unit"), span),
-                7 => self.fault(format!("{server}.imaging"), span),
-                _ => self.fault(server, span),
+                4 | 6 => self.fault(format!("{server}.unit"), duration),
+                7 => self.fault(format!("{server}.imaging"), duration),
+                _ => self.fault(server, duration),
             };
             self.actions.push(action);
         }
-        self.add_long_lived_faxes(span);
+        self.add_long_lived_faxes(duration);
     }
 
     /// Crashes one server permanently, and a second one after there has been time to restore all
-    /// copies. Removes all other faults that lose copies.
+    /// copies. So that the cluster can survive this, it also removes all other faults that lose
+    /// copies and any `neighbours` setting, and configures two copies and a full server list for
+    /// each terminal.
     fn add_second_permanent_crash(&mut self) {
-        if !(self.expects_losses && self.servers.len() > 2 && all_have_peers(self.scenario)) {
+        if !(self.tolerates_losses && self.servers.len() > 2 && all_have_peers(self.scenario)) {
             return;
         }
         self.actions.retain(|action| {
@@ -283,23 +292,23 @@ impl SituationGenerator<'_> {
         });
         self.actions.extend(redundancy_actions(self.scenario));
         let mut servers = self.servers.clone();
-        let times =
-            [self.time_before(2.0 * self.window), self.rng.log_uniform(3.0 * HOUR, 4.0 * HOUR)];
-        for at in times {
+        let crash_times =
+            [self.time_before(2.0 * self.horizon), self.rng.log_uniform(3.0 * HOUR, 4.0 * HOUR)];
+        for at in crash_times {
             let server = servers.swap_remove(self.rng.below(servers.len() as u32) as usize);
             self.actions.push(PlanAction::new(
                 PlanActionKind::Fault,
                 [("part", server), ("at", format_seconds(at))],
             ));
         }
-        self.add_long_lived_faxes(times[1]);
+        self.add_long_lived_faxes(crash_times[1]);
     }
 
-    /// Gives about half of the outgoing faxes a send window that closes during the plan and reopens
-    /// hours later.
+    /// Gives about half of the outgoing faxes a send window (the `hours` in which they may be
+    /// dialled) that closes before the horizon and reopens hours later.
     fn add_send_windows(&mut self) {
         self.is_long = true;
-        let closing_minute = 1 + self.rng.below((self.window / 60.0) as u32);
+        let closing_minute = 1 + self.rng.below((self.horizon / 60.0) as u32);
         let hours = format!("00:00-00:{closing_minute:02}, {:02}:00-24:00", 1 + self.rng.below(5));
         let facsimiles = names(&self.scenario.facsimiles);
         for action in
@@ -316,34 +325,36 @@ impl SituationGenerator<'_> {
     /// Takes down all peers of one server at once, and allows that server to accept faxes with a
     /// single copy.
     fn add_single_copy_period(&mut self) {
-        if !(self.expects_losses && all_have_peers(self.scenario)) {
+        if !(self.tolerates_losses && all_have_peers(self.scenario)) {
             return;
         }
         self.actions.extend(protocol_setting(self.scenario, "copies", 2));
         self.actions.extend(protocol_setting(self.scenario, "accept-one-copy", true));
-        let (survivor, at) = (self.random_server(), format_seconds(self.time_before(self.window)));
+        let (survivor, at) = (self.random_server(), format_seconds(self.time_before(self.horizon)));
         for server in self.servers.clone().into_iter().filter(|it| *it != survivor) {
-            let span = self.rng.log_uniform(30.0, 1_200.0);
-            let fault = with_key(self.fault(server, span), "at", at.clone());
+            let duration = self.rng.log_uniform(30.0, 1_200.0);
+            let fault = with_key(self.fault(server, duration), "at", at.clone());
             self.actions.push(fault);
         }
     }
 
-    /// Gives one server a very slow disk, which makes it a poor mirror.
+    /// Gives one server a very slow disk, which makes it slow to store second copies for its peers.
     fn add_slow_disk(&mut self) {
         let (server, rate) = (self.random_server(), self.rng.log_uniform(5.0, 50.0).round());
         self.set(&["servers", &server, "storage-rate"], format!("{rate} kbit/s"));
     }
 
-    /// Randomizes scenario keys that no other generator changes.
-    fn vary_rare_keys(&mut self) {
+    /// Randomizes scenario keys that no other generator changes, and adds outages of some
+    /// facsimiles.
+    fn vary_rare_settings_and_fail_facsimiles(&mut self) {
         let scenario = self.scenario;
         for (key, low, high) in
             [("heartbeat", 2.0, 30.0), ("give-up-after", 60.0, HOUR), ("keep-pages", 1.0, HOUR)]
         {
-            let span = format_seconds(self.rng.log_uniform(low, high));
-            self.actions
-                .extend(protocol_setting(scenario, key, span).filter(|_| self.rng.bernoulli(0.5)));
+            let duration = format_seconds(self.rng.log_uniform(low, high));
+            self.actions.extend(
+                protocol_setting(scenario, key, duration).filter(|_| self.rng.bernoulli(0.5)),
+            );
         }
         self.actions.extend(protocol_setting(scenario, "misses", 2 + self.rng.below(3)));
         let failover = self.rng.bernoulli(0.5);
@@ -354,8 +365,8 @@ impl SituationGenerator<'_> {
                 self.set(&["facsimiles", &facsimile, key], probability);
             }
             if self.rng.bernoulli(0.3) {
-                let span = self.rng.log_uniform(1.0, 600.0);
-                let fault = self.fault(facsimile, span);
+                let duration = self.rng.log_uniform(1.0, 600.0);
+                let fault = self.fault(facsimile, duration);
                 self.actions.push(fault);
             }
         }
@@ -364,9 +375,9 @@ impl SituationGenerator<'_> {
             self.set(&["servers", &server, "own-lines"], 1);
         }
         if self.rng.bernoulli(0.3) {
-            let (terminal, span) =
+            let (terminal, duration) =
                 (self.rng.choose(&names(&scenario.terminals)), self.rng.log_uniform(60.0, 900.0));
-            self.set(&["terminals", &terminal, "search-every"], format_seconds(span));
+            self.set(&["terminals", &terminal, "search-every"], format_seconds(duration));
         }
     }
 }

@@ -1,5 +1,5 @@
-//! Runs one plan. The invariants are checked after every event, and the run must become quiescent
-//! once all faults have ended.
+//! Runs one trial: a simulation of one fuzzing plan. The invariants are checked after every event,
+//! and the run must become quiescent once all faults have ended.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -23,7 +23,7 @@ pub(super) const STALL_TIMEOUT: Span = Span::from_secs(9 * 3_600);
 /// The result of one checked run.
 #[derive(Clone, Debug, Default)]
 pub struct TrialResult {
-    /// Coverage: the coverage points that the run hit.
+    /// The coverage points that the run hit.
     #[doc(alias = "coverage")]
     pub marks: CoverageCounts,
     /// The first invariant violation, if any.
@@ -56,10 +56,10 @@ pub fn run_full_length(scenario: &Scenario) -> TrialResult {
     run_checked(scenario, |run, monitor, scenario| {
         let end = Time::ZERO + scenario.length;
         while advance(run, monitor, end)? {}
-        let is_finite = |traffic: &Traffic| {
+        let has_finite_arrivals = |traffic: &Traffic| {
             !traffic.active || matches!(traffic.arrivals, Arrivals::At { .. } | Arrivals::Log(_))
         };
-        let all_finite = scenario.traffic.iter().all(is_finite)
+        let all_finite = scenario.traffic.iter().all(has_finite_arrivals)
             && !scenario
                 .faults
                 .iter()
@@ -68,6 +68,8 @@ pub fn run_full_length(scenario: &Scenario) -> TrialResult {
     })
 }
 
+/// Creates a simulation of `scenario`, lets `drive` run it, and collects the result. A panic counts
+/// as a violation.
 fn run_checked(
     scenario: &Scenario,
     drive: impl FnOnce(&mut ObservedRun<'_>, &mut LivenessMonitor, &Scenario) -> Result<(), Violation>,
@@ -95,9 +97,9 @@ fn run_checked(
     }
 }
 
-/// Calls `run` and converts a panic into a violation.
-fn catch_panic<T>(run: impl FnOnce() -> T) -> Result<T, Violation> {
-    catch_unwind(AssertUnwindSafe(run)).map_err(|panic| {
+/// Calls `operation` and converts a panic into a violation.
+fn catch_panic<T>(operation: impl FnOnce() -> T) -> Result<T, Violation> {
+    catch_unwind(AssertUnwindSafe(operation)).map_err(|panic| {
         let text = panic.downcast_ref::<String>().cloned();
         let text = text.or_else(|| panic.downcast_ref::<&str>().map(|text| (*text).to_owned()));
         Violation { law: "nothing panics", what: text.unwrap_or_default() }
@@ -112,22 +114,23 @@ fn advance(
     end: Time,
 ) -> Result<bool, Violation> {
     loop {
-        let events = run.events();
+        let events_before = run.events();
         if !run.advance(end.min(monitor.next_sample_at)) {
             if monitor.next_sample_at > end {
                 return Ok(false);
             }
             monitor.sample(run)?;
-        } else if run.events() > events {
-            // If the event count is unchanged, only heartbeats were sent and the loop continues.
+        } else if run.events() > events_before {
+            // Advancing may only send heartbeats, which do not count as events. In that case this
+            // branch is skipped and the loop continues.
             invariants::check_safety(run)?;
             return Ok(true);
         }
     }
 }
 
-/// Runs until quiescent. If that does not happen, runs for at least the scenario's length, and then
-/// for as long as jobs keep settling.
+/// Runs until the system is quiescent. Otherwise it runs for at least the scenario's length, and
+/// gives up once no job has settled for `STALL_TIMEOUT`.
 fn run_to_quiescence(
     run: &mut ObservedRun<'_>,
     monitor: &mut LivenessMonitor,
@@ -140,10 +143,10 @@ fn run_to_quiescence(
         while advance(run, monitor, end)? {
             run.audit();
             if run.now() > last_action_at && invariants::is_quiescent(run) {
-                return monitor.check_losses(run);
+                return monitor.check_restored_jobs_survive(run);
             }
         }
-        monitor.check_losses(run)?;
+        monitor.check_restored_jobs_survive(run)?;
         let unsettled = Some(invariants::unsettled_jobs(run));
         if unsettled == previously_unsettled {
             return invariants::check_quiescent(run);

@@ -39,25 +39,28 @@ struct VersionHeader {
 struct FileV2 {
     #[serde(rename = "version")]
     _version: u32,
+    /// The revision of the simulation model that produced the run.
     revision: Option<u32>,
     outcome: String,
     messages: String,
+    /// The total number of transcript lines, including those not stored.
     lines: u64,
-    /// The stored lines are in exactly one of `text` and `packed`.
+    /// The stored lines are in exactly one of `text` (plain) and `packed` (compressed).
     text: Option<String>,
     packed: Option<String>,
     /// The checkpoint interval. Present, with `checkpoints`, only if some lines are not stored.
     every: Option<u64>,
     checkpoints: Option<String>,
+    /// The metrics, one `name = value` per line.
     measures: String,
 }
 
 impl StoredRecord {
     /// Parses a golden file of either version.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
-        let file: VersionHeader =
+        let header: VersionHeader =
             toml::from_str(text).map_err(|error| error.message().to_owned())?;
-        match file.version {
+        match header.version {
             None => GoldenRecord::parse(text).map(Self::Version1),
             Some(2) => Transcript::parse(text).map(Self::Version2),
             Some(other) => Err(format!("this faxsim cannot read records of version {other}")),
@@ -72,8 +75,8 @@ impl StoredRecord {
         }
     }
 
-    /// Returns the names of the aspects in which `current` differs from this record. For version 1,
-    /// digest levels that depend on engine internals are ignored.
+    /// Returns the names of the aspects (digest levels or metrics) in which `current` differs from
+    /// this record. For version 1, digest levels that depend on engine internals are ignored.
     pub(crate) fn differing_aspects(&self, current: &RecordedRun) -> Vec<&'static str> {
         match self {
             Self::Version1(golden) => {
@@ -91,7 +94,8 @@ impl Transcript {
     pub(crate) fn to_text(&self, name: &str) -> String {
         let mut text = header_comment(name) + "version = 2\n";
         writeln!(text, "revision = {}", self.revision).expect("writing to a String cannot fail");
-        for ((level, _), digest) in DIGEST_LEVELS.iter().zip(self.digests.digest).take(2) {
+        // Only the first two levels, `outcome` and `messages`, are independent of engine internals.
+        for ((level, _), digest) in DIGEST_LEVELS.iter().zip(self.digests.level_digests).take(2) {
             writeln!(text, "{level} = \"{digest:016x}\"").expect("writing to a String cannot fail");
         }
         writeln!(text, "lines = {}", self.len()).expect("writing to a String cannot fail");
@@ -122,13 +126,14 @@ impl Transcript {
 
     fn parse(text: &str) -> Result<Self, String> {
         let file: FileV2 = toml::from_str(text).map_err(|error| error.message().to_owned())?;
-        let text = match (file.text, file.packed) {
-            (Some(text), None) => text,
+        let stored_lines = match (file.text, file.packed) {
+            (Some(plain), None) => plain,
             (None, Some(packed)) => {
                 unpack(&packed).map_err(|error| format!("`packed` is damaged: {error}"))?
             }
             _ => return Err("expected exactly one of `text` and `packed`".to_owned()),
         };
+        // A transcript does not use these two levels, so they keep their initial values.
         let [timing, draws] =
             [DigestLevel::Timing, DigestLevel::Draws].map(|level| Digest::EMPTY.get(level));
         let [timing, draws] = [timing, draws].map(|digest| format!("{digest:x}"));
@@ -144,7 +149,7 @@ impl Transcript {
             // Files from model revision 2 have no `revision` key.
             revision: file.revision.unwrap_or(2),
             digests: GoldenRecord::from_fields(digests, file.lines, every, &checkpoints)?,
-            lines: text.lines().map(str::to_owned).collect(),
+            lines: stored_lines.lines().map(str::to_owned).collect(),
             metrics: file.measures.lines().map(parse_metric).collect::<Result<_, String>>()?,
         })
     }
@@ -160,6 +165,7 @@ fn pack(text: &str) -> String {
     lines.collect()
 }
 
+/// The inverse of `pack`.
 fn unpack(packed: &str) -> Result<String, String> {
     let encoded: String = packed.split_whitespace().collect();
     let octets = BASE64_STANDARD.decode(encoded).map_err(|error| error.to_string())?;

@@ -27,7 +27,8 @@ const MAX_METRICS: usize = 1_000;
 /// differences from summation order.
 const SIGNIFICANT_DIGITS: usize = 6;
 
-/// The first model revision in which the `spent` metrics count root causes.
+/// The first model revision in which the `spent` metrics, which break down where faxes spend their
+/// time, attribute that time to root causes.
 const ROOT_CAUSE_REVISION: u32 = 4;
 
 /// The contents of a version 2 golden record.
@@ -80,13 +81,13 @@ impl Transcript {
         &'a self,
         other: &'a Self,
     ) -> Vec<(&'a str, &'a str, &'a str)> {
-        let others: BTreeMap<&str, &str> = str_pairs(&other.metrics).collect_by_insertion();
-        let shared = str_pairs(&self.metrics)
-            .filter_map(|(name, value)| others.get(name).map(|&other| (name, value, other)));
+        let other_values: BTreeMap<&str, &str> = str_pairs(&other.metrics).collect_by_insertion();
+        let in_both = str_pairs(&self.metrics)
+            .filter_map(|(name, value)| other_values.get(name).map(|&other| (name, value, other)));
         // The `spent` metrics are not comparable across `ROOT_CAUSE_REVISION`.
         let spent_redefined =
             (self.revision < ROOT_CAUSE_REVISION) != (other.revision < ROOT_CAUSE_REVISION);
-        let compared = shared.filter(|(name, ..)| !(spent_redefined && name.contains(".spent.")));
+        let compared = in_both.filter(|(name, ..)| !(spent_redefined && name.contains(".spent.")));
         compared.filter(|(_, value, other)| value != other).collect()
     }
 }
@@ -105,6 +106,7 @@ fn format_metric(MetricValue { name, unit, value }: MetricValue) -> Option<(Stri
     if number.contains('.') {
         number.truncate(number.trim_end_matches('0').trim_end_matches('.').len());
     }
+    // The unit "1" marks a dimensionless metric.
     Some((name, if unit == "1" { number } else { format!("{number} {unit}") }))
 }
 
@@ -135,6 +137,7 @@ impl<'s> TranscriptRecorder<'s> {
     /// Completes the transcript with the metrics in `results`.
     pub(crate) fn finish(self, results: &Results) -> RecordedRun {
         let Self { digest, checkpoints, line_count, lines, .. } = self;
+        // The event count depends on engine internals.
         let metrics = results.values().into_iter().filter(|value| value.name != "events");
         let transcript = Transcript {
             revision: REVISION,
@@ -149,6 +152,7 @@ impl<'s> TranscriptRecorder<'s> {
         }
     }
 
+    /// Appends a timestamped line and folds it into the digest at `level`.
     fn add_line(&mut self, at: Time, level: DigestLevel, text: fmt::Arguments<'_>) {
         let millis = at.as_nanos() / 1_000_000;
         let line = format!("{:5}.{:03}  {text}", millis / 1_000, millis % 1_000);
@@ -170,16 +174,18 @@ impl Observer for TranscriptRecorder<'_> {
     fn see(&mut self, at: Time, event: &TraceEvent) {
         match event {
             TraceEvent::Departure(departure) => {
-                let letter = letters::format_line(self.scenario, departure);
+                let message_line = letters::format_line(self.scenario, departure);
                 match departure.message.job() {
                     Some(job) => {
                         self.add_line(
                             at,
                             DigestLevel::Messages,
-                            format_args!("{letter}  job {}", job.0),
+                            format_args!("{message_line}  job {}", job.0),
                         );
                     }
-                    None => self.add_line(at, DigestLevel::Messages, format_args!("{letter}")),
+                    None => {
+                        self.add_line(at, DigestLevel::Messages, format_args!("{message_line}"))
+                    }
                 }
             }
             TraceEvent::Settled(Settlement { job, outcome, .. }) => {

@@ -1,5 +1,5 @@
-//! Invariant: a recipient gets a document twice only if a server has first declared the delivery in
-//! doubt, and never with at-most-once delivery.
+//! Invariant: with at-most-once delivery, a recipient never gets a document twice. Otherwise it
+//! may, but only if a server has first declared the delivery in doubt.
 
 use crate::verify::plurals::format_times;
 use crate::verify::world::{JobProgress, World};

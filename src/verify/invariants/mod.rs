@@ -1,6 +1,6 @@
-//! Invariants of the untimed world: those that hold after every action ([`check_safety`]) and those
-//! that hold at quiescence ([`check_quiescent`]). The `hardened` protocol satisfies all of them.
-//! The checks are in the submodules.
+//! Invariants of the untimed model, the [`World`]: those that hold after every action
+//! ([`check_safety`]) and those that hold at quiescence ([`check_quiescent`]). The `hardened`
+//! protocol satisfies all of them. The checks are in the submodules.
 
 mod calls;
 mod delivered_once;
@@ -39,7 +39,8 @@ impl fmt::Display for Violation {
 pub const NO_JOB_LOST: &str = "no job is lost";
 /// A client gets one result for a job, and another only if the job is in doubt.
 pub const REPORTED_ONCE: &str = "nobody is told twice";
-/// A recipient gets a document a second time only if the first delivery is in doubt.
+/// A recipient gets a document a second time only if the first delivery is in doubt, that is, a
+/// server could not determine whether it succeeded.
 pub const DELIVERED_ONCE: &str = "no document is doubled without a doubt";
 /// No server sends, relays or confirms a document that it does not have.
 pub const REQUESTS_ARE_VALID: &str = "servers ask only for what can be";
@@ -48,9 +49,9 @@ pub const EVERY_JOB_COMPLETES: &str = "every job comes to an end";
 /// Once every job is settled, no server holds any document or reservation.
 pub const NO_RESOURCE_LEAKED: &str = "nothing is left behind";
 
-/// No fax is dialled before its `send-at`, or outside its `hours`.
+/// No fax is dialled before its `send-at` time, or outside its permitted `hours`.
 pub(crate) const SEND_WINDOW_RESPECTED: &str = "no call is made outside the send window";
-/// A server calls at most `dials` times for a fax.
+/// A server makes no more calls for a fax than the `dials` setting allows.
 pub(crate) const DIAL_LIMIT_RESPECTED: &str = "no server exceeds the dial limit";
 
 /// An invariant's name, and a check that returns a description of the violation, if any.

@@ -1,71 +1,76 @@
-//! Invariants that hold at quiescence, when every fault is repaired, no more losses occur and
-//! clients have requested their documents: every job is settled, its client knows the result, and
-//! no resources are leaked. The exceptions are:
+//! Invariants that hold at quiescence: every job is settled, its client knows the result, and no
+//! resources are leaked. At that point every fault is repaired, no more messages are lost, and
+//! clients have requested their documents. The exceptions are:
 //!
 //! - Jobs may remain unsettled if as many servers have failed permanently as there are copies.
 //! - New jobs need not be accepted if the disks may be too small or too few servers remain.
-//! - With a shared store, a permanently failed server excuses only the jobs that its own client
-//!   would fetch from it. Outgoing jobs are excused only if all servers have failed permanently.
+//! - With a shared store, the first exception is narrower. An incoming job may remain unsettled
+//!   only if its client's home server has failed permanently, and an outgoing job only if all
+//!   servers have.
 
 use crate::ids::JobId;
 use crate::verify::plurals::{format_count, format_jobs};
 use crate::verify::world::{ClientState, Job, JobProgress, RunState, World};
 
 /// Returns the number of permanently failed servers.
-fn gone_count(world: &World) -> u32 {
+fn dead_server_count(world: &World) -> u32 {
     world.sites().iter().filter(|site| site.state == RunState::Gone).count() as u32
 }
 
-fn home_is_gone(world: &World, job: &Job) -> bool {
+fn is_home_dead(world: &World, job: &Job) -> bool {
     world.sites()[job.home().index()].state == RunState::Gone
 }
 
 /// Returns whether `job` is allowed to remain unaccepted.
 fn may_stay_unaccepted(world: &World, job: &Job) -> bool {
-    let too_few_left = (world.sites().len() as u32 - gone_count(world)) < world.copies();
-    let home_is_gone = home_is_gone(world, job);
+    let too_few_left = (world.sites().len() as u32 - dead_server_count(world)) < world.copies();
+    let is_home_dead = is_home_dead(world, job);
     !job.accepted
         && match job.journey {
             JobProgress::Incoming { client: None, given_up: true, .. } => false,
             // The client may already have a result from a server that took over the job.
             JobProgress::Outgoing { .. } | JobProgress::Incoming { client: Some(_), .. } => {
-                let has_no_server = home_is_gone && world.queue().is_some();
+                let has_no_server = is_home_dead && world.queue().is_some();
                 has_no_server || too_few_left || !world.has_ample_space()
             }
             JobProgress::Incoming { .. } => {
-                home_is_gone || too_few_left || !world.has_ample_space()
+                is_home_dead || too_few_left || !world.has_ample_space()
             }
         }
 }
 
-/// Returns whether `job` is allowed to remain unsettled: permanent failures may have destroyed it
-/// or left its client without a server, or it need not be accepted.
-fn is_excused(world: &World, job: &Job) -> bool {
-    let may_be_gone = match world.queue() {
-        None => gone_count(world) >= world.copies(),
+/// Returns whether `job` is allowed to remain unsettled. That is the case if permanent failures may
+/// have destroyed it or left its client without a server, or if it may remain unaccepted.
+fn may_stay_unsettled(world: &World, job: &Job) -> bool {
+    let is_affected_by_deaths = match world.queue() {
+        None => dead_server_count(world) >= world.copies(),
         Some(_) => match job.journey {
-            JobProgress::Outgoing { .. } => gone_count(world) as usize + 1 == world.sites().len(),
-            JobProgress::Incoming { .. } => home_is_gone(world, job),
+            // The sites are the servers plus the shared queue, so this means that every server is
+            // dead.
+            JobProgress::Outgoing { .. } => {
+                dead_server_count(world) as usize + 1 == world.sites().len()
+            }
+            JobProgress::Incoming { .. } => is_home_dead(world, job),
         },
     };
-    may_be_gone || job.copies_lost >= world.copies() || may_stay_unaccepted(world, job)
+    is_affected_by_deaths || job.copies_lost >= world.copies() || may_stay_unaccepted(world, job)
 }
 
 pub(super) fn find_unsettled_job(world: &World) -> Option<String> {
     world.job_ids().find_map(|id| {
         let job = world.job(id);
         let problem = match &job.journey {
-            _ if is_excused(world, job) => return None,
+            _ if may_stay_unsettled(world, job) => return None,
             _ if job.sender().is_some_and(|client| client != ClientState::Done) => {
                 "was never accepted"
             }
             // The job has expired.
             JobProgress::Incoming { .. } if job.given_up => return None,
             JobProgress::Outgoing { .. } if !job.accepted => return None,
-            // Only the server that knows the result, or its mirror, can report it, and both may be
-            // gone.
+            // Only the server that knows the result, or the peer with its second copy, can report
+            // it, and both may be gone.
             JobProgress::Outgoing { reports, deliveries: 1.., .. }
-                if reports.is_empty() && gone_count(world) > 0 && job.copies_lost > 0 =>
+                if reports.is_empty() && dead_server_count(world) > 0 && job.copies_lost > 0 =>
             {
                 return None;
             }
@@ -84,17 +89,18 @@ pub(super) fn find_unsettled_job(world: &World) -> Option<String> {
 }
 
 pub(super) fn find_leak(world: &World) -> Option<String> {
-    let is_exempt = |id: JobId| gone_count(world) > 0 && is_excused(world, world.job(id));
-    let may_be_pending = |id: JobId| may_stay_unaccepted(world, world.job(id));
-    let must_be_empty = gone_count(world) == 0 && !world.job_ids().any(may_be_pending);
+    let is_exempt =
+        |id: JobId| dead_server_count(world) > 0 && may_stay_unsettled(world, world.job(id));
+    let may_be_unaccepted = |id: JobId| may_stay_unaccepted(world, world.job(id));
+    let must_be_empty = dead_server_count(world) == 0 && !world.job_ids().any(may_be_unaccepted);
     for (index, site) in world.sites().iter().enumerate().filter(|(_, site)| site.is_up()) {
         let view = site.logic().view();
         if let Some((requester, job, reserved)) = site.station.volatile.promises.all().next() {
             let (pages, lines) = (reserved.room.get(), reserved.lines());
-            let reserved =
+            let description =
                 format!("{} and {}", format_count(pages, "page"), format_count(lines, "line"));
             return Some(format!(
-                "s{index} still reserves {reserved} for s{}'s job {}",
+                "s{index} still reserves {description} for s{}'s job {}",
                 requester.0, job.0
             ));
         }
@@ -102,7 +108,7 @@ pub(super) fn find_leak(world: &World) -> Option<String> {
             return Some(format!("s{index} still holds a reservation"));
         }
         if let Some(job) =
-            site.station.storage.jobs().find(|&job| !is_exempt(job) && !may_be_pending(job))
+            site.station.storage.jobs().find(|&job| !is_exempt(job) && !may_be_unaccepted(job))
         {
             let pages = world.pages(index.into(), job);
             return Some(format!(
@@ -115,6 +121,6 @@ pub(super) fn find_leak(world: &World) -> Option<String> {
             return Some(format!("s{index} still has {}", format_jobs(view.jobs)));
         }
     }
-    let unfinished = world.transfers().iter().find(|transfer| !may_be_pending(transfer.tie.job));
+    let unfinished = world.transfers().iter().find(|transfer| !may_be_unaccepted(transfer.tie.job));
     unfinished.map(|transfer| format!("the transfer {} is still in progress", transfer.tie))
 }

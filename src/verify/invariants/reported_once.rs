@@ -15,8 +15,8 @@ pub(super) fn find_violation(world: &World) -> Option<String> {
         let JobProgress::Outgoing { deliveries, reports, .. } = &job.journey else { return None };
         let results: BTreeSet<CallResult> =
             reports.iter().map(|&(_, result)| result).collect_by_insertion();
-        let may_report_twice = job.in_doubt || job.taken_over;
-        if results.len() > 1 && !job.in_doubt || reports.len() > 1 && !may_report_twice {
+        let allows_second_reporter = job.in_doubt || job.taken_over;
+        if results.len() > 1 && !job.in_doubt || reports.len() > 1 && !allows_second_reporter {
             return Some(format!(
                 "the client of job {} received several results: {reports:?}",
                 id.0

@@ -1,5 +1,5 @@
-//! Invariant: servers never ask their driver to do something impossible, such as sending a missing
-//! document or confirming a page that is not stored anywhere.
+//! Invariant: servers never ask their driver, the code that executes their outputs, to do something
+//! impossible, such as sending a missing document or confirming a page that is not stored anywhere.
 
 use crate::verify::world::World;
 

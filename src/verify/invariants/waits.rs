@@ -1,12 +1,13 @@
 //! Invariant: every wait has an event that will end it.
 //!
-//! - A waiting job has a pending driver operation (a diagnosis, encoding, a call, a page or a
-//!   transfer), a timer, or an expected request from its client.
+//! - A waiting job has a timer, an expected request from its client, or an operation in progress: a
+//!   diagnosis (a check of the server's resources), encoding, a call, a page or a transfer.
 //! - A reservation for a peer has a lease timer, or its document is arriving or stored.
 //! - A peer that may go silent has a heartbeat timeout.
 //!
 //! With a shared queue, the queue has a timeout for each server that it has heard from, and servers
-//! may wait for the queue's messages. The queue's own jobs wait for a line, a server or a client.
+//! may wait for the queue's messages. The queue's own jobs are not checked: they wait for a line, a
+//! server or a client.
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Assumptions, Node, Timer};
@@ -14,8 +15,8 @@ use crate::station::Reservation;
 use crate::verify::plurals::format_count;
 use crate::verify::world::{Envelope, JobProgress, Payload, TransferKey, World};
 
-/// Checks only protocols that declare this guarantee. The patent's protocol, for example, waits for
-/// a server's own parts without a timer.
+/// Checks only protocols that declare this guarantee. The patent's protocol, for example, has no
+/// timer when it waits for one of the server's own resources.
 pub(super) fn find_violation(world: &World) -> Option<String> {
     let Assumptions { waits_end, has_queue, .. } = world.rules().assumptions();
     if !waits_end {
@@ -35,9 +36,9 @@ fn find_stalled_job(world: &World, id: ServerId) -> Option<String> {
     let site = &world.sites()[id.index()];
     let view = site.logic().view();
     // A job that waits for a line needs no timer: it gets the next idle line.
-    let waiting = view.jobs - view.waiting_for_line;
+    let needing_wakeup = view.jobs - view.waiting_for_line;
     let count_with_wakeup = || world.job_ids().filter(|&job| has_wakeup(world, id, job)).count();
-    (waiting > 0 && waiting > count_with_wakeup()).then(|| {
+    (needing_wakeup > 0 && needing_wakeup > count_with_wakeup()).then(|| {
         format!(
             "a job on s{} is waiting with no timer or pending event ({} there)",
             id.0,

@@ -1,6 +1,6 @@
-//! Action logs of the untimed world: a header with the initial setting, then one action per line. A
-//! line also records which action is meant if several enabled actions have the same text, and any
-//! random choices that servers made.
+//! Action logs of the untimed model: a header with the initial configuration, then one action per
+//! line. If several enabled actions have the same text, the line also says which one is meant. It
+//! also records any random choices that servers made.
 //!
 //! `syntax` checks how each action is written, to distinguish a typo from an action that is not
 //! enabled.
@@ -21,7 +21,7 @@ pub use crate::compat::verify_log::*;
 /// The initial conditions of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogStart {
-    /// The world's configuration. Its fault budget applies only to a random walk after the log.
+    /// The model's configuration. Its fault budget applies only to a random walk after the log.
     pub setting: Setting,
     /// Whether state reductions are applied after each action, as in an exhaustive search.
     #[doc(alias = "reduced")]
@@ -67,20 +67,20 @@ impl LogStart {
     /// Parses the header of a log.
     pub fn read(log: &ActionLog) -> Result<Self, ScenarioError> {
         let LogHeader { rules, servers, lines, room, dials, jobs, tidied, budget } = log.head()?;
-        let job = |(index, job): (usize, &String)| {
+        let parse_job = |(index, text): (usize, &String)| {
             let to_error =
                 |reason: &str| log.problem_of_job(index, format!("invalid job; {reason}"));
-            let offered: JobSpec = job.parse().map_err(to_error)?;
-            match offered.terminal() {
+            let spec: JobSpec = text.parse().map_err(to_error)?;
+            match spec.terminal() {
                 Some(terminal) if terminal.0 >= servers => {
-                    let terminals = syntax::describe_names("client", 't', servers);
-                    let message = format!("there is no client t{}; {terminals}", terminal.0);
+                    let valid_names = syntax::describe_names("client", 't', servers);
+                    let message = format!("there is no client t{}; {valid_names}", terminal.0);
                     Err(log.problem_of_job(index, message))
                 }
-                _ => Ok(offered),
+                _ => Ok(spec),
             }
         };
-        let jobs = jobs.iter().enumerate().map(job).collect::<Result<_, _>>()?;
+        let jobs = jobs.iter().enumerate().map(parse_job).collect::<Result<_, _>>()?;
         let LogBudget { losses, doubles, stops, deaths, failures, storages } = budget;
         let budget = Budget { losses, doubles, stops, deaths, failures, storages };
         let setting = Setting { rules, servers, lines, room, attempts: dials, jobs, budget };
@@ -105,12 +105,12 @@ impl fmt::Display for LogStart {
 }
 
 /// Formats a complete log: the header for `start`, then one line per action.
-pub fn format_log(start: &LogStart, chosen: impl IntoIterator<Item = ChosenAction>) -> String {
-    let mut replay = Replayer::new(start);
+pub fn format_log(start: &LogStart, actions: impl IntoIterator<Item = ChosenAction>) -> String {
+    let mut replayer = Replayer::new(start);
     let mut text = start.to_string();
-    for chosen in chosen {
-        let _ = writeln!(text, "{}", replay.line(&chosen));
-        replay.take(&chosen, &mut ());
+    for chosen in actions {
+        let _ = writeln!(text, "{}", replayer.line(&chosen));
+        replayer.take(&chosen, &mut ());
     }
     text
 }
@@ -177,23 +177,25 @@ impl ActionLine {
                 (action, numbers.collect::<Result<_, _>>().map_err(|_| to_error())?)
             }
         };
-        let ordinal = action.strip_suffix(')').and_then(|text| text.rsplit_once(" (")).and_then(
-            |(action, ordinal)| {
-                let (ordinal, count) = ordinal.split_once(" of ")?;
+        // Split off a suffix such as ` (1 of 2)`.
+        let with_suffix = action
+            .strip_suffix(')')
+            .and_then(|text| text.rsplit_once(" ("))
+            .and_then(|(action, suffix)| {
+                let (ordinal, count) = suffix.split_once(" of ")?;
                 Some((action, ordinal.parse().ok()?, count.parse().ok()?))
-            },
-        );
-        let (action, ordinal) = match ordinal {
+            });
+        let (action, which) = match with_suffix {
             Some((action, ordinal, count)) => (action, Some((ordinal, count))),
             None => (action, None),
         };
-        if let Some((ordinal, count)) = ordinal
+        if let Some((ordinal, count)) = which
             && !(1..=count).contains(&ordinal)
         {
             let message = "say which of the identical actions is meant, as in `(1 of 2)`";
             return Err((action.len() + 1..text.len(), message.to_owned()));
         }
-        Ok(Self { action: action.to_owned(), which: ordinal, choices })
+        Ok(Self { action: action.to_owned(), which, choices })
     }
 }
 
@@ -201,8 +203,8 @@ impl fmt::Display for ActionLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { action, which, choices } = self;
         f.write_str(action)?;
-        if let Some((which, count)) = which {
-            write!(f, " ({which} of {count})")?;
+        if let Some((ordinal, count)) = which {
+            write!(f, " ({ordinal} of {count})")?;
         }
         if !choices.is_empty() {
             write!(f, "{CHOICES_PREFIX}")?;

@@ -57,18 +57,18 @@ enum Token {
     Literal(&'static str),
     /// A server name: `s` followed by its number.
     Server,
-    /// A server, a terminal (`t`) or the facsimile.
+    /// The name of a server (`s0`), a client (`t0`) or the remote fax machine (`f0`).
     Node,
     /// A job number.
     Job,
-    /// A round number: any non-negative integer.
+    /// The number of a round of requests for help: any non-negative integer.
     Round,
     /// A positive integer.
     Number,
     /// One of the listed words.
     Choice(&'static [&'static str]),
     /// The rest of the line, which must start with one of the listed words unless the list is
-    /// empty. The string describes it in error messages.
+    /// empty. The second field describes the expected text in error messages.
     Rest(&'static [&'static str], &'static str),
 }
 
@@ -108,9 +108,7 @@ impl Token {
 
     fn accepts(&self, word: &str, setting: &Setting) -> bool {
         let is_node_name = |letter: char, count: u32| {
-            word.strip_prefix(letter)
-                .and_then(parse_decimal)
-                .is_some_and(|is_node_name| is_node_name < count)
+            word.strip_prefix(letter).and_then(parse_decimal).is_some_and(|index| index < count)
         };
         match self {
             Self::Literal(literal) => word == *literal,
@@ -123,7 +121,7 @@ impl Token {
             Self::Job => parse_decimal(word)
                 .is_some_and(|job| (1..=setting.jobs.len()).contains(&(job as usize))),
             Self::Round => parse_decimal(word).is_some(),
-            Self::Number => parse_decimal(word).is_some_and(|is_node_name| is_node_name > 0),
+            Self::Number => parse_decimal(word).is_some_and(|number| number > 0),
             Self::Choice(words) => words.contains(&word),
             Self::Rest(words, _) => words.is_empty() || words.contains(&word),
         }
@@ -138,7 +136,7 @@ impl Token {
             }
             Self::Job => match setting.jobs.len() {
                 1 => "a job number; the only job is 1".to_owned(),
-                jobs => format!("a job number from 1 to {jobs}"),
+                job_count => format!("a job number from 1 to {job_count}"),
             },
             Self::Round => "a round number".to_owned(),
             Self::Number => "a number, starting at 1".to_owned(),
@@ -176,17 +174,18 @@ pub(super) fn check(text: &str, setting: &Setting) -> Result<(), SyntaxError> {
     Err(best_error.unwrap_or_else(|| {
         let mut verbs = PATTERNS.map(|(verb, _)| verb).to_vec();
         verbs.dedup();
-        let hint = hint(verb, &verbs, || "examples are `deliver`, `elapse` and `stop`".to_owned());
-        (0..verb.len(), format!("`{verb}` is not an action; {hint}"))
+        let advice =
+            hint(verb, &verbs, || "examples are `deliver`, `elapse` and `stop`".to_owned());
+        (0..verb.len(), format!("`{verb}` is not an action; {advice}"))
     }))
 }
 
 /// Checks the words after the verb.
 fn check_pattern(text: &str, pattern: &'static str, setting: &Setting) -> Result<(), SyntaxError> {
-    let mut end = 0;
+    let mut next_start = 0;
     let mut words = text.split(' ').map(|word| {
-        let start = end;
-        end += word.len() + 1;
+        let start = next_start;
+        next_start += word.len() + 1;
         (start..start + word.len(), word)
     });
     words.next();

@@ -1,4 +1,5 @@
-//! The actions that can occur in a world, and their one-line text form.
+//! The actions of the untimed model, which lead from one state (a world) to the next, and their
+//! one-line text form.
 
 use std::fmt;
 
@@ -23,8 +24,8 @@ pub struct Envelope {
 pub enum Payload {
     /// A protocol message. A message to a client may carry the image itself.
     Message(Message),
-    /// Session-level acknowledgement that the client has received message **e** (image received) or
-    /// **m** (result).
+    /// Session-level acknowledgement that the client has received a notification: message **e** (a
+    /// fax has arrived) or **m** (the result of sending a fax).
     Told(JobId),
     /// Session-level acknowledgement that the client has received the image.
     Shown(JobId),
@@ -56,9 +57,10 @@ pub enum Action {
     /// A message is duplicated.
     #[doc(alias = "Duplicate")]
     Double(Envelope),
-    /// A transfer starts arriving at its receiver.
+    /// A transfer of a document between two servers starts arriving at its receiver.
     Begin(TransferKey),
-    /// A page that the sender relays arrives at the receiver.
+    /// A page of an incoming call, relayed by the server that answered, arrives at the transfer's
+    /// receiver.
     Pass(TransferKey),
     /// A transfer completes.
     #[doc(alias = "CompleteTransfer")]
@@ -67,10 +69,10 @@ pub enum Action {
     Break(TransferKey),
     /// The sender of a transfer learns that the receiver has crashed.
     LearnBroken(TransferKey),
-    /// A diagnosis completes.
+    /// A diagnosis completes: the server finishes checking which of its parts are usable.
     Diagnose(ServerId, Diagnosis),
-    /// A diagnosis for a peer that needs help completes, and the server withholds its idle lines
-    /// for its own clients.
+    /// Like [`Action::Diagnose`] on behalf of a peer that needs help, but the server withholds its
+    /// idle lines for its own clients.
     KeepLines(ServerId, Diagnosis),
     /// Image processing finishes encoding or decoding a document.
     #[doc(alias = "Encode")]
@@ -81,7 +83,7 @@ pub enum Action {
     Confirm(ServerId, JobId),
     /// An outgoing call ends.
     CallEnds(ServerId, JobId, CallEnd),
-    /// A probe call, which tests whether a peer is up, ends.
+    /// The first server's probe call, which tests whether the second server is up, ends.
     Probe(ServerId, ServerId),
     /// A timer fires.
     Elapse(ServerId, Timer),
@@ -95,7 +97,8 @@ pub enum Action {
     Restart(ServerId),
     /// A server fails permanently.
     Die(ServerId),
-    /// A part fails. With [`Part::Line`], the whole server pauses instead.
+    /// A part (a component of the server) fails. With [`Part::Line`], the whole server pauses
+    /// instead.
     Fail(ServerId, Part),
     /// A part is repaired. With [`Part::Line`], a paused server resumes instead.
     Repair(ServerId, Part),
@@ -110,14 +113,15 @@ pub enum Action {
 /// `Part::Line` is free for this use because lines never fail in a world.
 pub(crate) const PAUSE: Part = Part::Line;
 
-/// The point in the next action before which a server crashes.
+/// The point during the next action at which a server crashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum CrashPoint {
-    /// After a document has been stored but before the journal records it. On restart, the driver
-    /// deletes documents that are not in the journal, so the effect is as if the document had never
-    /// arrived.
+    /// After a document has been stored but before the server's journal (its write-ahead log)
+    /// records it. On restart, documents that are not in the journal are deleted, so the effect is
+    /// as if the document had never arrived.
     Input,
-    /// Before the output with this number, counted from 1. Earlier outputs have been executed.
+    /// Before the server executes its output with this number, counted from 1 over the whole
+    /// action. Earlier outputs have been executed.
     Output(u32),
 }
 
@@ -189,7 +193,8 @@ impl Action {
     }
 }
 
-/// Displays a node as a letter and an index, such as `s0`.
+/// Displays a node as a letter and an index: `s0` for a server, `t0` for a client terminal and `f0`
+/// for a remote fax machine.
 struct NodeLabel(Node);
 
 impl From<ServerId> for NodeLabel {
@@ -219,8 +224,8 @@ fn label(id: ServerId) -> NodeLabel {
 }
 
 impl fmt::Display for Envelope {
-    /// Formats the sender, the receiver, the message's letter and name from the patent, the job and
-    /// the round.
+    /// Formats the sender, the receiver, the message's one-letter type code and name, the job, and
+    /// the round of requests for help to which the message belongs.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} > {} ", NodeLabel(self.from), NodeLabel(self.to))?;
         match self.parcel {

@@ -1,4 +1,5 @@
-//! Reduces equivalent worlds to one canonical form, so that a search visits them only once.
+//! Reduces equivalent worlds (states of the model) to one canonical form, so that a search visits
+//! them only once.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -21,17 +22,17 @@ impl World {
         self.in_flight.dedup();
     }
 
-    /// Drops heartbeats in flight whose senders use instant heartbeats, which arrive immediately or
-    /// not at all.
+    /// Drops the instant heartbeats that are in flight. A heartbeat is instant if its sender's
+    /// protocol declares it through `heartbeat`; it then arrives immediately or not at all.
     pub fn drop_heartbeats(&mut self) {
         let Self { in_flight, sites, .. } = self;
-        let is_instant = |in_flight: &Envelope| {
+        let is_instant = |envelope: &Envelope| {
             matches!(
-                in_flight.from,
+                envelope.from,
                 Node::Server(from) if sites[from.index()].logic().heartbeat().is_some()
             )
         };
-        in_flight.retain(|in_flight| !(in_flight.is_heartbeat() && is_instant(in_flight)));
+        in_flight.retain(|envelope| !(envelope.is_heartbeat() && is_instant(envelope)));
     }
 
     /// Returns whether `action` fires the heartbeat timer of a server whose heartbeats arrive
@@ -79,7 +80,7 @@ impl World {
 
     /// Hashes everything that distinguishes worlds except the servers' own state.
     pub fn hash_without_sites(&self, hasher: &mut impl Hasher) {
-        self.lines.hash(hasher);
+        self.lines_per_server.hash(hasher);
         self.jobs.hash(hasher);
         self.in_flight.hash(hasher);
         self.transfers.hash(hasher);

@@ -1,5 +1,5 @@
 //! Tracks when and how often servers dial, for protocols that
-//! [declare](crate::protocol::Guarantees) a send window or a dial limit.
+//! [declare](crate::protocol::Guarantees) that they respect send times or a dial limit.
 
 use smallvec::SmallVec;
 
@@ -21,7 +21,8 @@ pub(super) struct DialLog {
     not_due: SmallVec<[JobId; 2]>,
     /// The maximum number of calls per server and job, if the protocol declares a limit.
     limit: Option<u32>,
-    /// One entry for each call since the server last received the job, sorted.
+    /// One (job, calling server) entry for each call since that server last received the job,
+    /// sorted.
     calls: SmallVec<[(JobId, ServerId); 2]>,
     pub(super) violation: Option<DialViolation>,
 }
@@ -32,7 +33,7 @@ impl DialLog {
         let is_deferred = |job: &JobSpec| {
             matches!(
                 job,
-                JobSpec::Outgoing(.., handling) | JobSpec::Again(.., handling) if handling.deferred
+                JobSpec::Outgoing(.., options) | JobSpec::Again(.., options) if options.deferred
             )
         };
         let deferred =

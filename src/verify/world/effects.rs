@@ -1,5 +1,6 @@
-//! Applies a station's effects to the world. An effect that takes time stays pending until a later
-//! action completes it.
+//! Applies the effects requested by a station (a server's protocol node plus its resources) to the
+//! world, the state of the model. An effect that takes time stays pending until a later action
+//! completes it.
 
 use super::{
     CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, JobProgress, Payload,
@@ -33,7 +34,7 @@ impl World {
         }
         self.dispatch_event(server, Event::Output(&output));
         if let Output::Discard(job) = output {
-            self.abort_unsent_transfers(server, job);
+            self.abort_incomplete_transfers(server, job);
         }
     }
 
@@ -41,10 +42,12 @@ impl World {
         match effect {
             StationEffect::QueueInput(server, input) => self.enqueue_input(server, input),
             StationEffect::QueueInputFirst(input) => {
-                let is_urgent =
+                // Keep the inputs that jump the queue in their original order.
+                let was_queued_first =
                     |it: &Input| matches!(it, Input::Unheard(_) | Input::Elapsed(Timer::Redial(_)));
-                let urgent = self.pending_inputs.iter().take_while(|(_, it)| is_urgent(it));
-                self.pending_inputs.insert(urgent.count(), (server, input));
+                let queued_first =
+                    self.pending_inputs.iter().take_while(|(_, it)| was_queued_first(it));
+                self.pending_inputs.insert(queued_first.count(), (server, input));
             }
             StationEffect::Record(output) => self.record_in_ledger(server, output),
             StationEffect::Send { to: Node::Server(to), message, medium } => {
@@ -57,13 +60,14 @@ impl World {
                     self.invalid_request =
                         Some("a server sends a client a fax that it does not have");
                 }
-                let parcel = Payload::Message(message);
-                self.send_message(Envelope { from: Node::Server(server), to, parcel });
+                let payload = Payload::Message(message);
+                self.send_message(Envelope { from: Node::Server(server), to, parcel: payload });
             }
             StationEffect::Abort { job, to } => {
                 self.abort_transfers(|key, _| key.from == server && key.to == to && key.job == job);
-                // If the receiver has crashed, the transfer is already marked broken and the sender
-                // aborts before learning of it.
+                // If the receiver has crashed, the transfer is marked broken, and `abort_transfers`
+                // has skipped it. The sender aborts before learning of the crash, so remove that
+                // one too.
                 self.transfers.retain(|t| (t.tie.from, t.tie.to, t.tie.job) != (server, to, job));
                 self.notify_handover_aborted(server, job);
             }
@@ -126,6 +130,8 @@ impl World {
         }
     }
 
+    /// Updates the job ledger with an event that `server` reports, or checks its verdict that a
+    /// peer is dead.
     fn record_in_ledger(&mut self, server: ServerId, output: Output) {
         match output {
             Output::Expired(job) => {
@@ -143,8 +149,8 @@ impl World {
     }
 
     /// Checks that `server` was right to declare `peer` dead. It was wrong if the peer is
-    /// responsive and could have been called. A server that cannot call knows only that the peer is
-    /// silent.
+    /// responsive and could have been called. A server that cannot call is not at fault, because it
+    /// knows only that the peer is silent.
     fn check_declared_dead(&mut self, server: ServerId, peer: ServerId) {
         let can_call = self.site(server).can_call() && self.free_lines(server) > 0;
         if can_call && self.is_responsive(peer) {
@@ -179,11 +185,16 @@ impl World {
                 broken,
                 pages: 0,
             });
+        // A heartbeat over the PSTN is a probe call, which tests whether the peer is up.
         } else if matches!((message, medium), (Message::Heartbeat { .. }, Medium::Pstn)) {
             self.site_mut(from).probes.insert(to);
         } else {
-            let parcel = Payload::Message(message);
-            self.send_message(Envelope { from: Node::Server(from), to: Node::Server(to), parcel });
+            let payload = Payload::Message(message);
+            self.send_message(Envelope {
+                from: Node::Server(from),
+                to: Node::Server(to),
+                parcel: payload,
+            });
         }
     }
 
@@ -220,15 +231,16 @@ impl World {
         {
             call.stage = CallStage::Paging;
             let confirmed = *confirmed;
-            // A complete document was obtained by a takeover and must not be truncated.
+            // If the server already has the complete document, it obtained it by a takeover and
+            // must not truncate it.
             if self.pages(server, job) < self.job(job).pages {
                 self.dispatch_event(server, Event::Truncated(job, pages_to_octets(confirmed)));
             }
         }
     }
 
-    /// Ends the call for `job`. A received fax is complete once its last page is confirmed (T.30,
-    /// MCF after EOP), however the call ends.
+    /// Ends the call for `job`. A received fax is complete once its last page is confirmed (in
+    /// T.30, MCF after EOP), however the call ends.
     fn hang_up(&mut self, server: ServerId, job: JobId, end: CallEnd) {
         match self.job(job).call_at(server) {
             Some(CallStage::Closing) => self.end_incoming_call(job, CallEnd::Complete),
@@ -251,14 +263,16 @@ impl World {
         }
     }
 
-    /// Counts a copy as lost if the protocol was allowed to accept the job with only one. An
-    /// unaccepted upload on a crashed peer is not a copy, because the peer discards it on restart.
+    /// If the protocol may accept a job with only one copy and has done so, counts the missing copy
+    /// as lost. An unaccepted upload on a crashed peer is not a copy, because the peer discards it
+    /// on restart.
     fn record_missing_copy(&mut self, server: ServerId, id: JobId) {
         if !self.rules.assumptions().accepts_one_copy {
             return;
         }
-        let mirror = self.site(server).logic().counts_on(id);
-        let is_copy = |&holder: &ServerId| Some(holder) == mirror || self.site(holder).is_up();
+        let replica_holder = self.site(server).logic().counts_on(id);
+        let is_copy =
+            |&holder: &ServerId| Some(holder) == replica_holder || self.site(holder).is_up();
         if (self.holders(id).filter(is_copy).count() as u32) < self.copies() {
             let job = self.job_mut(id);
             (job.copies_lost, job.made_good) = (job.copies_lost.max(1), false);
@@ -279,17 +293,16 @@ impl World {
         }
     }
 
-    /// Aborts the transfers of a deleted document that have not started or still need pages. A
-    /// transfer that has all its pages continues, because an open file remains readable after
-    /// deletion (POSIX `unlink`).
-    fn abort_unsent_transfers(&mut self, server: ServerId, job: JobId) {
+    /// Aborts the transfers of a deleted document that still need pages. A transfer that has all
+    /// its pages continues, because an open file remains readable after deletion (POSIX `unlink`).
+    fn abort_incomplete_transfers(&mut self, server: ServerId, job: JobId) {
         let pages = self.job(job).pages;
-        let is_unsent = |t: &&Transfer| {
+        let is_incomplete = |t: &&Transfer| {
             (t.tie.from, t.tie.job) == (server, job) && t.pages < pages && !t.broken
         };
-        let unsent: Vec<TransferKey> =
-            self.transfers.iter().filter(is_unsent).map(|t| t.tie).collect();
-        for key in unsent {
+        let incomplete: Vec<TransferKey> =
+            self.transfers.iter().filter(is_incomplete).map(|t| t.tie).collect();
+        for key in incomplete {
             self.end_transfer(key, false);
         }
     }

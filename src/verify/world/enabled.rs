@@ -1,4 +1,4 @@
-//! Determines which actions are enabled in a world.
+//! Determines which actions are enabled in a world (a state of the model).
 
 use super::{
     Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, JobProgress,
@@ -9,7 +9,7 @@ use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, RequestTopi
 use crate::station::IncomingKey;
 use crate::units::Octets;
 
-/// The parts that can fail. A line failure is modelled as a dropped call instead.
+/// The server components that can fail. A line failure is modelled as a dropped call instead.
 const FALLIBLE_PARTS: [Part; 3] = [Part::Storage, Part::Unit, Part::Imaging];
 
 impl World {
@@ -70,9 +70,10 @@ impl World {
     }
 
     fn push_message_actions(&self, actions: &mut Vec<Action>) {
-        let mut last = None;
+        // Identical messages are adjacent in the sorted list. Offer their actions only once.
+        let mut previous = None;
         for &envelope in &self.in_flight {
-            if last.replace(envelope) != Some(envelope) {
+            if previous.replace(envelope) != Some(envelope) {
                 actions.push(Action::Deliver(envelope));
                 self.push_enabled(actions, [Action::Lose(envelope), Action::Double(envelope)]);
             }
@@ -114,8 +115,11 @@ impl World {
         if self.allows_pauses {
             self.push_enabled(actions, [Action::Fail(id, PAUSE)]);
         }
-        let (congested, draining) = (!site.congested, !site.draining);
-        self.push_enabled(actions, [Action::Congest(id, congested), Action::Drain(id, draining)]);
+        let (toggled_congestion, toggled_drain) = (!site.congested, !site.draining);
+        self.push_enabled(
+            actions,
+            [Action::Congest(id, toggled_congestion), Action::Drain(id, toggled_drain)],
+        );
     }
 
     /// Returns whether `action` is enabled. The shared queue cannot fail permanently, and its disk
@@ -129,8 +133,8 @@ impl World {
                 let job = self.job(job);
                 job.sender() == Some(ClientState::Waits) && self.server_for(job) == Some(to)
             }
-            Action::Arrive(id) => self.can_arrive(id),
-            Action::Call(id) => self.can_call(id),
+            Action::Arrive(id) => self.can_complete_upload(id),
+            Action::Call(id) => self.can_receive_call(id),
             Action::Page(id) => self.incoming_call_stage(id) == Some(CallStage::Paging),
             Action::End(id) => self.incoming_call_stage(id) == Some(CallStage::Closing),
             Action::Hang(id) => {
@@ -146,7 +150,7 @@ impl World {
                     )
                     && self.budget.losses > 0
             }
-            Action::Read(id, from) => self.can_read(id, from),
+            Action::Read(id, from) => self.can_request_image(id, from),
             Action::Deliver(envelope) => self.is_in_flight(&envelope),
             // The acknowledgement of an image is part of the session, so it cannot be lost.
             Action::Lose(envelope) => {
@@ -165,13 +169,14 @@ impl World {
             }
             Action::LearnBroken(key) => self.transfer(key).is_some_and(|t| t.broken),
             Action::Diagnose(id, diagnosis) => self.site(id).diagnoses.contains(&diagnosis),
-            Action::KeepLines(id, diagnosis) => self.can_keep_lines(id, &diagnosis),
+            Action::KeepLines(id, diagnosis) => self.can_withhold_lines(id, &diagnosis),
             Action::Dial(id, job) => {
                 let site = self.site(id);
                 site.station.destinations.calls(DESTINATION) == 0
                     && site.station.destinations.first(DESTINATION) == Some(job)
             }
             Action::Code(id, job) => self.site(id).coding.contains(&job),
+            // The value in `calls` says whether the recipient has confirmed every page.
             Action::Confirm(id, job) => self.site(id).calls.get(&job) == Some(&false),
             Action::CallEnds(id, job, end) => match end {
                 CallEnd::Complete => self.site(id).calls.get(&job) == Some(&true),
@@ -233,17 +238,17 @@ impl World {
         }
     }
 
-    fn can_arrive(&self, id: JobId) -> bool {
+    fn can_complete_upload(&self, id: JobId) -> bool {
         let Some(ClientState::Sends(to)) = self.job(id).sender() else { return false };
-        let additional = pages_to_octets(self.job(id).pages)
+        let additional_space = pages_to_octets(self.job(id).pages)
             .saturating_sub(self.site(to).station.storage.stored_size(id));
         self.has_space(to, (id, None), self.space_needed(to, id, false))
-            && self.store_has_space(additional)
+            && self.store_has_space(additional_space)
     }
 
-    /// Returns whether `diagnosis` asks for a line on behalf of a peer and the server has idle
-    /// lines to withhold.
-    fn can_keep_lines(&self, id: ServerId, diagnosis: &Diagnosis) -> bool {
+    /// Returns whether `diagnosis`, a check of the server's resources, asks for a line on behalf of
+    /// a peer, and the server has idle lines to withhold.
+    fn can_withhold_lines(&self, id: ServerId, diagnosis: &Diagnosis) -> bool {
         let is_for_peer = matches!(
             diagnosis.subject,
             DiagnosisReason::Peer { about: RequestTopic::Trouble(_), .. }
@@ -255,13 +260,13 @@ impl World {
             && site.station.volatile.reservable_lines(self.free_lines(id)) > 0
     }
 
-    fn can_call(&self, id: JobId) -> bool {
+    fn can_receive_call(&self, id: JobId) -> bool {
         let job = self.job(id);
         let home = job.home();
         job.can_start_incoming_call() && self.site(home).can_call() && self.free_lines(home) > 0
     }
 
-    fn can_read(&self, id: JobId, from: ServerId) -> bool {
+    fn can_request_image(&self, id: JobId, from: ServerId) -> bool {
         let job = self.job(id);
         match &job.journey {
             JobProgress::Incoming { told: notified_by, shown: false, .. } => {
@@ -357,8 +362,8 @@ impl Envelope {
         to: ServerId,
         job: JobId,
     ) -> Self {
-        let parcel = Payload::Message(Message::ImageRequest(job));
-        Self { from: Node::Terminal(terminal), to: Node::Server(to), parcel }
+        let payload = Payload::Message(Message::ImageRequest(job));
+        Self { from: Node::Terminal(terminal), to: Node::Server(to), parcel: payload }
     }
 
     /// Returns whether the message is a heartbeat.

@@ -1,4 +1,5 @@
-//! Dispatches events to stations and presents the world to them as their environment.
+//! Dispatches events to stations (each a server's protocol node plus its resources), and presents
+//! the world, the state of the model, to them as their environment.
 
 use std::sync::Arc;
 
@@ -30,9 +31,10 @@ impl World {
         choose: &mut dyn FnMut(u32) -> u32,
     ) {
         let (mut store_space, mut complete_jobs) = (None, SmallVec::new());
-        // These two values are needed only while a received page is waiting to be stored.
+        // `store_space` and `complete_jobs` are needed only while a received page is waiting to be
+        // stored.
         if self.site(server).station.has_pending_page() {
-            store_space = self.queue().map(|store_space| self.free_space_in_store(store_space));
+            store_space = self.queue().map(|store| self.free_space_in_store(store));
             complete_jobs
                 .extend(self.job_ids().filter(|&id| self.pages(server, id) == self.job(id).pages));
         }
@@ -68,9 +70,10 @@ struct StationView<'a> {
     transfers: &'a [Transfer],
     idle_lines: u32,
     imaging_works: bool,
-    /// The free space in the shared store, if there is one.
+    /// The free space in the shared store. `None` if there is no shared store or no page is
+    /// pending.
     store_space: Option<Octets>,
-    /// The jobs for which the server stores every page.
+    /// The jobs for which the server stores every page. Empty unless a page is pending.
     complete_jobs: SmallVec<[JobId; 4]>,
     effects: &'a mut SmallVec<[StationEffect; 4]>,
     outputs: &'a mut Outputs,
@@ -81,15 +84,16 @@ impl Environment for StationView<'_> {
     type TimerKey = ();
     type JobHandle = ();
     const HEADER_SIZE: Octets = Octets::ZERO;
-    // A rounding of one page lets a one-page disk reserve space for one page.
+    // A reservation must leave some space free. Sizes count as rounded up by one page, which
+    // provides that space and so lets a one-page disk reserve one page.
     const SIZE_ROUNDING: Octets = Octets::new(1);
 
     fn push_effect(&mut self, effect: StationEffect) {
         self.effects.push(effect);
     }
 
-    fn queue_output(&mut self, act: DispatcherAction) {
-        if let DispatcherAction::At(_, output) = act {
+    fn queue_output(&mut self, action: DispatcherAction) {
+        if let DispatcherAction::At(_, output) = action {
             self.outputs.push(output);
         }
     }

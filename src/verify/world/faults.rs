@@ -1,5 +1,5 @@
-//! Applies crashes, permanent failures, part failures and repairs: discards lost state, aborts
-//! calls and transfers, and notifies the affected servers.
+//! Applies crashes, permanent failures, and failures and repairs of parts (a server's components).
+//! Discards lost state, aborts calls and transfers, and notifies the affected servers.
 
 use std::sync::Arc;
 
@@ -9,6 +9,7 @@ use crate::protocol::{Input, Node, Part};
 use crate::station::Event;
 
 impl World {
+    /// Stops server `id` and leaves it in `state`: `Down` if it can restart, otherwise `Gone`.
     pub(super) fn crash(&mut self, id: ServerId, state: RunState) {
         let was_up = self.site(id).is_up();
         let site = self.site_mut(id);
@@ -27,17 +28,17 @@ impl World {
             envelope.to != crashed && !(envelope.from == crashed && envelope.is_image())
         });
         self.abort_transfers(|key, _| key.from == id);
-        let mut callers = Vec::new();
-        self.drop_incoming(id);
+        let mut calling_peers = Vec::new();
+        self.discard_partial_documents(id);
         for transfer in self.transfers.iter_mut().filter(|t| t.tie.to == id) {
             transfer.broken = true;
             transfer.begun = false;
             if std::mem::take(&mut transfer.in_call) {
-                callers.push(transfer.tie.from);
+                calling_peers.push(transfer.tie.from);
             }
         }
-        for caller in callers {
-            self.notify_line_idle(caller);
+        for peer in calling_peers {
+            self.notify_line_idle(peer);
         }
     }
 
@@ -72,7 +73,7 @@ impl World {
     }
 
     /// Discards the partial documents that peers were sending to server `id`.
-    fn drop_incoming(&mut self, id: ServerId) {
+    fn discard_partial_documents(&mut self, id: ServerId) {
         for TransferKey { from, to, job, .. } in
             self.transfers.iter().map(|t| t.tie).collect::<Vec<_>>()
         {
@@ -85,7 +86,7 @@ impl World {
     /// Fails the disk of server `id`, permanently losing its contents. A document that is also in
     /// the shared store does not count as having lost a copy.
     fn lose_documents(&mut self, id: ServerId) {
-        self.drop_incoming(id);
+        self.discard_partial_documents(id);
         let stored = self.site(id).station.storage.jobs().map(|job| (job, self.pages(id, job)));
         let stored: Vec<(JobId, u32)> = stored.collect();
         self.dispatch_event(id, Event::StorageFailed);

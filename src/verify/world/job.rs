@@ -11,11 +11,13 @@ use crate::protocol::{CallResult, JobOptions};
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Job {
-    /// The client that sends or receives the fax.
+    /// The client that sends or receives the fax. For a fax between two clients, this is the
+    /// recipient.
     pub terminal: TerminalId,
     /// The number of pages.
     pub pages: u32,
-    /// The first job with the same image; usually this job itself.
+    /// The first job with the same document image, which identifies that image on disk. Usually
+    /// this job itself.
     pub image: JobId,
     /// The priority, deferral and expiry requested by the sender.
     pub handling: JobOptions,
@@ -27,8 +29,8 @@ pub struct Job {
     pub in_doubt: bool,
     /// Whether a server has taken over the job from a dead or draining server.
     pub taken_over: bool,
-    /// Whether the job has expired or a server has started to report its failure. No server needs
-    /// to keep it after that.
+    /// Whether the servers have abandoned the job: it has expired, or a server has started to
+    /// report its failure. No server needs to keep it after that.
     pub given_up: bool,
     /// The number of complete copies permanently lost since the job was last fully replicated.
     pub copies_lost: u32,
@@ -50,16 +52,18 @@ pub enum JobProgress {
     },
     /// To a client, from a remote fax machine or from another client.
     Incoming {
-        /// The submission state of the sending client, if the fax is internal.
+        /// The submission state of the sending client, or `None` if a remote fax machine sends the
+        /// fax.
         client: Option<ClientState>,
         /// The number of confirmed pages, which the caller need not resend.
         confirmed: u32,
         /// The incoming call in progress, if any.
         call: Option<IncomingCall>,
-        /// Whether the remote fax machine has stopped calling.
+        /// Whether the remote fax machine has stopped calling. Always true if there is no such
+        /// caller.
         given_up: bool,
-        /// The servers from which the client can request the document, having learned of its
-        /// arrival.
+        /// The servers from which the client can request the document. Empty until the client has
+        /// learned of the document's arrival.
         told: BTreeSet<ServerId>,
         /// Whether the client has received the image.
         shown: bool,
@@ -102,13 +106,13 @@ pub enum CallStage {
 }
 
 impl JobProgress {
-    const fn incoming(client: Option<ClientState>, given_up: bool) -> Self {
+    const fn incoming(client: Option<ClientState>, no_more_calls: bool) -> Self {
         let notified_by = BTreeSet::new();
         Self::Incoming {
             client,
             confirmed: 0,
             call: None,
-            given_up,
+            given_up: no_more_calls,
             told: notified_by,
             shown: false,
         }
@@ -118,27 +122,22 @@ impl JobProgress {
 impl Job {
     /// Creates the ledger entry for job `id`, which may share its image with the `previous` job.
     pub(super) fn new(id: JobId, spec: JobSpec, previous: Option<&Self>) -> Self {
-        let same_image = previous.filter(|previous| match spec {
+        let job_with_same_image = previous.filter(|previous| match spec {
             JobSpec::Again(terminal, pages, _) => {
                 previous.sender().is_some()
                     && (previous.terminal, previous.pages) == (terminal, pages)
             }
             _ => false,
         });
-        let (terminal, pages, handling, journey) = match spec {
-            JobSpec::Outgoing(terminal, pages, handling)
-            | JobSpec::Again(terminal, pages, handling) => {
+        let (terminal, pages, options, progress) = match spec {
+            JobSpec::Outgoing(terminal, pages, options)
+            | JobSpec::Again(terminal, pages, options) => {
                 let reports = BTreeSet::new();
                 let client = ClientState::Waits;
-                (
-                    terminal,
-                    pages,
-                    handling,
-                    JobProgress::Outgoing { client, deliveries: 0, reports },
-                )
+                (terminal, pages, options, JobProgress::Outgoing { client, deliveries: 0, reports })
             }
-            JobSpec::Internal(terminal, pages, handling) => {
-                (terminal, pages, handling, JobProgress::incoming(Some(ClientState::Waits), true))
+            JobSpec::Internal(terminal, pages, options) => {
+                (terminal, pages, options, JobProgress::incoming(Some(ClientState::Waits), true))
             }
             JobSpec::Incoming(terminal, pages) => {
                 (terminal, pages, JobOptions::PLAIN, JobProgress::incoming(None, false))
@@ -150,9 +149,9 @@ impl Job {
         Self {
             terminal,
             pages,
-            image: same_image.map_or(id, |previous| previous.image),
-            handling,
-            journey,
+            image: job_with_same_image.map_or(id, |previous| previous.image),
+            handling: options,
+            journey: progress,
             accepted: false,
             in_doubt: false,
             taken_over: false,
@@ -162,7 +161,8 @@ impl Job {
         }
     }
 
-    /// Returns the home server of the job's client.
+    /// Returns the home server of the job's client: the server that the client tries first, which
+    /// has the same index.
     pub const fn home(&self) -> ServerId {
         ServerId(self.terminal.0)
     }

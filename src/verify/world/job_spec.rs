@@ -1,5 +1,5 @@
-//! Specifications of the jobs in a world, and their text form, such as "2 pages from t0, priority
-//! 3".
+//! Specifications of the jobs in the untimed model, and their text form, such as
+//! `2 pages from t0, priority 3`.
 
 use std::fmt;
 use std::str::FromStr;
@@ -39,10 +39,10 @@ impl JobSpec {
 /// The text that marks a job as sharing the previous job's document.
 const SAME_DOCUMENT: &str = ", the same document";
 
-/// Displays handling options as a suffix, such as ", priority 3, deferred".
-struct HandlingSuffix(JobOptions);
+/// Displays job options as a suffix, such as ", priority 3, deferred".
+struct OptionsSuffix(JobOptions);
 
-impl fmt::Display for HandlingSuffix {
+impl fmt::Display for OptionsSuffix {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let JobOptions { priority, deferred, expires } = self.0;
         if priority != JobOptions::PLAIN.priority {
@@ -57,21 +57,21 @@ impl fmt::Display for HandlingSuffix {
 
 impl fmt::Display for JobSpec {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (pages, preposition, terminal, handling) = match *self {
-            Self::Outgoing(from, pages, handling) | Self::Again(from, pages, handling) => {
-                (pages, "from", from, handling)
+        let (pages, preposition, terminal, options) = match *self {
+            Self::Outgoing(from, pages, options) | Self::Again(from, pages, options) => {
+                (pages, "from", from, options)
             }
-            Self::Internal(to, pages, handling) => (pages, "to", to, handling),
+            Self::Internal(to, pages, options) => (pages, "to", to, options),
             Self::Incoming(to, pages) => (pages, "for", to, JobOptions::PLAIN),
             Self::Nothing => return f.write_str("none"),
         };
         let noun = if pages == 1 { "page" } else { "pages" };
-        let same_suffix = if matches!(self, Self::Again(..)) { SAME_DOCUMENT } else { "" };
+        let same_document_suffix = if matches!(self, Self::Again(..)) { SAME_DOCUMENT } else { "" };
         write!(
             f,
-            "{pages} {noun} {preposition} t{}{same_suffix}{}",
+            "{pages} {noun} {preposition} t{}{same_document_suffix}{}",
             terminal.0,
-            HandlingSuffix(handling)
+            OptionsSuffix(options)
         )
     }
 }
@@ -83,7 +83,7 @@ impl FromStr for JobSpec {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         const SYNTAX_HINT: &str = "expected `none`, or a fax such as `2 pages from t0` (outgoing), \
                               `2 pages to t0` (internal) or `2 pages for t0` (incoming)";
-        const HANDLING_HINT: &str = "an outgoing or internal fax may be followed by `, priority 3`, \
+        const OPTIONS_HINT: &str = "an outgoing or internal fax may be followed by `, priority 3`, \
                                 `, deferred` and `, expires`; an outgoing one also by \
                                 `, the same document`, if it shares the previous job's document";
         let (text, is_same_document) = match text.split_once(SAME_DOCUMENT) {
@@ -93,32 +93,32 @@ impl FromStr for JobSpec {
         if text == "none" {
             return Ok(Self::Nothing);
         }
-        let mut parts = text.split(", ");
-        let words: Vec<_> = parts.next().unwrap_or_default().split(' ').collect();
+        let mut clauses = text.split(", ");
+        let words: Vec<_> = clauses.next().unwrap_or_default().split(' ').collect();
         let [pages, "page" | "pages", preposition, terminal] = words[..] else {
             return Err(SYNTAX_HINT);
         };
         let pages = pages.parse().ok().filter(|&pages| pages > 0).ok_or(SYNTAX_HINT)?;
         let terminal = terminal.strip_prefix('t').and_then(|number| number.parse().ok());
         let terminal = TerminalId(terminal.ok_or(SYNTAX_HINT)?);
-        let mut handling = JobOptions::PLAIN;
-        for part in parts {
-            match part.split_once(' ') {
+        let mut options = JobOptions::PLAIN;
+        for clause in clauses {
+            match clause.split_once(' ') {
                 Some(("priority", priority)) => {
-                    handling.priority = priority.parse().map_err(|_| HANDLING_HINT)?;
+                    options.priority = priority.parse().map_err(|_| OPTIONS_HINT)?;
                 }
-                None if part == "deferred" => handling.deferred = true,
-                None if part == "expires" => handling.expires = true,
-                _ => return Err(HANDLING_HINT),
+                None if clause == "deferred" => options.deferred = true,
+                None if clause == "expires" => options.expires = true,
+                _ => return Err(OPTIONS_HINT),
             }
         }
         match preposition {
-            "from" if is_same_document => Ok(Self::Again(terminal, pages, handling)),
-            "from" => Ok(Self::Outgoing(terminal, pages, handling)),
-            _ if is_same_document => Err(HANDLING_HINT),
-            "to" => Ok(Self::Internal(terminal, pages, handling)),
-            "for" if handling == JobOptions::PLAIN => Ok(Self::Incoming(terminal, pages)),
-            "for" => Err(HANDLING_HINT),
+            "from" if is_same_document => Ok(Self::Again(terminal, pages, options)),
+            "from" => Ok(Self::Outgoing(terminal, pages, options)),
+            _ if is_same_document => Err(OPTIONS_HINT),
+            "to" => Ok(Self::Internal(terminal, pages, options)),
+            "for" if options == JobOptions::PLAIN => Ok(Self::Incoming(terminal, pages)),
+            "for" => Err(OPTIONS_HINT),
             _ => Err(SYNTAX_HINT),
         }
     }
@@ -130,12 +130,12 @@ mod tests {
 
     #[test]
     fn job_specs_round_trip_and_reject_bad_syntax() {
-        let handling = JobOptions { priority: 3, deferred: true, expires: true };
+        let options = JobOptions { priority: 3, deferred: true, expires: true };
         let deferred = JobOptions { deferred: true, ..JobOptions::PLAIN };
         for (spec, text) in [
             (JobSpec::Outgoing(TerminalId(0), 1, JobOptions::PLAIN), "1 page from t0"),
             (
-                JobSpec::Outgoing(TerminalId(12), 2, handling),
+                JobSpec::Outgoing(TerminalId(12), 2, options),
                 "2 pages from t12, priority 3, deferred, expires",
             ),
             (

@@ -1,6 +1,6 @@
-//! Crashes in the middle of a step. The journal has recorded the input and some outputs have been
-//! executed. The remaining outputs are lost, except for those that are [already
-//! durable](Output::durable_effect).
+//! Crashes in the middle of a step, in which a server handles one input. The server's journal (its
+//! write-ahead log) has recorded the input, and some outputs have been executed. The remaining
+//! outputs are lost, except for those that are [already durable](Output::durable_effect).
 
 use smallvec::SmallVec;
 
@@ -57,22 +57,23 @@ impl World {
         let Some((crashing, CrashPoint::Output(number))) = &mut self.pending_crash else {
             return false;
         };
-        let executed = *number as usize - 1;
+        let outputs_before_crash = *number as usize - 1;
         if *crashing != server {
             return false;
         }
-        let accepted: SmallVec<[JobId; 2]> =
+        let accepted_jobs: SmallVec<[JobId; 2]> =
             outputs.iter().filter_map(Output::accepted_job).collect();
-        // A step is known to have completed only once the journal records the next one, so an
-        // accepting step has an extra crash point after its last output.
-        if outputs.len() + usize::from(!accepted.is_empty()) <= executed {
+        // A step is known to have completed only once the journal records the next one. A step that
+        // accepts a job therefore has an extra crash point after its last output.
+        if outputs.len() + usize::from(!accepted_jobs.is_empty()) <= outputs_before_crash {
+            // The crash point lies in a later step, so count this step's outputs off.
             *number -= outputs.len() as u32;
             return false;
         }
-        for job in accepted {
+        for job in accepted_jobs {
             self.dispatch_event(server, Event::AcceptInterrupted(job));
         }
-        let unexecuted: SmallVec<[Output; 8]> = outputs.drain(executed..).collect();
+        let unexecuted: SmallVec<[Output; 8]> = outputs.drain(outputs_before_crash..).collect();
         for output in unexecuted {
             self.on_output_journaled(&output);
             outputs.extend(output.durable_effect());

@@ -1,6 +1,7 @@
 //! The untimed model used by searches, walks and replays. It runs the real
 //! [servers](crate::station), and the shared queue if there is one, without a clock or network
-//! models. Every possible transition is an [`Action`], and the entire world is a single value.
+//! models. A [`World`] is one complete state of the model, and every possible transition is an
+//! [`Action`].
 //!
 //! Any message in flight may be delivered next, lost or duplicated. An armed timer may fire at any
 //! moment. Document sizes are measured in pages. A ledger outside the servers ([`Job`]) holds the
@@ -71,11 +72,12 @@ pub struct Transfer {
     pub pages: u32,
 }
 
-/// The servers, the messages and transfers in flight between them, and the job ledger.
+/// One state of the model: the servers, the messages and transfers in flight between them, and the
+/// job ledger.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct World {
     rules: Rules,
-    lines: u32,
+    lines_per_server: u32,
     /// Copy-on-write: unchanged servers are shared with predecessor and successor worlds.
     sites: SmallVec<[Arc<Site>; 4]>,
     jobs: SmallVec<[Arc<Job>; 4]>,
@@ -83,7 +85,7 @@ pub struct World {
     in_flight: Vec<Envelope>,
     transfers: Vec<Transfer>,
     budget: Budget,
-    /// Describes an impossible request that a server made to its driver, if any.
+    /// Describes an impossible request that a server made to its driver (here, the world), if any.
     invalid_request: Option<&'static str>,
     /// The server that crashes during the next action, and at which point. Always `None` between
     /// the steps of a search.
@@ -119,7 +121,7 @@ impl World {
         assert!(!setting.rules.are_ideal(), "a central dispatcher is not supported");
         let nodes = setting.rules.nodes(&ClusterLayout::new(&setups, &[]));
         let mutant = setting.rules.mutant();
-        let site = |node| Arc::new(Site::new(node, mutant, pages_to_octets(setting.room)));
+        let new_site = |node| Arc::new(Site::new(node, mutant, pages_to_octets(setting.room)));
         let mut jobs: SmallVec<[Arc<Job>; 4]> = SmallVec::new();
         for (index, &spec) in setting.jobs.iter().enumerate() {
             let previous = jobs.last().map(|job| &**job);
@@ -127,8 +129,8 @@ impl World {
         }
         let mut world = Self {
             rules: setting.rules,
-            lines: setting.lines,
-            sites: nodes.into_iter().map(site).collect(),
+            lines_per_server: setting.lines,
+            sites: nodes.into_iter().map(new_site).collect(),
             jobs,
             in_flight: Vec::new(),
             transfers: Vec::new(),
@@ -228,8 +230,8 @@ impl World {
         &self.rules
     }
 
-    /// Returns the node that holds the shared queue and store, if there is one. In that case each
-    /// client uses only its home server.
+    /// Returns the node that holds the shared queue and the shared document store, if there is one.
+    /// In that case each client uses only its home server.
     pub fn queue(&self) -> Option<ServerId> {
         self.rules.have_queue().then(|| (self.sites.len() - 1).into())
     }
@@ -249,7 +251,8 @@ impl World {
         self.budget = budget;
     }
 
-    /// Returns a description of an impossible request that a server made to its driver, if any.
+    /// Returns a description of an impossible request that a server made to its driver (here, the
+    /// world), if any.
     pub const fn invalid_request(&self) -> Option<&'static str> {
         self.invalid_request
     }
@@ -347,7 +350,7 @@ impl World {
     /// server relies on a lost copy or is about to be told that one is safe.
     fn update_lost_copies(&mut self) {
         for id in self.job_ids() {
-            let is_stale = |envelope: &Envelope| {
+            let may_vouch_for_lost_copy = |envelope: &Envelope| {
                 matches!(envelope.parcel, Payload::Message(
                     Message::ReceptionComplete { job, .. }
                     | Message::Adopted { job, .. }
@@ -355,7 +358,8 @@ impl World {
                 ) if job == id)
             };
             // A server that is down may discard its copy when it restarts.
-            let holders = self.holders(id).filter(|&holder| self.site(holder).is_up()).count();
+            let running_holders =
+                self.holders(id).filter(|&holder| self.site(holder).is_up()).count();
             let pages = self.job(id).pages;
             let relies_on_lost_copy = |site: &Arc<Site>| {
                 let peer = site.logic().counts_on(id).filter(|_| site.is_up());
@@ -365,8 +369,8 @@ impl World {
             if self.job(id).copies_lost > 0
                 && self.job(id).made_good
                 && self.sites.iter().any(is_owner)
-                && holders as u32 >= self.copies()
-                && !self.in_flight.iter().any(is_stale)
+                && running_holders as u32 >= self.copies()
+                && !self.in_flight.iter().any(may_vouch_for_lost_copy)
                 && !self.sites.iter().any(relies_on_lost_copy)
             {
                 let job = self.job_mut(id);
@@ -380,10 +384,12 @@ impl World {
         if self.is_queue(server) {
             return 0;
         }
-        let incoming = self.jobs.iter().filter(|job| job.call_at(server).is_some()).count();
-        let peer_calls = |t: &&Transfer| t.in_call && (t.tie.from == server || t.tie.to == server);
-        let peer_calls = self.transfers.iter().filter(peer_calls).count();
-        self.lines.saturating_sub((self.site(server).calls.len() + incoming + peer_calls) as u32)
+        let incoming_calls = self.jobs.iter().filter(|job| job.call_at(server).is_some()).count();
+        let is_peer_call =
+            |t: &&Transfer| t.in_call && (t.tie.from == server || t.tie.to == server);
+        let peer_calls = self.transfers.iter().filter(is_peer_call).count();
+        self.lines_per_server
+            .saturating_sub((self.site(server).calls.len() + incoming_calls + peer_calls) as u32)
     }
 
     /// Returns the number of lines of `server` that are idle and not reserved.
@@ -396,9 +402,10 @@ impl World {
         self.site(store).station.storage.free().saturating_sub(self.reserved_in_store())
     }
 
-    /// Returns the space that the shared store, if any, reserves for documents that servers have
-    /// received from clients and callers and will forward to it. Without this reservation, a server
-    /// and the store could deadlock, each full of documents for the other.
+    /// Returns the space that the shared store, if any, reserves for documents that are on their
+    /// way to it. Servers have received these from clients and callers, and will forward them.
+    /// Without this reservation, a server and the store could deadlock, each full of documents for
+    /// the other.
     fn reserved_in_store(&self) -> Octets {
         let servers = (0..self.sites.len()).map(ServerId::from);
         let reserved_for = |server| {

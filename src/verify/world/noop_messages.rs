@@ -5,14 +5,22 @@
 //!
 //! This adds no behaviour, because any message may arrive immediately. Nor does it hide a
 //! violation. Take a trace in which a no-op message arrives later or never, and deliver the message
-//! immediately instead. All servers behave as before. Slow actions overtake fewer messages, so they
-//! consume no more of the loss budget. Lost copies are excused while a `Void` message from the
-//! handover's sender is in flight (`update_lost_copies`), and that interval only gets shorter. An
-//! invariant violated at the end of the trace is therefore still violated, in at most as many
-//! steps. And if the state without the message can reach quiescence, so can the state with it.
+//! immediately instead:
+//!
+//! - All servers behave as before.
+//! - The new trace stays within the loss budget. A slow action, such as a timer or a repair, can
+//!   consume that budget when it overtakes a message, and there is now one message fewer to
+//!   overtake.
+//! - The durability invariant gets no more lenient. It does not count a lost copy as replaced while
+//!   a `Void` message from the handover's sender is in flight (`update_lost_copies`), and that
+//!   interval only gets shorter.
+//!
+//! An invariant violated at the end of the trace is therefore still violated, in at most as many
+//! steps. Liveness violations are preserved too: if the state without the message can reach
+//! quiescence, so can the state with it.
 //!
 //! Other messages may have no effect now but have one later, such as a client's acknowledgement of
-//! a notification.
+//! a notification. Those are left in flight.
 
 use smallvec::SmallVec;
 
@@ -22,13 +30,14 @@ use crate::protocol::{HandoverId, HandoverSide, Input, Message, Node, Output};
 use crate::systems::DynNode;
 
 impl World {
-    /// Delivers all no-op messages, which have no effect whenever they arrive.
+    /// Removes all no-op messages from the network. They have no effect whenever they arrive, so
+    /// this is the same as delivering them.
     pub fn deliver_noop_messages(&mut self) {
-        let is_noop: SmallVec<[bool; 16]> =
+        let noop_flags: SmallVec<[bool; 16]> =
             self.in_flight.iter().map(|it| self.is_noop(it)).collect();
-        if is_noop.contains(&true) {
-            let mut is_noop = is_noop.into_iter();
-            self.in_flight.retain(|_| is_noop.next() == Some(false));
+        if noop_flags.contains(&true) {
+            let mut flags = noop_flags.into_iter();
+            self.in_flight.retain(|_| flags.next() == Some(false));
             self.update_lost_copies();
         }
     }
@@ -36,15 +45,15 @@ impl World {
     /// Returns whether a message in flight has no effect now and will have none later.
     pub fn is_noop(&self, envelope: &Envelope) -> bool {
         let Some((from, to, message)) = server_message(envelope) else { return false };
-        let is_referenced = match message {
+        let is_handover_in_flight = match message {
             Message::Void { job, round, side: HandoverSide::Giver } => {
                 self.has_handover_in_flight(to, from, job, round)
             }
             _ => false,
         };
-        self.site(to).logic().stays_idle(from, &message, is_referenced) && {
-            let (after, outputs) = self.preview_delivery(to, from, message);
-            outputs.is_empty() && after == *self.site(to).logic()
+        self.site(to).logic().stays_idle(from, &message, is_handover_in_flight) && {
+            let (node_after, outputs) = self.preview_delivery(to, from, message);
+            outputs.is_empty() && node_after == *self.site(to).logic()
         }
     }
 
@@ -69,18 +78,19 @@ impl World {
             })
     }
 
-    /// Returns the state and outputs that server `id` would have after receiving `message`.
+    /// Returns the protocol state and outputs that server `id` would have after receiving
+    /// `message`.
     fn preview_delivery(
         &self,
         id: ServerId,
         from: ServerId,
         message: Message,
     ) -> (DynNode, Vec<Output>) {
-        let mut server = self.site(id).logic().clone();
-        let mut out = Vec::new();
+        let mut node = self.site(id).logic().clone();
+        let mut outputs = Vec::new();
         let from = Node::Server(from);
-        server.step(Input::Received { from, message }, &mut out);
-        (server, out)
+        node.step(Input::Received { from, message }, &mut outputs);
+        (node, outputs)
     }
 }
 
@@ -90,8 +100,8 @@ const fn server_message(envelope: &Envelope) -> Option<(ServerId, ServerId, Mess
         Envelope {
             from: Node::Server(from),
             to: Node::Server(to),
-            parcel: Payload::Message(envelope),
-        } => Some((from, to, envelope)),
+            parcel: Payload::Message(message),
+        } => Some((from, to, message)),
         _ => None,
     }
 }

@@ -3,7 +3,7 @@
 //! go unanswered.
 //!
 //! A server pauses only when it has no call or transfer in progress. Pausing during one is modelled
-//! as aborting it first, which counts as a loss.
+//! as aborting it first, which consumes the loss budget.
 
 use super::{Action, ClientState, Envelope, PAUSE, World};
 use crate::ids::ServerId;
@@ -43,14 +43,14 @@ impl World {
 
     pub(super) fn can_pause(&self, id: ServerId) -> bool {
         let Some(site) = self.sites.get(id.index()) else { return false };
-        let is_connected = |job: &std::sync::Arc<super::Job>| {
+        let is_calling_or_uploading = |job: &std::sync::Arc<super::Job>| {
             job.call_at(id).is_some() || job.sender() == Some(ClientState::Sends(id))
         };
         self.budget.stops > 0
             && self.is_responsive(id)
             && site.calls.is_empty()
             && site.probes.is_empty()
-            && !self.jobs.iter().any(is_connected)
+            && !self.jobs.iter().any(is_calling_or_uploading)
             && !self.transfers.iter().any(|it| it.tie.from == id || it.tie.to == id)
     }
 

@@ -1,6 +1,9 @@
-//! Renumbers rounds canonically: each server's lowest round number in use becomes 1, the next 2,
-//! and so on. This preserves behaviour, because servers only compare round numbers and increment
-//! their own last one, which is mapped to the highest number in use.
+//! Renumbers rounds canonically. A round is one attempt by a server to find a peer for a job, and
+//! each server numbers its own rounds.
+//!
+//! Each server's lowest round number in use becomes 1, the next 2, and so on. This preserves
+//! behaviour, because servers do only two things with round numbers: compare them, and increment
+//! their own latest one. The latest one is mapped to the highest number in use.
 
 use std::sync::Arc;
 
@@ -67,6 +70,7 @@ impl World {
         }
     }
 
+    /// Calls `visit` for each round number in use, with the server that issued it.
     fn visit_rounds(&self, mut visit: impl FnMut(ServerId, HandoverId)) {
         for (id, site) in self.sites.iter().enumerate() {
             site.logic().rounds(id.into(), &mut |server, &round| visit(server, round));

@@ -1,9 +1,9 @@
-//! The configuration of a world and its fault budget.
+//! The configuration of the untimed model and its fault budget.
 
 use super::job_spec::JobSpec;
 use crate::systems::Rules;
 
-/// The configuration of a world: its servers, jobs and fault budget.
+/// The configuration of the untimed model: its servers, jobs and fault budget.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Setting {
     /// The protocol that all servers run. It must be decentralized: a central dispatcher is not
@@ -32,7 +32,7 @@ pub struct Budget {
     /// Duplicated messages.
     #[doc(alias = "duplicates")]
     pub doubles: u32,
-    /// Server crashes from which the server can restart.
+    /// Server crashes from which the server can restart. Pauses also count.
     #[doc(alias = "crashes")]
     pub stops: u32,
     /// Permanent server failures.

@@ -1,4 +1,5 @@
-//! A server in the world: its station and the operations in progress on its parts.
+//! A server in the untimed model: its station (protocol node plus resources), and the operations in
+//! progress on its parts (components such as the disk and the fax modem).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +20,7 @@ pub enum RunState {
     Gone,
 }
 
-/// A diagnosis in progress.
+/// A diagnosis in progress: a check of which of the server's parts are usable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Diagnosis {
     /// The parts being checked.
@@ -37,11 +38,11 @@ pub struct Site {
     pub(crate) station: Station,
     /// Whether the server is up, down or permanently failed.
     pub state: RunState,
-    /// Whether the LAN interface (patent numeral 61) detects congestion.
+    /// Whether the LAN interface (reference numeral 61 in the patent) detects congestion.
     pub congested: bool,
     /// Whether the administrator is draining the server.
     pub draining: bool,
-    /// Whether image processing (patent numeral 62) works.
+    /// Whether image processing (reference numeral 62 in the patent) works.
     pub imaging_works: bool,
     /// The diagnoses in progress.
     pub diagnoses: Vec<Diagnosis>,
@@ -63,12 +64,12 @@ pub(super) fn pages_to_octets(pages: u32) -> Octets {
 /// per job.
 pub(super) fn server_setup(id: ServerId, servers: usize, dials: u32) -> ServerSetup {
     let peers: Vec<_> = (0..servers).map(ServerId::from).filter(|&peer| peer != id).collect();
-    let near = peers.clone();
+    let same_lan_peers = peers.clone();
     let next = ServerId::from((id.index() + 1) % servers);
     ServerSetup {
         id,
         peers,
-        near,
+        near: same_lan_peers,
         proxy: Some(next).filter(|&next| next != id),
         call_cost: Span::ZERO,
         waiting_room: None,

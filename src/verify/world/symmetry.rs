@@ -4,10 +4,13 @@
 //!
 //! The reduction applies to the last two servers, provided that their clients have no documents and
 //! the protocol declares that IDs do not matter (`hardened` with one copy). IDs still matter in two
-//! cases: between two takeovers with the same term number, the higher server ID wins; and a client
-//! whose server is down fails over to the next running server. A state whose next step may be such
-//! a case represents only itself, so every step that reaches it also reaches its swapped
-//! counterpart.
+//! cases:
+//!
+//! - Between two takeovers with the same term number, the higher server ID wins.
+//! - A client whose server is down fails over to the next running server.
+//!
+//! A state whose next step may be such a case is not equivalent to its swapped counterpart. Every
+//! search step that reaches such a state therefore also reaches that counterpart.
 //!
 //! Counterexamples must use the servers' real IDs, so after a violation the search is repeated
 //! without this reduction.
@@ -25,7 +28,7 @@ impl World {
     /// Orders the two symmetric servers, if any, so that the one with less work comes first.
     pub fn reduce_symmetry(&mut self) {
         if let Some([first, second]) = self.symmetric_pair()
-            && self.load(first) > self.load(second)
+            && self.workload_key(first) > self.workload_key(second)
             && !self.depends_on_names()
         {
             self.swap_servers(first, second);
@@ -50,8 +53,8 @@ impl World {
     }
 
     /// Returns whether the protocol declares that IDs do not matter and swapping the last two
-    /// servers leaves the initial nodes unchanged. The second test is needed because a wrapper may
-    /// inherit the declaration without forwarding
+    /// servers leaves the initial nodes unchanged. The second test is needed because a protocol
+    /// that wraps another may inherit the declaration without forwarding
     /// [`take_place_of`](crate::protocol::Protocol::take_place_of).
     pub(super) fn nodes_are_symmetric(&self) -> bool {
         let Some(first) = self.sites.len().checked_sub(2) else { return false };
@@ -83,11 +86,13 @@ impl World {
         self.jobs.iter().any(needs_failover) || terms.iter().any(is_tied)
     }
 
-    /// Returns a measure of a server's workload that does not depend on its ID.
-    fn load(&self, id: ServerId) -> impl Ord {
+    /// Returns a sort key that summarizes a server's condition and workload and does not depend on
+    /// its ID.
+    fn workload_key(&self, id: ServerId) -> impl Ord {
         let site = self.site(id);
         let view = site.logic().view();
-        let parts = [site.station.unit_works, site.imaging_works, site.station.storage.is_up()];
+        let parts_working =
+            [site.station.unit_works, site.imaging_works, site.station.storage.is_up()];
         let counts = [
             view.jobs,
             view.helping,
@@ -101,7 +106,7 @@ impl World {
             site.calls.len(),
             site.probes.len(),
         ];
-        (site.state, parts, site.congested, site.draining, counts)
+        (site.state, parts_working, site.congested, site.draining, counts)
     }
 
     fn swap_servers(&mut self, first: ServerId, second: ServerId) {
@@ -118,13 +123,13 @@ impl World {
             site.station.node_mut().take_place_of(original.logic(), &map_id);
             site.remap_servers(&map_id);
         }
-        for Envelope { from, to, parcel } in &mut self.in_flight {
+        for Envelope { from, to, parcel: payload } in &mut self.in_flight {
             for node in [from, to] {
                 if let Node::Server(id) = node {
                     *id = map_id(*id);
                 }
             }
-            if let Payload::Message(message) = parcel {
+            if let Payload::Message(message) = payload {
                 remap_message(message, &map_id);
             }
         }

@@ -1,5 +1,5 @@
-//! Executes one action: updates the world outside the servers and queues the resulting inputs for
-//! them. Failures and repairs are in `faults`.
+//! Executes one action of the untimed model: updates the state outside the servers and queues the
+//! resulting inputs for them. Failures and repairs are in `faults`.
 
 use super::{
     Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, Job,
@@ -55,7 +55,7 @@ impl World {
             Action::LearnBroken(key) => self.end_transfer(key, false),
             Action::Diagnose(server, diagnosis) => self.finish_diagnosis(server, &diagnosis, 0),
             Action::KeepLines(server, diagnosis) => {
-                self.finish_diagnosis(server, &diagnosis, self.lines);
+                self.finish_diagnosis(server, &diagnosis, self.lines_per_server);
             }
             Action::Code(server, job) => self.finish_encoding(server, job),
             Action::Dial(server, job) => {
@@ -76,6 +76,7 @@ impl World {
             }
             Action::Probe(server, peer) => self.finish_probe(server, peer),
             Action::Elapse(server, timer) => {
+                // The redial timer also signals the send time of a deferred job.
                 if let Timer::Redial(job) = timer {
                     self.dials.mark_due(job);
                 }
@@ -140,17 +141,17 @@ impl World {
         {
             return;
         }
-        let auto_accept = self.rules.assumptions().accepts_at_once;
+        let accepts_on_arrival = self.rules.assumptions().accepts_at_once;
         let job = self.job_mut(id);
-        let (terminal, handling) = (job.terminal, job.handling);
+        let (terminal, options) = (job.terminal, job.handling);
         let request = match job.journey {
             JobProgress::Outgoing { .. } => Request::Send(FacsimileId(0)),
             JobProgress::Incoming { .. } => Request::Keep(terminal),
         };
         let Some(ClientState::Sends(to)) = job.sender() else { return };
-        job.accepted |= auto_accept;
+        job.accepted |= accepts_on_arrival;
         if let Some(client) = job.sender_mut() {
-            *client = if auto_accept { ClientState::Done } else { ClientState::Sent(to) };
+            *client = if accepts_on_arrival { ClientState::Done } else { ClientState::Sent(to) };
         }
         self.dials.reset(id, to);
         let octets = self.space_needed(to, id, false);
@@ -159,10 +160,10 @@ impl World {
             to,
             Event::TransferComplete { document: (id, None), is_encoded: false },
         );
-        if auto_accept {
+        if accepts_on_arrival {
             self.discover_by_polling(id, to);
         }
-        let header = Header { handling, ..Header::of_client(terminal) };
+        let header = Header { handling: options, ..Header::of_client(terminal) };
         let message = Message::Image { job: id, request, header };
         self.enqueue_input(to, Input::Received { from: Node::Terminal(terminal), message });
     }
@@ -186,10 +187,10 @@ impl World {
             &mut self.job_mut(id).journey
         {
             call.stage = CallStage::Holding;
-            let (server, last) = (call.server, *confirmed + 1 == pages);
+            let (server, is_last) = (call.server, *confirmed + 1 == pages);
             self.dispatch_event(
                 server,
-                Event::PageReceived { job: id, octets: pages_to_octets(1), last },
+                Event::PageReceived { job: id, octets: pages_to_octets(1), last: is_last },
             );
         }
     }
@@ -232,11 +233,12 @@ impl World {
         }
     }
 
-    /// Notifies `node` that it has free disk space. If `node` is the shared queue, also notifies
+    /// Notifies `freed_at` that it has free disk space. If it is the shared queue, also notifies
     /// the servers that have a page waiting for space.
-    pub(super) fn notify_space_freed(&mut self, node: ServerId) {
+    pub(super) fn notify_space_freed(&mut self, freed_at: ServerId) {
         for server in (0..self.sites.len()).map(ServerId::from) {
-            if server == node || self.is_queue(node) && self.site(server).station.has_pending_page()
+            if server == freed_at
+                || self.is_queue(freed_at) && self.site(server).station.has_pending_page()
             {
                 self.dispatch_event(server, Event::SpaceAvailable);
             }
@@ -271,8 +273,9 @@ impl World {
             (Node::Server(from), to, Payload::Message(message)) => {
                 let Some(job) = message.job() else { return };
                 self.deliver_to_client(from, job, message);
-                let reply = |parcel| Envelope { from: to, to: envelope.from, parcel };
-                // A client that already has the image tells a server that is unaware of this.
+                let reply = |payload| Envelope { from: to, to: envelope.from, parcel: payload };
+                // A client that already has the image answers any message about the job by
+                // acknowledging the image, because the server may not know yet.
                 if matches!(self.job(job).journey, JobProgress::Incoming { shown: true, .. }) {
                     self.send_message(reply(Payload::Shown(job)));
                 } else if !message.is_document() {
@@ -347,8 +350,8 @@ impl World {
             Event::TransferComplete { document: (job, Some(from)), is_encoded },
         );
         self.dials.reset(job, to);
-        let ledger = self.job_mut(job);
-        ledger.made_good = ledger.copies_lost > 0;
+        let entry = self.job_mut(job);
+        entry.made_good = entry.copies_lost > 0;
         self.end_transfer(key, true);
         self.enqueue_input(to, Input::Received { from: Node::Server(from), message });
     }
@@ -391,29 +394,31 @@ impl World {
         }
     }
 
-    /// Completes `diagnosis`. The server withholds `client_only_lines` lines for its own clients.
-    fn finish_diagnosis(&mut self, id: ServerId, diagnosis: &Diagnosis, own_lines: u32) {
+    /// Completes `diagnosis`, a check of the server's resources. The server withholds
+    /// `client_only_lines` lines for its own clients.
+    fn finish_diagnosis(&mut self, id: ServerId, diagnosis: &Diagnosis, client_only_lines: u32) {
         let &Diagnosis { parts, subject, reserve } = diagnosis;
         let site = self.site_mut(id);
         if let Some(index) = site.diagnoses.iter().position(|other| other == diagnosis) {
             site.diagnoses.remove(index);
         }
-        let (imaging_works, lines_in_service) = (site.imaging_works, self.lines);
-        let diagnosis =
+        let (imaging_works, lines_in_service) = (site.imaging_works, self.lines_per_server);
+        let request =
             station::DiagnosisRequest { parts, subject, reserve: reserve.map(pages_to_octets) };
         let withheld = if self.is_queue(id) { self.reserved_in_store() } else { Octets::ZERO };
         let readings = ResourceReadings {
             imaging_is_healthy: imaging_works,
             lines_in_service,
-            client_only_lines: own_lines,
+            client_only_lines,
             withheld_space: withheld,
         };
-        self.dispatch_event(id, Event::Diagnosed(diagnosis, readings));
+        self.dispatch_event(id, Event::Diagnosed(request, readings));
     }
 
     /// Ends a probe call, which tests whether `peer` is up. A running peer without a free line is
     /// busy and may answer next time. A call takes longer than any message, so whatever a crashed
-    /// peer sent has either arrived already or never will.
+    /// peer sent has either arrived already or never will. Its messages still in flight are
+    /// therefore dropped.
     fn finish_probe(&mut self, id: ServerId, peer: ServerId) {
         self.site_mut(id).probes.remove(&peer);
         let end = if !self.site(id).station.unit_works || self.free_lines(id) == 0 {

@@ -1,6 +1,6 @@
 //! Invariants about dialling: no call is made outside a fax's send window, no server exceeds its
-//! `dials` limit for a fax, and no fax is in doubt without a call. Each applies only to protocols
-//! that declare the guarantee.
+//! `dials` limit for a fax, and no fax is in doubt (its delivery status unknown) without a call.
+//! Each applies only to protocols that declare the guarantee.
 
 use super::ObservedRun;
 use crate::simulation::JobFacts;
@@ -33,14 +33,17 @@ pub(super) fn find_excess_calls(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Op
     })
 }
 
-/// With `takes_back_dials`, a server knows that a fax it never dialled or handed over was not sent,
-/// so the fax must not be in doubt.
+/// Reports a fax that is in doubt although it was never dialled or handed over to a peer. This is
+/// checked only with `takes_back_dials`, under which the protocol is told when a requested call was
+/// not made. The server then knows that the fax was not sent.
 pub(super) fn find_doubt_without_call(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
     let observer = run.observer();
-    let can_know = observer.takes_back_dials
+    let knows_if_dialled = observer.takes_back_dials
         && !observer.may_lose_dials
         && observer.storages_failed == 0
         && observer.copies == 1;
-    (can_know && observer.in_doubt.contains(&job.id) && !observer.dispatched.contains(&job.id))
-        .then(|| format!("job {} is in doubt, but was never dialled or handed over", job.id.0))
+    (knows_if_dialled
+        && observer.in_doubt.contains(&job.id)
+        && !observer.dispatched.contains(&job.id))
+    .then(|| format!("job {} is in doubt, but was never dialled or handed over", job.id.0))
 }

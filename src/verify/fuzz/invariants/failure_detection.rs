@@ -4,6 +4,7 @@
 use super::ObservedRun;
 
 pub(super) fn find_violation(run: &ObservedRun<'_>) -> Option<String> {
+    // `buried` holds the first server that declared a live peer dead, and that peer.
     let (server, peer) = run.observer().buried?;
     Some(format!("{} declared {} dead while it was up", run.name_of(server), run.name_of(peer)))
 }

@@ -1,7 +1,7 @@
 //! Invariants of full simulation runs: those that hold after every event ([`check_safety`]), and
 //! those that hold once all faults have ended and the run has had time to finish
-//! ([`check_quiescent`]). They correspond to the [invariants of the untimed
-//! world](crate::verify::invariants), as far as a run can observe them. The checks are in the
+//! ([`check_quiescent`]). They correspond to the [model checker's
+//! invariants](crate::verify::invariants), as far as a run can observe them. The checks are in the
 //! submodules.
 
 mod calls;
@@ -27,6 +27,7 @@ pub use crate::compat::verify_fuzz_invariants::*;
 /// Checks one job and describes the violation, if any.
 type JobCheck = fn(&ObservedRun<'_>, &JobFacts<'_>) -> Option<String>;
 
+/// The checks of each job, each with the name of its invariant.
 const JOB_CHECKS: [(&str, JobCheck); 7] = [
     (NO_JOB_LOST, durability::find_violation),
     (REPORTED_ONCE, reported_once::find_violation),
@@ -37,7 +38,7 @@ const JOB_CHECKS: [(&str, JobCheck); 7] = [
     ("no fax is in doubt without a call", calls::find_doubt_without_call),
 ];
 
-/// Checks the run as a whole, including jobs that are no longer tracked, and describes the
+/// Checks the run as a whole, including finished jobs that it no longer lists, and describes the
 /// violation, if any.
 type RunCheck = fn(&ObservedRun<'_>) -> Option<String>;
 
@@ -76,7 +77,8 @@ pub fn check_quiescent(run: &ObservedRun<'_>) -> Result<(), Violation> {
     }
 }
 
-/// Returns the jobs that have not settled yet.
+/// Returns the jobs that have not settled yet, meaning that an outcome or a report to the client is
+/// still expected.
 pub fn unsettled_jobs(run: &ObservedRun<'_>) -> Vec<JobId> {
     run.jobs().filter(|job| !quiescence::is_settled(run, job)).map(|job| job.id).collect()
 }

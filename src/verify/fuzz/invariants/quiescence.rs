@@ -18,15 +18,16 @@ pub(super) fn is_settled(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> bool {
     }
 }
 
-/// Returns whether the job is allowed to remain unaccepted: too few remaining disks are large
-/// enough for it, or it is the next hop of a circulating document that is stuck for such a reason.
+/// Returns whether the job is allowed to remain unaccepted. That is so if too few of the remaining
+/// disks are large enough for it. It is also so if the job is part of a circulation, in which a
+/// document passes from one recipient to the next, and the preceding job will never finish.
 fn may_stay_unaccepted(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> bool {
-    let is_blocker = |other: &JobFacts<'_>| {
+    let is_stuck_predecessor = |other: &JobFacts<'_>| {
         other.next == Some(job.id) && other.outcome.is_none() && is_settled(run, other)
     };
     !job.accepted
         && (run.storages_for(job.id) < run.observer().copies as usize
-            || run.jobs().any(|other| is_blocker(&other)))
+            || run.jobs().any(|other| is_stuck_predecessor(&other)))
 }
 
 pub(super) fn find_unsettled_job(run: &ObservedRun<'_>) -> Option<String> {
@@ -42,25 +43,25 @@ pub(super) fn find_unsettled_job(run: &ObservedRun<'_>) -> Option<String> {
 /// Describes where the job is stored and which timers are running for it.
 fn describe_job_state(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> String {
     let holders: Vec<_> = job.whole_at.iter().map(|&server| run.name_of(server)).collect();
-    let mut parts = vec![match &holders[..] {
+    let mut clauses = vec![match &holders[..] {
         [] => "no disk holds it".to_owned(),
         holders => format!("it is stored on {}", holders.join(" and ")),
     }];
     if job.moves {
-        parts.push("it is in transit between servers".to_owned());
+        clauses.push("it is in transit between servers".to_owned());
     }
     for (index, _) in run.servers().enumerate() {
         let server = ServerId::from(index);
         let timers = running_timers(run, server, job.id);
         if !timers.is_empty() {
-            parts.push(format!(
+            clauses.push(format!(
                 "{} has a timer running for {}",
                 run.name_of(server),
                 timers.join(", ")
             ));
         }
     }
-    parts.join(", ")
+    clauses.join(", ")
 }
 
 fn running_timers(run: &ObservedRun<'_>, server: ServerId, id: JobId) -> Vec<String> {
@@ -68,22 +69,24 @@ fn running_timers(run: &ObservedRun<'_>, server: ServerId, id: JobId) -> Vec<Str
     timers.map(|(timer, _)| TimerName(timer).to_string()).collect()
 }
 
+/// Reports a live server that still holds a job, a reservation or data. Nothing is reported while a
+/// job is allowed to remain unaccepted.
 pub(super) fn find_leftovers(run: &ObservedRun<'_>) -> Option<String> {
     if run.jobs().any(|job| job.outcome.is_none() && may_stay_unaccepted(run, &job)) {
         return None;
     }
-    // A server cannot distinguish a permanent failure from a long outage. It must keep its record
-    // of a fax that is stored only on dead peers, or the fax would be deleted when one of them
-    // returned.
+    // A server cannot distinguish a permanent failure from a long outage. So it must keep its
+    // record of a fax that is stored only on dead peers. Without the record, the fax would be
+    // deleted if one of those peers returned.
     let is_stranded = |job: &JobFacts<'_>| {
         job.accepted && job.outcome.is_none() && !job.whole_at.is_empty() && is_settled(run, job)
     };
-    let stranded = run.jobs().filter(is_stranded).count();
+    let stranded_count = run.jobs().filter(is_stranded).count();
     let servers = run.servers().enumerate().map(|(index, facts)| (ServerId::from(index), facts));
     servers.filter(|&(id, _)| !run.is_gone_for_good(id)).find_map(|(id, server)| {
         let name = run.name_of(id);
         let view = server.view;
-        if view.jobs > stranded {
+        if view.jobs > stranded_count {
             return Some(format!("{name} still has {}", format_jobs(view.jobs)));
         }
         if view.promised > 0 || server.sets_aside {

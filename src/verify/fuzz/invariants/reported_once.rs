@@ -1,5 +1,6 @@
-//! Invariant: a terminal gets one result per job, and another only if the job is in doubt. A job
-//! reported as sent has been delivered.
+//! Invariant: a terminal gets one result per job. It may get another only if the job is in doubt,
+//! meaning that a server could not tell whether it was delivered. A job reported as sent has been
+//! delivered.
 
 use super::ObservedRun;
 use crate::protocol::CallResult;
