@@ -1,4 +1,4 @@
-//! File operations that are on disk when they return.
+//! File operations whose effects are synced to disk before they return.
 
 use std::fs::{self, File};
 use std::io::{self, Write as _};
@@ -6,12 +6,12 @@ use std::path::Path;
 
 /// Writes a file atomically: after a crash it is either complete or as it was before.
 pub(super) fn replace(path: &Path, contents: &[u8]) -> io::Result<()> {
-    let unfinished = path.with_file_name("unfinished");
-    let mut file = File::create(&unfinished)?;
+    let temporary = path.with_file_name("unfinished");
+    let mut file = File::create(&temporary)?;
     file.write_all(contents)?;
     file.sync_all()?;
     drop(file);
-    fs::rename(unfinished, path)?;
+    fs::rename(temporary, path)?;
     sync_entry(path)
 }
 
@@ -23,8 +23,9 @@ pub(super) fn create_folder(path: &Path) -> io::Result<()> {
     missing.into_iter().try_for_each(sync_entry)
 }
 
-/// Syncs the folder that contains `path`: syncing a file does not sync its name (`fsync(2)`). Does nothing on Windows, where
-/// [`File::open`] cannot open a folder.
+/// Syncs the directory entry of `path` by syncing its parent folder, because syncing a file does
+/// not sync its name (`fsync(2)`). Does nothing on Windows, where [`File::open`] cannot open a
+/// folder.
 pub(super) fn sync_entry(path: &Path) -> io::Result<()> {
     if cfg!(windows) {
         return Ok(());

@@ -1,4 +1,5 @@
-//! The telephone exchange of a live run: a TCP proxy that connects calls between servers.
+//! The telephone exchange of a live run, in which servers are real processes: a TCP proxy that
+//! connects calls between them.
 
 use std::collections::BTreeMap;
 use std::io;

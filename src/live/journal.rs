@@ -19,11 +19,11 @@ pub(crate) struct JournalEntry {
     /// The time in nanoseconds since the start of the run.
     pub(crate) at: u64,
     pub(crate) input: Input,
-    /// The random choices that the node makes during the step, in order.
+    /// The random choices that the server's protocol state machine makes during the step, in order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[serde(rename = "drawn")]
     pub(crate) random_draws: Vec<u32>,
-    /// The page count, if the input is a document.
+    /// The page count, if the input is a message that carries a document.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub(crate) pages: u32,
     /// The zero-based page number, if the input is a page received in a call.
@@ -59,8 +59,9 @@ impl Journal {
     /// Opens the existing journal if `is_restart`, and otherwise creates a new one. Returns the
     /// journal and its entries.
     ///
-    /// A torn last line was being written when the server crashed. The server has not acted on that
-    /// line, so it is truncated unless `keep_torn_line` is set.
+    /// An incomplete (torn) last line was being written when the server crashed, so the server has
+    /// not acted on it. The line is removed unless `keep_torn_line` is set, which is an injected
+    /// bug.
     pub(super) fn open(
         path: &Path,
         is_restart: bool,

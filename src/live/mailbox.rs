@@ -20,51 +20,57 @@ const RECEIVE_TIMEOUT: Duration = Duration::from_secs(30);
 /// The messages and document pages received from peers.
 pub(super) struct Mailbox {
     inbox: Receiver<(ServerId, PeerFrame, Pages)>,
+    /// Every message received so far, with its sender.
     messages: BTreeSet<(ServerId, Message)>,
+    /// The page files of each document, keyed by sender and job, then by zero-based page number.
     documents: BTreeMap<(ServerId, JobId), BTreeMap<u32, Vec<u8>>>,
 }
 
 impl Mailbox {
-    /// Listens on an ephemeral port for peers that present `key`. Returns the mailbox and the port.
-    pub(super) fn open(key: u64) -> io::Result<(Self, u16)> {
+    /// Listens on an ephemeral port for peers that present `shared_secret`. Returns the mailbox and
+    /// the port.
+    pub(super) fn open(shared_secret: u64) -> io::Result<(Self, u16)> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
         let port = listener.local_addr()?.port();
         let (sender, inbox) = mpsc::channel();
         thread::spawn(move || {
             for connection in listener.incoming().flatten() {
                 let sender = sender.clone();
-                thread::spawn(move || read_connection(connection, key, &sender));
+                thread::spawn(move || read_connection(connection, shared_secret, &sender));
             }
         });
         Ok((Self { inbox, messages: BTreeSet::new(), documents: BTreeMap::new() }, port))
     }
 
-    /// Blocks until `message` has arrived. For a document, also waits for the number of `pages`
-    /// given, and returns their files.
+    /// Blocks until `message` has arrived, or fails after a timeout. If the message carries a
+    /// document, also waits until `page_count` pages have arrived, and returns their files.
     pub(super) fn wait_for(
         &mut self,
         from: ServerId,
         message: Message,
-        pages: u32,
+        page_count: u32,
     ) -> Result<Pages, String> {
-        let document = message.job().filter(|_| message.is_document());
+        let document_job = message.job().filter(|_| message.is_document());
         loop {
-            let received = document.map_or(0, |job| {
+            let received_pages = document_job.map_or(0, |job| {
                 self.documents.get(&(from, job)).map_or(0, |pages| pages.len() as u32)
             });
-            if self.messages.contains(&(from, message)) && (document.is_none() || received >= pages)
+            if self.messages.contains(&(from, message))
+                && (document_job.is_none() || received_pages >= page_count)
             {
                 break;
             }
             let Ok((from, frame, pages)) = self.inbox.recv_timeout(RECEIVE_TIMEOUT) else {
-                return Err(match document {
-                    Some(_) => format!("{received} of {pages} pages arrived with `{message}`"),
+                return Err(match document_job {
+                    Some(_) => {
+                        format!("{received_pages} of {page_count} pages arrived with `{message}`")
+                    }
                     None => format!("`{message}` did not arrive"),
                 });
             };
             self.insert(from, &frame, pages);
         }
-        let pages = document.and_then(|job| self.documents.remove(&(from, job)));
+        let pages = document_job.and_then(|job| self.documents.remove(&(from, job)));
         Ok(pages.unwrap_or_default().into_values().collect())
     }
 
@@ -89,14 +95,14 @@ impl Mailbox {
 /// error: the simulator decides which messages count as delivered.
 fn read_connection(
     mut connection: TcpStream,
-    key: u64,
+    shared_secret: u64,
     sender: &Sender<(ServerId, PeerFrame, Pages)>,
 ) {
-    let Ok(Some((PeerFrame::Greeting { key: peer_key, from }, _))) = receive(&mut connection)
+    let Ok(Some((PeerFrame::Greeting { key: peer_secret, from }, _))) = receive(&mut connection)
     else {
         return;
     };
-    if peer_key != key {
+    if peer_secret != shared_secret {
         return;
     }
     while let Ok(Some((frame, pages))) = receive(&mut connection) {

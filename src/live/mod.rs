@@ -34,39 +34,46 @@ use crate::ids::JobId;
 use crate::image::{PageImage, sample_page};
 use crate::network::page::Resolution;
 
-/// The page images that a scenario supplies, indexed by document kind and page kind.
+/// The page images that a scenario supplies, indexed by document kind (the document's position in
+/// the scenario), then by page kind (the page's position in that document's `pages` list).
 pub(crate) type PageImages = Vec<Vec<Option<PageImage>>>;
 
 /// The pages that clients and callers send: images from the scenario's files, or else generated
-/// pages that show the job's number. Recently generated pages are cached, because each is needed
-/// again for comparison on delivery.
+/// pages that show the job's number.
 struct OriginalPages<'a> {
     images: &'a PageImages,
     /// The scan resolution of each document kind.
     resolutions: Vec<Resolution>,
+    /// Recently generated pages, keyed by job and zero-based page number. Each is needed again for
+    /// comparison on delivery.
     cache: BTreeMap<(JobId, u32), PageImage>,
 }
 
 impl OriginalPages<'_> {
     const CACHE_CAPACITY: usize = 64;
 
-    fn resolution(&self, document: u32) -> Resolution {
-        self.resolutions.get(document as usize).copied().unwrap_or(Resolution::Standard)
+    fn resolution(&self, document_kind: u32) -> Resolution {
+        self.resolutions.get(document_kind as usize).copied().unwrap_or(Resolution::Standard)
     }
 
     /// Returns the original of a job's `page` (zero-based), given the job's document kind and page
     /// kinds.
-    fn page(&mut self, job: JobId, (document, kinds): (u32, &[u16]), page: u32) -> &PageImage {
-        let image = kinds
-            .get(page as usize)
-            .and_then(|&kind| self.images.get(document as usize)?.get(usize::from(kind))?.as_ref());
+    fn page(
+        &mut self,
+        job: JobId,
+        (document_kind, page_kinds): (u32, &[u16]),
+        page: u32,
+    ) -> &PageImage {
+        let image = page_kinds.get(page as usize).and_then(|&kind| {
+            self.images.get(document_kind as usize)?.get(usize::from(kind))?.as_ref()
+        });
         if let Some(image) = image {
             return image;
         }
         if self.cache.len() >= Self::CACHE_CAPACITY && !self.cache.contains_key(&(job, page)) {
             self.cache.pop_first();
         }
-        let resolution = self.resolution(document);
+        let resolution = self.resolution(document_kind);
         let generate = || sample_page(job.0.into(), page + 1).with_resolution(resolution);
         self.cache.entry((job, page)).or_insert_with(generate)
     }

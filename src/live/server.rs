@@ -1,6 +1,6 @@
-//! The server process of a live run. The process owns the protocol node, the journal and the pages.
-//! The simulator dictates the order of its steps, but gives it only information that a real server
-//! could get from its own parts.
+//! The server process of a live run. The process owns the protocol state machine (the node), the
+//! write-ahead journal of its inputs, and the page files. The simulator dictates the order of the
+//! server's steps, but gives it only information that a real server could observe locally.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read, Write};
@@ -62,7 +62,8 @@ fn step_node(node: &mut DynNode, entry: &JournalEntry) -> Vec<Output> {
 #[derive(Default)]
 struct PageIndex {
     stored: PageSet,
-    /// For each job, the page received in a call that has not been stored or relayed yet.
+    /// For each job, the number of a page that has arrived in a call but that the node has not yet
+    /// told the server to store or relay.
     pending: BTreeMap<JobId, u32>,
 }
 
@@ -92,8 +93,9 @@ impl PageIndex {
         }
     }
 
-    /// Updates the index for an output. An output that affects only local storage is committed as
-    /// soon as its step is in the journal: if the server crashes first, recovery completes it.
+    /// Updates the index for an output. Recovery also calls this for every output in the replayed
+    /// journal, so a change to local storage takes effect even if the server crashed before
+    /// executing it.
     fn apply_output(&mut self, output: &Output) {
         match *output {
             Output::Store { job, .. } => {
@@ -126,10 +128,11 @@ struct LiveServer<'s> {
     store: PageStore,
     page_index: PageIndex,
     mailbox: Mailbox,
+    /// For each job being forwarded, the peer that gets its further pages.
     relays: BTreeMap<JobId, RelayTarget>,
-    key: u64,
+    shared_secret: u64,
     exchange_port: u16,
-    addresses: BTreeMap<ServerId, u16>,
+    peer_ports: BTreeMap<ServerId, u16>,
     connections: BTreeMap<(ServerId, Medium), TcpStream>,
     bug: Option<InjectedBug>,
 }
@@ -144,8 +147,10 @@ impl<'s> LiveServer<'s> {
         requests: &mut impl Read,
         replies: &mut impl Write,
     ) -> Result<Self, ServerError> {
-        let Ok(Some((ControlRequest::Init { key, exchange_port, is_restart, bug }, _))) =
-            receive(requests)
+        let Ok(Some((
+            ControlRequest::Init { key: shared_secret, exchange_port, is_restart, bug },
+            _,
+        ))) = receive(requests)
         else {
             return Err("only `faxsim live` starts servers".into());
         };
@@ -165,7 +170,7 @@ impl<'s> LiveServer<'s> {
             let message = format!("page {} of job {} is missing from its spool", page + 1, job.0);
             return Err(message.into());
         }
-        let (mailbox, port) = Mailbox::open(key)?;
+        let (mailbox, port) = Mailbox::open(shared_secret)?;
         send(replies, &ControlReply::Ready { port, steps: entries.len() }, &Pages::new())?;
         Ok(Self {
             scenario,
@@ -176,9 +181,9 @@ impl<'s> LiveServer<'s> {
             page_index,
             mailbox,
             relays: BTreeMap::new(),
-            key,
+            shared_secret,
             exchange_port,
-            addresses: BTreeMap::new(),
+            peer_ports: BTreeMap::new(),
             connections: BTreeMap::new(),
             bug,
         })
@@ -193,14 +198,14 @@ impl<'s> LiveServer<'s> {
             let (reply, pages) = match request {
                 ControlRequest::Init { .. } => return Err("it is already running".into()),
                 ControlRequest::SetAddress(server, port) => {
-                    self.addresses.insert(server, port);
+                    self.peer_ports.insert(server, port);
                     self.connections.retain(|(to, _), _| *to != server);
                     continue;
                 }
                 ControlRequest::RunStep(entry, output_limit) => {
-                    let (outputs, sent) = self.run_step(&entry, pages, output_limit)?;
-                    let (sent, pages): (Vec<_>, Vec<_>) = sent.into_iter().unzip();
-                    (ControlReply::StepDone { outputs, output_indices: sent }, pages)
+                    let (outputs, sent_pages) = self.run_step(&entry, pages, output_limit)?;
+                    let (output_indices, pages): (Vec<_>, Vec<_>) = sent_pages.into_iter().unzip();
+                    (ControlReply::StepDone { outputs, output_indices }, pages)
                 }
                 ControlRequest::ListJobs => {
                     let jobs: BTreeSet<_> =
@@ -223,22 +228,22 @@ impl<'s> LiveServer<'s> {
     ) -> Result<(Vec<Output>, SentPages), ServerError> {
         self.persist_input(entry, pages)?;
         // Writing the journal entry commits the step, even if the server crashes right afterwards.
-        let sends_first = self.bug == Some(InjectedBug::SendFirst);
-        if !sends_first {
+        let has_send_first_bug = self.bug == Some(InjectedBug::SendFirst);
+        if !has_send_first_bug {
             self.journal.append(entry)?;
         }
         self.page_index.apply_input(entry);
         let outputs = step_node(&mut self.node, entry);
-        let mut sent = Vec::new();
+        let mut sent_pages = Vec::new();
         for (index, output) in outputs.iter().enumerate().take(output_limit.unwrap_or(usize::MAX)) {
             let pages = self.execute_output(output)?;
-            sent.extend(pages.into_iter().map(|page| (index, page)));
+            sent_pages.extend(pages.into_iter().map(|page| (index, page)));
             self.page_index.apply_output(output);
         }
-        if sends_first && output_limit.is_none() {
+        if has_send_first_bug && output_limit.is_none() {
             self.journal.append(entry)?;
         }
-        Ok((outputs, sent))
+        Ok((outputs, sent_pages))
     }
 
     /// Waits for the input's message if it comes from a peer, and updates the page files. Pages
@@ -247,8 +252,8 @@ impl<'s> LiveServer<'s> {
         match entry.input {
             Input::Received { from, message } => {
                 let pages = match from {
-                    // The simulator skips individual heartbeats while the network is idle, so this
-                    // one may never have been sent.
+                    // While the network is idle, the simulator does not simulate each heartbeat.
+                    // The peer's process may thus never have sent this one, so do not wait for it.
                     Node::Server(_) if matches!(message, Message::Heartbeat { .. }) => {
                         return Ok(());
                     }
@@ -281,8 +286,8 @@ impl<'s> LiveServer<'s> {
         Ok(())
     }
 
-    /// Deletes the file of the job's pending page, unless the page is also stored, perhaps from an
-    /// earlier call.
+    /// Deletes the file of the job's pending page, unless the same page is also listed as stored,
+    /// for example from an earlier call.
     fn discard_pending_page(&self, job: JobId) -> io::Result<()> {
         match self.page_index.pending.get(&job) {
             Some(&page) if !self.page_index.stored.contains(&(job, page)) => {
@@ -306,6 +311,8 @@ impl<'s> LiveServer<'s> {
                     Some((_, job)) => self.read_document(job)?,
                     None => Pages::new(),
                 };
+                // A mirror only keeps a backup copy, so pages that arrive later are not relayed to
+                // it.
                 if let Some((header, job)) = document
                     && header.purpose != HandoverPurpose::Mirror
                 {
@@ -357,15 +364,15 @@ impl<'s> LiveServer<'s> {
             let Ok(connection) = self.connect(to, medium) else { return };
             self.connections.insert((to, medium), connection);
         }
-        let sent = self.connections.get_mut(&(to, medium)).map(|it| send(it, frame, pages));
-        if !matches!(sent, Some(Ok(()))) {
+        let result = self.connections.get_mut(&(to, medium)).map(|it| send(it, frame, pages));
+        if !matches!(result, Some(Ok(()))) {
             self.connections.remove(&(to, medium));
         }
     }
 
     fn connect(&self, to: ServerId, medium: Medium) -> io::Result<TcpStream> {
         let port = match medium {
-            Medium::Lan => self.addresses.get(&to).copied().ok_or(io::ErrorKind::NotFound)?,
+            Medium::Lan => self.peer_ports.get(&to).copied().ok_or(io::ErrorKind::NotFound)?,
             Medium::Pstn => self.exchange_port,
         };
         let mut connection = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
@@ -373,7 +380,7 @@ impl<'s> LiveServer<'s> {
         if medium == Medium::Pstn {
             send(&mut connection, &PeerFrame::Dial(to), &Pages::new())?;
         }
-        let greeting = PeerFrame::Greeting { key: self.key, from: self.id };
+        let greeting = PeerFrame::Greeting { key: self.shared_secret, from: self.id };
         send(&mut connection, &greeting, &Pages::new())?;
         Ok(connection)
     }

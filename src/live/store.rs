@@ -41,8 +41,8 @@ impl PageStore {
         fs::read(self.0.join(file_name(job, page)))
     }
 
-    /// Deletes a page if it exists. This needs no sync: a restart deletes every page that the
-    /// journal does not name.
+    /// Deletes a page if it exists. The deletion need not be synced: if a crash undoes it, the
+    /// restart deletes every page that the server should not hold according to its journal.
     pub(super) fn delete(&self, job: JobId, page: u32) -> io::Result<()> {
         match fs::remove_file(self.0.join(file_name(job, page))) {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
@@ -52,11 +52,11 @@ impl PageStore {
 
     /// Deletes all pages except `wanted`. Returns the first wanted page that is missing, if any.
     pub(super) fn retain_only(&self, wanted: &PageSet) -> io::Result<Option<(JobId, u32)>> {
-        let present = self.list()?;
-        for &(job, page) in present.difference(wanted) {
+        let on_disk = self.list()?;
+        for &(job, page) in on_disk.difference(wanted) {
             self.delete(job, page)?;
         }
-        Ok(wanted.difference(&present).next().copied())
+        Ok(wanted.difference(&on_disk).next().copied())
     }
 
     pub(super) fn list(&self) -> io::Result<PageSet> {

@@ -62,9 +62,9 @@ impl ServerProcess {
         pages: &Pages,
     ) -> Result<(ControlReply, Pages), ServerError> {
         // Read the reply even if the write failed: an exiting process reports its error first.
-        let sent = self.send_request(request, pages);
+        let write_result = self.send_request(request, pages);
         let reply = self.receive_reply()?;
-        sent.map(|()| reply).map_err(ServerError::from)
+        write_result.map(|()| reply).map_err(ServerError::from)
     }
 
     fn kill(mut self) {
@@ -98,7 +98,7 @@ pub(crate) struct LiveStats {
     pub(crate) mid_step_kills: usize,
     /// Faxes offered.
     pub(crate) offered: u64,
-    /// Settled faxes, indexed by [`Outcome`].
+    /// The number of faxes that have reached each final [`Outcome`], indexed by its discriminant.
     pub(crate) settled: [u64; 4],
     /// Pages of the delivered faxes.
     pub(crate) pages: usize,
@@ -110,12 +110,13 @@ pub(crate) struct Supervisor<'a> {
     folder: &'a Path,
     make_command: CommandFactory<'a>,
     servers: Vec<SupervisedServer>,
-    /// Page count and TIFF file of each unsettled document that was sent to a client or facsimile.
-    /// The file is empty unless [`SupervisorOptions::output_folder`] is set.
+    /// The page count and TIFF file of each document that was sent to a client or facsimile but has
+    /// no final outcome yet. The file is empty unless [`SupervisorOptions::output_folder`] is set.
     sent_documents: BTreeMap<JobId, (usize, Vec<u8>)>,
-    /// Each job's document kind and page kinds, as in [`Step::kinds`].
-    kinds: BTreeMap<JobId, (u32, Vec<u16>)>,
-    directory: PortDirectory,
+    /// Each job's document kind and the kind of each of its pages, which together identify the
+    /// original pages (see [`PageImages`]).
+    document_kinds: BTreeMap<JobId, (u32, Vec<u16>)>,
+    port_directory: PortDirectory,
     exchange_port: u16,
     options: SupervisorOptions,
     originals: OriginalPages<'a>,
@@ -145,8 +146,8 @@ impl<'a> Supervisor<'a> {
         images: &'a PageImages,
     ) -> io::Result<Self> {
         let resolutions = scenario.documents.iter().map(|document| document.resolution).collect();
-        let directory = PortDirectory::default();
-        let exchange_port = exchange::spawn(&directory)?;
+        let port_directory = PortDirectory::default();
+        let exchange_port = exchange::spawn(&port_directory)?;
         let servers = (0..scenario.sites().len()).map(|_| SupervisedServer::default()).collect();
         let mut supervisor = Self {
             scenario,
@@ -154,8 +155,8 @@ impl<'a> Supervisor<'a> {
             make_command,
             servers,
             sent_documents: BTreeMap::new(),
-            kinds: BTreeMap::new(),
-            directory,
+            document_kinds: BTreeMap::new(),
+            port_directory,
             exchange_port,
             options,
             originals: OriginalPages { images, resolutions, cache: BTreeMap::new() },
@@ -266,7 +267,7 @@ impl<'a> Supervisor<'a> {
 
     /// Sends the address of `server` to all other processes, and all known addresses to `server`.
     fn announce_address(&mut self, server: ServerId, port: u16) {
-        let mut directory = self.directory.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut directory = self.port_directory.lock().unwrap_or_else(PoisonError::into_inner);
         directory.insert(server, port);
         for (index, supervised) in self.servers.iter_mut().enumerate() {
             let Some(process) = &mut supervised.process else { continue };
@@ -286,7 +287,7 @@ impl<'a> Supervisor<'a> {
     fn kill_server(&mut self, server: ServerId) {
         let Some(process) = self.servers[server.index()].process.take() else { return };
         process.kill();
-        self.directory.lock().unwrap_or_else(PoisonError::into_inner).remove(&server);
+        self.port_directory.lock().unwrap_or_else(PoisonError::into_inner).remove(&server);
         self.stats.kills += 1;
         if std::mem::take(&mut self.servers[server.index()].is_mid_step) {
             self.stats.mid_step_kills += 1;
@@ -301,11 +302,11 @@ impl<'a> Supervisor<'a> {
     /// document if requested.
     fn on_settled(&mut self, now: Time, job: JobId, outcome: Outcome) {
         self.stats.settled[outcome as usize] += 1;
-        let Some((pages, file)) = self.sent_documents.remove(&job) else { return };
+        let Some((page_count, file)) = self.sent_documents.remove(&job) else { return };
         if outcome != Outcome::Delivered {
             return;
         }
-        self.stats.pages += pages;
+        self.stats.pages += page_count;
         if let Some(folder) = self.options.output_folder {
             let folder = self.folder.join(folder);
             let path = folder.join(format!("job-{}.tif", job.0));
@@ -335,12 +336,21 @@ impl<'a> Supervisor<'a> {
     /// Has the server's process execute `step`, and compares its outputs with those of the
     /// simulated server.
     fn run_step(&mut self, now: Time, step: &Step<'_>) -> Result<(), ServerError> {
-        let Step { server, input, drawn: random_draws, acts, done, .. } = *step;
+        let Step {
+            server,
+            input,
+            drawn: random_draws,
+            acts: expected_actions,
+            done: executed_count,
+            ..
+        } = *step;
+        // `step.kinds` is the document kind and the kind of each page, so its list has one entry
+        // per page.
         if let Some(job) = input.job().filter(|_| !step.kinds.1.is_empty()) {
-            let (document, kinds) = step.kinds;
-            self.kinds.entry(job).or_insert_with(|| (document, kinds.to_vec()));
+            let (document_kind, page_kinds) = step.kinds;
+            self.document_kinds.entry(job).or_insert_with(|| (document_kind, page_kinds.to_vec()));
         }
-        let coding = Coding::ALL.iter().position(|&it| it == step.coding).unwrap_or_default();
+        let coding_index = Coding::ALL.iter().position(|&it| it == step.coding).unwrap_or_default();
         let is_page = matches!(input, Input::Page { .. });
         let is_document = matches!(input, Input::Received { message, .. } if message.is_document());
         let entry = JournalEntry {
@@ -349,10 +359,11 @@ impl<'a> Supervisor<'a> {
             random_draws: random_draws.to_vec(),
             pages: if is_document { step.kinds.1.len() as u32 } else { 0 },
             page: if is_page { step.page } else { 0 },
-            coding: if is_page { coding as u32 } else { 0 },
+            coding: if is_page { coding_index as u32 } else { 0 },
             fine: is_page && self.originals.resolution(step.kinds.0) == Resolution::Fine,
         };
-        let output_limit = (done < acts.len()).then_some(done);
+        // The simulated server executes only some of its outputs if it crashes during the step.
+        let output_limit = (executed_count < expected_actions.len()).then_some(executed_count);
         let pages = self.input_pages(step);
         let supervised = &mut self.servers[server.index()];
         let Some(process) = &mut supervised.process else { return Err("it is not running".into()) };
@@ -364,50 +375,53 @@ impl<'a> Supervisor<'a> {
         supervised.steps += 1;
         supervised.is_mid_step = output_limit.is_some();
         self.stats.steps += 1;
-        if let Some(mismatch) = first_mismatch(acts, &outputs) {
+        if let Some(mismatch) = first_mismatch(expected_actions, &outputs) {
             return Err(format!("on input {input:?}, {mismatch}").into());
         }
         let is_to_peer =
             |output: &&Output| matches!(output, Output::Send { to: Node::Server(_), .. });
-        self.stats.messages += outputs.iter().take(done).filter(is_to_peer).count();
+        self.stats.messages += outputs.iter().take(executed_count).filter(is_to_peer).count();
         self.check_sent_pages(server, &outputs, &output_indices, pages).map_err(ServerError::from)
     }
 
     /// Checks that the pages sent to clients and facsimiles match the originals, and records the
-    /// documents. `sent` holds, for each of `files`, the index of the output that sent it.
+    /// documents. `output_indices` holds, for each of `files`, the index of the output that sent
+    /// it.
     fn check_sent_pages(
         &mut self,
         server: ServerId,
         outputs: &[Output],
-        sent: &[usize],
+        output_indices: &[usize],
         files: Pages,
     ) -> Result<(), String> {
         let mut documents: BTreeMap<usize, Pages> = BTreeMap::new();
-        for (&output, file) in sent.iter().zip(files) {
-            documents.entry(output).or_default().push(file);
+        for (&output_index, file) in output_indices.iter().zip(files) {
+            documents.entry(output_index).or_default().push(file);
         }
-        for (output, files) in documents {
-            let (job, coding) = match outputs.get(output) {
+        for (output_index, files) in documents {
+            let (job, coding) = match outputs.get(output_index) {
                 Some(Output::Dial { job, to }) => {
                     (*job, Some(negotiated_encoding(self.scenario, server, *to)))
                 }
                 Some(Output::Send { message: Message::Image { job, .. }, .. }) => (*job, None),
                 other => return Err(format!("it sends pages with {other:?}")),
             };
-            let (document, kinds) = self.kinds.get(&job).cloned().unwrap_or_default();
-            if files.len() != kinds.len() {
-                let (sent, total) = (files.len(), kinds.len());
-                return Err(format!("it sends {sent} of {total} pages of job {}", job.0));
+            let (document_kind, page_kinds) =
+                self.document_kinds.get(&job).cloned().unwrap_or_default();
+            if files.len() != page_kinds.len() {
+                let (sent_count, total) = (files.len(), page_kinds.len());
+                return Err(format!("it sends {sent_count} of {total} pages of job {}", job.0));
             }
-            let resolution = self.originals.resolution(document);
-            let read = |file: &Vec<u8>| match coding {
+            let resolution = self.originals.resolution(document_kind);
+            let decode = |file: &Vec<u8>| match coding {
                 Some(coding) => PageImage::decode(file, coding, resolution).ok(),
                 None => image::read(file).ok().and_then(|mut pages| pages.pop()),
             };
-            let read: Vec<_> = files.iter().map(read).collect();
-            for (page, read) in (0..).zip(&read) {
-                if read.as_ref().is_none_or(|it| {
-                    it.bitmap() != self.originals.page(job, (document, &kinds), page).bitmap()
+            let decoded_pages: Vec<_> = files.iter().map(decode).collect();
+            for (page, decoded) in (0..).zip(&decoded_pages) {
+                if decoded.as_ref().is_none_or(|it| {
+                    it.bitmap()
+                        != self.originals.page(job, (document_kind, &page_kinds), page).bitmap()
                 }) {
                     return Err(format!(
                         "page {} of job {} differs from the original",
@@ -416,7 +430,7 @@ impl<'a> Supervisor<'a> {
                     ));
                 }
             }
-            let pages: Vec<_> = read.into_iter().flatten().collect();
+            let pages: Vec<_> = decoded_pages.into_iter().flatten().collect();
             let file = self.options.output_folder.map(|_| write_tiff(&pages));
             self.sent_documents.insert(job, (pages.len(), file.unwrap_or_default()));
         }
@@ -428,16 +442,17 @@ fn unexpected_reply(reply: &ControlReply) -> ServerError {
     format!("unexpected reply {reply:?}").into()
 }
 
-/// Describes the first difference between the simulated server's `acts` and the process's
-/// `outputs`.
-fn first_mismatch(acts: &[DispatcherAction], outputs: &[Output]) -> Option<String> {
-    let is_same = |index: &usize| match (acts.get(*index), outputs.get(*index)) {
+/// Describes the first difference between the simulated server's `expected_actions` and the
+/// process's `outputs`.
+fn first_mismatch(expected_actions: &[DispatcherAction], outputs: &[Output]) -> Option<String> {
+    let is_same = |index: &usize| match (expected_actions.get(*index), outputs.get(*index)) {
         (Some(DispatcherAction::At(_, expected)), Some(actual)) => expected == actual,
         _ => false,
     };
-    let index = (0..acts.len().max(outputs.len())).find(|index| !is_same(index))?;
+    let index = (0..expected_actions.len().max(outputs.len())).find(|index| !is_same(index))?;
     let actual = outputs.get(index).map_or("nothing more".to_owned(), |it| format!("{it:?}"));
-    let expected = acts.get(index).map_or("nothing more".to_owned(), |it| format!("{it:?}"));
+    let expected =
+        expected_actions.get(index).map_or("nothing more".to_owned(), |it| format!("{it:?}"));
     Some(format!("it outputs {actual}, but the simulated server outputs {expected}"))
 }
 

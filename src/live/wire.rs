@@ -14,8 +14,8 @@ use crate::protocol::{Message, Output};
 /// The pages of a frame: TIFF files, or encoded page data as sent in a fax call.
 pub(super) type Pages = Vec<Vec<u8>>;
 
-/// Upper bound on every length and count in a frame. A larger value means that the peer speaks
-/// another protocol.
+/// Upper bound on every length and count in a frame. A larger value means that the other end is not
+/// using this wire format.
 const MAX_LENGTH: u32 = 1 << 28;
 
 /// A request from the simulator to a server process.
@@ -83,17 +83,18 @@ impl From<&str> for ServerError {
 /// The header of a frame from one server to another.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum PeerFrame {
-    /// The first frame that a server receives on a connection.
+    /// The first frame that a server receives on a connection. `key` is the run's shared secret.
     Greeting { key: u64, from: ServerId },
     /// The first frame of a call: tells the exchange which server to connect to.
     Dial(ServerId),
-    /// A protocol message. A document is followed by the pages that are available so far.
+    /// A protocol message. If it carries a document, the frame's pages are those available so far.
     Message(Message),
     /// A further page of a document, with its zero-based number.
     Page(JobId, u32),
 }
 
-/// Sends a frame.
+/// Sends a frame: the page count, then the header and each page, each preceded by its length. All
+/// numbers are 32-bit little-endian.
 pub(super) fn send(to: &mut impl Write, header: &impl Serialize, pages: &Pages) -> io::Result<()> {
     let mut frame = Vec::new();
     let header = serde_json::to_vec(header)?;
@@ -108,12 +109,12 @@ pub(super) fn send(to: &mut impl Write, header: &impl Serialize, pages: &Pages) 
 
 /// Receives a frame. Returns `None` if the other side has closed the connection.
 pub(super) fn receive<T: DeserializeOwned>(from: &mut impl Read) -> io::Result<Option<(T, Pages)>> {
-    let pages = match read_length(from) {
+    let page_count = match read_length(from) {
         Err(error) if error.kind() == ErrorKind::UnexpectedEof => return Ok(None),
-        pages => pages?,
+        result => result?,
     };
     let header = serde_json::from_slice(&read_chunk(from)?)?;
-    let pages = (0..pages).map(|_| read_chunk(from)).collect::<io::Result<_>>()?;
+    let pages = (0..page_count).map(|_| read_chunk(from)).collect::<io::Result<_>>()?;
     Ok(Some((header, pages)))
 }
 
