@@ -26,7 +26,7 @@ impl CompanionMetrics {
 
     /// Returns the names of the additional metrics that the runs must record.
     pub(super) fn metrics(&self) -> impl Iterator<Item = &String> {
-        self.0.iter().flat_map(|calls| [&calls.busy, &calls.attempts])
+        self.0.iter().flat_map(|calls| [&calls.busy_fraction, &calls.attempts])
     }
 
     /// Sums each metric's call counts over the runs of a study, keyed by
@@ -45,7 +45,7 @@ impl CompanionMetrics {
                 better: None,
                 exact: None,
             };
-            let metrics = [&calls.busy, &calls.attempts].map(metric).into();
+            let metrics = [&calls.busy_fraction, &calls.attempts].map(metric).into();
             let plan = StudyPlan { metrics, ..plan.clone() };
             Journal::read(study_dir.path(), &plan, &[]).ok()?.all_outcomes().ok()
         };
@@ -78,7 +78,7 @@ impl CompanionMetrics {
             let rates = totals.iter().map(|(_, totals)| totals.busy_fraction());
             let min = rates.clone().min_by(f64::total_cmp)?;
             let max = rates.max_by(f64::total_cmp)?;
-            let CallMetricNames { blocked: requested, busy, .. } = calls;
+            let CallMetricNames { blocked_faxes: requested, busy_fraction: busy, .. } = calls;
             let [min, max] = [min, max].map(format::percentage);
             let range = if min == max { max } else { format!("{min} to {max}") };
             Some(format!(

@@ -1,5 +1,5 @@
-//! Reports how many calls get a busy signal, next to a metric of blocked faxes. When callers
-//! redial, few faxes are blocked even though many calls are.
+//! Reports how many calls get a busy signal, as a supplement to a metric of blocked faxes. When
+//! callers redial, few faxes are blocked even though many calls are.
 
 use std::ops::Add;
 
@@ -11,9 +11,9 @@ use crate::scenario::Scenario;
 #[derive(Clone, Debug)]
 pub(crate) struct CallMetricNames {
     /// The metric of blocked faxes.
-    pub(crate) blocked: String,
+    pub(crate) blocked_faxes: String,
     /// The metric for the fraction of calls that get a busy signal.
-    pub(crate) busy: String,
+    pub(crate) busy_fraction: String,
     /// The metric for the number of call attempts.
     pub(crate) attempts: String,
 }
@@ -21,7 +21,7 @@ pub(crate) struct CallMetricNames {
 /// Numbers of call attempts and busy signals, summed over `runs` runs.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct BusyCallCounts {
-    busy: f64,
+    busy_signals: f64,
     attempts: f64,
     pub(crate) runs: u32,
 }
@@ -30,17 +30,17 @@ impl BusyCallCounts {
     /// Creates the counts for one run. Returns `None` if a value is missing or no call was made.
     pub(crate) fn new([busy_fraction, attempts]: [Option<f64>; 2]) -> Option<Self> {
         let attempts = attempts.filter(|attempts| *attempts > 0.0)?;
-        Some(Self { busy: busy_fraction? * attempts, attempts, runs: 1 })
+        Some(Self { busy_signals: busy_fraction? * attempts, attempts, runs: 1 })
     }
 
     pub(crate) fn busy_fraction(&self) -> f64 {
-        self.busy / self.attempts
+        self.busy_signals / self.attempts
     }
 
     /// Returns a phrase such as "29.4 % of calls get a busy signal, 363 of 1234 per run".
     pub(crate) fn describe(&self) -> String {
         let [busy, attempts] =
-            [self.busy, self.attempts].map(|it| format::count(it / f64::from(self.runs)));
+            [self.busy_signals, self.attempts].map(|it| format::count(it / f64::from(self.runs)));
         let percentage = format::percentage(self.busy_fraction());
         format!("{percentage} of calls get a busy signal, {busy} of {attempts} per run")
     }
@@ -50,28 +50,30 @@ impl Add for BusyCallCounts {
     type Output = Self;
 
     fn add(self, other: Self) -> Self {
-        let [busy, attempts] = [self.busy + other.busy, self.attempts + other.attempts];
-        Self { busy, attempts, runs: self.runs + other.runs }
+        let [busy, attempts] =
+            [self.busy_signals + other.busy_signals, self.attempts + other.attempts];
+        Self { busy_signals: busy, attempts, runs: self.runs + other.runs }
     }
 }
 
 impl CallMetricNames {
-    /// Returns the call metrics for `blocked_metric`, if it counts blocked faxes whose callers
-    /// redial.
+    /// Returns the call metrics for `blocked_metric`, if that metric counts blocked faxes whose
+    /// callers redial.
     pub(crate) fn for_blocked_metric(blocked_metric: &str, scenario: &Scenario) -> Option<Self> {
         let busy = scenario.busy_signal_metric(blocked_metric)?;
         let attempts = format!("{}made", busy.strip_suffix("busy")?);
-        Some(Self { blocked: blocked_metric.to_owned(), busy, attempts })
+        Some(Self { blocked_faxes: blocked_metric.to_owned(), busy_fraction: busy, attempts })
     }
 
-    /// Returns the text to append to the observed value of a scenario's claim.
+    /// Returns the text to append to the observed value in the report on a claim, a bound on a
+    /// metric that the scenario states.
     pub(crate) fn claim_suffix(&self, counts: &BusyCallCounts) -> String {
-        format!("; {} ({})", counts.describe(), self.busy)
+        format!("; {} ({})", counts.describe(), self.busy_fraction)
     }
 
     /// Extracts the call counts from the metric `values` of one run.
     pub(crate) fn counts_in_run(&self, values: &[MetricValue]) -> Option<BusyCallCounts> {
         let value = |name: &String| values.iter().find(|value| value.name == *name)?.value;
-        BusyCallCounts::new([&self.busy, &self.attempts].map(value))
+        BusyCallCounts::new([&self.busy_fraction, &self.attempts].map(value))
     }
 }

@@ -1,5 +1,8 @@
-//! Renders the findings of a study as tables, CSV and JSON. Intervals and verdicts are reported as
-//! given, never recomputed.
+//! Renders the findings of a study as tables, CSV and JSON. A finding is the mean of one metric in
+//! one variation under one policy, with its difference from the baseline policy. Its field `at`
+//! holds the indices `[variation, policy, metric]`.
+//!
+//! Intervals and verdicts are reported as given, never recomputed.
 
 use std::io;
 
@@ -27,10 +30,10 @@ const IDENTICAL_LABEL: &str = "identical in every run";
 /// The display labels of the verdicts, in the order of [`VERDICT_NAMES`].
 const VERDICT_LABELS: [&str; 5] = ["better", "worse", "higher", "lower", "not significant"];
 
-/// Returns the display label for the verdict that [`format`] names in CSV and JSON.
+/// Returns the display label for a verdict. [`verdict_name`] returns its name in CSV and JSON.
 pub(super) fn verdict_label(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
-    let stored = verdict_name(verdict, better);
-    VERDICT_NAMES.iter().position(|it| *it == stored).map_or(stored, |index| VERDICT_LABELS[index])
+    let name = verdict_name(verdict, better);
+    VERDICT_NAMES.iter().position(|it| *it == name).map_or(name, |index| VERDICT_LABELS[index])
 }
 
 /// Like [`verdict_label`], but distinguishes identical results from insignificant differences.
@@ -49,7 +52,7 @@ pub(crate) fn headline(plan: &StudyPlan, findings: &[Finding]) -> String {
 }
 
 /// Renders one table per metric, then a count of how often each policy is better or worse than the
-/// baseline.
+/// baseline. Ends with a warning if consecutive batch means are correlated.
 pub fn tables(plan: &StudyPlan, findings: &[Finding]) -> String {
     let mut text = String::new();
     for (metric, study_metric) in plan.metrics.iter().enumerate() {
@@ -64,8 +67,8 @@ pub fn tables(plan: &StudyPlan, findings: &[Finding]) -> String {
     text + &correlated_batches_warning(plan, findings)
 }
 
-/// Returns a warning if consecutive batches are correlated, which makes the confidence intervals
-/// too narrow. Otherwise returns an empty string.
+/// Returns a warning if consecutive batch means are significantly correlated, which makes the
+/// confidence intervals too narrow. Otherwise returns an empty string.
 fn correlated_batches_warning(plan: &StudyPlan, findings: &[Finding]) -> String {
     let correlated = findings.iter().filter_map(|finding| Some((finding, finding.correlation?)));
     let mut correlated: Vec<_> =
@@ -90,6 +93,8 @@ fn correlated_batches_warning(plan: &StudyPlan, findings: &[Finding]) -> String 
     )
 }
 
+/// Renders the findings of one metric as a table, or as one line if the metric has the same value
+/// in every run.
 fn metric_table<'f>(
     plan: &StudyPlan,
     study_metric: &StudyMetric,
@@ -126,31 +131,33 @@ fn metric_table<'f>(
                 });
             let verdict =
                 difference.as_ref().map(|it| table_verdict_label(it.verdict, study_metric.better));
-            let is_first = policy == 0;
-            let variation = if is_first { plan.variations[variation].name.as_str() } else { "" };
+            let is_first_policy = policy == 0;
+            let variation =
+                if is_first_policy { plan.variations[variation].name.as_str() } else { "" };
             let [mean, margin] = mean;
-            let [value, difference_margin] = difference_cells;
+            let [difference_text, difference_margin] = difference_cells;
             vec![
                 variation.to_owned(),
                 policy_name(&plan.rules[policy]).into_owned(),
                 mean,
                 margin,
-                value,
+                difference_text,
                 difference_margin,
                 verdict.unwrap_or_default().to_owned(),
             ]
         })
         .collect();
-    let base = format!("vs {}", policy_name(plan.baseline()));
+    let verdict_heading = format!("vs {}", policy_name(plan.baseline()));
     let is_single_policy = plan.rules.len() == 1;
-    let columns = if is_single_policy { 4 } else { 7 };
-    let headings = ["variation", "policy", "mean", "", "difference", "", base.as_str()];
+    // A single policy has no columns for the difference and the verdict.
+    let column_count = if is_single_policy { 4 } else { 7 };
+    let headings = ["variation", "policy", "mean", "", "difference", "", verdict_heading.as_str()];
     let rows = rows.into_iter().map(|mut row| {
-        row.truncate(columns);
+        row.truncate(column_count);
         row
     });
     text += &render_table(
-        headings[..columns].iter().copied(),
+        headings[..column_count].iter().copied(),
         |column| [2, 4].contains(&column),
         rows,
         None,
@@ -170,11 +177,11 @@ fn verdict_counts_table(plan: &StudyPlan, findings: &[Finding]) -> String {
     let policies = plan.rules.iter().enumerate().filter(|(index, _)| *index != plan.baseline);
     let count = |index: usize, label: &str| {
         let policy_findings = findings.iter().filter(|finding| finding.at[1] == index);
-        let verdict_text = policy_findings.filter_map(|finding| {
+        let labels = policy_findings.filter_map(|finding| {
             let verdict = finding.difference.as_ref()?.verdict;
             Some(table_verdict_label(verdict, plan.metrics[finding.at[2]].better))
         });
-        verdict_text.filter(|verdict_text| *verdict_text == label).count()
+        labels.filter(|candidate| *candidate == label).count()
     };
     let has_identical = (0..plan.rules.len()).any(|index| count(index, IDENTICAL_LABEL) > 0);
     let columns = || VERDICT_LABELS.into_iter().chain(has_identical.then_some(IDENTICAL_LABEL));
@@ -220,7 +227,8 @@ pub fn format_estimate(value: f64, interval: Option<&Interval>, sign: &str) -> [
     [text, half_width.map_or_else(String::new, |half_width| format!("± {half_width:.decimals$}"))]
 }
 
-/// Returns a variation's values of the varied parameters, which fill the last `columns` columns.
+/// Returns a variation's values of the varied parameters, at most `columns` of them. They fill the
+/// last columns of a CSV row.
 fn varied_values(plan: &StudyPlan, variation: usize, columns: usize) -> impl Iterator<Item = &str> {
     plan.variations[variation].varied().map(|(_, value)| value).take(columns)
 }
@@ -285,7 +293,7 @@ fn cell(value: Option<f64>) -> String {
     value.map_or_else(String::new, |value| round_portably(value).to_string())
 }
 
-/// Writes every metric of every run as CSV, in long format.
+/// Writes every metric of every run as CSV, in long format: one row per value.
 pub struct RunsWriter<W: io::Write> {
     out: csv::Writer<W>,
     /// The number of columns for varied parameters.
@@ -310,8 +318,8 @@ impl<W: io::Write> RunsWriter<W> {
         Ok(Self { out, varied_columns: varied.len() })
     }
 
-    /// Writes the rows for one replication of a variation. Each batch is numbered as a separate
-    /// replication.
+    /// Writes the rows for one replication of a variation. `replication` counts from 1. If runs are
+    /// divided into batches, each batch is numbered as a separate replication.
     pub fn write(
         &mut self,
         plan: &StudyPlan,
@@ -319,8 +327,8 @@ impl<W: io::Write> RunsWriter<W> {
         replication: u32,
         outcome: &ReplicationValues,
     ) -> csv::Result<()> {
-        let first = u64::from(replication - 1) * u64::from(plan.batches) + 1;
-        for (number, batch) in (first..).zip(outcome.chunks(plan.rules.len())) {
+        let first_number = u64::from(replication - 1) * u64::from(plan.batches) + 1;
+        for (number, batch) in (first_number..).zip(outcome.chunks(plan.rules.len())) {
             let number = number.to_string();
             for (policy, values) in plan.rules.iter().zip(batch) {
                 for (metric, value) in plan.metrics.iter().zip(values) {

@@ -1,4 +1,7 @@
 //! Phrases the conclusion of a study: first its worst cases, then how the policies compare.
+//!
+//! A finding is the result for one metric in one variation under one policy. Variables named `at`
+//! hold its indices, `[variation, policy, metric]`.
 
 use std::borrow::Cow;
 
@@ -42,8 +45,8 @@ impl<'a> StudySummary<'a> {
         self.table.get([variation, policy, metric])
     }
 
-    /// Returns `(policy, metric)` if a policy is significantly better than the baseline in the
-    /// worst variation.
+    /// Returns the indices `(policy, metric)` of the best policy and the metric on which it wins,
+    /// if it is significantly better than the baseline in the worst variation.
     pub(crate) fn best_policy(&self) -> Option<(usize, usize)> {
         match self.conclusion.comparison {
             Some(Comparison::Better { at: [variation, policy, metric], .. }) => {
@@ -53,8 +56,8 @@ impl<'a> StudySummary<'a> {
         }
     }
 
-    /// Compares the worst single runs of the best policy and the baseline, if the best policy's is
-    /// better. `values` holds the per-run values of each policy.
+    /// Returns a sentence that compares the best policy's worst run with the baseline's worst run,
+    /// or `None` unless the former is better. `values` holds the per-run values of each policy.
     pub(crate) fn compare_worst_runs(&self, metric: usize, values: &[Vec<f64>]) -> Option<String> {
         let (best, _) = self.best_policy()?;
         let better = self.plan.metrics[metric].better?;
@@ -68,36 +71,42 @@ impl<'a> StudySummary<'a> {
         let [best_value, base_value] = [best_value, base_value]
             .map(|value| self.display_unit(metric).format_with_suffix(value, None));
         let (runs, policy) = (values[best].len(), self.policy_name(best));
-        let base = self.policy_name(self.plan.baseline);
+        let baseline = self.policy_name(self.plan.baseline);
         is_better.then(|| {
-            format!("Worst of {runs} runs: {best_value} under {policy}, {base_value} under {base}")
+            format!(
+                "Worst of {runs} runs: {best_value} under {policy}, {base_value} under {baseline}"
+            )
         })
     }
 
-    /// Returns the headline and the supporting details.
+    /// Returns two texts: the headline, and the supporting details.
     pub(crate) fn sentences(&self) -> [String; 2] {
         let Conclusion { worst_findings: worst, comparison, worst_variation: variation, .. } =
             &self.conclusion;
         // The comparison sentence already gives the baseline's value in the worst variation.
-        let compared =
+        let already_stated =
             self.best_policy().map(|(_, metric)| [*variation, self.plan.baseline, metric]);
-        let is_reported = |at: &&FindingIndex| {
-            Some(**at) != compared
-                && (comparison.is_none() || self.plan.variations.len() > 1 || self.is_harm(at[2]))
+        let needs_sentence = |at: &&FindingIndex| {
+            Some(**at) != already_stated
+                && (comparison.is_none()
+                    || self.plan.variations.len() > 1
+                    || self.is_harm_metric(at[2]))
         };
         let worst_in_variation =
-            worst.iter().find(|at| at[0] == *variation).filter(|_| compared.is_none());
+            worst.iter().find(|at| at[0] == *variation).filter(|_| already_stated.is_none());
+        // The headline gets the most severe worst case, and the first one in the worst variation.
+        // The others go into the details.
         let is_leading =
             |at: &&FindingIndex| [worst.first(), worst_in_variation].contains(&Some(*at));
         let (leading, others): (Vec<&FindingIndex>, Vec<&FindingIndex>) =
-            worst.iter().filter(is_reported).partition(is_leading);
+            worst.iter().filter(needs_sentence).partition(is_leading);
         let mut headline: Vec<_> =
             leading.iter().map(|at| self.describe_worst_case(**at)).collect();
         let mut supporting: Vec<_> =
             others.iter().map(|at| self.describe_worst_case(**at)).collect();
         if let Some(comparison) = comparison {
-            let (first, details) = self.describe_comparison(comparison);
-            headline.push(first);
+            let (main_result, details) = self.describe_comparison(comparison);
+            headline.push(main_result);
             supporting.splice(0..0, details);
         } else if let Some(at) = leading.last() {
             supporting.splice(0..0, self.describe_other_variations(**at));
@@ -109,7 +118,8 @@ impl<'a> StudySummary<'a> {
         [headline.join(" "), supporting.join(" ")]
     }
 
-    fn is_harm(&self, metric: usize) -> bool {
+    /// Returns whether `metric` counts a bad outcome, such as lost, duplicated or late faxes.
+    fn is_harm_metric(&self, metric: usize) -> bool {
         crate::record::conclusion::harm_rank(&self.plan.metrics[metric].name).is_some()
     }
 
@@ -131,8 +141,9 @@ impl<'a> StudySummary<'a> {
             Some(_) => " (the worst mean)",
             None => " (the highest mean)",
         };
-        let mean = if metrics::is_count(&plan.metrics[metric].name) { " on average" } else { "" };
-        format!("{label}: {value}{mean} {}{extreme}.", qualifiers.join(" "))
+        let on_average =
+            if metrics::is_count(&plan.metrics[metric].name) { " on average" } else { "" };
+        format!("{label}: {value}{on_average} {}{extreme}.", qualifiers.join(" "))
     }
 
     /// Lists the values of the other variations, from worst to best.
@@ -147,6 +158,7 @@ impl<'a> StudySummary<'a> {
         join_truncated(items.collect()).map(|list| format!("Other variations: {list}."))
     }
 
+    /// Names the variations that may be as bad as the worst one, given the sampling error.
     fn describe_near_worst(&self) -> Option<String> {
         let Conclusion { near_worst, worst_variation: variation, worst_findings: worst, .. } =
             &self.conclusion;
@@ -156,13 +168,15 @@ impl<'a> StudySummary<'a> {
         Some(format!("Within sampling error, {near} may be as bad as {}.", name(variation)))
     }
 
+    /// Returns the mean of a finding, signed so that larger is worse. A missing mean ranks as the
+    /// best.
     fn badness(&self, at: FindingIndex) -> f64 {
         self.table.badness(self.table.get(at)).unwrap_or(f64::NEG_INFINITY)
     }
 
     /// Returns the main result of the comparison and its supporting details.
     fn describe_comparison(&self, comparison: &Comparison) -> (String, Vec<String>) {
-        let base = self.policy_name(self.plan.baseline);
+        let baseline = self.policy_name(self.plan.baseline);
         match comparison {
             Comparison::Better { at, worse } => {
                 (self.compare_in_variation(*at), self.describe_improvement(*at, worse))
@@ -194,14 +208,16 @@ impl<'a> StudySummary<'a> {
                         self.compare_with_baseline(**at)
                     )
                 });
-                (format!("{subject} is significantly better than {base}."), details.collect())
+                (format!("{subject} is significantly better than {baseline}."), details.collect())
             }
             Comparison::NotSignificant(needed) => {
                 let advice = match *needed {
                     Some((metric, runs @ ..MAX_ADVISED_REPLICATIONS)) => {
-                        let magnitude = libm::pow(10.0, libm::floor(libm::log10(runs.max(1.0))));
+                        // Add a margin of 20 % and round up to the estimate's leading decimal
+                        // place.
+                        let power_of_ten = libm::pow(10.0, libm::floor(libm::log10(runs.max(1.0))));
                         let (runs, name) = (
-                            libm::ceil(runs * 1.2 / magnitude) * magnitude,
+                            libm::ceil(runs * 1.2 / power_of_ten) * power_of_ten,
                             &self.plan.metrics[metric].name,
                         );
                         format!(
@@ -212,7 +228,7 @@ impl<'a> StudySummary<'a> {
                         .to_owned(),
                     None => "More replications may reveal one.".to_owned(),
                 };
-                (format!("No policy differs significantly from {base}."), vec![advice])
+                (format!("No policy differs significantly from {baseline}."), vec![advice])
             }
             Comparison::Identical => (
                 "All policies had the same results for these metrics in every run.".to_owned(),
@@ -238,18 +254,19 @@ impl<'a> StudySummary<'a> {
                 low: low.abs().min(high.abs()),
                 high: low.abs().max(high.abs()),
             });
-            let name =
+            let unit_suffix =
                 if unit.name == "%" { " percentage points".to_owned() } else { unit.suffix() };
             let level = DEFAULT_CONFIDENCE * 100.0;
             sentences.push(format!(
-                "The difference is significant: {change} of {bounds}{name}, with {level} % confidence."
+                "The difference is significant: {change} of {bounds}{unit_suffix}, with {level} % confidence."
             ));
         }
-        let mut names: Vec<_> = worse.iter().map(|at| at[2]).collect();
-        names.sort_unstable();
-        names.dedup();
-        let names =
-            join_truncated(names.into_iter().map(|it| plan.metrics[it].name.clone()).collect());
+        let mut worse_metrics: Vec<_> = worse.iter().map(|at| at[2]).collect();
+        worse_metrics.sort_unstable();
+        worse_metrics.dedup();
+        let names = join_truncated(
+            worse_metrics.into_iter().map(|it| plan.metrics[it].name.clone()).collect(),
+        );
         let policy = self.policy_name(best);
         sentences.push(match (names, plan.variations.len() > 1) {
             (None, false) => format!("No metric is significantly worse under {policy}."),
@@ -276,11 +293,11 @@ impl<'a> StudySummary<'a> {
     /// Returns a sentence that compares a policy's value with the baseline's.
     fn compare_with_baseline(&self, [variation, policy, metric]: FindingIndex) -> String {
         let plan = self.plan;
-        let [value, base] =
+        let [value, baseline_value] =
             [policy, plan.baseline].map(|it| self.format_mean([variation, it, metric]));
         let [policy, baseline] = [policy, plan.baseline].map(|it| self.policy_name(it));
         let predicate = describe_value(&plan.metrics[metric], &value);
-        format!("{policy} {predicate}, compared with {base} for {baseline}.")
+        format!("{policy} {predicate}, compared with {baseline_value} for {baseline}.")
     }
 
     /// Like [`Self::compare_with_baseline`], but names the variation if there are several.
@@ -333,11 +350,11 @@ fn join_truncated(mut items: Vec<String>) -> Option<String> {
 /// Returns the predicate of a sentence about a policy, such as "rejects 23 faxes on average".
 fn describe_value(study_metric: &StudyMetric, value: &str) -> String {
     let noun = if value == "1" { "fax" } else { "faxes" };
-    let faxes = |verb: &str| format!("{verb} {value} {noun} on average");
+    let fax_predicate = |verb: &str| format!("{verb} {value} {noun} on average");
     match study_metric.name.as_str() {
-        "refused" => faxes("rejects"),
-        "lost" => faxes("loses"),
-        "abandoned" => faxes("fails to deliver"),
+        "refused" => fax_predicate("rejects"),
+        "lost" => fax_predicate("loses"),
+        "abandoned" => fax_predicate("fails to deliver"),
         "blocked" => format!("blocks {value} of faxes"),
         "late" => format!("has {value} late {noun} on average"),
         "jain.carried" => format!("has a load-balancing fairness of {value}"),
@@ -360,7 +377,8 @@ fn direction_adjective(name: &str) -> &'static str {
     }
 }
 
-/// Returns the prose term for a metric, if it differs from the metric's name.
+/// Returns the term that prose uses for a metric with an obscure name, or `None` for any other
+/// metric.
 pub(crate) fn prose_term(name: &str) -> Option<&'static str> {
     match name {
         "refused" => Some("rejected faxes"),
@@ -410,8 +428,8 @@ impl DisplayUnit {
         if self.name.is_empty() { String::new() } else { format!(" {}", self.name) }
     }
 
-    /// Returns enough decimals to show one digit of the interval's half-width. Without an interval,
-    /// `value` gets two or three significant digits.
+    /// Returns enough decimals, up to three, to show one digit of the interval's half-width.
+    /// Without an interval, a tenth of `value` takes the place of the half-width.
     fn decimals(&self, value: f64, interval: Option<Interval>) -> usize {
         let half_width =
             interval.map_or(0.0, |interval| (interval.high - interval.low) / 2.0) / self.size;

@@ -1,4 +1,4 @@
-//! Writes the results of a run as CSV files. Values are exact and cells carry no units;
+//! Writes the results of a run as CSV files. Values are not rounded and have no unit suffix;
 //! `faxsim metrics` lists the unit of each metric. A cell is empty if there were no samples.
 
 use std::collections::BTreeMap;
@@ -56,7 +56,8 @@ pub(crate) fn servers_with_values(
     Ok(out.flush()?)
 }
 
-/// Writes the takeover counts by requester, helper, cause and medium.
+/// Writes the takeover counts by requester (`asker`), helper, cause and medium (`way`). The helper
+/// is the peer that took over the fax.
 pub fn takeovers(record: &Record, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["asker", "helper", "cause", "way", "count"])?;
@@ -78,7 +79,7 @@ pub struct MessageRow<'a> {
     pub from: &'a str,
     /// The receiver.
     pub to: &'a str,
-    /// The letter that identifies the message type.
+    /// The letter that identifies the message type, as in sequence charts.
     pub letter: char,
     /// A description of the message.
     pub message: String,
@@ -108,9 +109,9 @@ pub fn time_series(series: &TimeSeries, out: impl Write) -> Result<()> {
     };
     write("in_system", &series.in_system)?;
     for server in &series.servers {
-        let counts = |counts: &[u32]| counts.iter().map(|&count| f64::from(count)).collect();
+        let to_floats = |counts: &[u32]| counts.iter().map(|&count| f64::from(count)).collect();
         let (handed_over, helped): (Vec<_>, Vec<_>) =
-            (counts(&server.handed_over), counts(&server.helped));
+            (to_floats(&server.handed_over), to_floats(&server.helped));
         let metrics: [(&str, &[f64]); 5] = [
             ("lines_busy", &server.lines_busy),
             ("storage", &server.stored),
@@ -161,20 +162,21 @@ pub fn delivery_times(series: &TimeSeries, out: impl Write) -> Result<()> {
     Ok(out.flush()?)
 }
 
-/// A row of the job log: a job that has settled or is still in flight at the end of the run.
+/// A row of the job log. A job is one fax; it has either settled (reached its final outcome) or is
+/// still in flight at the end of the run.
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct JobRow<'a> {
     /// The job number.
     pub job: u32,
     /// `outgoing`, `incoming` or `internal`.
     pub direction: &'a str,
-    /// The name of the job's terminal.
+    /// The name of the job's terminal (client PC).
     pub terminal: &'a str,
     /// The job's home server, which deals with its client.
     pub server: &'a str,
     /// The number of pages in the document.
     pub pages: u32,
-    /// The arrival time, in seconds since the start of the run.
+    /// The time at which the job entered the system, in seconds since the start of the run.
     pub arrived_s: f64,
     /// The time at which the job settled, or `None` if it is in flight.
     pub ended_s: Option<f64>,
@@ -184,7 +186,8 @@ pub struct JobRow<'a> {
     pub dials: u32,
 }
 
-/// Additional columns of the job log that explain a job's delay or failure.
+/// Additional columns of the job log that explain a job's delay or failure. All times are in
+/// seconds.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct JobCauses<'a> {
     /// The earliest time at which the job was allowed to be sent.
@@ -193,11 +196,11 @@ pub(crate) struct JobCauses<'a> {
     pub(crate) stored_s: Option<f64>,
     /// The reason why the job was lost, failed or late.
     pub(crate) reason: Option<&'a str>,
-    /// The failed part responsible for `reason`.
+    /// The component whose failure is responsible for `reason`.
     pub(crate) failed_part: Option<String>,
     /// The delay caused by outages.
     pub(crate) outage_delay_s: f64,
-    /// The part whose outage caused most of that delay.
+    /// The component whose outage caused most of that delay.
     pub(crate) delayed_by: Option<String>,
 }
 

@@ -31,7 +31,8 @@ impl fmt::Display for Timestamp {
     }
 }
 
-/// The name of a downstream program that adds its own protocols. Unset in faxsim itself.
+/// The name of a downstream program that uses faxsim as a library and adds its own protocols. Unset
+/// in faxsim itself.
 static PROGRAM_NAME: OnceLock<String> = OnceLock::new();
 
 /// Returns the program name to show in command lines.
@@ -44,18 +45,18 @@ pub(crate) fn set_program_name(name: String) {
     let _ = PROGRAM_NAME.set(name);
 }
 
-/// Whether prose calls the patent's policy `patent`. Results and stored files always call it
-/// `seed`.
+/// Whether prose calls the patent's policy `patent`. That policy's other name is `seed` (unrelated
+/// to the random seed), which results and stored files always use.
 static USE_PATENT_NAME: AtomicBool = AtomicBool::new(false);
 
-/// Chooses the name of the patent's policy in prose. The command line passes `false` if the user
-/// wrote `seed`.
+/// Chooses whether prose calls the patent's policy `patent` or `seed`. The command line passes
+/// `false` if the user wrote `seed`.
 pub(crate) fn set_use_patent_name(use_patent_name: bool) {
     USE_PATENT_NAME.store(use_patent_name, Ordering::Relaxed);
 }
 
-/// Returns the display name of a policy, with its selection strategy if it has one. Not for CSV,
-/// JSON or file names.
+/// Returns the display name of a policy. A selection strategy in `name`, as in `hardened/nearest`,
+/// is kept. Not for CSV, JSON or file names.
 pub(crate) fn policy_name(name: &str) -> Cow<'_, str> {
     if USE_PATENT_NAME.load(Ordering::Relaxed) { display_policy_name(name) } else { name.into() }
 }
@@ -130,13 +131,13 @@ pub fn time_of_week(start: Span, seconds: f64) -> String {
 /// Formats a size in octets to three significant digits, with a binary unit.
 pub fn octets(octets: f64) -> String {
     const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
-    let (mut size, mut unit) = (octets, 0);
-    while size >= 999.5 && unit + 1 < UNITS.len() {
+    let (mut size, mut unit_index) = (octets, 0);
+    while size >= 999.5 && unit_index + 1 < UNITS.len() {
         size /= 1_024.0;
-        unit += 1;
+        unit_index += 1;
     }
-    let decimals = if unit == 0 { 0 } else { decimals_for_three_digits(size) };
-    format!("{size:.decimals$} {}", UNITS[unit])
+    let decimals = if unit_index == 0 { 0 } else { decimals_for_three_digits(size) };
+    format!("{size:.decimals$} {}", UNITS[unit_index])
 }
 
 /// Formats `fraction` as a percentage with one decimal.
@@ -144,8 +145,8 @@ pub fn percentage(fraction: f64) -> String {
     format!("{:.1} %", fraction * 100.0)
 }
 
-/// Formats `fraction` as a percentage for prose, usually without decimals. Never rounds to 0 % or
-/// 100 %.
+/// Formats `fraction` as a percentage for prose, usually without decimals. A value strictly between
+/// 0 and 1 is never rounded to 0 % or 100 %.
 pub(crate) fn short_percentage(fraction: f64) -> String {
     let percent = fraction * 100.0;
     match percent {
@@ -210,7 +211,7 @@ pub fn value_with_unit(value: f64, unit: &str) -> String {
 }
 
 /// Formats `value` with enough decimals to show which side of `limit` it is on. Uses a percentage
-/// if `limit_text` is one.
+/// if `limit_text`, the limit as the user wrote it, is a percentage.
 pub(crate) fn value_against_limit(value: f64, unit: &str, limit: f64, limit_text: &str) -> String {
     /// The precision limit of an `f64`.
     const MAX_DECIMALS: usize = 15;
@@ -244,6 +245,7 @@ fn trimmed_decimal(number: f64, decimals: usize) -> String {
 /// Replaces the characters that XML forbids with U+FFFD.
 pub(crate) fn sanitise_xml(text: &str) -> String {
     // Fast path: pages are long and rarely contain such characters, which a byte scan can rule out.
+    // 0xef is the first UTF-8 byte of U+FFFE and U+FFFF.
     let is_suspect = |octet: &u8| *octet < b' ' && !b"\t\n\r".contains(octet) || *octet == 0xef;
     if !text.as_bytes().iter().any(is_suspect) {
         return text.to_owned();
@@ -273,10 +275,10 @@ fn decimals_for_three_digits(number: f64) -> usize {
 pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
     let (mut lines, mut rest) = (Vec::new(), text);
     while let Some((end, next)) = rest.char_indices().nth(width.max(1)) {
-        let space =
+        let space_at =
             if next == ' ' { Some(end) } else { rest[..end].rfind(' ').filter(|at| *at > 0) };
         let end =
-            space.or_else(|| rest[..end].rfind(['/', '=', '.']).map(|at| at + 1)).unwrap_or(end);
+            space_at.or_else(|| rest[..end].rfind(['/', '=', '.']).map(|at| at + 1)).unwrap_or(end);
         lines.push(rest[..end].to_owned());
         rest = rest[end..].trim_start();
     }

@@ -1,5 +1,5 @@
-//! Formats check results for GitHub Actions: annotations (workflow commands that mark a line in a
-//! file) and a Markdown job summary.
+//! Formats the check results of `faxsim test` for GitHub Actions: annotations (workflow commands
+//! that mark a line in a file) and a Markdown job summary.
 
 use std::fmt::Write as _;
 
@@ -24,9 +24,11 @@ pub fn annotations(checks: &[CheckRecord]) -> String {
         return failing.into_iter().map(annotation).collect();
     }
     let (shown, others) = failing.split_at(MAX_ANNOTATIONS - 1);
-    let others = others.len();
+    let omitted_count = others.len();
     shown.iter().map(|check| annotation(check)).collect::<String>()
-        + &format!("::error title=and {others} more::{others} more checks did not pass\n")
+        + &format!(
+            "::error title=and {omitted_count} more::{omitted_count} more checks did not pass\n"
+        )
 }
 
 fn annotation(check: &CheckRecord) -> String {
@@ -36,8 +38,8 @@ fn annotation(check: &CheckRecord) -> String {
     format!("::error file={file},line={line},title={title}::{}\n", escape_data(report.trim_end()))
 }
 
-/// Returns the job summary: `totals` as its heading, then the report of each check that did not
-/// pass.
+/// Returns the job summary: `totals` as its heading, then the reports of the first 50 checks that
+/// did not pass.
 pub fn summary(checks: &[CheckRecord], totals: &str) -> String {
     let failing = failing_checks(checks);
     let mut text = format!("### faxsim test: {totals}\n\n");
@@ -56,8 +58,8 @@ pub fn summary(checks: &[CheckRecord], totals: &str) -> String {
         .expect("writing to a String cannot fail");
     }
     if failing.len() > MAX_REPORTS {
-        let others = failing.len() - MAX_REPORTS;
-        writeln!(text, "{others} more checks did not pass.\n")
+        let omitted_count = failing.len() - MAX_REPORTS;
+        writeln!(text, "{omitted_count} more checks did not pass.\n")
             .expect("writing to a String cannot fail");
     }
     text

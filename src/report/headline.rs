@@ -1,4 +1,5 @@
-//! Summarises the findings of a run in sentences: first the harm done, then its causes.
+//! Summarises the findings of a run in sentences: first the harm done (faxes that were lost,
+//! duplicated, failed or late), then its causes.
 
 use super::format::{self, short_span, span};
 use crate::ids::Part;
@@ -22,6 +23,7 @@ pub(crate) struct Headline {
 
 /// Returns the headline of a run.
 pub(crate) fn for_run(results: &Results) -> Headline {
+    // Name at most two harms and one outage.
     let cause = describe_causes(results, [2, 1]).join(" ");
     Headline { result: summarise_faxes(&results.run.findings.faxes), cause }
 }
@@ -91,15 +93,16 @@ fn join_nonzero_counts(counts: &[(u64, &str, &str)]) -> Option<String> {
     (!items.is_empty()).then(|| format::join_with_and(&items))
 }
 
-/// Returns one sentence for each of the `harms` largest harms and each of the `outages` most
-/// harmful outages.
+/// Returns one sentence for each of the `max_harms` largest harms and each of the `max_outages`
+/// most harmful outages.
 pub(crate) fn describe_causes(
     Results { record, run, .. }: &Results,
-    [harms, outages]: [usize; 2],
+    [max_harms, max_outages]: [usize; 2],
 ) -> Vec<String> {
     let findings = &run.findings;
-    let harms = findings.harms.iter().take(harms).map(|it| describe_harm(it, findings));
-    let outages = findings.harmful_outages().take(outages).map(|it| describe_outage(it, record));
+    let harms = findings.harms.iter().take(max_harms).map(|it| describe_harm(it, findings));
+    let outages =
+        findings.harmful_outages().take(max_outages).map(|it| describe_outage(it, record));
     harms.chain(outages).collect()
 }
 
@@ -108,7 +111,8 @@ pub(crate) fn cause_count(findings: &RunFindings) -> usize {
     findings.harms.len() + findings.harmful_outages().count()
 }
 
-/// Returns whether all outages of `part` were pauses.
+/// Returns whether `part` froze for a while but never went down. A finding has the state `Paused`
+/// only if all outages of its component were pauses.
 fn was_only_paused(part: &Component, findings: &RunFindings) -> bool {
     let mut outages = findings.outages.iter();
     outages.any(|it| it.component == *part && it.downtime.state == PartState::Paused)
@@ -119,6 +123,7 @@ fn describe_down_or_paused(part: &Component, findings: &RunFindings) -> String {
     describe_state(part, if was_only_paused(part, findings) { "paused" } else { "down" })
 }
 
+/// Returns a sentence that states a harm and its reason.
 fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
     let Harm {
         kind,
@@ -144,6 +149,8 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
             format!("{faxes} {verb} late (over {})", short_span(late_after.as_secs_f64()))
         }
     };
+    // `failed` is the component whose failure is to blame, and `full` the one that had no idle line
+    // or channel.
     let explanation = match (*reason, failed, full) {
         (HarmReason::Protocol, None, _) => ", although no component had failed".to_owned(),
         (HarmReason::Protocol, Some(part), _) => {
@@ -175,25 +182,30 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
             format!(": the call was dropped when {} failed", component_name(part))
         }
         (
-            HarmReason::Failure(end @ (FailureReason::CallerBusy | FailureReason::NoLine)),
+            HarmReason::Failure(failure @ (FailureReason::CallerBusy | FailureReason::NoLine)),
             Some(part),
             _,
         ) => {
-            format!(": {} while {}", end.description(), describe_down_or_paused(part, findings))
+            format!(": {} while {}", failure.description(), describe_down_or_paused(part, findings))
         }
-        (HarmReason::Failure(end), Some(part), _) => {
-            format!(": {} because {}", end.description(), describe_down_or_paused(part, findings))
+        (HarmReason::Failure(failure), Some(part), _) => {
+            format!(
+                ": {} because {}",
+                failure.description(),
+                describe_down_or_paused(part, findings)
+            )
         }
         (HarmReason::Failure(FailureReason::CallerBusy), None, Some(full)) => {
-            let statement =
+            let resource =
                 if matches!(full.part, Part::Trunk(_)) { "channels of trunk" } else { "lines of" };
-            format!(": all {statement} {} were busy on the caller's last attempt", full.owner)
+            format!(": all {resource} {} were busy on the caller's last attempt", full.owner)
         }
-        (HarmReason::Failure(end), None, _) => format!(": {}", end.description()),
+        (HarmReason::Failure(failure), None, _) => format!(": {}", failure.description()),
     };
     format!("{statement}{explanation}.")
 }
 
+/// Describes when and for how long a component was out of service, and how that affected faxes.
 fn describe_outage(outage: &OutageFinding, record: &Record) -> String {
     let OutageFinding { component, downtime, delayed, delay, lacked_second_copy: lacked_copy } =
         outage;
@@ -224,15 +236,15 @@ fn describe_outage(outage: &OutageFinding, record: &Record) -> String {
         (count, _) => format!("{} times, for {length} in total", format_thousands(count)),
     };
     let mut text = format::capitalise(&format!("{} {period}", describe_state(component, state)));
-    let total: u64 = delayed.iter().sum();
-    if total > 0 {
+    let delayed_total: u64 = delayed.iter().sum();
+    if delayed_total > 0 {
         let items = Direction::ALL.into_iter().zip(delayed).filter(|(_, count)| **count > 0);
         let items: Vec<_> = items
             .map(|(it, count)| format!("{} {}", format_thousands(*count), it.name()))
             .collect();
-        let faxes = if total == 1 { "fax" } else { "faxes" };
-        let mean = span(delay / total as f64);
-        let on_average = if total == 1 { "" } else { " on average" };
+        let faxes = if delayed_total == 1 { "fax" } else { "faxes" };
+        let mean = span(delay / delayed_total as f64);
+        let on_average = if delayed_total == 1 { "" } else { " on average" };
         text = format!(
             "{text}; this delayed {} {faxes}, by {mean}{on_average}",
             format::join_with_and(&items)
@@ -300,7 +312,7 @@ const MAX_CAUSES: usize = 3;
 pub(crate) fn describe_time_breakdown(findings: &RunFindings) -> Vec<String> {
     let sentence = |TimeBreakdown { direction, mean, causes, .. }: &TimeBreakdown| {
         let total: f64 = causes.iter().map(|(_, seconds)| seconds).sum();
-        let cause = |&(cause, seconds): &(Cause, f64)| {
+        let format_cause = |&(cause, seconds): &(Cause, f64)| {
             format!(
                 "{} {} ({})",
                 span(seconds),
@@ -312,7 +324,7 @@ pub(crate) fn describe_time_breakdown(findings: &RunFindings) -> Vec<String> {
         let notable =
             causes.iter().take(MAX_CAUSES).filter(|(_, seconds)| *seconds >= total / 100.0);
         let milestone = if *direction == Direction::Outgoing { "delivered" } else { "stored" };
-        let causes: Vec<_> = notable.map(cause).collect();
+        let causes: Vec<_> = notable.map(format_cause).collect();
         let adjective = format::capitalise(direction.name());
         format!(
             "{adjective} faxes took {} on average to be {milestone}: {}.",
@@ -320,10 +332,10 @@ pub(crate) fn describe_time_breakdown(findings: &RunFindings) -> Vec<String> {
             causes.join(", ")
         )
     };
-    let disks = findings.disks_filled_by;
-    let disks = disks
+    let disk_cause = findings.disks_filled_by;
+    let disk_sentence = disk_cause
         .map(|cause| format!("The disks were full of faxes waiting for {}.", cause.description()));
-    findings.times.iter().map(sentence).chain(disks).collect()
+    findings.times.iter().map(sentence).chain(disk_sentence).collect()
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
-//! Display names of invariants and of the fuzzer's coverage points. Action logs, file names, CSV
-//! and JSON use the identifiers instead.
+//! Display names of invariants and of the fuzzer's coverage points. Each of these also has an
+//! identifier: a fixed English phrase that action logs, file names, CSV and JSON use. The
+//! identifiers must not change, so their wording may differ from the display names.
 
 /// The identifier of each invariant, and its display name.
 const INVARIANT_NAMES: [(&str, &str); 18] = [
@@ -23,7 +24,7 @@ const INVARIANT_NAMES: [(&str, &str); 18] = [
     ("nothing panics", "no panics"),
 ];
 
-/// The coverage points whose display names differ from their identifiers.
+/// The identifier and the display name of each coverage point for which the two differ.
 const COVERAGE_POINT_NAMES: [(&str, &str); 27] = [
     ("document accepted", "fax accepted"),
     ("document refused", "fax rejected"),
@@ -105,8 +106,8 @@ pub(crate) fn format_violation_count(count: usize) -> String {
 mod tests {
     use super::*;
 
-    /// This layer must not depend on `verify`, so the test reads the identifiers from its source
-    /// code.
+    /// The `report` module must not depend on `verify`, so the test extracts the identifiers from
+    /// the source code of `verify`.
     #[test]
     fn every_invariant_has_a_display_name() {
         let sources = [
@@ -123,10 +124,10 @@ mod tests {
                     .extend(source.split(prefix).skip(1).filter_map(|rest| rest.split('"').next()));
             }
         }
-        let mut named = INVARIANT_NAMES.map(|(identifier, _)| identifier);
+        let mut with_display_name = INVARIANT_NAMES.map(|(identifier, _)| identifier);
         found.sort_unstable();
-        named.sort_unstable();
-        assert_eq!(found, named);
+        with_display_name.sort_unstable();
+        assert_eq!(found, with_display_name);
     }
 
     #[test]

@@ -1,6 +1,6 @@
-//! Formats check results as JUnit XML for CI servers, with one test suite per file. The output
-//! follows the strictest schema, `junit-10.xsd` of the Jenkins xUnit plugin, and is deterministic
-//! except for the timings.
+//! Formats the check results of `faxsim test` as JUnit XML for CI servers, with one test suite per
+//! file. JUnit XML has several schemas; the output follows the strictest, `junit-10.xsd` of the
+//! Jenkins xUnit plugin. It is deterministic except for the timings.
 
 use std::fmt::{self, Write as _};
 use std::path::{Component, Path};
@@ -50,6 +50,8 @@ fn time_attribute(times: &[Duration]) -> String {
     if times.is_empty() { String::new() } else { format!(" time=\"{:.3}\"", sum.as_secs_f64()) }
 }
 
+/// Writes the `testcase` element of `check`. `times` holds its duration, or is empty if there are
+/// no timings.
 fn write_test_case(check: &CheckRecord, times: &[Duration], out: &mut String) -> fmt::Result {
     let [name, class] = [&check.name, &class_name(&check.file)].map(|text| escape_attribute(text));
     write!(
@@ -68,8 +70,8 @@ fn write_test_case(check: &CheckRecord, times: &[Duration], out: &mut String) ->
     writeln!(out, "        </testcase>")
 }
 
-/// Returns the child element for a verdict: `failure` if the check was evaluated and failed,
-/// `error` if its file is invalid or it could not be evaluated.
+/// Returns the child element for a verdict: none if the check passed, `failure` if it failed, and
+/// `error` if it was vacuous or inconclusive or its file is invalid.
 const fn result_element(verdict: CheckVerdict) -> Option<&'static str> {
     match verdict {
         CheckVerdict::Passed => None,

@@ -1,5 +1,8 @@
-//! Renders reference lists for the terminal: metrics, scenario keys, call durations, policy facts
-//! and mutants.
+//! Renders reference lists for the console: metrics, scenario keys, call durations, policy facts
+//! (the variables of policy expressions) and mutants.
+//!
+//! The last argument of `render_table` is the line width and the indices of the columns that may
+//! wrap.
 
 use super::format;
 use super::tables::render_table;
@@ -55,7 +58,8 @@ pub(crate) fn facts(rows: impl Iterator<Item = [&'static str; 3]>, width: Option
     render_table(["Fact", "unit", "meaning"], |_| false, rows, width.map(|width| (width, &[2][..])))
 }
 
-/// The columns of the table of mutants.
+/// The column headings of the table of mutants, which are deliberately faulty variants of the
+/// protocol. "The law it breaks" is the invariant that a mutant violates.
 pub const MUTANT_COLUMNS: [&str; 7] =
     ["Mutant", "what it does wrong", "the law it breaks", "steps", "states", "runs", "time"];
 

@@ -31,6 +31,7 @@ pub mod xferfaxlog;
 #[doc(hidden)]
 pub use crate::compat::report::*;
 
+/// Returns a server's results for tests. Its name contains a comma, which CSV must quote.
 #[cfg(test)]
 fn sample_server() -> crate::record::ServerRecord {
     use crate::record::ServerRecord;

@@ -1,6 +1,7 @@
 //! Records the provenance of an output folder in its `origin.json`: the command that produced the
-//! folder, the run's fingerprint if it holds a single run, and the files written. The record
-//! contains no dates or paths, so the same command produces identical bytes anywhere.
+//! folder, the run's fingerprint if the folder holds a single run, and the names of the files
+//! written. The record contains no dates or directories, so the same command produces identical
+//! bytes anywhere.
 
 use serde::{Deserialize, Serialize};
 
@@ -46,7 +47,8 @@ pub struct Command {
 }
 
 impl Command {
-    /// Creates a command for the current version of the program.
+    /// Creates a command for the current version of the program. `blake3` is the hash of the
+    /// command's input, if it has any.
     pub fn new(args: impl IntoIterator<Item = String>, blake3: Option<String>) -> Self {
         let version = env!("CARGO_PKG_VERSION").to_owned();
         Self { version, words: args.into_iter().collect(), blake3 }
@@ -59,7 +61,7 @@ impl Command {
     }
 }
 
-/// Uniquely identifies a run.
+/// Uniquely identifies a run: its inputs, and a digest of what happened in it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct RunFingerprint {
     /// The title of the scenario.
@@ -79,6 +81,7 @@ struct HexDigest {
     outcome: String,
     messages: String,
     timing: String,
+    /// The hash of the random draws.
     draws: String,
 }
 

@@ -11,7 +11,7 @@ pub use crate::compat::report_sequence::*;
 pub struct Arrow<'a> {
     /// The send time.
     pub at: Timestamp,
-    /// The letter that identifies the message type.
+    /// The single letter that abbreviates the message type in traces.
     pub letter: char,
     /// Whether to draw a double line, for a message sent over the PSTN.
     pub double: bool,
@@ -62,7 +62,7 @@ pub struct TextChart {
     /// The column of each lifeline.
     lifelines: Vec<usize>,
     /// The column at which notes start.
-    end: usize,
+    note_column: usize,
 }
 
 impl TextChart {
@@ -70,22 +70,22 @@ impl TextChart {
     /// `names` labels the lifelines from left to right. Returns `None` if no layout fits.
     pub fn fitting(names: &[String], notes: usize, width: usize) -> Option<Self> {
         let charts = (1..=MAX_NAME_GAP).rev().map(|gap| Self::new(names.to_vec(), gap));
-        charts.into_iter().find(|chart| chart.end + notes <= width)
+        charts.into_iter().find(|chart| chart.note_column + notes <= width)
     }
 
-    /// Creates a chart with `gap` columns between names.
+    /// Creates a chart with at least `gap` columns between names.
     fn new(names: Vec<String>, gap: usize) -> Self {
         let mut lifelines = Vec::with_capacity(names.len());
-        let mut end = LEFT_MARGIN;
+        let mut next_name_column = LEFT_MARGIN;
         for name in &names {
             let width = name.chars().count();
-            let centred = end + width / 2;
+            let centred = next_name_column + width / 2;
             let lifeline =
                 lifelines.last().map_or(centred, |last| centred.max(last + MIN_LIFELINE_SPACING));
-            end = lifeline - width / 2 + width + gap;
+            next_name_column = lifeline - width / 2 + width + gap;
             lifelines.push(lifeline);
         }
-        Self { names, lifelines, end: end - gap + RIGHT_PADDING }
+        Self { names, lifelines, note_column: next_name_column - gap + RIGHT_PADDING }
     }
 
     /// Renders the header, with each name above its lifeline.
@@ -143,9 +143,11 @@ impl TextChart {
         row.into_iter().chain(note.chars()).collect()
     }
 
+    /// Returns a row with only the timestamp and the lifelines, up to the column at which notes
+    /// start.
     fn blank_row(&self, at: Timestamp) -> Vec<char> {
         let mut row: Vec<char> = format!("{at:>TIMESTAMP_WIDTH$}").chars().collect();
-        row.resize(self.end, ' ');
+        row.resize(self.note_column, ' ');
         for &lifeline in &self.lifelines {
             row[lifeline] = '|';
         }
@@ -157,10 +159,10 @@ impl TextChart {
 /// are padded to `width` columns.
 pub fn arrow_line(from: &str, to: &str, width: usize, arrow: &Arrow<'_>) -> String {
     let Arrow { at, letter, double, lost, note } = *arrow;
-    let shaft = String::from_iter([stroke(double); 2]);
+    let half_shaft = String::from_iter([stroke(double); 2]);
     let head = if lost { 'x' } else { '>' };
     format!(
-        "{at:>TIMESTAMP_WIDTH$}  {from:>width$} {shaft}{letter}{shaft}{head} {to:width$}  {note}"
+        "{at:>TIMESTAMP_WIDTH$}  {from:>width$} {half_shaft}{letter}{half_shaft}{head} {to:width$}  {note}"
     )
 }
 
@@ -173,9 +175,9 @@ pub fn mark_line(
     at: Timestamp,
     note: &str,
 ) -> String {
-    let kind = if participant.is_some() { kind.symbol() } else { ' ' };
+    let symbol = if participant.is_some() { kind.symbol() } else { ' ' };
     format!(
-        "{at:>TIMESTAMP_WIDTH$}  {:>width$} {kind}      {:width$}  {note}",
+        "{at:>TIMESTAMP_WIDTH$}  {:>width$} {symbol}      {:width$}  {note}",
         participant.unwrap_or_default(),
         ""
     )
@@ -238,7 +240,7 @@ mod tests {
             "     step 14   |       |       |  lan11 fails.",
         ];
         assert_eq!(rows, expected);
-        let line = [
+        let lines = [
             arrow_line("t0", "s0", 2, &lost),
             mark_line(Some("s0"), MarkKind::News, 2, Timestamp::Step(12), "s0 stops."),
             mark_line(None, MarkKind::News, 2, Timestamp::Step(12), "lan11 fails."),
@@ -248,7 +250,7 @@ mod tests {
             "     step 12  s0 *          s0 stops.",
             "     step 12                lan11 fails.",
         ];
-        assert_eq!(line, expected);
+        assert_eq!(lines, expected);
     }
 
     #[test]
@@ -266,10 +268,10 @@ mod tests {
             let (from, to) = (from % names.len(), to % names.len());
             prop_assume!(from != to);
             let chart = TextChart::new(names.clone(), 1);
-            let head = chart.head();
-            prop_assert_eq!(head.split_whitespace().collect::<Vec<_>>(), names);
+            let header = chart.head();
+            prop_assert_eq!(header.split_whitespace().collect::<Vec<_>>(), names);
             let row = chart.row(from, to, &arrow(false));
-            prop_assert_eq!(row.chars().count(), chart.end + "job 1".len());
+            prop_assert_eq!(row.chars().count(), chart.note_column + "job 1".len());
             prop_assert_eq!(row.matches(['>', '<']).count(), 1);
         }
     }

@@ -10,8 +10,8 @@ const MAX_TEXT_SIZE: usize = 50_000;
 
 /// Renders a chart without its state bars. PSTN messages are dashed, and lost messages end in a
 /// cross. Rows beyond Mermaid's size limit are omitted, and the last line counts them.
-pub fn write(drawing: &SequenceChart<'_>) -> String {
-    write_truncated(drawing, 0)
+pub fn write(chart: &SequenceChart<'_>) -> String {
+    write_truncated(chart, 0)
 }
 
 /// Like [`write()`], for a chart from which `omitted_rows` rows have already been cut.
@@ -28,14 +28,14 @@ pub(crate) fn write_truncated(
         let previous_len = text.len();
         let _ = match row {
             Row::Arrow(Arrow { at, from, to, letter, words: label, pstn, end }) => {
-                let line = match (pstn, end) {
+                let arrow_syntax = match (pstn, end) {
                     (false, ArrowEnd::Lost(_)) => "-x",
                     (true, ArrowEnd::Lost(_)) => "--x",
                     (false, _) => "->>",
                     (true, _) => "-->>",
                 };
                 let at = at.map_or(String::new(), |at| format!("{at} "));
-                writeln!(text, "  p{from}{line}p{to}: {at}{letter} {}", sanitise(label))
+                writeln!(text, "  p{from}{arrow_syntax}p{to}: {at}{letter} {}", sanitise(label))
             }
             Row::End(_) | Row::Gap(_) => Ok(()),
             Row::Mark { at, on: lifeline, words: label, .. } => {
@@ -47,16 +47,17 @@ pub(crate) fn write_truncated(
                 writeln!(text, "  Note over {all_participants}: {}", sanitise(label))
             }
         };
-        let left_out = (rows.len() - index) as u64 + omitted_rows;
-        let note = format!(
-            "  Note over {all_participants}: {left_out} more not shown (Mermaid's size limit)\n"
+        // The number of rows to report as omitted if the current row does not fit.
+        let remaining_rows = (rows.len() - index) as u64 + omitted_rows;
+        let truncation_note = format!(
+            "  Note over {all_participants}: {remaining_rows} more not shown (Mermaid's size limit)\n"
         );
         // If more rows follow, reserve space for the truncation note in case one of them does not
         // fit.
-        let reserved = if left_out > 1 { note.len() } else { 0 };
+        let reserved = if remaining_rows > 1 { truncation_note.len() } else { 0 };
         if text.len() + reserved > MAX_TEXT_SIZE {
             text.truncate(previous_len);
-            return text + &note;
+            return text + &truncation_note;
         }
     }
     if omitted_rows > 0 {

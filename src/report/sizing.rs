@@ -21,7 +21,7 @@ pub fn text(sizing: &Sizing) -> String {
 /// Like [`text`], with `warnings` directly below the result and `notes` above the table.
 pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> String {
     let mut text = describe_minimum(sizing) + warnings;
-    let is_single_target = sizing.tried.iter().all(|tried| tried.target == sizing.target);
+    let is_single_target = sizing.tried.iter().all(|trial| trial.target == sizing.target);
     if !is_single_target || sizing.outage.is_some() {
         text += &describe_limiting_targets(sizing);
     }
@@ -31,7 +31,7 @@ pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> S
     text += notes;
     text.push('\n');
     text += &tried_values_table(sizing, is_single_target);
-    if sizing.tried.iter().any(|tried| tried.met == TargetVerdict::Undecided) {
+    if sizing.tried.iter().any(|trial| trial.met == TargetVerdict::Undecided) {
         text += "± is the 95 % confidence interval of one mean. Verdicts use a wider margin, so that all hold jointly.\n";
     }
     if let Some(others) = &sizing.others {
@@ -45,9 +45,11 @@ pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> S
 /// Describes the minimum value that meets the target, as far as the runs determine it.
 fn describe_minimum(sizing: &Sizing) -> String {
     let bold = Style::new().bold();
-    let Sizing { target, path, answer, undecided, misses, .. } = sizing;
+    let Sizing {
+        target, path, answer: min_sufficient, undecided, misses: max_insufficient, ..
+    } = sizing;
     let confidence = format!("{} % confidence", DEFAULT_CONFIDENCE * 100.0);
-    let Some(value) = answer else {
+    let Some(value) = min_sufficient else {
         return format!("{bold}No value of {path} was shown to meet{bold:#} {target}.\n");
     };
     let describe_inconclusive = |lower_values: &str, value: &str| {
@@ -57,7 +59,7 @@ fn describe_minimum(sizing: &Sizing) -> String {
              inconclusive.\n"
         )
     };
-    match (&undecided[..], misses) {
+    match (&undecided[..], max_insufficient) {
         ([], Some(_)) => {
             format!(
                 "{bold}{path} = {value}{bold:#} is the minimum that meets {target} ({confidence}).\n"
@@ -75,20 +77,22 @@ fn describe_minimum(sizing: &Sizing) -> String {
 
 /// Names the targets that rule out a smaller value, and the worst-case server failure at the chosen
 /// value.
-fn describe_limiting_targets(Sizing { path, tried, answer, misses, .. }: &Sizing) -> String {
+fn describe_limiting_targets(
+    Sizing { path, tried, answer: min_sufficient, misses: max_insufficient, .. }: &Sizing,
+) -> String {
     let mut text = String::new();
     for SizingTrial { value, target, without: failed_server, met, .. } in tried {
-        if Some(value) == misses.as_ref() && *met == TargetVerdict::No {
-            let failed_server =
+        if Some(value) == max_insufficient.as_ref() && *met == TargetVerdict::No {
+            let outage_clause =
                 failed_server.as_ref().map_or_else(String::new, |it| format!(" when {it} is down"));
             let _ = writeln!(
                 text,
-                "Limiting target: {target}, missed with {path} = {value}{failed_server}."
+                "Limiting target: {target}, missed with {path} = {value}{outage_clause}."
             );
         }
     }
     for SizingTrial { value, target, without: failed_server, .. } in tried {
-        if let (true, Some(server)) = (Some(value) == answer.as_ref(), failed_server) {
+        if let (true, Some(server)) = (Some(value) == min_sufficient.as_ref(), failed_server) {
             let _ =
                 writeln!(text, "Worst case for {target} with {path} = {value}: {server} fails.");
         }
@@ -96,6 +100,7 @@ fn describe_limiting_targets(Sizing { path, tried, answer, misses, .. }: &Sizing
     text
 }
 
+/// Describes the server outage during which the targets must also be met.
 fn describe_outage(ServerOutage { clock, after, lasts: duration }: &ServerOutage) -> String {
     let after = format::span(after.as_secs_f64());
     let duration = duration.map_or_else(
@@ -108,6 +113,7 @@ fn describe_outage(ServerOutage { clock, after, lasts: duration }: &ServerOutage
     )
 }
 
+/// Renders one row for each value tried and each target.
 fn tried_values_table(
     Sizing { path, tried, outage, .. }: &Sizing,
     is_single_target: bool,
@@ -116,9 +122,9 @@ fn tried_values_table(
         None | Some((_, "")) => "mean".to_owned(),
         Some((_, unit)) => format!("mean in {unit}"),
     };
-    let rows = tried.iter().map(|tried| {
-        let (factor, unit) = display_scale(tried);
-        let [mean_text, margin] = tried.mean.map_or_else(
+    let rows = tried.iter().map(|trial| {
+        let (factor, unit) = display_scale(trial);
+        let [mean_text, margin] = trial.mean.map_or_else(
             || ["-".to_owned(), String::new()],
             |mean| {
                 let scaled =
@@ -126,19 +132,19 @@ fn tried_values_table(
                 format_estimate(mean.value * factor, mean.interval.map(scaled).as_ref(), "")
             },
         );
-        let met = match tried.met {
+        let verdict = match trial.met {
             TargetVerdict::Yes => "met",
             TargetVerdict::No => "not met",
             TargetVerdict::Undecided => "inconclusive",
         };
-        let runs = tried.mean.map_or(0, |mean| mean.count).to_string();
-        let (value, met) = (tried.value.clone(), met.to_owned());
+        let runs = trial.mean.map_or(0, |mean| mean.count).to_string();
+        let (value, verdict) = (trial.value.clone(), verdict.to_owned());
         let mut row = if is_single_target {
-            vec![value, mean_text, margin, runs, met]
+            vec![value, mean_text, margin, runs, verdict]
         } else {
-            vec![value, tried.target.clone(), mean_text, margin, unit.to_owned(), runs, met]
+            vec![value, trial.target.clone(), mean_text, margin, unit.to_owned(), runs, verdict]
         };
-        row.extend(tried.without.clone());
+        row.extend(trial.without.clone());
         row
     });
     let (mut headings, numeric_columns) = if is_single_target {
@@ -150,17 +156,18 @@ fn tried_values_table(
     render_table(headings, |column| numeric_columns.contains(&column), rows, None)
 }
 
-/// Returns the scale factor and unit for displaying a mean. Fractions are shown as percentages if
-/// the target's limit is one.
-fn display_scale(tried: &SizingTrial) -> (f64, &'static str) {
-    match tried.unit {
-        "1" if tried.target.ends_with('%') => (100.0, "%"),
+/// Returns the scale factor and unit for displaying a mean. A dimensionless metric (unit `1`) is
+/// shown as a percentage if the target's limit is written as a percentage.
+fn display_scale(trial: &SizingTrial) -> (f64, &'static str) {
+    match trial.unit {
+        "1" if trial.target.ends_with('%') => (100.0, "%"),
         "1" => (1.0, ""),
         unit => (1.0, unit),
     }
 }
 
-fn describe_other_methods(others: &AnalyticEstimates, resource: &str) -> String {
+/// Renders the estimates of formulas and rules of thumb. `resource` is "lines" or "channels".
+fn describe_other_methods(estimates: &AnalyticEstimates, resource: &str) -> String {
     let bold = Style::new().bold();
     let AnalyticEstimates {
         server,
@@ -170,27 +177,28 @@ fn describe_other_methods(others: &AnalyticEstimates, resource: &str) -> String 
         holding: holding_time,
         pages_a_minute: pages_per_minute,
         ..
-    } = others;
+    } = estimates;
     let mut text = format!(
         "{bold}Formulas and rules of thumb, for comparison{bold:#}\nOffered traffic: {server_load:.2} erlangs and \
          {pages_per_minute:.2} pages per minute to {server}, {total_load:.2} erlangs to all servers. Mean call duration: {}.\n",
         format::span(*holding_time),
     );
-    let rows = others.answers.iter().map(|(method, lines)| {
+    let rows = estimates.answers.iter().map(|(method, lines)| {
         let lines = lines.map_or_else(|| "none".to_owned(), |lines| lines.to_string());
         vec![method.clone(), lines]
     });
     text += &render_table(["", resource], |column| column == 1, rows, None);
-    if *other_lines > 0 && others.answers.iter().any(|(method, _)| method.ends_with(POOLED_SUFFIX))
+    if *other_lines > 0
+        && estimates.answers.iter().any(|(method, _)| method.ends_with(POOLED_SUFFIX))
     {
-        let lines = if *other_lines == 1 { "line" } else { "lines" };
+        let noun = if *other_lines == 1 { "line" } else { "lines" };
         let _ = writeln!(
             text,
-            "Pooled figures are in addition to the {other_lines} {lines} of the other servers."
+            "Pooled figures are in addition to the {other_lines} {noun} of the other servers."
         );
     }
-    if !others.differences.is_empty() {
-        let _ = writeln!(text, "These methods ignore: {}.", others.differences.join("; "));
+    if !estimates.differences.is_empty() {
+        let _ = writeln!(text, "These methods ignore: {}.", estimates.differences.join("; "));
     }
     text
 }

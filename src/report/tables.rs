@@ -1,5 +1,6 @@
 //! Renders the results of one run as tables for the terminal. Values are looked up by metric name;
-//! a "-" means that there were no samples.
+//! a "-" means that there were no samples. Here, a part is a named element of the scenario that
+//! gets a row, such as a server, LAN or trunk.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -51,15 +52,16 @@ pub(crate) fn render_results(results: &Results, show_all: bool) -> String {
             )
         ));
     }
-    let [causes, times_table] = [causes, headline::describe_time_breakdown(findings)]
+    let [causes, time_breakdown] = [causes, headline::describe_time_breakdown(findings)]
         .map(|lines| lines.iter().flat_map(|line| [line, "\n"]).collect::<String>());
     format!(
-        "{bold}{}{bold:#}\n{causes}\n{header}\n\n{times_table}\n{tables}",
+        "{bold}{}{bold:#}\n{causes}\n{header}\n\n{time_breakdown}\n{tables}",
         headline::summarise_faxes(&findings.faxes)
     )
 }
 
-/// Maximum numbers of harms and of outages to explain.
+/// The maximum numbers of causes to explain, as `[fax problems, outages]`. A fax problem is a group
+/// of faxes that suffered the same harm, such as lateness, for the same reason.
 const MAX_CAUSES: [usize; 2] = [5, 3];
 
 fn render_tables(record: &Record, values: Vec<MetricValue>, show_all: bool) -> String {
@@ -80,12 +82,14 @@ fn render_tables(record: &Record, values: Vec<MetricValue>, show_all: bool) -> S
     sections.join("\n")
 }
 
+/// The maximum number of rows in the table of takeovers, in which a peer takes on a server's fax.
 const MAX_TAKEOVER_ROWS: usize = 20;
 
-/// A table of servers, LANs or the like is shown in full if it has at most this many rows.
+/// A table of servers, LANs or the like is shown in full if it has at most this many rows. With
+/// more servers than this, the table of takeovers is shortened too.
 const MAX_UNTRUNCATED_ROWS: usize = 10;
 
-/// The number of rows shown of a longer table.
+/// The number of rows that remain when a table is shortened.
 const TRUNCATED_ROWS: usize = 3;
 
 /// Formats a metric value for a table cell.
@@ -123,6 +127,8 @@ impl MetricTables {
         self.values[name].map_or_else(|| "-".to_owned(), formatter)
     }
 
+    /// Returns `label` followed by one cell per column. Each column is
+    /// `(heading, metric name, formatter)`, and `prefix` is prepended to the metric name.
     fn row(&self, label: &str, prefix: &str, columns: &[(&str, &str, FormatFn)]) -> Vec<String> {
         let cells = columns.iter().map(|&(_, name, formatter)| match name {
             "" => String::new(),
@@ -147,11 +153,11 @@ impl MetricTables {
         if self.show_all || parts.len() <= MAX_UNTRUNCATED_ROWS {
             return (parts.iter().collect(), String::new());
         }
-        let mut all: Vec<_> = parts.iter().map(|part| (value(part), part)).collect();
-        all.stable_sort_by(|(a, _), (b, _)| b.total_cmp(a));
-        let top = all.into_iter().take(TRUNCATED_ROWS).map(|(_, part)| part).collect();
-        let all = parts.len();
-        (top, format!("showing {TRUNCATED_ROWS} of {all}: {criterion} (`--all` shows all)\n"))
+        let mut ranked: Vec<_> = parts.iter().map(|part| (value(part), part)).collect();
+        ranked.stable_sort_by(|(a, _), (b, _)| b.total_cmp(a));
+        let top = ranked.into_iter().take(TRUNCATED_ROWS).map(|(_, part)| part).collect();
+        let total = parts.len();
+        (top, format!("showing {TRUNCATED_ROWS} of {total}: {criterion} (`--all` shows all)\n"))
     }
 
     /// Renders a table. Each column is `(heading, metric name, formatter)`.
@@ -185,6 +191,7 @@ impl MetricTables {
         self.values["internal.offered"].is_some_and(|offered| offered > 0.0)
     }
 
+    /// Returns the directions that get a row, as prefixes of metric names.
     fn directions(&self) -> impl Iterator<Item = &'static str> {
         let internal = self.has_internal().then_some("internal");
         ["outgoing", "incoming"].into_iter().chain(internal)
@@ -236,10 +243,10 @@ impl MetricTables {
             ("busy-hour\nblocking", "calls.busy.busiest_hour", format::percentage),
             ("far-end\nbusy", "calls.engaged", format::percentage),
         ];
-        let busy = |source: &TrafficRecord| self.value(&source.name, "calls.busy");
+        let blocking = |source: &TrafficRecord| self.value(&source.name, "calls.busy");
         let has_calls = |source: &&TrafficRecord| self.value(&source.name, "calls.made") > 0.0;
         let sources: Vec<_> = record.traffic.iter().filter(has_calls).cloned().collect();
-        let (sources, note) = self.select_rows(&sources, busy, "those with the most blocking");
+        let (sources, note) = self.select_rows(&sources, blocking, "those with the most blocking");
         let rows =
             sources.into_iter().map(|it| self.row(&it.name, &format!("{}.", it.name), &columns));
         let rows = rows.chain([self.row("all", "", &columns)]);
@@ -288,8 +295,8 @@ impl MetricTables {
             ("not\nanswered", "not_answered", format::count),
             ("render\nutil.", "imaging_busy", format::percentage),
         ];
-        let busy = |server: &ServerRecord| self.value(&server.name, "lines_busy.share");
-        let (servers, note) = self.select_rows(&record.servers, busy, "the busiest");
+        let utilisation = |server: &ServerRecord| self.value(&server.name, "lines_busy.share");
+        let (servers, note) = self.select_rows(&record.servers, utilisation, "the busiest");
         let parts = servers.into_iter().map(|it| (&it.name, it.lines.to_string()));
         self.parts_table(["Servers", "lines"], &columns, parts) + &note
     }
@@ -306,8 +313,8 @@ impl MetricTables {
             ("all\nbusy", "channels_busy.all", format::percentage),
             ("not\ncarried", "not_carried", format::count),
         ];
-        let busy = |trunk: &TrunkRecord| self.value(&trunk.name, "channels_busy.share");
-        let (trunks, note) = self.select_rows(&record.trunks, busy, "the busiest");
+        let utilisation = |trunk: &TrunkRecord| self.value(&trunk.name, "channels_busy.share");
+        let (trunks, note) = self.select_rows(&record.trunks, utilisation, "the busiest");
         let parts = trunks.into_iter().map(|it| (&it.name, it.channels.to_string()));
         format!("\n{}{note}", self.parts_table(["Trunks", "channels"], &columns, parts))
     }
@@ -322,10 +329,10 @@ impl MetricTables {
             ("handed\nover", "handed_over", format::count),
             ("took\nover", "helped", format::count),
         ];
-        let used = |server: &ServerRecord| self.value(&server.name, "storage.share");
-        let (servers, note) = self.select_rows(&record.servers, used, "the fullest");
-        let storage = |it: &ServerRecord| format::octets(it.storage.get() as f64);
-        let parts = servers.into_iter().map(|it| (&it.name, storage(it)));
+        let utilisation = |server: &ServerRecord| self.value(&server.name, "storage.share");
+        let (servers, note) = self.select_rows(&record.servers, utilisation, "the fullest");
+        let disk_size = |it: &ServerRecord| format::octets(it.storage.get() as f64);
+        let parts = servers.into_iter().map(|it| (&it.name, disk_size(it)));
         self.parts_table(["Servers", "disk"], &columns, parts) + &note
     }
 
@@ -340,15 +347,15 @@ impl MetricTables {
 
     /// Renders the availability of the servers that had downtime, if any did.
     fn outages_table(&self, record: &Record) -> String {
-        let stopped = record.servers.iter().filter(|server| server.running < 1.0);
-        let stopped: Vec<_> = stopped.collect();
-        if stopped.is_empty() {
+        let with_downtime = record.servers.iter().filter(|server| server.running < 1.0);
+        let with_downtime: Vec<_> = with_downtime.collect();
+        if with_downtime.is_empty() {
             return String::new();
         }
         let columns: [(&str, &str, FormatFn); 1] =
             [("availability", "running", format::percentage)];
         let (shown, note) =
-            self.select_rows(&stopped, |server| -server.running, "the least available");
+            self.select_rows(&with_downtime, |server| -server.running, "the least available");
         let rows = shown
             .into_iter()
             .map(|server| self.row(&server.name, &format!("{}.", server.name), &columns));
@@ -388,37 +395,40 @@ impl MetricTables {
         if record.takeovers.is_empty() {
             return format!("{bold}Takeovers{bold:#}: none\n");
         }
-        let count = |name| self.format_metric(name, format::count);
-        let mut kinds: Vec<_> = record.takeovers.iter().collect();
-        kinds.stable_sort_by_key(|kind| Reverse(kind.count));
-        // Many servers produce many combinations, so show only the most frequent.
-        let is_untruncated = self.show_all || record.servers.len() <= MAX_UNTRUNCATED_ROWS;
-        let max_rows = if is_untruncated { MAX_TAKEOVER_ROWS } else { TRUNCATED_ROWS };
-        let rows = kinds.iter().take(max_rows).map(|kind| {
-            let count = kind.count.to_string();
-            [&kind.asker, kind.cause, &kind.helper, kind.way, &count].map(str::to_owned).to_vec()
+        let format_count = |name| self.format_metric(name, format::count);
+        let mut combinations: Vec<_> = record.takeovers.iter().collect();
+        combinations.stable_sort_by_key(|combination| Reverse(combination.count));
+        // There is a row for each combination of requester, reason, helping peer and medium. Many
+        // servers produce many combinations, so show only the most frequent.
+        let uses_full_limit = self.show_all || record.servers.len() <= MAX_UNTRUNCATED_ROWS;
+        let max_rows = if uses_full_limit { MAX_TAKEOVER_ROWS } else { TRUNCATED_ROWS };
+        let rows = combinations.iter().take(max_rows).map(|combination| {
+            let count = combination.count.to_string();
+            [&combination.asker, combination.cause, &combination.helper, combination.way, &count]
+                .map(str::to_owned)
+                .to_vec()
         });
         let headings = ["Takeovers from", "reason", "to", "via", "count"];
         let mut text = render_table(headings, |column| column == 4, rows, None);
-        if kinds.len() > max_rows {
-            let omitted = (kinds.len() - max_rows) as u64;
+        if combinations.len() > max_rows {
+            let omitted = (combinations.len() - max_rows) as u64;
             let omitted = headline::pluralise(omitted, "less frequent row", "less frequent rows");
             let _ = writeln!(text, "and {omitted}");
         }
-        let cost = match count("takeovers.cost").as_str() {
+        let cost_note = match format_count("takeovers.cost").as_str() {
             "0" => String::new(),
-            cost => format!(", lower cost {cost}"),
+            cost_count => format!(", lower cost {cost_count}"),
         };
         let _ = writeln!(
             text,
-            "total {}: storage {}, line {}, unit {}, imaging {}{cost}; via LAN {}, via PSTN {}",
-            count("takeovers"),
-            count("takeovers.storage"),
-            count("takeovers.line"),
-            count("takeovers.unit"),
-            count("takeovers.imaging"),
-            count("takeovers.lan"),
-            count("takeovers.pstn"),
+            "total {}: storage {}, line {}, unit {}, imaging {}{cost_note}; via LAN {}, via PSTN {}",
+            format_count("takeovers"),
+            format_count("takeovers.storage"),
+            format_count("takeovers.line"),
+            format_count("takeovers.unit"),
+            format_count("takeovers.imaging"),
+            format_count("takeovers.lan"),
+            format_count("takeovers.pstn"),
         );
         text
     }
@@ -429,13 +439,13 @@ impl MetricTables {
         if [mirrored, adopted, in_doubt, given_up].iter().all(|&count| count == 0) {
             return String::new();
         }
-        let count = |name| self.format_metric(name, format::count);
+        let format_count = |name| self.format_metric(name, format::count);
         format!(
             "second copies {}, taken over permanently {}; in doubt {}, outcome unknown {}\n",
-            count("mirrored"),
-            count("adopted"),
-            count("in_doubt"),
-            count("given_up"),
+            format_count("mirrored"),
+            format_count("adopted"),
+            format_count("in_doubt"),
+            format_count("given_up"),
         )
     }
 
@@ -451,8 +461,8 @@ impl MetricTables {
         if record.lans.iter().any(|lan| lan.load > lan.utilisation) {
             columns.push(("with other traffic", "load", format::percentage));
         }
-        let used = |lan: &LanRecord| self.value(&lan.name, "load");
-        let (shown, note) = self.select_rows(&record.lans, used, "the busiest");
+        let load = |lan: &LanRecord| self.value(&lan.name, "load");
+        let (shown, note) = self.select_rows(&record.lans, load, "the busiest");
         let rows =
             shown.into_iter().map(|lan| self.row(&lan.name, &format!("{}.", lan.name), &columns));
         let lans = Self::table("LANs", &columns, rows) + &note;
@@ -460,8 +470,8 @@ impl MetricTables {
             return lans;
         }
         let columns = [columns[0]];
-        let used = |bridge: &BridgeRecord| self.value(&bridge.name, "utilisation");
-        let (shown, note) = self.select_rows(&record.bridges, used, "the busiest");
+        let utilisation = |bridge: &BridgeRecord| self.value(&bridge.name, "utilisation");
+        let (shown, note) = self.select_rows(&record.bridges, utilisation, "the busiest");
         let rows = shown
             .into_iter()
             .map(|bridge| self.row(&bridge.name, &format!("{}.", bridge.name), &columns));
@@ -469,18 +479,18 @@ impl MetricTables {
     }
 
     fn render_footer(&self, record: &Record) -> String {
-        let count = |name| self.format_metric(name, format::count);
+        let format_count = |name| self.format_metric(name, format::count);
         let [outcome, messages, timing, draws] = record.digest;
         let heartbeats = match record.heartbeats {
             0 => String::new(),
-            _ => format!("; heartbeats: {}", count("heartbeats")),
+            _ => format!("; heartbeats: {}", format_count("heartbeats")),
         };
         format!(
             "messages: {} via LAN, {} via PSTN{heartbeats}\n\
              events {}, digest {outcome:016x} {messages:016x} {timing:016x} {draws:016x}\n",
-            count("messages.lan"),
-            count("messages.pstn"),
-            count("events"),
+            format_count("messages.lan"),
+            format_count("messages.pstn"),
+            format_count("events"),
         )
     }
 }
@@ -498,7 +508,7 @@ mod tests {
     }
 
     #[test]
-    fn missing_values_show_a_dash_and_empty_tables_none() {
+    fn missing_values_show_a_dash_and_empty_tables_say_none() {
         let mut record = sample_record();
         let text = plain_text(&record);
         assert!(text.contains("\noutgoing result         -       -"), "{text}");
@@ -536,7 +546,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_line_is_the_fingerprint() {
+    fn last_line_shows_event_count_and_digest() {
         let text = plain_text(&sample_record());
         let last = "events 99, digest 0000000000000001 0000000000000002 0000000000000003 \
                     0000000000000abc";
@@ -546,11 +556,11 @@ mod tests {
     #[test]
     fn takeovers_are_sorted_by_frequency_and_truncated() {
         let mut record = sample_record();
-        let kind = record.takeovers[0].clone();
+        let template = record.takeovers[0].clone();
         record.takeovers = (1..=30)
             .map(|count| {
                 let asker = format!("server{count}");
-                crate::record::TakeoverCount { asker, count, ..kind.clone() }
+                crate::record::TakeoverCount { asker, count, ..template.clone() }
             })
             .collect();
         let text = plain_text(&record);
@@ -597,13 +607,13 @@ mod tests {
 
     #[test]
     fn mutant_descriptions_are_wrapped_but_names_are_not() {
-        let fault = "A call that broke counts as one in which every page has been confirmed.";
-        let row = ["broken-call-counts", fault, "no job is lost", "4", "16", "18", "0.0 s"];
+        let description = "A call that broke counts as one in which every page has been confirmed.";
+        let row = ["broken-call-counts", description, "no job is lost", "4", "16", "18", "0.0 s"];
         let table = mutants([row.map(str::to_owned).to_vec()], Some(80));
         let table = anstream::adapter::strip_str(&table).to_string();
         assert!(table.lines().all(|line| line.chars().count() <= 80), "{table}");
         let words = |text: &str| text.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
-        assert!(words(fault).iter().all(|word| words(&table).contains(word)), "{table}");
+        assert!(words(description).iter().all(|word| words(&table).contains(word)), "{table}");
         assert!(table.lines().any(|line| line.ends_with("  16    18  0.0 s")), "{table}");
     }
 

@@ -24,9 +24,9 @@ fn render_dyn(
     wrapping: Option<(u16, &[usize])>,
 ) -> String {
     let height = |heading: &str| heading.lines().count().max(1);
-    let lines = headings.iter().map(|heading| height(heading)).max().unwrap_or(0);
+    let heading_lines = headings.iter().map(|heading| height(heading)).max().unwrap_or(0);
     // Bottom-align the headings, so that the last line of each is directly above its column.
-    let align_bottom = |text: &&str| "\n".repeat(lines - height(text)) + text;
+    let align_bottom = |text: &&str| "\n".repeat(heading_lines - height(text)) + text;
     let mut table = Table::new();
     table.load_style(NOTHING);
     #[cfg(feature = "cli")]
@@ -36,20 +36,20 @@ fn render_dyn(
     if let Some((width, _)) = wrapping {
         table.set_content_arrangement(ContentArrangement::Dynamic).set_width(width);
     }
-    let columns = headings.len();
+    let column_count = headings.len();
     for (index, column) in table.column_iter_mut().enumerate() {
-        column.set_padding((0, if index + 1 < columns { 2 } else { 0 }));
+        column.set_padding((0, if index + 1 < column_count { 2 } else { 0 }));
         if is_numeric(index) {
             column.set_cell_alignment(CellAlignment::Right);
         }
-        if wrapping.is_none_or(|(_, wrapping)| !wrapping.contains(&index)) {
+        if wrapping.is_none_or(|(_, wrapped_columns)| !wrapped_columns.contains(&index)) {
             column.set_constraint(ColumnConstraint::ContentWidth);
         }
     }
     let bold = Style::new().bold();
     let text = table.trim_fmt();
     let lines = text.lines().enumerate().map(|(number, line)| match number {
-        number if number < lines => format!("{bold}{line}{bold:#}\n"),
+        number if number < heading_lines => format!("{bold}{line}{bold:#}\n"),
         _ => format!("{line}\n"),
     });
     lines.collect()

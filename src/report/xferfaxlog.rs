@@ -8,7 +8,7 @@ use crate::units::{Date, NANOS_PER_SECOND, Span};
 #[doc(hidden)]
 pub use crate::compat::report_xferfaxlog::*;
 
-/// A call between a server and a facsimile.
+/// A call between a server and a facsimile (a remote fax machine).
 #[derive(Clone, Copy, Debug)]
 pub struct CallRecord<'a> {
     /// The start of the call.
@@ -21,11 +21,11 @@ pub struct CallRecord<'a> {
     pub line: u32,
     /// The job number.
     pub job: u32,
-    /// The terminal that submitted the document, or whose number was called.
+    /// The terminal (client PC) that submitted the document, or whose number was called.
     pub terminal: &'a str,
     /// The facsimile that was dialled, or that called.
     pub facsimile: &'a str,
-    /// HylaFAX's session parameters, or 0 if none were negotiated.
+    /// The negotiated session parameters in HylaFAX's encoding, or 0 if none were negotiated.
     pub params: u32,
     /// The number of pages transferred successfully.
     pub pages: u32,
@@ -44,13 +44,13 @@ pub struct CallRecord<'a> {
 pub struct LogWriter<W: Write> {
     out: W,
     /// The number of rows written.
-    count: u32,
+    row_count: u32,
 }
 
 impl<W: Write> LogWriter<W> {
     /// Creates a writer for an empty log.
     pub const fn new(out: W) -> Self {
-        Self { out, count: 0 }
+        Self { out, row_count: 0 }
     }
 
     /// Writes one row.
@@ -59,9 +59,9 @@ impl<W: Write> LogWriter<W> {
             date, sent, server, line, job, terminal, facsimile, params, pages, ..
         } = call;
         let &CallRecord { job_time, connection_time, reason, dcs, .. } = call;
-        self.count += 1;
-        let number = self.count;
-        write!(self.out, "{date}\t{}\t{number:09}\t", if sent { "SEND" } else { "RECV" })?;
+        self.row_count += 1;
+        let row_number = self.row_count;
+        write!(self.out, "{date}\t{}\t{row_number:09}\t", if sent { "SEND" } else { "RECV" })?;
         write!(self.out, "{server}.line{line}\t")?;
         if sent {
             write!(self.out, "{job}\t\"\"\t{terminal}\t\"{facsimile}\"")?;
@@ -70,7 +70,8 @@ impl<W: Write> LogWriter<W> {
         }
         let (job_time, connection_time) =
             (format_duration(job_time), format_duration(connection_time));
-        // The station ID of a facsimile that did not answer is unknown.
+        // An empty DCS means that no session was negotiated, so the facsimile's station ID is
+        // unknown.
         let station_id = if dcs.is_empty() { "" } else { facsimile };
         write!(self.out, "\t\"{station_id}\"\t{params}\t{pages}\t{job_time}\t{connection_time}")?;
         let owner = if sent { terminal } else { "" };
@@ -83,7 +84,7 @@ impl<W: Write> LogWriter<W> {
     }
 }
 
-/// Formats whole seconds as HylaFAX does (`util/FmtTime.c++`).
+/// Formats `span` in whole seconds, as HylaFAX does (`util/FmtTime.c++`).
 fn format_duration(span: Span) -> String {
     let seconds = span.as_nanos() / NANOS_PER_SECOND;
     format!("{}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
@@ -114,11 +115,11 @@ mod tests {
             CallRecord { params: 0, pages: 0, reason: "Busy signal detected", dcs: "", ..sent };
         let received = CallRecord { sent: false, job: 8, ..sent };
         let mut out = Vec::new();
-        let mut calls = LogWriter::new(&mut out);
+        let mut writer = LogWriter::new(&mut out);
         for call in [&sent, &busy, &received] {
-            calls.write(call).unwrap();
+            writer.write(call).unwrap();
         }
-        calls.finish().unwrap();
+        writer.finish().unwrap();
         assert_eq!(
             String::from_utf8(out).unwrap(),
             "01/01/01 08:00\tSEND\t000000001\tserver14.line2\t7\t\"\"\tpc52\t\"fax57\"\t\"fax57\"\t\

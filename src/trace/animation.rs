@@ -331,7 +331,13 @@ impl<'s> AnimationRecorder<'s> {
         let rows = &mut self.recording.server_states[server];
         // Keep only the last sample of each millisecond.
         rows.pop_if(|last| last.at == at);
-        rows.push(ServerSnapshot { at, busy_lines: busy, waiting, stored, status: label });
+        rows.push(ServerSnapshot {
+            at,
+            busy_lines: busy,
+            waiting_documents: waiting,
+            stored_octets: stored,
+            status: label,
+        });
     }
 
     fn finish(mut self) -> Recording<'s> {

@@ -116,7 +116,7 @@ impl WhatIfSession {
         let baseline = self.caches.get(&site.cache_key(&baseline));
         let baseline = baseline.map(|cache| planner.curves_from(cache));
         let shown = WhatIfView {
-            answer: &answer,
+            plan: &answer,
             is_complete: is_final,
             curves: &planner.curves(),
             baseline_curves: baseline.as_deref(),

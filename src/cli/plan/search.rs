@@ -279,8 +279,8 @@ fn format_busy_calls(
         let totals = totals.into_iter().filter(|([variation, _], _)| is_reported(*variation));
         let (_, worst) =
             totals.max_by(|(_, a), (_, b)| a.busy_fraction().total_cmp(&b.busy_fraction()))?;
-        let claim = claims.iter().find(|claim| claim.measure == calls.blocked)?;
-        let target = MetricClaim { measure: calls.busy.clone(), ..claim.clone() };
+        let claim = claims.iter().find(|claim| claim.measure == calls.blocked_faxes)?;
+        let target = MetricClaim { measure: calls.busy_fraction.clone(), ..claim.clone() };
         let description = worst.describe();
         Some(format!(
             "Callers redial: with {value}, {description}. To limit busy signals, use --target \"{target}\".\n"

@@ -40,13 +40,18 @@ pub(super) fn write(
     folder.write(run::DISTRIBUTIONS_FILE, &|out| csv::delivery_times(&series, out))?;
     let run_data = RunData { record, course: &series };
     let figures = run::figures(run_data);
-    folder.write(run::ARRIVALS_FILE, &|out| run::write_arrivals_csv(timeline, out))?;
+    folder.write(run::DELIVERY_CDF_FILE, &|out| run::write_delivery_cdf_csv(timeline, out))?;
     let expected = evaluate_expectations(scenario, results);
-    let report =
-        RunReport { run: run_data, results, day: timeline, figures: &figures, expected: &expected };
+    let report = RunReport {
+        run: run_data,
+        results,
+        run_timeline: timeline,
+        figures: &figures,
+        expectations: &expected,
+    };
     let charts = report.charts();
     let mut files: Vec<String> =
-        [run::TIME_SERIES_FILE, run::OUTAGES_FILE, run::DISTRIBUTIONS_FILE, run::ARRIVALS_FILE]
+        [run::TIME_SERIES_FILE, run::OUTAGES_FILE, run::DISTRIBUTIONS_FILE, run::DELIVERY_CDF_FILE]
             .map(str::to_owned)
             .into();
     let chart_files = charts.iter().map(|(chart, ..)| (&*chart.name, chart.to_svg()));

@@ -1,5 +1,8 @@
 //! Renders a recording as a looping SVG animation. It uses SMIL rather than a script, so it can be
 //! embedded in a document as an image.
+//!
+//! Times are in milliseconds. The short CSS classes are defined in `chart/svg.css`: `b` is bold
+//! text, `s` is small text, and `f` fills a shape with a named colour such as `work`.
 
 use std::collections::BTreeSet;
 use std::fmt::{Display, Write as _};
@@ -32,8 +35,8 @@ struct Animator<'f> {
 }
 
 impl Animator<'_> {
-    /// Returns an `<animate>` element that sets `attribute` to each value in `steps` at its
-    /// playback time.
+    /// Returns an `<animate>` element that changes `attribute` in `steps`, each a playback time and
+    /// the value from then on.
     fn animate_attribute<V: Display>(&self, attribute: &str, steps: &[(u64, V)]) -> String {
         let duration = self.pacing.duration();
         let (mut values, mut times) = (String::new(), String::new());
@@ -42,9 +45,9 @@ impl Animator<'_> {
                 continue;
             }
             let separator = if times.is_empty() { "" } else { ";" };
-            let at = if times.is_empty() { 0.0 } else { *at as f64 / duration as f64 };
+            let key_time = if times.is_empty() { 0.0 } else { *at as f64 / duration as f64 };
             let _ = write!(values, "{separator}{value}");
-            let _ = write!(times, "{separator}{at:.5}");
+            let _ = write!(times, "{separator}{key_time:.5}");
         }
         format!(
             "<animate attributeName=\"{attribute}\" calcMode=\"discrete\" values=\"{values}\" \
@@ -57,30 +60,32 @@ impl Animator<'_> {
         self.animate_attribute("opacity", &[(0, 0), (from, 1), (until, 0)])
     }
 
-    /// Renders each distinct status text in `states` once, visible only while it is current.
+    /// Renders each distinct status text in `states` once, visible only while it is current. Each
+    /// state is a simulated time and the status text from then on.
     ///
-    /// `opacity` is the attribute to animate. `render` builds the element from the escaped text and
-    /// its `<animate>` child.
+    /// `opacity_attribute` is the attribute to animate. `render` builds the element from the
+    /// escaped text and its `<animate>` child.
     fn animate_status(
         &self,
-        opacity: &str,
+        opacity_attribute: &str,
         states: &[(u64, &str)],
         render: impl Fn(String, String) -> String,
     ) -> String {
         let labels: BTreeSet<_> = states.iter().map(|(_, label)| *label).collect_by_insertion();
         let labels = labels.into_iter().filter(|label| !label.is_empty());
         let visibility = |label: &str| {
-            let states = states
+            let visibility_changes = states
                 .iter()
                 .map(|(at, current)| (self.pacing.playback_time(*at), u8::from(*current == label)));
-            let mut steps: Vec<_> = std::iter::once((0, 0)).chain(states).collect();
+            let mut steps: Vec<_> = std::iter::once((0, 0)).chain(visibility_changes).collect();
             steps.dedup_by(|next, previous| next.1 == previous.1);
-            self.animate_attribute(opacity, &steps)
+            self.animate_attribute(opacity_attribute, &steps)
         };
         labels.map(|label| render(escape_xml(label), visibility(label))).collect()
     }
 
-    /// Renders the transfer at `index` as a token that moves along its route.
+    /// Renders the transfer at `index` as a token that moves along its route: a labelled pill for a
+    /// message, or a sheet of paper with the job number for a document.
     fn render_transfer(&self, map: &MapLayout, index: usize) -> String {
         let transfer = &self.recording.transfers[index];
         let route = map.route(transfer.endpoints, transfer.via_pstn);
@@ -116,7 +121,7 @@ impl Animator<'_> {
     /// Renders the captions below the map. Captions with the same time are shown together.
     fn render_captions(&self, [left, top]: Point) -> String {
         let captions =
-            self.recording.captions.iter().filter(|line| line.kind != CaptionKind::Detail);
+            self.recording.captions.iter().filter(|caption| caption.kind != CaptionKind::Detail);
         let captions: Vec<_> = captions.collect();
         let groups: Vec<_> = captions.chunk_by(|a, b| a.at == b.at).collect();
         let mut svg = String::new();
@@ -124,7 +129,7 @@ impl Animator<'_> {
             let until = groups
                 .get(index + 1)
                 .map_or(u64::MAX, |next| self.pacing.playback_time(next[0].at));
-            let sentences: Vec<_> = group.iter().map(|line| line.text.as_str()).collect();
+            let sentences: Vec<_> = group.iter().map(|caption| caption.text.as_str()).collect();
             let elapsed = span(group[0].at as f64 / 1e3);
             let _ = write!(
                 svg,
@@ -150,7 +155,7 @@ impl MapOverlay for Animator<'_> {
         let config = &self.recording.network.servers[server];
         let capacity = if is_storage { config.storage } else { config.lines.into() };
         let steps = self.recording.server_states[server].iter().map(|state| {
-            let used = if is_storage { state.stored } else { state.busy_lines.into() };
+            let used = if is_storage { state.stored_octets } else { state.busy_lines.into() };
             let width = full_width as u64 * used / capacity.max(1);
             (self.pacing.playback_time(state.at), width)
         });
@@ -179,7 +184,7 @@ impl MapOverlay for Animator<'_> {
         )
     }
 
-    fn congestion_style(&self, lan: usize) -> String {
+    fn congestion_elements(&self, lan: usize) -> String {
         let states = &self.recording.link_states[lan];
         let congestion =
             states.iter().map(|(at, status)| (self.pacing.playback_time(*at), !status.is_empty()));
@@ -187,14 +192,14 @@ impl MapOverlay for Animator<'_> {
         if steps.len() == 1 {
             return String::new();
         }
-        let steps_between = |normal: &'static str, congested: &'static str| -> Vec<_> {
+        let steps_with_values = |normal: &'static str, congested: &'static str| -> Vec<_> {
             steps
                 .iter()
                 .map(|(at, is_congested)| (*at, if *is_congested { congested } else { normal }))
                 .collect()
         };
-        self.animate_attribute("stroke-dasharray", &steps_between("2000 0", "4 4"))
-            + &self.animate_attribute("stroke-width", &steps_between("5", "9"))
+        self.animate_attribute("stroke-dasharray", &steps_with_values("2000 0", "4 4"))
+            + &self.animate_attribute("stroke-width", &steps_with_values("5", "9"))
     }
 }
 
@@ -226,17 +231,14 @@ pub(crate) fn render_animated_svg(recording: &Recording<'_>) -> Option<String> {
     let [width, height] = [map.size[0], map.size[1] + CAPTION_HEIGHT];
     let tokens: String =
         (0..recording.transfers.len()).map(|index| animator.render_transfer(&map, index)).collect();
-    let render_captions = animator.render_captions([20, map.size[1] + 10]);
+    let captions = animator.render_captions([20, map.size[1] + 10]);
     let progress_bar = html! {
         rect.f.work y=(height - 3) width="0" height="3" {
             animate attributeName="width" values={ "0;" (width) } dur={ (animator.pacing.duration()) "ms" } repeatCount="indefinite" {}
         }
     };
     let body = PreEscaped(
-        render_map(&recording.network, &map, &animator)
-            + &tokens
-            + &render_captions
-            + &progress_bar.0,
+        render_map(&recording.network, &map, &animator) + &tokens + &captions + &progress_bar.0,
     );
     Some(standalone_svg(
         recording.title,

@@ -1,8 +1,9 @@
 //! Lays out the network map and routes messages across it.
 //!
-//! From top to bottom, the map shows the facsimiles, the telephone network, a row of servers, their
-//! LANs and the terminals. Servers that do not fit wrap into further rows. A backbone on the left
-//! then joins the rows to the telephone network, and one on the right joins the LANs.
+//! From top to bottom, the map shows the facsimiles (remote fax machines), the telephone network, a
+//! row of servers, their LANs and the terminals (client PCs). Servers that do not fit wrap into
+//! further rows. A backbone on the left then joins the rows to the telephone network, and one on
+//! the right joins the LANs.
 
 use super::Topology;
 
@@ -13,7 +14,7 @@ pub(in crate::report) type Point = [i32; 2];
 const MARGIN: i32 = 20;
 /// The spacing between neighbouring elements.
 pub(super) const GAP: i32 = 12;
-/// The size of a [`Chip`].
+/// The size of a [`Chip`], the box for a terminal or facsimile.
 pub(super) const CHIP_SIZE: Point = [104, 24];
 /// The vertical distance from a LAN to its terminals.
 const LAN_LABEL_HEIGHT: i32 = 25;
@@ -41,12 +42,12 @@ pub(in crate::report) struct MapLayout {
     /// The boxes for terminals and facsimiles.
     pub(super) chips: Vec<Chip>,
     /// The LAN segments, one per row of servers: the LAN's index and the segment's start and end.
-    pub(super) lans: Vec<(usize, Point, Point)>,
+    pub(super) lan_segments: Vec<(usize, Point, Point)>,
     /// All other connections: whether each is a telephone wire, and its start and end.
     pub(super) wires: Vec<(bool, Point, Point)>,
     /// The position and SVG `text-anchor` of each bridge's name, or `None` if there is no space for
     /// it.
-    pub(super) bridges: Vec<Option<(Point, &'static str)>>,
+    pub(super) bridge_labels: Vec<Option<(Point, &'static str)>>,
     /// The start and end of the line that represents the telephone network.
     pub(super) pstn_line: (Point, Point),
     /// Each node's path to the LAN backbone (`[0]`) and to the PSTN backbone (`[1]`), by node
@@ -59,36 +60,36 @@ pub(in crate::report) struct MapLayout {
 pub(super) struct Chip {
     pub(super) at: Point,
     /// `Ok` with the node's index, or `Err` with the label of a group that shares the box.
-    pub(super) node: Result<usize, String>,
+    pub(super) content: Result<usize, String>,
 }
 
 impl MapLayout {
     /// Lays out `network`, within `width` if possible.
     pub(in crate::report) fn new(network: &Topology<'_>, width: i32) -> Self {
         let is_compact = network.servers.len() > MAX_FULL_SIZE_CARDS;
-        let (min_width, max_width, height) =
+        let (min_width, max_width, card_height) =
             if is_compact { (88, 110, 42) } else { (140, 220, 84) };
         let cards_on_lan =
             |lan| network.servers.iter().filter(|server| server.lan == lan).count().max(1);
         let card_count = (0..network.lans.len()).map(cards_on_lan).sum::<usize>().max(1) as i32;
         let available = width - 2 * MARGIN + GAP;
         let columns = (available / (min_width + GAP)).clamp(1, card_count);
-        let card_size = [(available / columns - GAP).min(max_width), height];
+        let card_size = [(available / columns - GAP).min(max_width), card_height];
         let inner_width =
             (columns * (card_size[0] + GAP) - GAP).max(CHIP_SIZE[0] + PSTN_LABEL_WIDTH);
-        let right = inner_width + 2 * MARGIN;
+        let map_width = inner_width + 2 * MARGIN;
         let node_count = network.facsimile_node(network.facsimiles.len());
         let map = Self {
-            size: [right, 0],
+            size: [map_width, 0],
             is_compact,
             card_size,
             card_margins: if is_compact { [14, 16] } else { [22, 24] },
             cards: vec![[0, 0]; network.servers.len()],
             chips: Vec::new(),
-            lans: Vec::new(),
+            lan_segments: Vec::new(),
             wires: Vec::new(),
-            bridges: Vec::new(),
-            pstn_line: ([8, PSTN_Y], [right - 8, PSTN_Y]),
+            bridge_labels: Vec::new(),
+            pstn_line: ([8, PSTN_Y], [map_width - 8, PSTN_Y]),
             backbone_paths: [vec![Vec::new(); node_count], vec![Vec::new(); node_count]],
         };
         map.place_nodes(network, columns)
@@ -114,34 +115,36 @@ impl MapLayout {
             if servers.is_empty() && terminals.is_empty() {
                 continue;
             }
-            let width = (servers.len().max(1) as i32).min(columns);
-            if column + width > columns {
+            let lan_columns = (servers.len().max(1) as i32).min(columns);
+            if column + lan_columns > columns {
                 (phone_y, column) = (bottom, 0);
             }
             let left = MARGIN + column * (self.card_size[0] + GAP);
-            column += width;
-            let (mut end, mut row_y) = ([left, phone_y], phone_y);
+            column += lan_columns;
+            let (mut segment_end, mut row_y) = ([left, phone_y], phone_y);
             for row in servers.chunks(columns as usize).chain(servers.is_empty().then_some(&[][..]))
             {
-                end = self.place_server_row(lan, row, [left, row_y]);
-                row_y = end[1] + GAP;
+                segment_end = self.place_server_row(lan, row, [left, row_y]);
+                row_y = segment_end[1] + GAP;
             }
-            let at = [left, end[1] + LAN_LABEL_HEIGHT];
-            for (at, node) in self.place_chips(terminals, "clients", at, end[0] - left) {
+            let terminals_at = [left, segment_end[1] + LAN_LABEL_HEIGHT];
+            for (at, node) in
+                self.place_chips(terminals, "clients", terminals_at, segment_end[0] - left)
+            {
                 let x = at[0] + WIRE_OFFSET;
                 self.backbone_paths[0][node] =
-                    vec![[x, at[1]], [x, end[1]], [self.size[0] - 8, end[1]]];
-                self.add_wire((false, [x, end[1]], [x, at[1]]));
+                    vec![[x, at[1]], [x, segment_end[1]], [self.size[0] - 8, segment_end[1]]];
+                self.add_wire((false, [x, segment_end[1]], [x, at[1]]));
             }
-            bottom = bottom.max(end[1] + LAN_LABEL_HEIGHT + CHIP_SIZE[1] + GAP);
+            bottom = bottom.max(segment_end[1] + LAN_LABEL_HEIGHT + CHIP_SIZE[1] + GAP);
         }
         self.size[1] = bottom;
         self.connect_rows();
-        self.bridges = Vec::new();
+        self.bridge_labels = Vec::new();
         for (_, joined_lans) in &network.bridges {
             let position = self.bridge_label_position(joined_lans);
-            let is_free = self.bridges.iter().flatten().all(|b| Some(*b) != position);
-            self.bridges.push(position.filter(|_| is_free));
+            let is_unoccupied = self.bridge_labels.iter().flatten().all(|b| Some(*b) != position);
+            self.bridge_labels.push(position.filter(|_| is_unoccupied));
         }
         self
     }
@@ -151,25 +154,25 @@ impl MapLayout {
     fn place_server_row(&mut self, lan: usize, servers: &[usize], [left, phone_y]: Point) -> Point {
         let [width, height] = self.card_size;
         let (top, right) = (phone_y + self.card_margins[0], self.size[0] - 8);
-        let bus = top + height + self.card_margins[1];
+        let lan_y = top + height + self.card_margins[1];
         for (index, &server) in servers.iter().enumerate() {
             let x = left + index as i32 * (width + GAP);
             self.cards[server] = [x, top];
             let (lan_x, phone_x) = (x + width / 4, x + width * 3 / 4);
             self.backbone_paths[0][server] =
-                vec![[lan_x, top + height], [lan_x, bus], [right, bus]];
+                vec![[lan_x, top + height], [lan_x, lan_y], [right, lan_y]];
             self.backbone_paths[1][server] = vec![[phone_x, top], [phone_x, phone_y], [8, phone_y]];
-            self.wires.push((false, [lan_x, top + height], [lan_x, bus]));
+            self.wires.push((false, [lan_x, top + height], [lan_x, lan_y]));
             self.wires.push((true, [phone_x, top], [phone_x, phone_y]));
         }
         let count = servers.len().max(1) as i32;
-        let end = [left + count * (width + GAP) - GAP, bus];
-        self.lans.push((lan, [left, bus], end));
+        let end = [left + count * (width + GAP) - GAP, lan_y];
+        self.lan_segments.push((lan, [left, lan_y], end));
         end
     }
 
     /// Places a chip for each of `nodes` side by side, or one shared chip if they do not fit into
-    /// the `available` width. Returns each node's position and index.
+    /// the `available` width. Returns each node's position and node index.
     fn place_chips(
         &mut self,
         nodes: Vec<usize>,
@@ -180,7 +183,7 @@ impl MapLayout {
         let max_chips = ((available + 8) / (CHIP_SIZE[0] + 8)).max(1) as usize;
         let count = nodes.len();
         if count > max_chips {
-            self.chips.push(Chip { at, node: Err(format!("{count} {plural_noun}")) });
+            self.chips.push(Chip { at, content: Err(format!("{count} {plural_noun}")) });
         }
         let place = |(index, node)| {
             let x = if count > max_chips { 0 } else { index as i32 * (CHIP_SIZE[0] + 8) };
@@ -188,7 +191,7 @@ impl MapLayout {
         };
         let positions: Vec<_> = nodes.into_iter().enumerate().map(place).collect();
         if count <= max_chips {
-            self.chips.extend(positions.iter().map(|&(at, node)| Chip { at, node: Ok(node) }));
+            self.chips.extend(positions.iter().map(|&(at, node)| Chip { at, content: Ok(node) }));
         }
         positions
     }
@@ -205,48 +208,51 @@ impl MapLayout {
     fn connect_rows(&mut self) {
         let right = self.size[0] - 8;
         let row_height = self.card_margins[0] + self.card_size[1] + self.card_margins[1];
-        let first = self.lans.iter().map(|(_, from, _)| from[1]).min().unwrap_or_default();
-        let last = self.lans.iter().map(|(_, from, _)| from[1]).max().unwrap_or_default();
-        for (medium, backbone_y) in [(0, first), (1, PSTN_Y)] {
+        let top_lan_y =
+            self.lan_segments.iter().map(|(_, from, _)| from[1]).min().unwrap_or_default();
+        let bottom_lan_y =
+            self.lan_segments.iter().map(|(_, from, _)| from[1]).max().unwrap_or_default();
+        for (medium, backbone_y) in [(0, top_lan_y), (1, PSTN_Y)] {
             for path in self.backbone_paths[medium].iter_mut().filter(|path| !path.is_empty()) {
-                let end = path[path.len() - 1];
-                if end[1] != backbone_y {
-                    path.push([end[0], backbone_y]);
+                let right_x = path[path.len() - 1];
+                if right_x[1] != backbone_y {
+                    path.push([right_x[0], backbone_y]);
                 }
             }
         }
-        let mut rows: Vec<_> =
-            self.lans.iter().map(|(_, from, to)| (from[1], from[0], to[0])).collect();
-        rows.sort_unstable();
-        for row in rows.chunk_by(|a, b| a.0 == b.0) {
-            let (y, left, mut end) = (row[0].0, row[0].1, row[row.len() - 1].2);
-            if first != last {
-                end = right;
+        // Each LAN segment as `(y, left x, right x)`.
+        let mut segments: Vec<_> =
+            self.lan_segments.iter().map(|(_, from, to)| (from[1], from[0], to[0])).collect();
+        segments.sort_unstable();
+        for row in segments.chunk_by(|a, b| a.0 == b.0) {
+            let (y, left, mut right_x) = (row[0].0, row[0].1, row[row.len() - 1].2);
+            if top_lan_y != bottom_lan_y {
+                right_x = right;
                 let phone_y = y - row_height;
                 if phone_y != PSTN_Y {
                     self.wires.push((true, [8, phone_y], [row[row.len() - 1].2, phone_y]));
                 }
             }
-            self.wires.push((false, [left, y], [end, y]));
+            self.wires.push((false, [left, y], [right_x, y]));
         }
-        if first != last {
-            let phone_y = last - row_height;
+        if top_lan_y != bottom_lan_y {
+            let phone_y = bottom_lan_y - row_height;
             self.wires.push((true, [8, PSTN_Y], [8, phone_y]));
-            self.wires.push((false, [right, first], [right, last]));
+            self.wires.push((false, [right, top_lan_y], [right, bottom_lan_y]));
         }
     }
 
-    /// Returns the position and anchor of a bridge's name: between two adjacent LANs that it joins,
-    /// or else at the right end of the lowest one.
+    /// Returns the position and anchor of a bridge's name: between two adjacent LANs that the
+    /// bridge joins, or else at the right edge of the map, above the lowest of its LANs.
     fn bridge_label_position(&self, joined_lans: &[usize]) -> Option<(Point, &'static str)> {
-        let rows = || self.lans.iter().filter(|(lan, ..)| joined_lans.contains(lan));
+        let segments = || self.lan_segments.iter().filter(|(lan, ..)| joined_lans.contains(lan));
         let are_adjacent = |from: &Point, to: &Point| from[1] == to[1] && to[0] + GAP == from[0];
-        for (_, from, _) in rows() {
-            if rows().any(|(_, _, to)| are_adjacent(from, to)) {
+        for (_, from, _) in segments() {
+            if segments().any(|(_, _, to)| are_adjacent(from, to)) {
                 return Some(([from[0] - GAP / 2, from[1] - 8], "middle"));
             }
         }
-        let y = rows().map(|(_, from, _)| from[1]).max()?;
+        let y = segments().map(|(_, from, _)| from[1]).max()?;
         Some(([self.size[0] - 14, y - 8], "end"))
     }
 
@@ -259,6 +265,7 @@ impl MapLayout {
         if from_path.is_empty() || to_path.is_empty() {
             return Vec::new();
         }
+        // Both paths end at the same point. Remove their common tail, and note where they join.
         let mut junction = None;
         while from_path.last().is_some_and(|last| to_path.last() == Some(last)) {
             junction = from_path.pop();

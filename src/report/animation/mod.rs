@@ -1,5 +1,6 @@
-//! Animates a run: faxes and messages move across a map of the network while servers fill up. Works
-//! on plain names, indices and times in milliseconds, and does not depend on the simulator.
+//! Animates a run: faxes and messages move across a map of the network, and bars show each server's
+//! line and disk usage. Works on plain names, indices and times in milliseconds, and does not
+//! depend on the simulator.
 //!
 //! - `map` lays out the network and routes messages across it.
 //! - `render` draws the map as SVG.
@@ -45,7 +46,8 @@ pub(crate) struct Recording<'a> {
 
 /// The nodes and links shown on the map.
 ///
-/// Nodes share one index space: servers first, then terminals, then facsimiles.
+/// Nodes share one index space: servers first, then terminals (client PCs), then facsimiles (remote
+/// fax machines).
 #[derive(Debug)]
 pub(crate) struct Topology<'a> {
     pub(crate) servers: Vec<MapServer<'a>>,
@@ -109,9 +111,10 @@ pub(crate) struct Transfer {
 pub(crate) struct ServerSnapshot {
     pub(crate) at: u64,
     pub(crate) busy_lines: u32,
-    pub(crate) waiting: u64,
-    pub(crate) stored: u64,
-    /// The status text. Its first character is a symbol: ▨ for a failure, ▲ for a shortage.
+    pub(crate) waiting_documents: u64,
+    pub(crate) stored_octets: u64,
+    /// The status text. If there is any, its first character is a symbol: ▨ for a failure, ▲ for a
+    /// shortage.
     pub(crate) status: Cow<'static, str>,
 }
 
@@ -136,22 +139,23 @@ pub(crate) enum CaptionKind {
     Loss,
 }
 
-/// Returns a topology with the given numbers of `servers` and `lans`, joined by one bridge.
+/// Returns a topology with `server_count` servers and `lan_count` LANs. One bridge joins all the
+/// LANs.
 #[cfg(test)]
-fn test_topology(servers: usize, lans: usize) -> Topology<'static> {
+fn test_topology(server_count: usize, lan_count: usize) -> Topology<'static> {
     let server = |index| MapServer {
         name: format!("server{index}").into(),
-        lan: index % lans,
+        lan: index % lan_count,
         lines: 2,
         storage: 1_000,
         low_water: 100,
     };
     Topology {
-        servers: (0..servers).map(server).collect(),
-        terminals: (0..servers).map(|index| ("pc", index % lans)).collect(),
+        servers: (0..server_count).map(server).collect(),
+        terminals: (0..server_count).map(|index| ("pc", index % lan_count)).collect(),
         facsimiles: vec!["fax57"],
-        lans: vec!["lan11"; lans],
-        bridges: vec![("bridge13", (0..lans).collect())],
+        lans: vec!["lan11"; lan_count],
+        bridges: vec![("bridge13", (0..lan_count).collect())],
     }
 }
 

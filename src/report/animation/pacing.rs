@@ -22,27 +22,28 @@ pub(super) struct Pacing(pub(super) Vec<[u64; 2]>);
 
 impl Pacing {
     pub(super) fn new(recording: &Recording<'_>) -> Self {
-        // The time of each event, and whether it is more than a detail.
+        // Maps the time of each event to whether the event is major: a transfer, or a caption other
+        // than a `Detail`.
         let mut events: BTreeMap<u64, bool> = BTreeMap::new();
         for caption in &recording.captions {
             *events.entry(caption.at).or_default() |= caption.kind != CaptionKind::Detail;
         }
         events.extend(recording.transfers.iter().map(|it| (it.start, true)));
         let mut keyframes = vec![[0, 0]];
-        let (mut now, mut playback, mut after_major) = (0, 0, false);
+        let (mut previous_at, mut playback, mut after_major) = (0, 0, false);
         for (at, is_major) in events {
-            if at > now {
+            if at > previous_at {
                 playback += if keyframes.len() == 1 && !after_major {
                     LEAD_IN_MS
                 } else {
-                    playback_gap(at - now, after_major)
+                    playback_gap(at - previous_at, after_major)
                 };
                 keyframes.push([at, playback]);
             }
             after_major = is_major;
-            now = at;
+            previous_at = at;
         }
-        keyframes.push([recording.end.max(now + 1), playback + LEAD_OUT_MS]);
+        keyframes.push([recording.end.max(previous_at + 1), playback + LEAD_OUT_MS]);
         Self(keyframes)
     }
 
@@ -61,8 +62,8 @@ impl Pacing {
     }
 }
 
-/// Returns the playback time for a gap of `millis` in simulated time. The gap is longer if it
-/// follows a major event.
+/// Returns the playback time for a gap of `millis` in simulated time. It grows logarithmically with
+/// the gap, and is longer after a major event.
 fn playback_gap(millis: u64, after_major: bool) -> u64 {
     let min_gap = if after_major { MIN_GAP_MS } else { MIN_DETAIL_GAP_MS };
     (min_gap + 300.0 * libm::log2(1.0 + millis as f64 / 5_000.0)).min(MAX_GAP_MS) as u64

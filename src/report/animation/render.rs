@@ -1,5 +1,10 @@
-//! Renders the network map as SVG. A [`MapOverlay`] supplies the parts that depend on the state of
-//! the run.
+//! Renders the network map as SVG. A [`MapOverlay`] supplies the elements that depend on the state
+//! of the run.
+//!
+//! The short CSS classes are defined in `chart/svg.css`. `p` marks a plot's root element, `b` is
+//! bold text and `s` is small text. `l` strokes a shape and `f` fills it, in the colour that
+//! another class names: `ink`, `work` or `rest`. The class `trunk` marks the main line of a
+//! network, not a telephone trunk.
 
 use std::fmt::Write as _;
 
@@ -27,7 +32,8 @@ pub(in crate::report) fn map_legend() -> Vec<LegendEntry> {
 /// Supplies the state-dependent parts of a map as SVG fragments.
 pub(in crate::report) trait MapOverlay {
     /// Returns the width of `server`'s bar for busy lines, or for disk usage if `is_storage` is
-    /// set, and any child element that animates it. `full_width` is the width at full utilisation.
+    /// set. Also returns the child element that animates the bar, if any. `full_width` is the width
+    /// at full utilisation.
     fn usage_bar(&self, server: usize, is_storage: bool, full_width: i32) -> (i32, String);
 
     /// Returns the status text of `server`, positioned at `at`.
@@ -37,8 +43,8 @@ pub(in crate::report) trait MapOverlay {
     /// the bridges.
     fn link_status(&self, index: usize) -> String;
 
-    /// Returns the child elements that mark the line of `lan` as congested.
-    fn congestion_style(&self, lan: usize) -> String;
+    /// Returns the child elements that mark the drawn segment of `lan` as congested.
+    fn congestion_elements(&self, lan: usize) -> String;
 }
 
 /// An overlay of empty elements that the player script fills in.
@@ -57,7 +63,7 @@ impl MapOverlay for ScriptPlaceholders {
         format!("<tspan class=\"state b\" data-link=\"{index}\"/>")
     }
 
-    fn congestion_style(&self, _: usize) -> String {
+    fn congestion_elements(&self, _: usize) -> String {
         String::new()
     }
 }
@@ -83,19 +89,20 @@ pub(in crate::report) fn render_map(
         .wires
         .iter()
         .map(|(is_pstn, from, to)| (if *is_pstn { "pstn" } else { "lan" }, from, to));
-    let trunk = ("pstn trunk", &map.pstn_line.0, &map.pstn_line.1);
-    for (class, [x, y], [to_x, to_y]) in wires.chain([trunk]) {
+    let pstn_line = ("pstn trunk", &map.pstn_line.0, &map.pstn_line.1);
+    for (class, [x, y], [to_x, to_y]) in wires.chain([pstn_line]) {
         let _ = write!(svg, "<path class=\"{class}\" d=\"M{x} {y}L{to_x} {to_y}\"/>");
     }
-    for (lan, [x, y], [end, _]) in &map.lans {
+    for (lan, [x, y], [end_x, _]) in &map.lan_segments {
         let _ = write!(
             svg,
-            "<path class=\"lan trunk\" data-lan=\"{lan}\" d=\"M{x} {y}H{end}\">{}</path>",
-            overlay.congestion_style(*lan)
+            "<path class=\"lan trunk\" data-lan=\"{lan}\" d=\"M{x} {y}H{end_x}\">{}</path>",
+            overlay.congestion_elements(*lan)
         );
     }
     write_link_labels(&mut svg, network, map, overlay);
-    for Chip { at: [x, y], node } in &map.chips {
+    for Chip { at: [x, y], content: node } in &map.chips {
+        // A chip shows either one node (`Ok`) or a group of nodes (`Err`).
         let name = match node {
             Ok(index) => network.node_names().nth(*index).unwrap_or_default(),
             Err(group_label) => group_label,
@@ -126,20 +133,20 @@ fn write_link_labels(
 ) {
     let [x, y] = map.pstn_line.1;
     let _ = write!(svg, "<text x=\"{x}\" y=\"{}\" text-anchor=\"end\">PSTN</text>", y - 8);
-    for (row, (lan, [x, y], [end, _])) in map.lans.iter().enumerate() {
-        let continues_below = map.lans.get(row + 1).is_some_and(|(next, ..)| next == lan);
+    for (row, (lan, [x, y], [end_x, _])) in map.lan_segments.iter().enumerate() {
+        let continues_below = map.lan_segments.get(row + 1).is_some_and(|(next, ..)| next == lan);
         if !continues_below {
             let _ = write!(
                 svg,
                 "<text x=\"{}\" y=\"{}\">{}{}</text>",
                 x + WIRE_OFFSET + 6,
                 y + 18,
-                escape_xml(&truncate_to_width(network.lans[*lan], end - x - 90)),
+                escape_xml(&truncate_to_width(network.lans[*lan], end_x - x - 90)),
                 overlay.link_status(*lan)
             );
         }
     }
-    for (index, position) in map.bridges.iter().enumerate() {
+    for (index, position) in map.bridge_labels.iter().enumerate() {
         let Some(([x, y], anchor)) = position else { continue };
         let _ = write!(
             svg,
@@ -173,8 +180,9 @@ fn write_server_card(
     svg.push_str(&overlay.server_status(index, status_at));
     let (left, bar_height) = if map.is_compact { (x + 8, 7) } else { (x + 60, 11) };
     let full_width = x + width - 8 - left;
-    let low_water = server.storage.saturating_sub(server.low_water);
-    let tick = f64::from(full_width) * low_water as f64 / server.storage.max(1) as f64;
+    let usage_threshold = server.storage.saturating_sub(server.low_water);
+    let threshold_offset =
+        f64::from(full_width) * usage_threshold as f64 / server.storage.max(1) as f64;
     for (is_storage, name, y_offset) in [(false, "lines", 43), (true, "disk", 62)] {
         let top = y + if map.is_compact { 20 + 10 * i32::from(is_storage) } else { y_offset };
         if !map.is_compact {
@@ -182,15 +190,17 @@ fn write_server_card(
                 write!(svg, "<text class=\"s\" x=\"{}\" y=\"{}\">{name}</text>", x + 8, top + 10);
         }
         let class = if is_storage { "stored f rest" } else { "busy f work" };
-        let (length, animation) = overlay.usage_bar(index, is_storage, full_width);
+        let (bar_width, animation) = overlay.usage_bar(index, is_storage, full_width);
         let _ = write!(
             svg,
             "<rect class=\"lane\" x=\"{left}\" y=\"{top}\" width=\"{full_width}\" height=\"{bar_height}\"/>\
-             <rect class=\"{class}\" x=\"{left}\" y=\"{top}\" width=\"{length}\" height=\"{bar_height}\" \
+             <rect class=\"{class}\" x=\"{left}\" y=\"{top}\" width=\"{bar_width}\" height=\"{bar_height}\" \
              data-full=\"{full_width}\">{animation}</rect>"
         );
+        // Ticks mark the low-space threshold on the disk bar, and separate up to 12 lines on the
+        // other.
         let ticks: Vec<i32> = match (is_storage, server.lines) {
-            (true, _) => vec![tick as i32],
+            (true, _) => vec![threshold_offset as i32],
             (false, lines @ 2..=12) => {
                 (1..lines as i32).map(|line| full_width * line / lines as i32).collect()
             }
@@ -205,7 +215,7 @@ fn write_server_card(
     svg.push_str("</g>");
 }
 
-/// Shortens `name` to fit into `width`.
+/// Shortens `name` to fit into `width` pixels, assuming 7 pixels per character.
 fn truncate_to_width(name: &str, width: i32) -> String {
     abbreviate(name, (width / 7).max(1) as usize)
 }

@@ -1,7 +1,7 @@
 //! Serializes a recording for the player script, `animation.js`.
 //!
 //! To keep the page small, tables are flat lists of integers, each row starts with the time since
-//! the previous row, and strings are interned.
+//! the previous row, and strings are interned. Times in tables are in milliseconds.
 
 use std::collections::BTreeMap;
 
@@ -18,30 +18,40 @@ const MAP_WIDTHS: [i32; 3] = [340, 640, 950];
 /// Replaces the job number in a caption, so that different jobs share one interned string.
 const JOB_PLACEHOLDER: char = '\u{1}';
 
-/// The JSON document that the script reads. Strings in table rows are indices into `words`.
+/// The JSON document that the script reads. Strings in table rows are indices into `strings`.
 #[derive(Serialize)]
 struct ScriptData<'a> {
-    clock: u64,
+    /// The start of the run, in seconds since Monday 00:00.
+    #[serde(rename = "clock")]
+    start_secs: u64,
+    /// The simulated time at which the recording ends, in milliseconds.
     until: u64,
+    /// The names of all nodes, by node index.
     names: Vec<&'a str>,
     /// Each server's number of lines and disk capacity.
     servers: Vec<(u32, u64)>,
     /// The string table.
-    words: Vec<String>,
+    #[serde(rename = "words")]
+    strings: Vec<String>,
     /// The pacing keyframes. Columns: simulated time, playback time.
-    beats: Vec<u64>,
+    #[serde(rename = "beats")]
+    keyframes: Vec<u64>,
     /// The transfers. Columns: time, duration, sender, receiver, label (0 for a document), job (0
     /// for none), whether via the PSTN.
-    moves: Vec<u64>,
+    #[serde(rename = "moves")]
+    transfers: Vec<u64>,
     /// A table for each server. Columns: time, busy lines, waiting documents, octets stored,
     /// status.
-    levels: Vec<Vec<u64>>,
+    #[serde(rename = "levels")]
+    server_states: Vec<Vec<u64>>,
     /// A table for each LAN and bridge. Columns: time, status.
     links: Vec<Vec<u64>>,
     /// The captions. Columns: time, text, job, kind.
-    lines: Vec<u64>,
+    #[serde(rename = "lines")]
+    captions: Vec<u64>,
     /// For each map, every node's path to the LAN backbone and to the PSTN backbone.
-    maps: Vec<[Vec<Vec<Point>>; 2]>,
+    #[serde(rename = "maps")]
+    backbone_paths: Vec<[Vec<Vec<Point>>; 2]>,
 }
 
 /// Interns strings, so that each is serialized once.
@@ -80,21 +90,31 @@ pub(in crate::report) fn render_player_data(recording: &Recording<'_>) -> (Vec<S
 
 fn serialize_recording(recording: &Recording<'_>, maps: Vec<MapLayout>) -> String {
     let mut strings = StringTable::default();
+    // Index 0 is the empty string.
     strings.intern("");
     let mut last_time = 0;
-    let mut moves = Vec::with_capacity(recording.transfers.len() * 7);
-    for item in &recording.transfers {
-        let text = item.label.as_ref().map_or(0, |text| strings.intern(text));
-        let job = item.job.unwrap_or(0).into();
-        let [from, to] = item.endpoints.map(|end| end as u64);
-        let delta = advance_to(&mut last_time, item.start);
-        moves.extend([delta, item.end - item.start, from, to, text, job, item.via_pstn.into()]);
+    let mut transfers = Vec::with_capacity(recording.transfers.len() * 7);
+    for transfer in &recording.transfers {
+        let label = transfer.label.as_ref().map_or(0, |text| strings.intern(text));
+        let job = transfer.job.unwrap_or(0).into();
+        let [from, to] = transfer.endpoints.map(|end| end as u64);
+        let delta = advance_to(&mut last_time, transfer.start);
+        transfers.extend([
+            delta,
+            transfer.end - transfer.start,
+            from,
+            to,
+            label,
+            job,
+            transfer.via_pstn.into(),
+        ]);
     }
-    let mut lines = Vec::with_capacity(recording.captions.len() * 4);
+    let mut captions = Vec::with_capacity(recording.captions.len() * 4);
     last_time = 0;
     for caption in &recording.captions {
         let text = match caption.job {
             Some(job) => {
+                // "ob" matches both "Job" and "job".
                 caption.text.replace(&format!("ob {job}"), &format!("ob {JOB_PLACEHOLDER}"))
             }
             None => caption.text.clone(),
@@ -108,17 +128,23 @@ fn serialize_recording(recording: &Recording<'_>, maps: Vec<MapLayout>) -> Strin
             CaptionKind::Loss => 5,
         };
         let job = caption.job.unwrap_or(0).into();
-        lines.extend([advance_to(&mut last_time, caption.at), strings.intern(&text), job, kind]);
+        captions.extend([advance_to(&mut last_time, caption.at), strings.intern(&text), job, kind]);
     }
-    let levels = recording.server_states.iter().map(|levels| {
+    let server_states = recording.server_states.iter().map(|snapshots| {
         let mut last_time = 0;
-        let row = |item: &super::ServerSnapshot| {
-            let delta = advance_to(&mut last_time, item.at);
-            [delta, item.busy_lines.into(), item.waiting, item.stored, strings.intern(&item.status)]
+        let row = |snapshot: &super::ServerSnapshot| {
+            let delta = advance_to(&mut last_time, snapshot.at);
+            [
+                delta,
+                snapshot.busy_lines.into(),
+                snapshot.waiting_documents,
+                snapshot.stored_octets,
+                strings.intern(&snapshot.status),
+            ]
         };
-        levels.iter().flat_map(row).collect()
+        snapshots.iter().flat_map(row).collect()
     });
-    let levels = levels.collect();
+    let server_states = server_states.collect();
     let link_states = recording.link_states.iter().map(|link_states| {
         let mut last_time = 0;
         link_states
@@ -127,24 +153,29 @@ fn serialize_recording(recording: &Recording<'_>, maps: Vec<MapLayout>) -> Strin
             .collect()
     });
     let link_states = link_states.collect();
-    let mut last = [0, 0];
-    let beats = Pacing::new(recording).0.into_iter().flat_map(|keyframe| {
-        let delta = [keyframe[0] - last[0], keyframe[1] - last[1]];
-        last = keyframe;
+    let mut previous_keyframe = [0, 0];
+    let keyframes = Pacing::new(recording).0.into_iter().flat_map(|keyframe| {
+        let delta = [keyframe[0] - previous_keyframe[0], keyframe[1] - previous_keyframe[1]];
+        previous_keyframe = keyframe;
         delta
     });
     let data = ScriptData {
-        clock: recording.start_secs,
+        start_secs: recording.start_secs,
         until: recording.end,
         names: recording.network.node_names().collect(),
-        servers: recording.network.servers.iter().map(|item| (item.lines, item.storage)).collect(),
-        beats: beats.collect(),
-        moves,
-        levels,
+        servers: recording
+            .network
+            .servers
+            .iter()
+            .map(|server| (server.lines, server.storage))
+            .collect(),
+        keyframes: keyframes.collect(),
+        transfers,
+        server_states,
         links: link_states,
-        lines,
-        maps: maps.into_iter().map(|map| map.backbone_paths).collect(),
-        words: strings.strings,
+        captions,
+        backbone_paths: maps.into_iter().map(|map| map.backbone_paths).collect(),
+        strings: strings.strings,
     };
     serde_json::to_string(&data)
         .expect("integers and strings always serialize")

@@ -8,8 +8,12 @@ use crate::record::capacity::{CapacityPlan, CostAnalysis, CostEstimate};
 /// Returns a sentence that names the cheapest number of lines or channels.
 pub(super) fn describe_cheapest(plan: &CapacityPlan, costs: &CostAnalysis) -> String {
     let Some(cheapest) = costs.cheapest else {
-        let max_tried =
-            costs.by_capacity.iter().map(|verb| verb.capacity).max().unwrap_or(plan.current);
+        let max_tried = costs
+            .by_capacity
+            .iter()
+            .map(|estimate| estimate.capacity)
+            .max()
+            .unwrap_or(plan.current);
         return format!(
             "The cheapest number of {} is unknown: it may be more than {max_tried}.",
             plan.resource
@@ -31,23 +35,23 @@ pub(crate) fn heading(costs: &CostAnalysis) -> String {
 pub(crate) fn columns(plan: &CapacityPlan) -> [String; 5] {
     let noun = plan.resource;
     let per_server = if plan.servers > 1 { " per server" } else { "" };
-    let cost = format!("cost of {noun}");
-    [&format!("{noun}{per_server}"), &cost, "lost faxes", "cost of lost faxes", "total"]
+    let cost_heading = format!("cost of {noun}");
+    [&format!("{noun}{per_server}"), &cost_heading, "lost faxes", "cost of lost faxes", "total"]
         .map(str::to_owned)
 }
 
 /// Returns the table row for one capacity.
-pub(crate) fn row(costs: &CostAnalysis, cost: &CostEstimate) -> [String; 5] {
-    let CostEstimate { capacity, capacity_cost: capacity_price, lost_faxes, loss_cost: loss_price } =
-        *cost;
-    let highest = costs.by_capacity.iter().map(|cost| cost.capacity_cost).fold(0.0, f64::max);
-    let money = |amount| format_money(amount, highest);
+pub(crate) fn row(costs: &CostAnalysis, estimate: &CostEstimate) -> [String; 5] {
+    let CostEstimate { capacity, capacity_cost, lost_faxes, loss_cost } = *estimate;
+    let highest_cost =
+        costs.by_capacity.iter().map(|other| other.capacity_cost).fold(0.0, f64::max);
+    let money = |amount| format_money(amount, highest_cost);
     [
         capacity.to_string(),
-        money(capacity_price),
+        money(capacity_cost),
         format_approx(lost_faxes),
-        money(loss_price),
-        money(capacity_price + loss_price),
+        money(loss_cost),
+        money(capacity_cost + loss_cost),
     ]
 }
 

@@ -1,5 +1,9 @@
-//! Phrases the figures that support a verdict. Each figure describes the worst case of one
-//! situation at the current capacity.
+//! Phrases the supporting details of a capacity report: outages, waits, headroom, peak hours and
+//! the comparison with a formula.
+//!
+//! A situation is a condition under which the targets must hold, such as normal load or an outage.
+//! Its verdict says whether the current capacity meets them. Figures for a situation describe its
+//! worst case at the current capacity.
 
 use super::{RunClock, TargetLabels, format_approx, rate_period, spell_out_span};
 use crate::record::capacity::{
@@ -33,9 +37,9 @@ pub(crate) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Str
     }
     notes.extend(unsent_fax_notes(assessment));
     if situation.kind == SituationKind::Baseline {
-        let busy =
+        let call_blocking =
             plan.call_blocking.iter().filter(|(_, fraction)| *fraction >= MIN_REPORTED_FRACTION);
-        notes.extend(busy.map(|(metric, fraction)| {
+        notes.extend(call_blocking.map(|(metric, fraction)| {
             format!(
                 "Callers redial: {} of calls get a busy signal (`{metric}`).",
                 format::percentage(*fraction)
@@ -71,12 +75,13 @@ pub(crate) fn outage_notes(
             format::join_with_and(&hours)
         ),
     });
-    let cut_off = counts.get(Counter::CallerDropped);
-    let cut_off = if cut_off < MIN_REPORTED_COUNT {
+    let dropped_callers = counts.get(Counter::CallerDropped);
+    let dropped_suffix = if dropped_callers < MIN_REPORTED_COUNT {
         String::new()
     } else {
-        format!(" ({} of them cut off)", format_approx(cut_off))
+        format!(" ({} of them cut off)", format_approx(dropped_callers))
     };
+    // Each row has a counter, its singular and plural phrases, and a suffix for both.
     let harms = [
         (Counter::Lost, "fax is lost", "faxes are lost", ""),
         (
@@ -86,7 +91,7 @@ pub(crate) fn outage_notes(
             " unread on the failed server",
         ),
         (Counter::Duplicates, "duplicate is delivered", "duplicates are delivered", ""),
-        (Counter::CallerGaveUp, "caller gives up", "callers give up", &cut_off),
+        (Counter::CallerGaveUp, "caller gives up", "callers give up", &dropped_suffix),
         (Counter::SendFailed, "fax is never sent", "faxes are never sent", ""),
         (Counter::Delayed, "fax is delayed", "faxes are delayed", ""),
     ];
@@ -96,15 +101,15 @@ pub(crate) fn outage_notes(
         let count = format_approx(counts.get(counter));
         format!("{count} {}{suffix}", if count == "1" { singular } else { plural })
     };
-    let harms: Vec<_> = harms.map(describe_harm).collect();
-    if !harms.is_empty() {
-        sentences.push(format!("On average {}.", format::join_with_and(&harms)));
+    let harm_phrases: Vec<_> = harms.map(describe_harm).collect();
+    if !harm_phrases.is_empty() {
+        sentences.push(format!("On average {}.", format::join_with_and(&harm_phrases)));
     }
-    let unanswered = counts.get(Counter::Unanswered) / counts.get(Counter::IncomingCalls);
-    if unanswered >= MIN_REPORTED_FRACTION {
+    let unanswered_fraction = counts.get(Counter::Unanswered) / counts.get(Counter::IncomingCalls);
+    if unanswered_fraction >= MIN_REPORTED_FRACTION {
         sentences.push(format!(
             "Over the whole run, {} of incoming calls are answered, counting each redial.",
-            format::short_percentage(1.0 - unanswered)
+            format::short_percentage(1.0 - unanswered_fraction)
         ));
     }
     sentences
@@ -113,19 +118,20 @@ pub(crate) fn outage_notes(
 /// Describes the faxes that are not sent because of a configured limit: they expire, or exceed the
 /// disk size.
 pub(crate) fn unsent_fax_notes(Assessment { counts, .. }: &Assessment) -> Vec<String> {
-    let ends =
+    let reasons =
         [(Counter::Expired, FailureReason::Expired), (Counter::TooLarge, FailureReason::TooLarge)];
-    let ends = ends.into_iter().filter(|(counter, _)| counts.get(*counter) >= MIN_REPORTED_COUNT);
-    let sentence = |(counter, end): (Counter, FailureReason)| {
+    let reasons =
+        reasons.into_iter().filter(|(counter, _)| counts.get(*counter) >= MIN_REPORTED_COUNT);
+    let sentence = |(counter, reason): (Counter, FailureReason)| {
         let [faxes, total] =
             [counter, Counter::OutboundOffered].map(|it| format_approx(counts.get(it)));
         let verb = if faxes == "1" { "is" } else { "are" };
-        format!("About {faxes} of {total} faxes {verb} not sent: {}.", end.description())
+        format!("About {faxes} of {total} faxes {verb} not sent: {}.", reason.description())
     };
-    ends.map(sentence).collect()
+    reasons.map(sentence).collect()
 }
 
-/// Explains that no capacity can meet the target, if the mean call alone exceeds the allowed
+/// Explains that no capacity can meet the target, if the mean call alone takes at least the allowed
 /// delivery time.
 fn long_call_note(plan: &CapacityPlan, situation: &SituationResult) -> Option<String> {
     let call_time = situation.at_current_capacity.counts.mean_call_seconds();
@@ -155,42 +161,43 @@ fn sampling_error_note(result: &TargetResult, runs: u32) -> Option<String> {
 /// Returns a label for an input, and a phrase for how far the input can change before the verdict
 /// does.
 pub(crate) fn describe_headroom(plan: &CapacityPlan, headroom: &Headroom) -> [String; 2] {
-    let (periods, suffix) = rate_period(plan);
-    let value = |factor: f64| match headroom.input {
-        PlanningInput::Faxes => format_approx(factor * headroom.current / periods),
+    let (periods_per_run, suffix) = rate_period(plan);
+    let format_scaled = |factor: f64| match headroom.input {
+        PlanningInput::Faxes => format_approx(factor * headroom.current / periods_per_run),
         PlanningInput::Pages => format!("{:.1}", factor * headroom.current),
         PlanningInput::CallTime => format::span(factor * headroom.current),
     };
     let input = match headroom.input {
-        PlanningInput::Faxes => format!("volume ({} faxes{suffix})", value(1.0)),
-        PlanningInput::Pages => format!("fax length ({} pages)", value(1.0)),
-        PlanningInput::CallTime => format!("call duration ({})", value(1.0)),
+        PlanningInput::Faxes => format!("volume ({} faxes{suffix})", format_scaled(1.0)),
+        PlanningInput::Pages => format!("fax length ({} pages)", format_scaled(1.0)),
+        PlanningInput::CallTime => format!("call duration ({})", format_scaled(1.0)),
     };
-    let percent = |factor: f64| ((factor - 1.0).abs() * 100.0).round();
-    let (met_percent, met_value) = (percent(headroom.met_at), value(headroom.met_at));
-    let limit = match headroom.missed_at {
+    let percent_change = |factor: f64| ((factor - 1.0).abs() * 100.0).round();
+    let (met_percent, met_value) =
+        (percent_change(headroom.met_at), format_scaled(headroom.met_at));
+    let limit_phrase = match headroom.missed_at {
         _ if headroom.met_at < 1.0 => {
             format!(
                 "is too high; the targets are met at {met_value}, which is {met_percent} % less"
             )
         }
-        Some(missed) if met_percent == 0.0 => {
+        Some(missed_at) if met_percent == 0.0 => {
             format!(
                 "can grow by less than {} % (a target is missed at {})",
-                percent(missed),
-                value(missed)
+                percent_change(missed_at),
+                format_scaled(missed_at)
             )
         }
-        Some(missed) => {
+        Some(missed_at) => {
             format!(
                 "can grow by {met_percent} to {} % (targets met at {met_value})",
-                percent(missed)
+                percent_change(missed_at)
             )
         }
         None if met_percent == 0.0 => "may have no room to grow".to_owned(),
         None => format!("can grow by {met_percent} % or more (targets met at {met_value})"),
     };
-    [input, limit]
+    [input, limit_phrase]
 }
 
 /// Describes when traffic peaks. Returns `None` unless there are one or two peaks.
@@ -208,7 +215,7 @@ pub(crate) fn describe_peak_hours(plan: &CapacityPlan) -> Option<String> {
     }
 }
 
-/// Names what faxes are waiting for in the given kind of wait.
+/// Names what faxes are waiting for, given one of [`Counter::WAITS`].
 pub(crate) const fn wait_cause(kind: Counter) -> &'static str {
     match kind {
         Counter::WaitedForLine => "a free line or channel",
@@ -241,7 +248,8 @@ pub(crate) fn describe_main_wait(situation: &SituationResult) -> Option<String> 
     })
 }
 
-/// Compares the simulated baseline with a queueing formula. Returns a heading and an explanation.
+/// Compares the capacity that the simulated baseline needs with the estimate of a formula. Returns
+/// a heading and an explanation.
 pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
     let formula = plan.formula.as_ref()?;
     let [low, high] = plan.situations[0].needed.range()?;
@@ -263,12 +271,12 @@ pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
         groups => format!(" in total, split between {groups} groups of lines"),
     };
     let noun = if required == 1 { noun.trim_end_matches('s') } else { noun };
-    let hours = format_approx(formula.erlangs());
+    let call_hours = format_approx(formula.erlangs());
     let text = match formula.bulk_deadline {
-        Some(within) => format!(
-            "{calls} take {hours} {} in total. Finishing within {} requires {required} {noun}{per_server}.",
-            if hours == "1" { "hour" } else { "hours" },
-            spell_out_span(within),
+        Some(deadline) => format!(
+            "{calls} take {call_hours} {} in total. Finishing within {} requires {required} {noun}{per_server}.",
+            if call_hours == "1" { "hour" } else { "hours" },
+            spell_out_span(deadline),
         ),
         None => format!(
             "{calls} in one hour are {:.1} erlangs{groups}. For this traffic, {} gives {required} {noun}{per_server}.",

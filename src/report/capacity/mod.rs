@@ -1,9 +1,13 @@
 //! Phrases the results of `faxsim plan` as sentences, for both the terminal and the HTML pages. The
 //! results themselves are computed elsewhere.
 //!
+//! Capacity is a number of lines or channels. It is assessed in several situations: the baseline
+//! (the scenario as written, always first), and variants with a different load, an outage or
+//! overridden values.
+//!
 //! - `verdict`: whether the capacity is enough, how much is needed, and what to change if more
 //!   capacity does not help.
-//! - `details`: the figures that support a verdict, such as harm, waits and headroom.
+//! - `details`: the figures that support a verdict, such as lost faxes, waits and headroom.
 //! - `target` and `costs`: labels for targets and prices.
 //! - `terminal`: the plain-text layout.
 
@@ -47,8 +51,8 @@ fn with_commas(number: f64) -> String {
     text
 }
 
-/// Formats one of several amounts of money. Decimals are shown only if `highest`, the largest
-/// amount, is below 100.
+/// Formats one of several amounts of money, of which `highest` is the largest. Decimals are shown
+/// only if `highest` is below 100 and either it or `amount` is not a whole number.
 fn format_money(amount: f64, highest: f64) -> String {
     if highest >= 100.0 || highest.fract() == 0.0 && amount.fract() == 0.0 {
         with_commas(amount)
@@ -104,8 +108,8 @@ impl RunClock {
 
     /// Formats a window, such as "from 10:00 to 14:00".
     pub(crate) fn format_window(self, Window { from, until }: Window) -> String {
-        let end = if until == self.end { " (the end of the run)" } else { "" };
-        format!("from {} to {}{end}", self.format_instant(from), self.format_instant(until))
+        let end_note = if until == self.end { " (the end of the run)" } else { "" };
+        format!("from {} to {}{end_note}", self.format_instant(from), self.format_instant(until))
     }
 }
 
@@ -138,8 +142,8 @@ pub(crate) fn situation_name(plan: &CapacityPlan, situation: &SituationResult) -
 }
 
 /// Chooses the period for reporting fax volume: an hour if the rate is constant, otherwise a day,
-/// or the whole run if it is shorter. Returns the number of periods in a run and a suffix such as "
-/// an hour".
+/// or the whole run if that is clearly shorter than a day. Returns the number of periods in a run,
+/// and a suffix: `" an hour"`, `" a day"` or the empty string.
 pub(crate) fn rate_period(plan: &CapacityPlan) -> (f64, &'static str) {
     match plan.days {
         days if plan.has_constant_rate => (days * 24.0, " an hour"),
@@ -210,21 +214,21 @@ pub(crate) fn has_baseline_targets(plan: &CapacityPlan, situation: &SituationRes
 }
 
 /// Phrases the prices and targets as the questions that the report answers.
-pub(crate) fn format_question(plan: &CapacityPlan) -> String {
+pub(crate) fn format_questions(plan: &CapacityPlan) -> String {
     let baseline = &plan.situations[0];
     let noun = plan.resource;
-    let costs = plan.costs.as_ref().map(|CostAnalysis { prices, .. }| {
-        let [line, fax] =
+    let cost_question = plan.costs.as_ref().map(|CostAnalysis { prices, .. }| {
+        let [line_price, lost_fax_price] =
             [prices.per_line, prices.per_lost_fax].map(|price| format_money(price, price));
-        let (singular, time) = (noun.trim_end_matches('s'), spell_out_span(prices.period));
-        format!("A {singular} costs {line} for {time} and a lost fax costs {fax}. How many {noun} cost least?")
+        let (singular, period) = (noun.trim_end_matches('s'), spell_out_span(prices.period));
+        format!("A {singular} costs {line_price} for {period} and a lost fax costs {lost_fax_price}. How many {noun} cost least?")
     });
-    let questions = baseline
+    let target_questions = baseline
         .at_current_capacity
         .targets
         .iter()
         .map(|result| TargetLabels::new(&result.target).question);
-    costs.into_iter().chain(questions).collect::<Vec<_>>().join(" ")
+    cost_question.into_iter().chain(target_questions).collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]
@@ -234,17 +238,21 @@ mod tests {
 
     #[test]
     fn percentages_are_never_rounded_up_to_the_target() {
-        let busy = ServiceTarget {
+        let blocking_target = ServiceTarget {
             metric: "calls.busy".to_owned(),
             unit: "1",
             is_upper_bound: true,
             limit: 0.01,
             text: "<= 1 %".to_owned(),
         };
-        let format_value = |value| TargetLabels::new(&busy).format_value(&busy, value);
+        let format_value =
+            |value| TargetLabels::new(&blocking_target).format_value(&blocking_target, value);
         let percentages = [0.000_001, 0.0, 0.01, 0.010_01].map(format_value);
         assert_eq!(percentages, ["99.99 %", "100 %", "99.00 %", "98.99 %"]);
-        assert_eq!(TargetLabels::new(&busy).question, "Do 99 % of calls avoid a busy signal?");
+        assert_eq!(
+            TargetLabels::new(&blocking_target).question,
+            "Do 99 % of calls avoid a busy signal?"
+        );
         assert_eq!([4_001.0, 1_234_567.0, 86.4].map(format_approx), ["4,000", "1,230,000", "86"]);
     }
 }

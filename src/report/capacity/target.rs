@@ -1,4 +1,6 @@
-//! Phrases capacity targets and their measured values for readers.
+//! Phrases capacity targets and their measured values for readers. A target is a bound on a metric,
+//! such as "at most 1 % of calls get a busy signal". A metric with the unit `"1"` is a fraction or
+//! a count.
 
 use crate::record::capacity::{ServiceTarget, TargetResult};
 use crate::record::metrics;
@@ -15,8 +17,8 @@ pub(crate) struct TargetLabels {
     pub(crate) short_label: String,
     /// The required level, such as "99 %".
     pub(crate) threshold: String,
-    /// The title of the curve: the rate of failures where there is one, otherwise the measured
-    /// quantity.
+    /// The title of the chart that plots the metric against capacity: the rate of failures where
+    /// there is one, otherwise the measured quantity.
     pub(crate) curve_title: String,
     /// The target as a question, such as "Are 99 % of incoming calls answered?".
     pub(crate) question: String,
@@ -30,14 +32,15 @@ pub(crate) struct TargetLabels {
 impl TargetLabels {
     pub(crate) fn new(target: &ServiceTarget) -> Self {
         let limit = target.limit;
-        let hour = if target.metric.ends_with("busiest_hour") { " in the busy hour" } else { "" };
+        let busy_hour_suffix =
+            if target.metric.ends_with("busiest_hour") { " in the busy hour" } else { "" };
         if !target.is_upper_bound && target.metric.contains("calls.incoming.answered") {
             let threshold = format_percent(limit);
             return Self {
-                heading: format!("Incoming calls answered{hour}"),
+                heading: format!("Incoming calls answered{busy_hour_suffix}"),
                 short_label: "of calls answered".to_owned(),
-                question: format!("Are {threshold} of incoming calls answered{hour}?"),
-                curve_title: format!("Incoming calls not answered{hour}"),
+                question: format!("Are {threshold} of incoming calls answered{busy_hour_suffix}?"),
+                curve_title: format!("Incoming calls not answered{busy_hour_suffix}"),
                 threshold,
                 is_value_inverted: false,
                 is_curve_inverted: true,
@@ -52,10 +55,15 @@ impl TargetLabels {
                 if target.metric.contains("incoming.") { "incoming calls" } else { "calls" };
             let threshold = format_percent(1.0 - limit);
             return Self {
-                heading: format!("{} without a busy signal{hour}", capitalise(calls)),
+                heading: format!("{} without a busy signal{busy_hour_suffix}", capitalise(calls)),
                 short_label: format!("of {calls} not blocked"),
-                question: format!("Do {threshold} of {calls} avoid a busy signal{hour}?"),
-                curve_title: format!("{} that get a busy signal{hour}", capitalise(calls)),
+                question: format!(
+                    "Do {threshold} of {calls} avoid a busy signal{busy_hour_suffix}?"
+                ),
+                curve_title: format!(
+                    "{} that get a busy signal{busy_hour_suffix}",
+                    capitalise(calls)
+                ),
                 threshold,
                 is_value_inverted: true,
                 is_curve_inverted: false,
@@ -115,7 +123,8 @@ impl TargetLabels {
         }
     }
 
-    /// Formats `value` to match the heading. Percentages are rounded towards the worse side.
+    /// Formats `value` to match the heading. Percentages are rounded towards the worse side, so
+    /// that a missed target never appears to be met.
     pub(crate) fn format_value(&self, target: &ServiceTarget, value: f64) -> String {
         if target.unit != "1" || metrics::is_count(&target.metric) {
             return match target.unit {
@@ -126,10 +135,13 @@ impl TargetLabels {
         }
         let fraction = if self.is_value_inverted { 1.0 - value } else { value };
         let more_is_better = self.is_value_inverted || !target.is_upper_bound;
-        let hundredths = fraction * 10_000.0;
+        let basis_points = fraction * 10_000.0;
         // The tolerance absorbs floating-point error from taking the complement.
-        let rounded =
-            if more_is_better { (hundredths + 1e-6).floor() } else { (hundredths - 1e-6).ceil() };
+        let rounded = if more_is_better {
+            (basis_points + 1e-6).floor()
+        } else {
+            (basis_points - 1e-6).ceil()
+        };
         if rounded >= 10_000.0 { "100 %".to_owned() } else { format!("{:.2} %", rounded / 100.0) }
     }
 
@@ -172,7 +184,7 @@ impl TargetLabels {
 /// time.
 fn time_metric_label(metric: &str) -> Option<String> {
     let (prefix, statistic) = metric.rsplit_once('.')?;
-    let time = match prefix {
+    let quantity = match prefix {
         "wait" => "wait for a line",
         "delivery_time" => "delivery time",
         "outgoing.delivery_time" => "outgoing delivery time",
@@ -186,7 +198,7 @@ fn time_metric_label(metric: &str) -> Option<String> {
         "max" => "maximum",
         _ => return None,
     };
-    Some(format!("{statistic} {time}"))
+    Some(format!("{statistic} {quantity}"))
 }
 
 /// Formats `fraction` as a percentage with up to three decimals and no trailing zeros.

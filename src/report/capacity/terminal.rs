@@ -1,4 +1,4 @@
-//! Lays out the results of `faxsim plan` as text for a terminal.
+//! Lays out the results of `faxsim plan` as text for the console.
 
 use std::fmt::Write as _;
 
@@ -12,7 +12,8 @@ use crate::report::text_table::render_table;
 
 const BOLD: Style = Style::new().bold();
 
-/// Renders the verdicts, a table of the situations, and the notes on each situation.
+/// Renders the verdicts and warnings, a table of the situations, the costs if prices are given, and
+/// the notes on each situation.
 pub(crate) fn render_text(plan: &CapacityPlan) -> String {
     let mut text = String::new();
     for sentence in verdict::headline(plan) {
@@ -43,7 +44,8 @@ pub(crate) fn render_text(plan: &CapacityPlan) -> String {
     text
 }
 
-/// Renders one row per situation: the capacity needed and the result of each target.
+/// Renders one row per situation (the baseline or a variant of it): the capacity needed and the
+/// result of each target.
 fn situation_table(plan: &CapacityPlan) -> String {
     let targets = plan.situations[0].at_current_capacity.targets.iter();
     let headings: Vec<_> =
@@ -61,18 +63,21 @@ fn situation_table(plan: &CapacityPlan) -> String {
         };
         let mut values: Vec<_> =
             situation.at_current_capacity.targets.iter().map(format_cell).collect();
+        // The column headings name the baseline's targets, so other targets all go into one cell.
         if !same_targets {
             values = vec![values.join("; ")];
             values.resize(headings.len(), String::new());
         }
-        let [needed, spare] = verdict::describe_needed(plan, situation);
-        let needed = if spare.is_empty() { needed } else { format!("{needed}, {spare}") };
+        let [needed, difference] = verdict::describe_needed(plan, situation);
+        let needed = if difference.is_empty() { needed } else { format!("{needed}, {difference}") };
         [situation_name(plan, situation), needed].into_iter().chain(values).collect()
     });
     let columns = ["", plan.resource].into_iter().chain(headings.iter().map(String::as_str));
     render_table(columns, |column| column > 1, rows, None)
 }
 
+/// Returns the notes on a situation. Only the baseline gets notes on the busy hour, the headroom
+/// and the analytical estimate.
 fn situation_notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<String> {
     let mut notes = details::notes(plan, situation);
     let is_baseline = situation.kind == SituationKind::Baseline;
@@ -86,15 +91,18 @@ fn situation_notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Stri
         return notes;
     }
     notes.extend(details::describe_peak_hours(plan).map(|peak_hours| {
-        let [mean, max] = situation.at_current_capacity.peak_use().map(format_approx);
+        let [mean_in_use, max_in_use] = situation.at_current_capacity.peak_use().map(format_approx);
         let scope = if plan.servers > 1 { ", across all servers" } else { "" };
-        let noun = if mean == "1" { plan.resource.trim_end_matches('s') } else { plan.resource };
-        format!("{peak_hours}: {mean} {noun} in use on average, {max} at most{scope}.")
+        let noun =
+            if mean_in_use == "1" { plan.resource.trim_end_matches('s') } else { plan.resource };
+        format!(
+            "{peak_hours}: {mean_in_use} {noun} in use on average, {max_in_use} at most{scope}."
+        )
     }));
     let has_no_outages = plan.situations.iter().all(|it| it.kind.outage().is_none());
     let qualifier = if has_no_outages { "" } else { " without an outage" };
     let headroom = situation.headroom.iter().map(|it| details::describe_headroom(plan, it));
     notes.extend(headroom.map(|[input, limit]| format!("Headroom{qualifier}: {input} {limit}.")));
-    notes.extend(details::describe_formula(plan).map(|[_, formula]| formula));
+    notes.extend(details::describe_formula(plan).map(|[_, description]| description));
     notes
 }

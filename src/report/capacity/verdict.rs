@@ -1,5 +1,6 @@
-//! Phrases the verdict: whether the capacity is enough, how much is needed, and what to change if
-//! more capacity does not help.
+//! Phrases the verdict for each situation (the baseline or a variant of it, such as an outage):
+//! whether the capacity is enough, how much is needed, and what to change if more capacity does not
+//! help.
 
 use super::{
     RunClock, TargetLabels, costs, describe_condition, format_capacity, format_volume, is_or_are,
@@ -13,27 +14,34 @@ use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, capitalise};
 use crate::report::headline::component_name;
 
-/// Returns the verdicts: one sentence per missed situation, one per inconclusive situation, and one
-/// for all that meet their targets.
+/// Returns the headline sentences: the cheapest capacity if prices are given, one sentence for each
+/// situation whose targets are missed or inconclusive, and one for all the other situations
+/// together.
 pub(crate) fn headline(plan: &CapacityPlan) -> Vec<String> {
-    let with_verdict = |met: TargetVerdict| {
-        plan.situations.iter().filter(move |situation| situation.at_current_capacity.verdict == met)
+    let with_verdict = |verdict: TargetVerdict| {
+        plan.situations
+            .iter()
+            .filter(move |situation| situation.at_current_capacity.verdict == verdict)
     };
     let mut sentences: Vec<_> =
         plan.costs.iter().map(|it| costs::describe_cheapest(plan, it)).collect();
     for situation in with_verdict(TargetVerdict::No).chain(with_verdict(TargetVerdict::Undecided)) {
         sentences.push(qualify_statement(plan, situation, &describe_shortfall(plan, situation)));
     }
-    let met: Vec<_> = with_verdict(TargetVerdict::Yes).collect();
-    let conditions =
-        met.iter().map(|situation| describe_condition(RunClock::for_plan(plan), &situation.kind));
+    let passing: Vec<_> = with_verdict(TargetVerdict::Yes).collect();
+    let conditions = passing
+        .iter()
+        .map(|situation| describe_condition(RunClock::for_plan(plan), &situation.kind));
     let conditions: Vec<_> = conditions.collect();
-    let statement =
-        describe_sufficient(plan, met.iter().any(|situation| has_none_to_spare(plan, situation)));
-    // An outage outside the busy hour can meet the targets even if the baseline misses them.
-    let is_partial = plan.situations[0].at_current_capacity.verdict != TargetVerdict::Yes
-        && met.iter().any(|it| it.kind.outage().is_some());
-    let statement = if is_partial {
+    let statement = describe_sufficient(
+        plan,
+        passing.iter().any(|situation| has_none_to_spare(plan, situation)),
+    );
+    // During an outage outside the busy hour, the targets can be met even though the baseline
+    // misses them. That would look contradictory without a caveat.
+    let needs_caveat = plan.situations[0].at_current_capacity.verdict != TargetVerdict::Yes
+        && passing.iter().any(|it| it.kind.outage().is_some());
+    let statement = if needs_caveat {
         format!("{statement}, but only the outage period is evaluated")
     } else {
         statement
@@ -41,7 +49,7 @@ pub(crate) fn headline(plan: &CapacityPlan) -> Vec<String> {
     sentences.extend(match &conditions[..] {
         [] => None,
         [only] if plan.situations.len() > 1 => Some(capitalise(&format!("{only}, {statement}."))),
-        _ if met.len() < plan.situations.len() => {
+        _ if passing.len() < plan.situations.len() => {
             Some(format!("In each of the other situations, {statement}."))
         }
         [_] => Some(format!("{statement}.")),
@@ -51,7 +59,7 @@ pub(crate) fn headline(plan: &CapacityPlan) -> Vec<String> {
 }
 
 /// Returns the verdict for the single situation of the what-if page. The verdict is provisional
-/// unless `is_complete`.
+/// unless `is_complete` is set.
 pub(crate) fn what_if_verdict(plan: &CapacityPlan, is_complete: bool) -> String {
     let situation = &plan.situations[0];
     let is_beyond_limit = |result: &TargetResult| {
@@ -82,18 +90,21 @@ pub(crate) fn what_if_verdict(plan: &CapacityPlan, is_complete: bool) -> String 
 /// Turns `statement` into a sentence that names the situation it applies to.
 fn qualify_statement(plan: &CapacityPlan, situation: &SituationResult, statement: &str) -> String {
     let clock = RunClock::for_plan(plan);
-    let change = (situation.kind != SituationKind::Baseline)
+    let condition = (situation.kind != SituationKind::Baseline)
         .then(|| describe_condition(clock, &situation.kind));
-    let scheduled =
+    // If the deciding target was evaluated during an outage that the scenario itself contains, name
+    // that outage.
+    let scripted_outage =
         deciding_target(&situation.at_current_capacity).and_then(|result| result.window);
-    let scheduled = scheduled.filter(|_| {
+    let scripted_outage = scripted_outage.filter(|_| {
         situation.kind.outage().is_none()
             && situation.at_current_capacity.verdict != TargetVerdict::Yes
     });
-    let scheduled = scheduled
+    let scripted_outage = scripted_outage
         .map(|it| format!("during the scenario\u{2019}s outage, {}", clock.format_window(it)));
-    let parts: Vec<_> = change.into_iter().chain(scheduled).chain([statement.to_owned()]).collect();
-    capitalise(&parts.join(", ")) + "."
+    let clauses: Vec<_> =
+        condition.into_iter().chain(scripted_outage).chain([statement.to_owned()]).collect();
+    capitalise(&clauses.join(", ")) + "."
 }
 
 /// Returns the first applicable target whose verdict equals the overall verdict.
@@ -101,10 +112,13 @@ fn deciding_target(assessment: &Assessment) -> Option<&TargetResult> {
     assessment.targets.iter().find(|result| result.applies && result.verdict == assessment.verdict)
 }
 
+/// Returns whether the current capacity is known to be the smallest sufficient one.
 fn has_none_to_spare(plan: &CapacityPlan, situation: &SituationResult) -> bool {
     situation.needed.range() == Some([plan.current; 2])
 }
 
+/// Returns a phrase such as "4 lines are enough", or "4 lines are just enough" if `is_minimum` is
+/// set.
 fn describe_sufficient(plan: &CapacityPlan, is_minimum: bool) -> String {
     let just = if is_minimum { "just " } else { "" };
     format!("{} {} {just}enough", format_capacity(plan, plan.current), is_or_are(plan.current))
@@ -114,13 +128,14 @@ fn describe_sufficient(plan: &CapacityPlan, is_minimum: bool) -> String {
 fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> String {
     let SituationResult { at_current_capacity: assessment, needed, remedy, .. } = situation;
     let capacity = plan.current;
-    let subject = format!("{} {}", format_capacity(plan, capacity), is_or_are(capacity));
+    let subject_and_verb = format!("{} {}", format_capacity(plan, capacity), is_or_are(capacity));
     if assessment.is_vacuous() {
         return "there is no traffic, so the targets cannot be evaluated".to_owned();
     }
     if let Some(remedy) = remedy {
-        let is_useless = matches!(remedy.bottleneck, Bottleneck::SinglePoint(_));
-        let remark = if is_useless { "do not help" } else { "alone are not enough" };
+        let is_single_point_of_failure = matches!(remedy.bottleneck, Bottleneck::SinglePoint(_));
+        let remark =
+            if is_single_point_of_failure { "do not help" } else { "alone are not enough" };
         return format!(
             "the target is missed, and more {} {remark}: {}",
             plan.resource,
@@ -129,22 +144,23 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
     }
     match (assessment.verdict, needed.range()) {
         (TargetVerdict::No, Some(range)) => {
-            format!("{subject} too few: {} are needed", format_range(range))
+            format!("{subject_and_verb} too few: {} are needed", format_range(range))
         }
         (TargetVerdict::No, None) if needed.is_out_of_reach() && needed.max_tried > capacity => {
             format!(
-                "{subject} not enough, and neither {} {}",
+                "{subject_and_verb} not enough, and neither {} {}",
                 is_or_are(needed.max_tried),
                 needed.max_tried
             )
         }
-        (TargetVerdict::No, None) => format!("{subject} not enough"),
+        (TargetVerdict::No, None) => format!("{subject_and_verb} not enough"),
         (_, range) => {
-            let value = deciding_target(assessment).and_then(compare_with_target);
-            let value = value.map_or_else(String::new, |it| format!(" ({it})"));
-            let remark = range.map(|[_, high]| high).filter(|high| *high > capacity);
-            let remark = remark.map_or_else(String::new, |high| format!("; {high} are enough"));
-            format!("it is inconclusive whether {subject} enough{value}{remark}")
+            let comparison = deciding_target(assessment).and_then(compare_with_target);
+            let comparison = comparison.map_or_else(String::new, |it| format!(" ({it})"));
+            let known_sufficient = range.map(|[_, high]| high).filter(|high| *high > capacity);
+            let remark =
+                known_sufficient.map_or_else(String::new, |high| format!("; {high} are enough"));
+            format!("it is inconclusive whether {subject_and_verb} enough{comparison}{remark}")
         }
     }
 }
@@ -201,7 +217,8 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
     }
 }
 
-/// Describes the bottleneck, and the capacity needed once it is removed.
+/// Describes the bottleneck, followed by the capacity needed once it is removed. If that capacity
+/// is unknown, names the next bottleneck instead, if there is one.
 fn describe_remedy(
     plan: &CapacityPlan,
     Remedy { bottleneck, capacities, next_bottleneck: next }: &Remedy,
@@ -238,13 +255,15 @@ fn describe_remedy(
     }
 }
 
-/// Returns the capacity needed in a situation, and how that compares with the current capacity.
+/// Returns two phrases: the capacity needed in a situation ("20 needed"), and its difference from
+/// the current capacity ("3 to spare" or "add 2"). The second is empty if no sufficient capacity
+/// was found.
 pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) -> [String; 2] {
     let capacity = plan.current;
     let Some(range @ [low, high]) = situation.needed.range() else {
         return [describe_unknown_need(plan, situation), String::new()];
     };
-    let spare = match situation.at_current_capacity.verdict {
+    let difference = match situation.at_current_capacity.verdict {
         TargetVerdict::Undecided => "inconclusive".to_owned(),
         TargetVerdict::Yes if low == capacity => "none to spare".to_owned(),
         TargetVerdict::Yes => {
@@ -252,7 +271,7 @@ pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) 
         }
         TargetVerdict::No => format!("add {}", format_range([low - capacity, high - capacity])),
     };
-    [format!("{} needed", format_range(range)), spare]
+    [format!("{} needed", format_range(range)), difference]
 }
 
 /// Explains why no sufficient capacity was found.
@@ -269,7 +288,7 @@ fn describe_unknown_need(plan: &CapacityPlan, situation: &SituationResult) -> St
     }
 }
 
-/// Returns warnings, for all situations, about harm that no target counts.
+/// Returns the warnings of [`blind_spot_warnings`] for all situations.
 pub(crate) fn warnings(plan: &CapacityPlan) -> Vec<String> {
     let warnings_for = |situation: &SituationResult| {
         blind_spot_warnings(
@@ -281,7 +300,8 @@ pub(crate) fn warnings(plan: &CapacityPlan) -> Vec<String> {
     plan.situations.iter().flat_map(warnings_for).collect()
 }
 
-/// Returns warnings, for one situation, about harm that no target counts.
+/// Returns a warning for each blind spot of one situation: unanswered calls or delayed faxes that
+/// none of the user's targets counts.
 pub(crate) fn blind_spot_warnings(
     clock: RunClock,
     kind: &SituationKind,
@@ -302,7 +322,7 @@ pub(crate) fn blind_spot_warnings(
                 }
                 (_, _, None) => describe_condition(clock, kind),
             };
-            let (uncounted, harm) = match metrics::span(metric) {
+            let (uncounted, predicate) = match metrics::span(metric) {
                 Some(span) => (
                     "faxes delayed by an outage",
                     format!(
@@ -312,9 +332,9 @@ pub(crate) fn blind_spot_warnings(
                 ),
                 None => ("unanswered calls", "of incoming calls are not answered".to_owned()),
             };
-            let share = format::short_percentage(*share);
+            let percentage = format::short_percentage(*share);
             format!(
-                "Warning: your targets do not count {uncounted}. {}, {share} {harm} (`{metric}`).",
+                "Warning: your targets do not count {uncounted}. {}, {percentage} {predicate} (`{metric}`).",
                 capitalise(&context)
             )
         };

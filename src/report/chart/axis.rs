@@ -19,14 +19,14 @@ fn round_ticks(low: f64, high: f64, target_count: u32) -> Vec<f64> {
         return vec![low];
     }
     let power = libm::pow(10.0, libm::floor(libm::log10(rough_step)));
-    let step = [1.0, 2.0, 5.0, 10.0].into_iter().map(|factor| factor * power);
-    let step = step.into_iter().find(|step| *step >= rough_step * 0.999).unwrap_or(power * 10.0);
+    let steps = [1.0, 2.0, 5.0, 10.0].into_iter().map(|factor| factor * power);
+    let step = steps.into_iter().find(|step| *step >= rough_step * 0.999).unwrap_or(power * 10.0);
     let first = (low / step - 1e-9).ceil() as i64;
     let last = (high / step + 1e-9).floor() as i64;
     (first..=last).map(|multiple| multiple as f64 * step).collect()
 }
 
-/// Like [`round_ticks`], but uses a finer step if needed to get at least three ticks.
+/// Like [`round_ticks`], but tries finer steps if that gives fewer than three ticks.
 pub(in crate::report) fn linear_ticks(low: f64, high: f64, target_count: u32) -> Vec<f64> {
     let mut candidates =
         (target_count..target_count + 8).map(|target_count| round_ticks(low, high, target_count));
@@ -44,10 +44,9 @@ pub(in crate::report) struct ValueAxis {
 }
 
 impl ValueAxis {
-    /// Fits an axis to `points`, each a mean and its confidence interval as `[mean, low, high]`.
-    ///
-    /// The axis is logarithmic if most means would lie in the lowest fifth of a linear one. A
-    /// linear axis starts at 0, unless `may_zoom` is set and all values are far from 0.
+    /// The axis is logarithmic if all means are positive, the values span a factor of ten, and at
+    /// least half of the means would lie in the lowest fifth of a linear axis. A linear axis starts
+    /// at 0, unless a mean is negative, or `may_zoom` is set and all values are far from 0.
     pub(in crate::report) fn new(points: &[[f64; 3]], may_zoom: bool) -> Self {
         let means = || points.iter().map(|[mean, ..]| *mean);
         let min_mean = means().fold(f64::INFINITY, f64::min);
@@ -107,7 +106,8 @@ impl ValueAxis {
     }
 }
 
-/// Formats `value` without trailing zeros.
+/// Formats `value` with enough decimals for two significant digits, dropping trailing zeros after
+/// the decimal point.
 fn format_number(value: f64) -> String {
     if value == 0.0 {
         return "0".to_owned();
@@ -120,10 +120,10 @@ fn format_number(value: f64) -> String {
 }
 
 /// Returns the ticks of a logarithmic axis: 1, 2 and 5 times each power of ten, or only the powers
-/// of ten if there would be more than `target_count`.
+/// of ten if that would give more than `target_count` ticks.
 pub(in crate::report) fn logarithmic_ticks(low: f64, high: f64, target_count: u32) -> Vec<f64> {
     let ticks_with = |factors: &[f64]| {
-        let [first, last] = [low, high].map(|end| libm::floor(libm::log10(end)) as i32);
+        let [first, last] = [low, high].map(|bound| libm::floor(libm::log10(bound)) as i32);
         let powers = (first..=last).map(|power| libm::pow(10.0, f64::from(power)));
         let candidates = powers.flat_map(|power| factors.iter().map(move |factor| factor * power));
         candidates.filter(|tick| (low * 0.999..=high * 1.001).contains(tick)).collect::<Vec<_>>()
@@ -140,8 +140,9 @@ pub(in crate::report) fn tick_labels(ticks: &[f64]) -> Vec<String> {
     if !step.is_finite() {
         return ticks.iter().map(|&tick| format_number(tick)).collect();
     }
-    let units = [(1e12, " T"), (1e9, " G"), (1e6, " M")];
-    let (scale, unit) = units.into_iter().find(|(scale, _)| max_abs >= *scale).unwrap_or((1.0, ""));
+    let prefixes = [(1e12, " T"), (1e9, " G"), (1e6, " M")];
+    let (scale, prefix) =
+        prefixes.into_iter().find(|(scale, _)| max_abs >= *scale).unwrap_or((1.0, ""));
     let decimals = libm::ceil(-libm::log10(step / scale) - 1e-9).clamp(0.0, 9.0) as usize;
     let label = |tick: &f64| {
         let text = format!("{:.decimals$}", tick / scale);
@@ -149,7 +150,7 @@ pub(in crate::report) fn tick_labels(ticks: &[f64]) -> Vec<String> {
             Some(_) => text.trim_end_matches('0').trim_end_matches('.'),
             None => &text,
         };
-        if ["0", "-0"].contains(&text) { "0".to_owned() } else { format!("{text}{unit}") }
+        if ["0", "-0"].contains(&text) { "0".to_owned() } else { format!("{text}{prefix}") }
     };
     ticks.iter().map(label).collect()
 }

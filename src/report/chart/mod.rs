@@ -1,9 +1,9 @@
 //! Building blocks shared by pages, figures, sequence charts and animations.
 //!
 //! - `palette` defines the colours.
-//! - `svg` writes responsive SVG with Maud; `plotting` wraps plotters.
+//! - `svg` writes responsive SVG with the `maud` crate; `plotting` wraps the `plotters` crate.
 //! - `axis` chooses ranges, ticks and labels; `size` converts paper sizes.
-//! - `series` prepares the means of a study.
+//! - `series` prepares the means of a study for plotting.
 
 pub(super) mod axis;
 pub(super) mod palette;

@@ -1,5 +1,6 @@
-//! The colours of all charts. Figures drawn with plotters use the values directly. Pages, sequence
-//! charts and animations use CSS variables and classes named after each colour.
+//! The colours of all charts. Figures drawn with `plotters` use the values directly. Pages,
+//! sequence charts and animations use CSS variables and classes named after each colour's role,
+//! such as `work` or `bad`.
 //!
 //! The hues are those of Okabe and Ito (2008, Color Universal Design).
 
@@ -8,6 +9,7 @@
 pub(in crate::report) struct Colour {
     /// The name of its CSS variable, and of its class if it has one.
     pub(in crate::report) name: &'static str,
+    /// The default value, for a light background.
     pub(super) light: u32,
     /// The value on a dark background, if the theme overrides it.
     pub(super) dark: Option<u32>,
@@ -35,7 +37,7 @@ const PANEL: Colour = Colour::new("face", 0xec_ef_f2, Some(0x22_2a_33), Some(0xe
 const LINK: Colour = Colour::new("link", 0x00_5a_9c, Some(0x8a_c6_f2), Some(0x00_00_00));
 /// A server's own work.
 const BLUE: Colour = Colour::new("work", 0x00_72_b2, Some(0x56_b4_e9), Some(0x00_72_b2));
-/// Work for a peer.
+/// Work that a server does for a peer.
 const ORANGE: Colour = Colour::new("help", 0xe6_9f_00, None, None);
 /// Failures and missed targets.
 const VERMILION: Colour = Colour::new("bad", 0xd5_5e_00, Some(0xff_7a_2e), Some(0xd5_5e_00));
@@ -54,16 +56,18 @@ const ALL: [Colour; 13] = [
     LIGHT_GREY,
 ];
 
-/// The colours of a study's policies: the baseline, five others, and the ideal pool.
+/// The colours of a study's policies, in this order: the baseline, five other policies, and the
+/// idealised reference policy `ideal-pool`.
 pub(in crate::report) const SERIES: [Colour; 7] =
     [DARK_GREY, ORANGE, BLUE, PURPLE, VERMILION, LIGHT_GREY, GREEN];
 
 /// Returns the CSS rules that define a variable for each colour, for light screens, dark screens
 /// and print.
 pub(super) fn css_variables() -> String {
-    let declarations = |theme: fn(&Colour) -> Option<u32>| {
-        let declare =
-            |colour: &Colour| Some(format!("--{}:{}", colour.name, css_hex(theme(colour)?)));
+    let declarations = |value_in_theme: fn(&Colour) -> Option<u32>| {
+        let declare = |colour: &Colour| {
+            Some(format!("--{}:{}", colour.name, css_hex(value_in_theme(colour)?)))
+        };
         ALL.iter().filter_map(declare).collect::<Vec<_>>().join(";")
     };
     let light = declarations(|colour| Some(colour.light));

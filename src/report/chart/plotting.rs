@@ -1,5 +1,8 @@
-//! Helpers for the figures drawn with plotters: colours, text and line styles, and the enclosing
-//! SVG document.
+//! Utilities for the figures drawn with the `plotters` crate: colours, text and line styles, and
+//! the enclosing SVG document.
+//!
+//! Lengths are in the drawing units of a [`Size`] unless they are said to be in canvas units, which
+//! are `SCALE` times finer.
 
 use std::fmt::Write as _;
 
@@ -17,7 +20,7 @@ const MIN_WIDTH: u32 = 560;
 /// The plotters drawing area, backed by an SVG string.
 pub(in crate::report) type Canvas<'a> = DrawingArea<SVGBackend<'a>, Shift>;
 
-/// Canvas units per unit of a [`Size`]. Plotters only has integer coordinates, so figures are drawn
+/// Canvas units per drawing unit. Plotters only has integer coordinates, so figures are drawn
 /// enlarged.
 const SCALE: u32 = 10;
 
@@ -64,6 +67,7 @@ pub(in crate::report) fn render_svg(
     }
     // Replace the opening tag: plotters supports neither text alternatives nor style sheets.
     let body = svg.split_once('>').map_or("", |(_, body)| body);
+    // Plotters writes literal colours, so the dark theme selects elements by their light colour.
     let mut dark_css = String::new();
     for colour in [palette::INK, palette::PALE, palette::GRID].iter().chain(&SERIES) {
         let Some(dark) = colour.dark else { continue };
@@ -75,7 +79,7 @@ pub(in crate::report) fn render_svg(
     }
     // A figure for print is sized in millimetres and must not shrink.
     let lengths = size.units.map(|length| match size.mm_per_unit {
-        Some(unit) => format!("{:.1}mm", f64::from(length) * unit),
+        Some(mm_per_unit) => format!("{:.1}mm", f64::from(length) * mm_per_unit),
         None => length.to_string(),
     });
     let min_width = match size.mm_per_unit {
@@ -95,12 +99,13 @@ pub(in crate::report) fn render_svg(
     )
 }
 
-/// Converts a length in units of a [`Size`] to canvas units.
+/// Converts a length from drawing units to canvas units.
 pub(in crate::report) const fn scaled(length: i32) -> i32 {
     length * SCALE as i32
 }
 
-/// Returns a text style of the given `size` and `colour`, anchored at `x` and `y`.
+/// Returns a text style with the font size `size`. `x` and `y` give its horizontal and vertical
+/// alignment.
 pub(in crate::report) fn text_style<'a>(
     size: u32,
     colour: RGBColor,
@@ -132,7 +137,7 @@ pub(in crate::report) fn wrap_to_width(text: &str, width: i32, size: u32) -> Vec
     format::wrap(text, ((width * 10 + 9) / (size as i32 * 6)).max(1) as usize)
 }
 
-/// The distance between consecutive lines of text.
+/// The distance between consecutive lines of text, in drawing units.
 pub(in crate::report) const LINE_HEIGHT: i32 = 14;
 
 /// Draws `lines` of text, the first at `(x, y)` in canvas units.

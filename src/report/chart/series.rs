@@ -5,8 +5,8 @@ use crate::record::conclusion::IDEAL_POLICY;
 use crate::record::study::{StudyPlan, SweepAxis};
 use crate::statistics::interval::Interval;
 
-/// Returns the index of the colour and marker for `policy`. The baseline gets the first, the ideal
-/// pool the last, and the other policies cycle through the five between.
+/// Returns the index of the colour and marker for `policy`. The baseline gets 0, the idealised
+/// reference policy gets 6, and the other policies cycle through 1 to 5.
 pub(in crate::report) fn style_index(plan: &StudyPlan, policy: usize) -> usize {
     if policy == plan.baseline {
         return 0;
@@ -22,16 +22,16 @@ pub(in crate::report) fn with_bounds(value: f64, interval: Option<Interval>) -> 
 }
 
 /// Returns the axis title for the parameter that a study varies.
-pub(in crate::report) fn scale_title(scale: &SweepAxis) -> String {
-    match scale.unit.trim() {
-        "" if scale.path == "load" => "load (1 = the scenario\u{2019}s traffic)".to_owned(),
-        "" => scale.path.clone(),
-        unit => format!("{} in {unit}", scale.path),
+pub(in crate::report) fn sweep_axis_title(sweep: &SweepAxis) -> String {
+    match sweep.unit.trim() {
+        "" if sweep.path == "load" => "load (1 = the scenario\u{2019}s traffic)".to_owned(),
+        "" => sweep.path.clone(),
+        unit => format!("{} in {unit}", sweep.path),
     }
 }
 
-/// Returns an axis that covers the `means`, their confidence intervals and the `exact` values from
-/// theory.
+/// Returns an axis that covers the `means`, each given as `[mean, low, high]`, and the `exact`
+/// values from theory. If `may_zoom` is set, the axis need not start at 0.
 pub(in crate::report) fn value_axis(
     means: impl Iterator<Item = [f64; 3]>,
     exact: impl Iterator<Item = f64>,

@@ -1,6 +1,6 @@
 //! Figure sizes, for the screen or for print with a chosen font size.
 
-/// The font size in drawing units.
+/// The font size in drawing units, the coordinates in which figures are laid out.
 const FONT_SIZE: f64 = 12.0;
 
 /// Millimetres in a typographic point.
@@ -29,9 +29,9 @@ impl Size {
         // A smaller figure leaves no space for the plot itself.
         let min_units = [220.0, 180.0];
         if units[0] < min_units[0] || units[1] < min_units[1] {
-            let [width, height] = min_units.map(|units| libm::ceil(units * mm_per_unit));
+            let [min_width, min_height] = min_units.map(|units| libm::ceil(units * mm_per_unit));
             return Err(format!(
-                "text of {font_size} pt needs a figure of at least {width}x{height} mm; make the figure larger or the text \
+                "text of {font_size} pt needs a figure of at least {min_width}x{min_height} mm; make the figure larger or the text \
                  smaller"
             ));
         }

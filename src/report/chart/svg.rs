@@ -2,7 +2,15 @@
 //! chart can be embedded in a page or saved as a standalone file.
 //!
 //! Horizontal positions are fractions of the chart's width. Colours are CSS classes, explained to
-//! the reader by [`LegendEntry`] items.
+//! the reader by [`LegendEntry`] items. The other classes are abbreviated:
+//!
+//! - `p`: the root element of a chart.
+//! - `f`, `l`: a shape that is filled, or drawn as a line, in its colour class.
+//! - `n`: a stroke that keeps its width when stretched.
+//! - `g`, `lane`, `out`: a grid line, the background of a row, a hatched outage.
+//! - `s`, `b`: small or bold text.
+//! - `m`, `e`: text anchored at its middle or its end.
+//! - `w`: shown only in wide charts.
 
 use std::sync::LazyLock;
 
@@ -15,12 +23,13 @@ use crate::report::format;
 pub(crate) static STYLE: LazyLock<String> =
     LazyLock::new(|| palette::css_variables() + include_str!("svg.css"));
 
-/// The fill pattern that marks outages. A page includes it once; a standalone file embeds its own
-/// copy.
+/// The hatching pattern that marks outages. Like [`STYLE`], it appears once in each page or
+/// standalone file.
 pub(crate) const HATCHING: &str = "<pattern id=\"out\" width=\"4\" height=\"4\" patternUnits=\"userSpaceOnUse\" patternTransform=\"rotate(45)\">\
      <rect width=\"4\" height=\"4\"/><path d=\"M0 0v4\"/></pattern>";
 
-/// The minimum width of a chart, and the width from which it counts as wide, in pixels.
+/// Two chart widths in pixels, `[narrow, wide]`: the smallest supported width, and the width from
+/// which a chart counts as wide.
 const BREAKPOINTS: [f64; 2] = [300.0, 600.0];
 
 /// The width of a chart in a standalone file, in pixels.
@@ -173,9 +182,9 @@ pub(crate) fn text_width(label: &str, size: f64) -> f64 {
     label.chars().count() as f64 * size * 0.6
 }
 
-/// Renders `labels` in a row at height `y`. Each label is centred on its position if `is_centred`
-/// is set, and starts there otherwise. A label that would overflow the chart ends at its position
-/// instead.
+/// Renders `labels`, each a horizontal position and a text, in a row at height `y`. Each label is
+/// centred on its position if `is_centred` is set, and starts there otherwise. A label that would
+/// overflow the chart starts or ends at its position instead.
 ///
 /// Labels never overlap at any chart width: one that does not fit is omitted, or shown only in wide
 /// charts.
@@ -190,28 +199,29 @@ pub(crate) fn label_row<'a>(
     for (at, label) in labels {
         let width = text_width(label, 11.0);
         let [narrow, wide] = BREAKPOINTS;
-        let fits = |from: f64, chart_width: f64| from >= 0.0 && from + width <= chart_width;
+        let fits = |left: f64, chart_width: f64| left >= 0.0 && left + width <= chart_width;
         // The fraction of the label's width that lies left of its position.
-        let anchor = |chart_width: f64| match is_centred {
+        let anchor_for = |chart_width: f64| match is_centred {
             true if fits(at * chart_width - width / 2.0, chart_width) => 0.5,
             _ if fits(at * chart_width, chart_width) => 0.0,
             _ => 1.0,
         };
-        let from = |chart_width: f64, anchor: f64| at * chart_width - width * anchor;
+        let left_edge = |chart_width: f64, anchor: f64| at * chart_width - width * anchor;
+        // `breakpoint` indexes `BREAKPOINTS`: 0 is narrow, 1 is wide.
         let is_free = |anchor: f64, breakpoint: usize| {
-            let from = from(BREAKPOINTS[breakpoint], anchor);
-            from >= occupied_until[breakpoint] + 6.0 && fits(from, BREAKPOINTS[breakpoint] + 1.0)
+            let left = left_edge(BREAKPOINTS[breakpoint], anchor);
+            left >= occupied_until[breakpoint] + 6.0 && fits(left, BREAKPOINTS[breakpoint] + 1.0)
         };
-        let narrow_anchor = anchor(narrow);
+        let narrow_anchor = anchor_for(narrow);
         let (anchor, class) = if is_free(narrow_anchor, 0) && is_free(narrow_anchor, 1) {
-            occupied_until[0] = from(narrow, narrow_anchor) + width;
+            occupied_until[0] = left_edge(narrow, narrow_anchor) + width;
             (narrow_anchor, "s")
-        } else if is_free(anchor(wide), 1) {
-            (anchor(wide), "s w")
+        } else if is_free(anchor_for(wide), 1) {
+            (anchor_for(wide), "s w")
         } else {
             continue;
         };
-        occupied_until[1] = from(wide, anchor) + width;
+        occupied_until[1] = left_edge(wide, anchor) + width;
         let anchor_class = if anchor > 0.5 {
             " e"
         } else if anchor > 0.0 {
@@ -235,9 +245,14 @@ pub(crate) fn cross_at(at: f64, y: i32) -> Markup {
     html! { svg x=(css_percent(at)) y=(y) overflow="visible" { (PreEscaped(CROSS)) } }
 }
 
-/// Wraps `content`, whose x coordinates run from 0 to `units`, in a nested SVG element that
+/// Wraps `content`, whose x coordinates run from 0 to `content_width`, in a nested SVG element that
 /// stretches to the chart's full width.
-pub(crate) fn stretch_to_width(y: i32, height: i32, units: usize, content: &Markup) -> Markup {
-    let view_box = format!("0 0 {units} {height}");
+pub(crate) fn stretch_to_width(
+    y: i32,
+    height: i32,
+    content_width: usize,
+    content: &Markup,
+) -> Markup {
+    let view_box = format!("0 0 {content_width} {height}");
     html! { svg y=(y) width="100%" height=(height) viewBox=(view_box) preserveAspectRatio="none" { (content) } }
 }

@@ -22,7 +22,7 @@ pub fn draw(title: &str, unit: &str, placeholder: &str, bars: &[Bar<'_>]) -> Str
     draw_counts(title, [unit, unit], placeholder, bars)
 }
 
-/// Like [`draw`], with the singular and the plural of the unit.
+/// Like [`draw`], but takes both the singular and the plural of the unit.
 pub(crate) fn draw_counts(
     title: &str,
     [singular, plural]: [&str; 2],
@@ -30,14 +30,15 @@ pub(crate) fn draw_counts(
     bars: &[Bar<'_>],
 ) -> String {
     let max_count = bars.iter().filter_map(|bar| bar.count).max().unwrap_or(0).max(9) as f64;
-    let length = |count: u64| css_percent(libm::log1p(count as f64) / libm::log1p(max_count));
+    let bar_width = |count: u64| css_percent(libm::log1p(count as f64) / libm::log1p(max_count));
+    // The CSS classes are explained in `chart::svg`.
     let body = html! { @for (y, bar) in (0..).step_by(30).zip(bars) {
         text y=(y + 12) { (abbreviate(bar.name, 40)) }
         rect.lane y=(y + 17) width="100%" height="5" {}
         @match bar.count.filter(|count| *count > 0) {
             Some(count) => {
                 text.s.e x="100%" y=(y + 12) { (pluralise(count, singular, plural)) }
-                rect.f.work y=(y + 17) width=(length(count)) height="5" {}
+                rect.f.work y=(y + 17) width=(bar_width(count)) height="5" {}
             }
             None => text.b.f.bad.e x="100%" y=(y + 12) { (placeholder) },
         }

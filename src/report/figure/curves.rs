@@ -38,7 +38,7 @@ pub struct Axes<'a> {
     pub up: String,
 }
 
-/// The width of the marker before a name in the legend.
+/// The width of the marker before a name in the legend, in drawing units.
 const MARKER_WIDTH: i32 = 26;
 /// The minimum height of the plot area. The figure grows if its text would leave less.
 const MIN_PLOT_HEIGHT: i32 = 70;
@@ -106,13 +106,13 @@ pub fn draw_sized(
     let names: Vec<_> = curves.iter().map(|it| it.name).chain(exact.map(|it| it.name)).collect();
     let legend = Legend::new(size, &names);
     let means = curves.iter().flat_map(|it| it.points.iter().flatten().copied());
-    let values = exact.into_iter().flat_map(|exact| exact.points.iter().flatten().copied());
-    let y_axis = value_axis(means, values, false);
+    let exact_values = exact.into_iter().flat_map(|exact| exact.points.iter().flatten().copied());
+    let y_axis = value_axis(means, exact_values, false);
     let [width, height] = size.units.map(|length| length as i32);
-    let titles = [y_axis.title(&axes.up), axes.across.clone()]
+    let y_and_x_titles = [y_axis.title(&axes.up), axes.across.clone()]
         .map(|title| wrap_to_width(&title, width - 16, 12));
-    let top = 16 + titles[0].len() as i32 * LINE_HEIGHT;
-    let x_axis_height = 32 + titles[1].len() as i32 * LINE_HEIGHT;
+    let top = 16 + y_and_x_titles[0].len() as i32 * LINE_HEIGHT;
+    let x_axis_height = 32 + y_and_x_titles[1].len() as i32 * LINE_HEIGHT;
     let [left_margin, legend_width, legend_height] =
         if size.is_narrow() { [52, 0, legend.height] } else { [78, legend.width + 8, 0] };
     let height =
@@ -129,11 +129,14 @@ pub fn draw_sized(
     let (first, last) = (axes.values[0], axes.values[axes.values.len() - 1]);
     let (left, right) = (scaled(left_margin), scaled(width - legend_width - 14));
     let (plot_top, plot_bottom) = (scaled(top), scaled(height - x_axis_height - legend_height));
-    let tick_count = |length: i32, spacing: i32| (length / scaled(spacing)).max(3) as u32;
+    let tick_count_for = |length: i32, spacing: i32| (length / scaled(spacing)).max(3) as u32;
     let is_logarithmic = needs_logarithmic_axis(axes.values);
-    let offset =
+    let distance_from_first =
         |value: f64| if is_logarithmic { libm::log10(value / first) } else { value - first };
-    let x = |value: f64| left + (offset(value) / offset(last) * f64::from(right - left)) as i32;
+    let x = |value: f64| {
+        left + (distance_from_first(value) / distance_from_first(last) * f64::from(right - left))
+            as i32
+    };
     let y = |value: f64| {
         plot_bottom - (y_axis.position(value) * f64::from(plot_bottom - plot_top)) as i32
     };
@@ -144,14 +147,14 @@ pub fn draw_sized(
         let draw_text = |label: &str, at: (i32, i32), style: TextStyle<'_>| {
             area.draw(&Text::new(label, at, style)).expect(DRAWING_CANNOT_FAIL);
         };
-        for (tick, label) in y_axis.ticks(tick_count(plot_bottom - plot_top, 48)) {
+        for (tick, label) in y_axis.ticks(tick_count_for(plot_bottom - plot_top, 48)) {
             stroke(vec![(left, y(tick)), (right, y(tick))], line_style(GRID, 1.0));
             let style = text_style(12, PALE, HPos::Right, VPos::Center);
             draw_text(&label, (left - scaled(8), y(tick)), style);
         }
         let choose_ticks: fn(f64, f64, u32) -> Vec<f64> =
             if is_logarithmic { logarithmic_ticks } else { linear_ticks };
-        let x_ticks = choose_ticks(first, last, tick_count(right - left, 59));
+        let x_ticks = choose_ticks(first, last, tick_count_for(right - left, 59));
         for (&tick, label) in x_ticks.iter().zip(tick_labels(&x_ticks)) {
             stroke(
                 vec![(x(tick), plot_bottom), (x(tick), plot_bottom + scaled(5))],
@@ -162,42 +165,43 @@ pub fn draw_sized(
         }
         stroke(vec![(left, plot_bottom), (right, plot_bottom)], line_style(PALE, 1.0));
         let title_style = text_style(12, PALE, HPos::Left, VPos::Top);
-        draw_text_lines(area, &titles[0], (scaled(8), scaled(8)), &title_style);
+        draw_text_lines(area, &y_and_x_titles[0], (scaled(8), scaled(8)), &title_style);
         let middle = if size.is_narrow() { scaled(width / 2) } else { i32::midpoint(left, right) };
         draw_text_lines(
             area,
-            &titles[1],
+            &y_and_x_titles[1],
             (middle, plot_bottom + scaled(25)),
             &text_style(12, PALE, HPos::Center, VPos::Top),
         );
         let legend_style = text_style(12, INK, HPos::Left, VPos::Center);
-        for (offset, curve) in curves.iter().enumerate() {
-            let series = if curve.name == IDEAL_POLICY { 6 } else { offset % 6 };
-            let colour = COLOURS[series];
-            let values = axes.values.iter().zip(&curve.points);
-            let values: Vec<_> = values.filter_map(|(at, point)| Some((*at, (*point)?))).collect();
-            let upper = values.iter().map(|&(at, [_, _, high])| (x(at), y(high)));
-            let lower = values.iter().rev().map(|&(at, [_, low, _])| (x(at), y(low)));
+        for (index, curve) in curves.iter().enumerate() {
+            // The idealised reference policy always gets the last colour and marker.
+            let style_index = if curve.name == IDEAL_POLICY { 6 } else { index % 6 };
+            let colour = COLOURS[style_index];
+            let points = axes.values.iter().zip(&curve.points);
+            let points: Vec<_> = points.filter_map(|(at, point)| Some((*at, (*point)?))).collect();
+            let upper = points.iter().map(|&(at, [_, _, high])| (x(at), y(high)));
+            let lower = points.iter().rev().map(|&(at, [_, low, _])| (x(at), y(low)));
             let band: Vec<_> = upper.chain(lower).collect();
             area.draw(&Polygon::new(band, fill_style(colour, 0.18))).expect(DRAWING_CANNOT_FAIL);
-            let means: Vec<_> = values.iter().map(|&(at, [mean, ..])| (x(at), y(mean))).collect();
+            let means: Vec<_> = points.iter().map(|&(at, [mean, ..])| (x(at), y(mean))).collect();
             stroke(means.clone(), line_style(colour, 2.0));
             for point in means {
-                draw_marker(area, series, point);
+                draw_marker(area, style_index, point);
             }
-            let (name, x, y) = legend_entry(offset);
+            let (name_lines, x, y) = legend_entry(index);
             stroke(vec![(x, y), (x + scaled(20), y)], line_style(colour, 2.0));
-            draw_marker(area, series, (x + scaled(10), y));
-            draw_text_lines(area, name, (x + scaled(MARKER_WIDTH), y), &legend_style);
+            draw_marker(area, style_index, (x + scaled(10), y));
+            draw_text_lines(area, name_lines, (x + scaled(MARKER_WIDTH), y), &legend_style);
         }
         if let Some(exact) = exact {
             let points = axes.values.iter().zip(exact.points);
             for (at, value) in points.filter_map(|(at, point)| Some((*at, (*point)?))) {
                 draw_cross(area, (x(at), y(value)));
             }
-            let (name, x, y) = legend_entry(curves.len());
+            let (name_lines, x, y) = legend_entry(curves.len());
             draw_cross(area, (x + scaled(10), y));
-            draw_text_lines(area, name, (x + scaled(MARKER_WIDTH), y), &legend_style);
+            draw_text_lines(area, name_lines, (x + scaled(MARKER_WIDTH), y), &legend_style);
         }
     })
 }
@@ -220,11 +224,12 @@ fn draw_cross(area: &Canvas<'_>, (x, y): (i32, i32)) {
     }
 }
 
-/// Draws the marker of `series`. Each series has a different shape, so that curves can be told
+/// Draws the marker for `style_index`. Each style has a different shape, so that curves can be told
 /// apart without colour.
-fn draw_marker(area: &Canvas<'_>, series: usize, (x, y): (i32, i32)) {
-    let (r, long, flat) = (scaled(4), scaled(5), scaled(2));
-    let corners: &[(i32, i32)] = match series {
+fn draw_marker(area: &Canvas<'_>, style_index: usize, (x, y): (i32, i32)) {
+    let (r, long, short) = (scaled(4), scaled(5), scaled(2));
+    // In order: circle, square, upward and downward triangle, wide and tall bar, diamond.
+    let corners: &[(i32, i32)] = match style_index {
         0 => {
             let dot = Circle::new((x, y), r, COLOURS[0].filled());
             return area.draw(&dot).expect(DRAWING_CANNOT_FAIL);
@@ -232,10 +237,10 @@ fn draw_marker(area: &Canvas<'_>, series: usize, (x, y): (i32, i32)) {
         1 => &[(-r, -r), (r, -r), (r, r), (-r, r)],
         2 => &[(0, -long), (long, r), (-long, r)],
         3 => &[(0, long), (long, -r), (-long, -r)],
-        4 => &[(-long, -flat), (long, -flat), (long, flat), (-long, flat)],
-        5 => &[(-flat, -long), (flat, -long), (flat, long), (-flat, long)],
+        4 => &[(-long, -short), (long, -short), (long, short), (-long, short)],
+        5 => &[(-short, -long), (short, -long), (short, long), (-short, long)],
         _ => &[(0, -long), (long, 0), (0, long), (-long, 0)],
     };
     let corners: Vec<_> = corners.iter().map(|(dx, dy)| (x + dx, y + dy)).collect();
-    area.draw(&Polygon::new(corners, COLOURS[series].filled())).expect(DRAWING_CANNOT_FAIL);
+    area.draw(&Polygon::new(corners, COLOURS[style_index].filled())).expect(DRAWING_CANNOT_FAIL);
 }

@@ -14,11 +14,12 @@ const HALF_HEIGHT: f64 = 90.0;
 pub fn draw(title: &str, x_title: &str, deviations: &[f64]) -> String {
     let mut sorted = deviations.to_vec();
     sorted.stable_sort_by(f64::total_cmp);
-    let y_range = sorted.iter().fold(1.3, |y_range: f64, it| y_range.max(it.abs() * 1.08));
-    let y = |deviation: f64| libm::round(10.0 * HALF_HEIGHT * (1.0 - deviation / y_range)) / 10.0;
+    let y_limit = sorted.iter().fold(1.3, |limit: f64, it| limit.max(it.abs() * 1.08));
+    let y = |deviation: f64| libm::round(10.0 * HALF_HEIGHT * (1.0 - deviation / y_limit)) / 10.0;
     let count = sorted.len().max(1) as f64;
     let levels =
         [(1.0, "upper confidence limit"), (0.0, "exact value"), (-1.0, "lower confidence limit")];
+    // The CSS classes are explained in `chart::svg`.
     let body = html! {
         rect.lane y=(y(1.0)) width="100%" height=(y(-1.0) - y(1.0)) {}
         line.l.ink x2="100%" y1=(HALF_HEIGHT) y2=(HALF_HEIGHT) {}

@@ -10,7 +10,7 @@ use crate::report::chart::svg::{
 };
 use crate::report::format;
 
-/// Candidate ticks for the time axis, in seconds.
+/// Candidate ticks for the time axis, in seconds: from a millisecond to a year.
 pub(in crate::report) const TIME_TICKS: [f64; 19] = [
     0.001, 0.01, 0.1, 1.0, 5.0, 10.0, 30.0, 60.0, 120.0, 300.0, 600.0, 1_200.0, 3_600.0, 7_200.0,
     18_000.0, 43_200.0, 86_400.0, 604_800.0, 3.1536e7,
@@ -34,21 +34,24 @@ pub(in crate::report) fn render_cdfs(
     let durations =
         || curves.iter().flat_map(|(_, points)| points.iter().map(|(seconds, _)| *seconds));
     let (low, high) = (durations().fold(f64::INFINITY, f64::min), durations().fold(0.0, f64::max));
-    let low = TIME_TICKS.iter().copied().filter(|step| *step <= low).fold(TIME_TICKS[0], f64::max);
+    // Extend the range to the nearest tick at each end.
+    let low = TIME_TICKS.iter().copied().filter(|tick| *tick <= low).fold(TIME_TICKS[0], f64::max);
     let high = TIME_TICKS
         .iter()
         .rev()
         .copied()
-        .filter(|step| *step >= high)
+        .filter(|tick| *tick >= high)
         .fold(TIME_TICKS[18], f64::min);
     let position = |seconds: f64| {
         (libm::log(seconds.max(low) / low) / libm::log(high / low).max(0.1)).min(1.0)
     };
-    let ticks = TIME_TICKS.into_iter().filter(|step| (low..=high).contains(step));
-    let ticks: Vec<_> = ticks.map(|step| (position(step), format::short_span(step))).collect();
+    let ticks = TIME_TICKS.into_iter().filter(|tick| (low..=high).contains(tick));
+    let ticks: Vec<_> = ticks.map(|tick| (position(tick), format::short_span(tick))).collect();
     let line = |colour: &str, dashes: &str, path: &str| {
         html! { path.l.n.(colour) stroke-width="2.2" stroke-dasharray=(dashes) d=(path) {} }
     };
+    // Paths are drawn in a box 1,000 wide and 168 high, which is then stretched to the chart's
+    // width.
     let step_path = |points: &[(f64, f64)]| {
         let start_x = position(points[0].0) * 1_000.0;
         let path =
@@ -63,6 +66,7 @@ pub(in crate::report) fn render_cdfs(
             });
         path + "H1000"
     };
+    // Each style is a colour class and a dash pattern. The classes are explained in `chart::svg`.
     let styles = [("work", "none"), ("ink", "5 3"), ("slow", "1 3")].into_iter().cycle();
     let curves = curves.iter().zip(styles).filter(|((_, points), _)| !points.is_empty());
     let curves: Vec<_> = curves

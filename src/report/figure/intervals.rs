@@ -32,6 +32,7 @@ pub struct Dot<'a> {
     pub full: bool,
 }
 
+// Layout lengths, in the drawing units of `Size`.
 const RIGHT_MARGIN: i32 = 122;
 const ROW_HEIGHT: i32 = 24;
 const HEADING_HEIGHT: i32 = 28;
@@ -76,8 +77,9 @@ pub fn draw_sized(
     let name_width = dots().map(|dot| text_width(dot.name, 12)).max().unwrap_or(0);
     let left_edge = (name_width + 24).clamp(84, 240).min(width * 3 / 10);
     // Long headings and names wrap onto several lines.
-    let heading_lines =
-        |group: &str| if has_headings { wrap_to_width(group, width - 16, 12) } else { Vec::new() };
+    let heading_lines = |group_name: &str| {
+        if has_headings { wrap_to_width(group_name, width - 16, 12) } else { Vec::new() }
+    };
     let name_lines = |dot: &Dot<'_>| wrap_to_width(dot.name, left_edge - 20, 12);
     let height_of = |lines: &[String], first_line_height: i32| {
         if lines.is_empty() {
@@ -86,15 +88,15 @@ pub fn draw_sized(
             first_line_height + (lines.len() as i32 - 1) * LINE_HEIGHT
         }
     };
-    let rows_height =
-        groups.iter().map(|(group, _)| height_of(&heading_lines(group), HEADING_HEIGHT));
+    let heading_heights =
+        groups.iter().map(|(group_name, _)| height_of(&heading_lines(group_name), HEADING_HEIGHT));
     let rows_height: i32 =
-        rows_height.chain(dots().map(|dot| height_of(&name_lines(dot), ROW_HEIGHT))).sum();
+        heading_heights.chain(dots().map(|dot| height_of(&name_lines(dot), ROW_HEIGHT))).sum();
     let x_title = wrap_to_width(x_title, width - 16, 12);
     let values: Vec<_> = dots().filter_map(|dot| dot.value).flatten().collect();
     let [x_min, x_max] = axis_range(&values, has_zero_line);
-    let has_no_notes = dots().all(|dot| dot.said.is_empty());
-    let right_margin = if has_no_notes && size.is_narrow() { 14 } else { RIGHT_MARGIN };
+    let has_no_annotations = dots().all(|dot| dot.said.is_empty());
+    let right_margin = if has_no_annotations && size.is_narrow() { 14 } else { RIGHT_MARGIN };
     let (left, right) = (scaled(left_edge), scaled(width - right_margin));
     let x =
         |value: f64| left + ((value - x_min) / (x_max - x_min) * f64::from(right - left)) as i32;
@@ -134,8 +136,8 @@ pub fn draw_sized(
         let style = text_style(12, PALE, HPos::Center, VPos::Top);
         draw_text_lines(area, &x_title, (scaled(width / 2), plot_bottom + scaled(25)), &style);
         let mut y = TOP_MARGIN;
-        for (group, dots) in groups {
-            let heading = heading_lines(group);
+        for (group_name, dots) in groups {
+            let heading = heading_lines(group_name);
             draw_text_lines(
                 area,
                 &heading,

@@ -1,7 +1,7 @@
-//! SVG figures. They keep text as text, support light and dark themes, are readable without colour,
-//! and have a text alternative for screen readers.
+//! SVG figures. Their labels are text rather than outlines. They support light and dark themes, are
+//! readable without colour, and have a text alternative for screen readers.
 //!
-//! The figures of studies, which are also meant for print, are drawn with plotters.
+//! The figures of studies, which are also meant for print, are drawn with the `plotters` crate.
 
 pub mod bars;
 #[cfg(feature = "figures")]

@@ -19,7 +19,8 @@ pub struct Row<'a> {
     pub helped: &'a [u32],
 }
 
-/// Draws each row's takeovers and outages over time as SVG.
+/// Draws one panel per row as SVG, showing the documents taken over from peers and the outages over
+/// time. The number of documents handed over appears in the panel's title.
 pub fn draw(title: &str, times: TimeAxis, rows: &[Row<'_>]) -> String {
     let takeovers =
         |row: &Row<'_>| row.helped.iter().map(|&count| count.into()).collect::<Vec<f64>>();

@@ -52,6 +52,7 @@ const PANEL_HEIGHT: i32 = 44;
 pub fn draw(title: &str, axis: TimeAxis, panels: &[Panel<'_>]) -> String {
     let mut body = String::new();
     for (index, panel) in panels.iter().enumerate() {
+        // Each panel takes 84 pixels, including its title and the gap below it.
         body += &render_panel(axis, panel, index as i32 * 84).0;
     }
     let bottom = panels.len() as i32 * 84;
@@ -66,19 +67,23 @@ fn position(axis: TimeAxis, at: f64) -> f64 {
     ((at - axis.from) / (axis.until - axis.from).max(f64::MIN_POSITIVE)).clamp(0.0, 1.0)
 }
 
+/// Renders `panel` with its upper edge at `top`, in pixels. The CSS classes are explained in
+/// `chart::svg`.
 fn render_panel(axis: TimeAxis, panel: &Panel<'_>, top: i32) -> Markup {
     let height = f64::from(PANEL_HEIGHT);
     let y = |value: f64| height * (1.0 - (value / panel.top.max(f64::MIN_POSITIVE)).min(1.0));
-    let area_path = panel.values.iter().enumerate().fold(String::new(), |mut path, (at, value)| {
-        let _ = write!(path, "H{at}V{:.1}", y(*value));
+    let steps = panel.values.iter().enumerate().fold(String::new(), |mut path, (index, value)| {
+        let _ = write!(path, "H{index}V{:.1}", y(*value));
         path
     });
-    let area_path = html! { path.f.work d={ "M0 " (PANEL_HEIGHT) (area_path) "H" (panel.values.len()) "V" (PANEL_HEIGHT) "z" } {} };
+    let area_path = html! { path.f.work d={ "M0 " (PANEL_HEIGHT) (steps) "H" (panel.values.len()) "V" (PANEL_HEIGHT) "z" } {} };
+    // Each outage is a start and a width, as fractions of the axis. A minimum width keeps short
+    // ones visible.
     let outages = panel.broken.iter().map(|(from, until)| {
         let [from, until] = [*from, *until].map(|at| position(axis, at));
         (from.min(0.998), (until - from).max(0.002))
     });
-    let capacity_y = panel.most.filter(|capacity_y| *capacity_y <= panel.top).map(&y);
+    let capacity_y = panel.most.filter(|capacity| *capacity <= panel.top).map(&y);
     html! {
         text.b y=(top + 12) { (format::abbreviate(&panel.title, 34)) }
         text.s.e x="100%" y=(top + 12) { "scale 0 to " ((panel.words)(panel.top)) }
@@ -98,11 +103,11 @@ const TICK_STEPS: [u32; 12] =
     [60, 300, 600, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200, 86_400, 172_800, 604_800];
 
 /// Returns ticks labelled with the time of day, and with the weekday if the axis spans more than a
-/// day. Returns `None` if the start time is unknown or no interval suits the axis.
-fn wall_clock_ticks(axis: TimeAxis, max_ticks: f64) -> Option<Vec<(f64, String)>> {
+/// day. Returns `None` if the start time is unknown or no tick interval suits the axis.
+fn wall_clock_ticks(axis: TimeAxis, max_intervals: f64) -> Option<Vec<(f64, String)>> {
     let TimeAxis { from, until, start } = axis;
     let (start, length) = (start?, until - from);
-    let step = TICK_STEPS.into_iter().map(f64::from).find(|step| length / step <= max_ticks);
+    let step = TICK_STEPS.into_iter().map(f64::from).find(|step| length / step <= max_intervals);
     let step = step.filter(|step| length >= *step)?;
     let since_monday = start.as_secs_f64();
     let first = ((since_monday + from) / step).ceil() as u64;
@@ -116,16 +121,18 @@ fn wall_clock_ticks(axis: TimeAxis, max_ticks: f64) -> Option<Vec<(f64, String)>
     Some((first..=last).map(tick).collect())
 }
 
-/// Returns labelled ticks at round times, dividing `axis` into at most `max_ticks` intervals.
-/// Labels are wall-clock times if possible, and elapsed times otherwise.
-pub(in crate::report) fn time_ticks(axis: TimeAxis, max_ticks: f64) -> Vec<(f64, String)> {
+/// Returns ticks at round times, each as seconds since the start of the run and a label. They
+/// divide `axis` into at most `max_intervals` intervals. Labels are wall-clock times if possible,
+/// and elapsed times otherwise.
+pub(in crate::report) fn time_ticks(axis: TimeAxis, max_intervals: f64) -> Vec<(f64, String)> {
     let elapsed_ticks = || {
+        // The extra step is a year.
         let steps = TICK_STEPS.into_iter().map(f64::from).chain([31_557_600.0]);
-        let step = steps.into_iter().find(|step| (axis.until - axis.from) / step <= max_ticks);
+        let step = steps.into_iter().find(|step| (axis.until - axis.from) / step <= max_intervals);
         let step = step.unwrap_or(axis.until);
         let multiples = (axis.from / step).ceil() as u32..=(axis.until / step).floor() as u32;
         let label = |at: f64| if at > 0.0 { format::short_span(at) } else { "0".to_owned() };
         multiples.map(|multiple| f64::from(multiple) * step).map(|at| (at, label(at))).collect()
     };
-    wall_clock_ticks(axis, max_ticks).unwrap_or_else(elapsed_ticks)
+    wall_clock_ticks(axis, max_intervals).unwrap_or_else(elapsed_ticks)
 }

@@ -1,4 +1,4 @@
-//! A map of the network showing the mean utilisation of each component over a run.
+//! A map of the network showing the mean utilisation of lines, disks and LANs over a run.
 
 use maud::PreEscaped;
 
@@ -15,12 +15,13 @@ pub fn draw(title: &str, record: &Record, network: &NetworkLayout) -> String {
         1 => Some(format!("1 {noun}")),
         _ => Some(format!("{count} {noun}s")),
     };
+    // Each LAN is `(name, server names, number of terminals)`.
     let lan_index = |name: &String| network.lans.iter().position(|(lan, ..)| lan == name);
-    let lan_of =
+    let lan_of_server =
         |name: &String| network.lans.iter().position(|(_, members, _)| members.contains(name));
     let servers = record.servers.iter().map(|server| animation::MapServer {
         name: server.name.as_str().into(),
-        lan: lan_of(&server.name).unwrap_or_default(),
+        lan: lan_of_server(&server.name).unwrap_or_default(),
         lines: server.lines,
         storage: server.storage.get(),
         low_water: 0,
@@ -71,7 +72,7 @@ impl MapOverlay for MeanUtilisation<'_> {
             .map_or_else(String::new, |lan| format!(", {}", format::percentage(lan.utilisation)))
     }
 
-    fn congestion_style(&self, _: usize) -> String {
+    fn congestion_elements(&self, _: usize) -> String {
         String::new()
     }
 }

@@ -12,9 +12,10 @@ use crate::record::revision::REVISION;
 use crate::record::sizing::{Sizing, SizingTrial, TargetVerdict};
 use crate::record::window::Window;
 
-/// Renders the capacity assessment of a scenario's lines or channels.
+/// Renders the capacity assessment of a scenario's lines or channels in each situation (the
+/// baseline or a variant of it, such as an outage).
 pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
-    let situation = |situation: &SituationResult| {
+    let full_situation_json = |situation: &SituationResult| {
         let mut object = situation_json(
             &situation.kind,
             &situation.at_current_capacity,
@@ -22,12 +23,13 @@ pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
         );
         object["needed"] = needed_json(&situation.needed);
         object["headroom"] = situation.headroom.iter().map(headroom_json).collect();
-        if let Some(Remedy { capacities: Some((capacity, sized)), next_bottleneck: next, .. }) =
-            &situation.remedy
+        if let Some(Remedy {
+            capacities: Some((capacity, required)), next_bottleneck: next, ..
+        }) = &situation.remedy
         {
             object["remedy"]["capacity"] = json!(capacity);
-            object["remedy"]["needed"] = needed_json(sized);
-            object["remedy"]["next"] = next.as_ref().map_or(Json::Null, remedy_json);
+            object["remedy"]["needed"] = needed_json(required);
+            object["remedy"]["next"] = next.as_ref().map_or(Json::Null, bottleneck_json);
         }
         object
     };
@@ -37,27 +39,27 @@ pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
         "resource": plan.resource,
         "capacity": plan.current,
         "servers": plan.servers,
-        "situations": plan.situations.iter().map(situation).collect::<Json>(),
+        "situations": plan.situations.iter().map(full_situation_json).collect::<Json>(),
         "formula": formula.map(|it| json!({ "name": it.name, "erlangs": round_portably(it.erlangs()), "needed": it.required })),
         "costs": plan.costs.as_ref().map(costs_json),
     }))
 }
 
-/// Renders a search over the values of `--choose`, and the situations evaluated with the scenario's
-/// current value.
+/// Renders the search for a sufficient value of the parameter given with `--choose`. Each of
+/// `situations` was assessed with the scenario's current value of that parameter.
 pub(crate) fn render_search(
     sizing: &Sizing,
     situations: &[(SituationKind, Assessment, Option<Bottleneck>)],
 ) -> String {
-    let tried = |tried: &SizingTrial| {
+    let trial_json = |trial: &SizingTrial| {
         json!({
-            "value": tried.value,
-            "target": tried.target,
-            "verdict": verdict_name(tried.met),
-            "mean": tried.mean.map(|it| round_portably(it.value)),
-            "interval": interval_json(tried.mean.and_then(|it| it.interval)),
-            "runs": tried.mean.map_or(0, |it| it.count),
-            "failed_part": tried.without,
+            "value": trial.value,
+            "target": trial.target,
+            "verdict": verdict_name(trial.met),
+            "mean": trial.mean.map(|it| round_portably(it.value)),
+            "interval": interval_json(trial.mean.and_then(|it| it.interval)),
+            "runs": trial.mean.map_or(0, |it| it.count),
+            "failed_part": trial.without,
         })
     };
     let situations = situations.iter().map(|(kind, assessment, bottleneck)| {
@@ -71,7 +73,7 @@ pub(crate) fn render_search(
             "enough": sizing.answer,
             "inconclusive": sizing.undecided,
             "too_few": sizing.misses,
-            "tried": sizing.tried.iter().map(tried).collect::<Json>(),
+            "tried": sizing.tried.iter().map(trial_json).collect::<Json>(),
         },
     }))
 }
@@ -99,7 +101,8 @@ fn situation_json(
         ("delayed", Counter::Delayed),
         ("outgoing", Counter::OutboundOffered),
     ];
-    let counts = counts.map(|(name, count)| (name, round_portably(assessment.counts.get(count))));
+    let counts =
+        counts.map(|(name, counter)| (name, round_portably(assessment.counts.get(counter))));
     json!({
         "kind": match kind {
             SituationKind::Baseline => "baseline",
@@ -117,7 +120,7 @@ fn situation_json(
         "targets": assessment.targets.iter().map(target_json).collect::<Json>(),
         "blind_spots": assessment.blind_spots.iter().map(blind_spot_json).collect::<Json>(),
         "counts": counts.into_iter().collect::<Json>(),
-        "remedy": bottleneck.map(remedy_json),
+        "remedy": bottleneck.map(bottleneck_json),
     })
 }
 
@@ -141,13 +144,14 @@ fn target_json(result: &TargetResult) -> Json {
 fn blind_spot_json(spot: &BlindSpot) -> Json {
     json!({
         "metric": spot.metric,
+        // The metric counts successes, whereas `fraction` counts failures.
         "mean": round_portably(1.0 - spot.fraction),
         "window_s": spot.window.map(window_json),
         "failed_part": spot.failed_part.as_ref().map(Component::path),
     })
 }
 
-fn remedy_json(bottleneck: &Bottleneck) -> Json {
+fn bottleneck_json(bottleneck: &Bottleneck) -> Json {
     let (name, part) = match bottleneck {
         Bottleneck::SinglePoint(part) => ("single_point", Some(part.path())),
         Bottleneck::Outage(part) => ("outage", Some(part.path())),

@@ -9,7 +9,8 @@ use crate::record::events::Direction;
 use crate::record::findings::{Component, Harm, OutageFinding, PartState, TimeBreakdown};
 use crate::record::revision::REVISION;
 
-/// Renders the findings, and every metric keyed by name.
+/// Renders the findings of a run (fax counts, outages, and the causes of losses and delays), and
+/// every metric keyed by name.
 pub(crate) fn render(results: &Results) -> String {
     let (record, findings) = (&results.record, &results.run.findings);
     let faxes = findings.faxes;
@@ -74,7 +75,7 @@ fn time_breakdown_json(breakdown: &TimeBreakdown) -> Json {
     let causes = breakdown
         .causes
         .iter()
-        .map(|(it, seconds)| (it.name().to_owned(), json!(round_portably(*seconds))));
+        .map(|(cause, seconds)| (cause.name().to_owned(), json!(round_portably(*seconds))));
     json!({
         "direction": breakdown.direction.name(),
         "faxes": breakdown.faxes,

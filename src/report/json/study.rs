@@ -22,7 +22,7 @@ pub(crate) fn render_with_conclusion(
     let table = FindingsTable { plan, findings };
     let Conclusion { worst_findings: worst, near_worst, worst_variation: variation, comparison } =
         Conclusion::new(table);
-    let finding = |&at @ [variation, policy, metric]: &FindingIndex| {
+    let finding_json = |&at @ [variation, policy, metric]: &FindingIndex| {
         json!({
             "variation": plan.variations[variation].name,
             "rules": plan.rules[policy],
@@ -30,23 +30,24 @@ pub(crate) fn render_with_conclusion(
             "mean": table.get(at).mean.map(|mean| round_portably(mean.value)),
         })
     };
-    let list = |indices: &[FindingIndex]| indices.iter().map(finding).collect::<Json>();
+    let findings_to_json =
+        |indices: &[FindingIndex]| indices.iter().map(finding_json).collect::<Json>();
     let comparison = comparison.map(|comparison| match comparison {
         Comparison::Better { at, worse } => {
-            json!({ "result": "better", "best": finding(&at), "worse": list(&worse) })
+            json!({ "result": "better", "best": finding_json(&at), "worse": findings_to_json(&worse) })
         }
         Comparison::Different(indices) => {
-            json!({ "result": "different", "differences": list(&indices) })
+            json!({ "result": "different", "differences": findings_to_json(&indices) })
         }
         Comparison::NotSignificant(_) => json!({ "result": "not_significant" }),
         Comparison::Identical => json!({ "result": "identical" }),
     });
-    let name = |variation: &usize| &plan.variations[*variation].name;
+    let variation_name = |variation: &usize| &plan.variations[*variation].name;
     let mut object = build_document(revision, plan, findings);
     object["findings"] = json!({
-        "worst_variation": name(&variation),
-        "near_worst": near_worst.iter().map(name).collect::<Vec<_>>(),
-        "worst": list(&worst),
+        "worst_variation": variation_name(&variation),
+        "near_worst": near_worst.iter().map(variation_name).collect::<Vec<_>>(),
+        "worst": findings_to_json(&worst),
         "comparison": comparison,
     });
     pretty_print(&object)

@@ -31,6 +31,7 @@ pub(crate) fn html(recording: &Recording<'_>) -> String {
     } else {
         ""
     };
+    // `SCRIPT` finds the elements by their ids, and fills in the empty ones.
     let body = html! {
         (page_header(&context, title, &format!("An animation of the run. Idle periods are fast-forwarded.{truncation_note}"), &[]))
         (svg::render_legend(&map_legend()))

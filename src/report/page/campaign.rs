@@ -1,4 +1,5 @@
-//! The report of a fuzzing campaign: the violated invariants and the coverage reached.
+//! The report of a fuzzing campaign: the violated invariants and the coverage reached. A coverage
+//! point ("mark" in the output) is a kind of event that the runs should exercise.
 
 use std::io::Write;
 
@@ -26,7 +27,7 @@ pub struct Campaign<'a> {
     pub seed: u64,
     /// The number of runs.
     pub runs: u64,
-    /// Whether a time limit or the user stopped the campaign.
+    /// Whether a time limit or the user stopped the campaign early.
     pub stopped: bool,
     /// The number of runs that were repeated to check determinism.
     #[doc(alias = "repeated")]
@@ -79,8 +80,8 @@ pub fn html(
 ) -> String {
     let Campaign { title, seed, runs, stopped, twice, broken, marks } = campaign;
     let title = if title.is_empty() { "A network" } else { title };
-    let noun = |runs: u64| if runs == 1 { "run" } else { "runs" };
-    let reached = marks.iter().filter(|(_, runs)| *runs > 0).count();
+    let run_or_runs = |runs: u64| if runs == 1 { "run" } else { "runs" };
+    let reached_count = marks.iter().filter(|(_, runs)| *runs > 0).count();
     let no_violation_text = match runs {
         0 => "No run finished.".to_owned(),
         _ => {
@@ -90,7 +91,7 @@ pub fn html(
             )
         }
     };
-    let [result, lead] = violation::summarise(violations, &no_violation_text);
+    let [headline, lead] = violation::summarise(violations, &no_violation_text);
     let context = html! {
         b { (title) }
         span { "random runs, seeds " (seed) " to " (seed + runs.saturating_sub(1)) }
@@ -98,24 +99,24 @@ pub fn html(
     let key_figures = [
         (
             html! { (format_thousands(*runs)) },
-            format!("{} with random faxes, settings and faults", noun(*runs)),
+            format!("{} with random faxes, settings and faults", run_or_runs(*runs)),
         ),
         (html! { (broken) " " (status_icon(*broken == 0)) }, "violated an invariant".to_owned()),
-        (html! { (reached) " of " (marks.len()) }, "coverage marks reached".to_owned()),
+        (html! { (reached_count) " of " (marks.len()) }, "coverage marks reached".to_owned()),
         (
             html! { (format_thousands(*twice)) },
-            format!("{} repeated to check determinism", noun(*twice)),
+            format!("{} repeated to check determinism", run_or_runs(*twice)),
         ),
     ];
     let body = html! {
-        (page_header(&context, &result, &lead, &key_figures))
+        (page_header(&context, &headline, &lead, &key_figures))
         (violation::render_violations(violations))
         section {
             @for figure in figures {
                 @if violations.is_empty() { (render_figure(figure)) } @else { (collapsible(&figure.title, "runs per kind of event", &render_figure(figure))) }
             }
             (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {
-                @if *stopped { " Fuzzing stopped after " (runs) " " (noun(*runs)) "; use " code { "--runs " (runs) } " to stop at the same point." }
+                @if *stopped { " Fuzzing stopped after " (runs) " " (run_or_runs(*runs)) "; use " code { "--runs " (runs) } " to stop at the same point." }
             })))
         }
     };

@@ -1,6 +1,6 @@
-//! The capacity planning page, which answers whether a site has enough lines or channels. It shows
-//! the verdict, the required and available capacity, and the confidence in the result. It fits on
-//! one printed sheet and has no script.
+//! The capacity planning page, which answers whether a site has enough lines or channels. For each
+//! situation (the baseline or a variant of it, such as an outage), it shows the verdict and the
+//! required and available capacity. It fits on one printed sheet and has no script.
 
 use std::fmt::Write as _;
 
@@ -15,7 +15,7 @@ use crate::report::capacity::details::{
 };
 use crate::report::capacity::verdict::{describe_needed, headline, warnings};
 use crate::report::capacity::{
-    TargetLabels, costs, format_approx, format_question, format_volume, has_baseline_targets,
+    TargetLabels, costs, format_approx, format_questions, format_volume, has_baseline_targets,
     situation_label, situation_name, spell_out_span,
 };
 use crate::report::format::{self, capitalise};
@@ -24,8 +24,8 @@ use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
 pub(super) const STYLE: &str = include_str!("capacity.css");
 
-/// A headline with more characters is set in smaller type.
-const LONG_HEADLINE: usize = 110;
+/// A headline longer than this is set in smaller type.
+const LONG_HEADLINE_BYTES: usize = 110;
 
 /// The scenario file that the plan is based on.
 pub(crate) struct ScenarioSource<'s> {
@@ -39,34 +39,34 @@ pub(crate) struct ScenarioSource<'s> {
 
 /// Renders the page.
 pub(crate) fn html(
-    answer: &CapacityPlan,
+    plan: &CapacityPlan,
     source: &ScenarioSource<'_>,
     command: &Command,
     files: &[&str],
 ) -> String {
-    let baseline = &answer.situations[0];
-    let noun = answer.resource;
+    let baseline = &plan.situations[0];
+    let noun = plan.resource;
     let title = if source.title.is_empty() { source.name } else { source.title };
     let body = html! {
         header {
-            p.asked { (title) ": " (format_volume(answer, baseline)) ". " (format_question(answer)) }
-            @let verdicts = headline(answer);
-            h1.long[verdicts.concat().len() > LONG_HEADLINE] { @for sentence in verdicts { span { (sentence) } " " } }
+            p.asked { (title) ": " (format_volume(plan, baseline)) ". " (format_questions(plan)) }
+            @let verdicts = headline(plan);
+            h1.long[verdicts.concat().len() > LONG_HEADLINE_BYTES] { @for sentence in verdicts { span { (sentence) } " " } }
         }
-        @for warning in warnings(answer) { p.note { b { (warning) } } }
-        (situations_table(answer))
+        @for warning in warnings(plan) { p.note { b { (warning) } } }
+        (situations_table(plan))
         (what_if_link(files))
-        @for result in &answer.situations {
-            @let notes = details::notes(answer, result);
-            @if !notes.is_empty() { p.effects { b { (situation_name(answer, result)) "." } " " (notes.join(" ")) } }
+        @for situation in &plan.situations {
+            @let notes = details::notes(plan, situation);
+            @if !notes.is_empty() { p.effects { b { (situation_name(plan, situation)) "." } " " (notes.join(" ")) } }
         }
         div.more {
-            @if let Some(estimates) = &answer.costs { section { (costs_table(answer, estimates)) } }
-            @if baseline.curve.len() > 1 { section { (target_chart(answer)) } }
-            @if let Some(hours) = hourly_usage_chart(answer) { section { (hours) } }
-            @if let Some(waits) = waits_table(answer) { section { (waits) } }
-            @if !baseline.headroom.is_empty() { section { (headroom_table(answer)) } }
-            @if let Some([heading, text]) = describe_formula(answer) { section { h2 { (heading) } p { (text) } } }
+            @if let Some(analysis) = &plan.costs { section { (costs_table(plan, analysis)) } }
+            @if baseline.curve.len() > 1 { section { (target_chart(plan)) } }
+            @if let Some(chart) = hourly_usage_chart(plan) { section { (chart) } }
+            @if let Some(waits) = waits_table(plan) { section { (waits) } }
+            @if !baseline.headroom.is_empty() { section { (headroom_table(plan)) } }
+            @if let Some([heading, text]) = describe_formula(plan) { section { h2 { (heading) } p { (text) } } }
             section {
                 h2 { "Reproduce this result" }
                 code { (command.line()) " --report DIR" }
@@ -74,19 +74,23 @@ pub(crate) fn html(
                     "Produced from " a download=(source.name) href=(data_url(source.text)) { (source.name) }
                     @if let Some(blake3) = &command.blake3 { " (" (blake3.get(..8).unwrap_or_default()) ")" }
                     " with faxsim " (command.version) ". Each result in the first table is the mean of at least "
-                    (answer.situations.iter().map(|estimates| estimates.at_current_capacity.runs).min().unwrap_or(0)) " simulated runs; verdicts have "
+                    (plan.situations.iter().map(|situation| situation.at_current_capacity.runs).min().unwrap_or(0)) " simulated runs; verdicts have "
                     (DEFAULT_CONFIDENCE * 100.0) " % confidence."
                 }
             }
         }
     };
     let head = html! { style { (PreEscaped(STYLE)) } };
-    let have = answer.current;
-    let per_server = if answer.servers > 1 { " per server" } else { "" };
-    render_page_with_head(&format!("Are {have} {noun}{per_server} enough? {title}"), &head, &body)
+    let current = plan.current;
+    let per_server = if plan.servers > 1 { " per server" } else { "" };
+    render_page_with_head(
+        &format!("Are {current} {noun}{per_server} enough? {title}"),
+        &head,
+        &body,
+    )
 }
 
-/// Encodes `text` as a `data_url:` URL.
+/// Encodes `text` as a `data:` URL.
 pub(super) fn data_url(text: &str) -> String {
     let mut url = "data:text/plain;charset=utf-8,".to_owned();
     for octet in text.bytes() {
@@ -101,43 +105,43 @@ pub(super) fn data_url(text: &str) -> String {
 
 /// Renders the main table: for each situation, the required capacity and the result for each
 /// target.
-fn situations_table(answer: &CapacityPlan) -> Markup {
-    let noun = answer.resource;
-    let conclusive = answer
+fn situations_table(plan: &CapacityPlan) -> Markup {
+    let noun = plan.resource;
+    let conclusive = plan
         .situations
         .iter()
         .filter(|it| it.at_current_capacity.verdict != TargetVerdict::Undecided);
     let max_needed = conclusive.filter_map(|it| it.needed.min_sufficient).max().unwrap_or(0);
-    let scale = max_needed.max(answer.current);
-    let targets = &answer.situations[0].at_current_capacity.targets;
+    let max_capacity = max_needed.max(plan.current);
+    let targets = &plan.situations[0].at_current_capacity.targets;
     html! {
         table.main {
             thead { tr {
                 td {}
                 th scope="col" {
                     (capitalise(noun)) " needed " (legend_swatch("need")) " and to spare " (legend_swatch("spare"))
-                    @if max_needed > answer.current { ", too few " (legend_swatch("miss")) }
+                    @if max_needed > plan.current { ", too few " (legend_swatch("miss")) }
                 }
-                @for outcome in targets {
-                    @let target = TargetLabels::new(&outcome.target);
-                    th scope="col" { (target.heading) " " b { "target " (target.threshold) } }
+                @for result in targets {
+                    @let labels = TargetLabels::new(&result.target);
+                    th scope="col" { (labels.heading) " " b { "target " (labels.threshold) } }
                 }
             } }
-            tbody { @for result in &answer.situations {
-                @let [name, detail] = situation_label(answer, result);
-                @let [needed, spare] = describe_needed(answer, result);
+            tbody { @for situation in &plan.situations {
+                @let [name, detail] = situation_label(plan, situation);
+                @let [needed, spare] = describe_needed(plan, situation);
                 tr {
                     th scope="row" { (name) @if !detail.is_empty() { " " small { (detail) } } }
                     td {
-                        (capacity_boxes(answer.current, result, scale)) (needed)
+                        (capacity_boxes(plan.current, situation, max_capacity)) (needed)
                         @if !spare.is_empty() { ", " b { (spare) } }
                     }
-                    @if has_baseline_targets(answer, result) {
-                        @for outcome in &result.at_current_capacity.targets { td { (target_result(outcome)) } }
+                    @if has_baseline_targets(plan, situation) {
+                        @for result in &situation.at_current_capacity.targets { td { (render_target_result(result)) } }
                     } @else {
-                        td colspan=(targets.len()) { @for outcome in &result.at_current_capacity.targets {
-                            @let target = TargetLabels::new(&outcome.target);
-                            (target_result(outcome)) small { (lowercase_first(&target.heading)) ": target " (target.threshold) }
+                        td colspan=(targets.len()) { @for result in &situation.at_current_capacity.targets {
+                            @let labels = TargetLabels::new(&result.target);
+                            (render_target_result(result)) small { (lowercase_first(&labels.heading)) ": target " (labels.threshold) }
                         } }
                     }
                 }
@@ -147,13 +151,13 @@ fn situations_table(answer: &CapacityPlan) -> Markup {
 }
 
 /// Renders how far each input of the baseline can change before a target is missed.
-fn headroom_table(answer: &CapacityPlan) -> Markup {
+fn headroom_table(plan: &CapacityPlan) -> Markup {
     html! {
         h2 { "Headroom in the baseline" }
         table.list {
-            thead { tr { th { "Assumption" } th { "Headroom with " (answer.current) " " (answer.resource) } } }
-            @for entry in &answer.situations[0].headroom {
-                @let [assumption, limit] = details::describe_headroom(answer, entry);
+            thead { tr { th { "Assumption" } th { "Headroom with " (plan.current) " " (plan.resource) } } }
+            @for entry in &plan.situations[0].headroom {
+                @let [assumption, limit] = details::describe_headroom(plan, entry);
                 tr { td { (capitalise(&assumption)) } td { (limit) } }
             }
         }
@@ -165,59 +169,64 @@ fn legend_swatch(class: &str) -> Markup {
 }
 
 /// Renders the measured value for a target, with its verdict as an icon and as text.
-pub(super) fn target_result(outcome: &TargetResult) -> Markup {
-    let target = TargetLabels::new(&outcome.target);
-    let mean = outcome
+pub(super) fn render_target_result(result: &TargetResult) -> Markup {
+    let labels = TargetLabels::new(&result.target);
+    let mean = result
         .mean
-        .map_or_else(|| "-".to_owned(), |it| target.format_value(&outcome.target, it.value));
-    let verdict = outcome.verdict_label();
-    let (class, path) = match outcome.verdict {
+        .map_or_else(|| "-".to_owned(), |it| labels.format_value(&result.target, it.value));
+    let verdict = result.verdict_label();
+    // A check mark, a cross or a tilde.
+    let (class, path) = match result.verdict {
         TargetVerdict::Yes => ("sign", "M1 6.5 4.5 10 11 2"),
         TargetVerdict::No => ("sign no", "M2 2 10 10M10 2 2 10"),
         TargetVerdict::Undecided => ("sign unclear", "M1 7q2.5-4 5-1t5-1"),
     };
     html! {
         (mean) svg class=(class) viewBox="0 0 12 12" aria-hidden="true" { path d=(path) {} } span.said { " (" (verdict) ")" }
-        small.short { (target.short_label) }
+        small.short { (labels.short_label) }
     }
 }
 
 /// Renders a box for each line or channel, in groups of ten, coloured as needed, spare or missing.
-/// Draws a continuous bar instead if `scale` is too large for boxes.
-fn capacity_boxes(have: u32, result: &SituationResult, scale: u32) -> Markup {
+/// `max_capacity` is the largest number that any row shows. If it is too large for boxes, a
+/// continuous bar is drawn instead.
+fn capacity_boxes(current: u32, situation: &SituationResult, max_capacity: u32) -> Markup {
     const MAX_BOXES: u32 = 60;
-    let Some(needed) = result.needed.min_sufficient else { return html! {} };
+    let Some(needed) = situation.needed.min_sufficient else { return html! {} };
     // If the result is inconclusive, the current capacity may be enough, so show none as missing.
-    let needed = if result.at_current_capacity.verdict == TargetVerdict::Undecided {
-        needed.min(have)
+    let needed = if situation.at_current_capacity.verdict == TargetVerdict::Undecided {
+        needed.min(current)
     } else {
         needed
     };
     let segments = [
-        ("need", 0..needed.min(have)),
-        ("spare", needed.min(have)..have),
-        ("miss", have..needed.max(have)),
+        ("need", 0..needed.min(current)),
+        ("spare", needed.min(current)..current),
+        ("miss", current..needed.max(current)),
     ];
-    let (left, width) = if scale > MAX_BOXES {
+    // `left` maps a box's index to its x coordinate. `box_width` is `None` for a continuous bar.
+    let (left, box_width) = if max_capacity > MAX_BOXES {
         (
-            Box::new(|at: u32| f64::from(at) * 429.0 / f64::from(scale)) as Box<dyn Fn(u32) -> f64>,
+            Box::new(|at: u32| f64::from(at) * 429.0 / f64::from(max_capacity))
+                as Box<dyn Fn(u32) -> f64>,
             None,
         )
     } else {
         (Box::new(|at: u32| f64::from(at * 14 + at / 10 * 5)) as Box<dyn Fn(u32) -> f64>, Some(11))
     };
-    let end = if width.is_some() { left(scale.max(30) - 1) + 14.0 } else { 431.0 };
-    let outline = |range: std::ops::Range<u32>| match width {
+    let total_width =
+        if box_width.is_some() { left(max_capacity.max(30) - 1) + 14.0 } else { 431.0 };
+    let outline = |range: std::ops::Range<u32>| match box_width {
         _ if range.is_empty() => String::new(),
         None => {
             format!("M{:.1} 1H{:.1}V25H{0:.1}z", left(range.start) + 1.0, left(range.end) + 1.0)
         }
-        Some(width) => {
-            concat_paths(range, |at| format!("M{} 1h{width}v24h-{width}z", left(at) + 1.0))
+        Some(box_width) => {
+            concat_paths(range, |at| format!("M{} 1h{box_width}v24h-{box_width}z", left(at) + 1.0))
         }
     };
     html! {
-        svg.cells viewBox=(format!("0 0 {end} 26")) aria-hidden="true" {
+        svg.cells viewBox=(format!("0 0 {total_width} 26")) aria-hidden="true" {
             @for (class, range) in segments { @if !range.is_empty() { path class=(class) d=(outline(range)) {} } }
         }
     }
@@ -244,87 +253,94 @@ fn round_up(value: f64, mut unit: f64) -> f64 {
 /// More curves than this are hard to tell apart.
 const MAX_CURVES: usize = 4;
 
-/// Renders the metric of the limiting target against the number of lines or channels.
-pub(super) fn target_chart(answer: &CapacityPlan) -> Markup {
-    let baseline = &answer.situations[0];
-    let outcome = &baseline.at_current_capacity.targets[baseline.limiting_target];
-    let target = TargetLabels::new(&outcome.target);
-    let noun = answer.resource;
-    let is_fraction = outcome.target.unit == "1" && outcome.target.limit <= 1.0;
-    let limit = target.curve_value(outcome.target.limit);
-    let comparable = answer
+/// Renders the metric of the baseline's limiting target (the one that rules out a smaller capacity)
+/// against the number of lines or channels. Other situations that the same target limits get a
+/// curve too.
+pub(super) fn target_chart(plan: &CapacityPlan) -> Markup {
+    let baseline = &plan.situations[0];
+    let result = &baseline.at_current_capacity.targets[baseline.limiting_target];
+    let labels = TargetLabels::new(&result.target);
+    let noun = plan.resource;
+    let is_fraction = result.target.unit == "1" && result.target.limit <= 1.0;
+    let limit = labels.curve_value(result.target.limit);
+    let comparable = plan
         .situations
         .iter()
-        .filter(|it| it.at_current_capacity.targets[it.limiting_target].target == outcome.target);
+        .filter(|it| it.at_current_capacity.targets[it.limiting_target].target == result.target);
     // Skip situations in which no capacity reaches the limit: their curves would lie outside the
     // chart.
     let comparable = comparable.filter(|it| {
         std::ptr::eq(*it, baseline) || !it.needed.is_out_of_reach() && !it.curve.is_empty()
     });
     let curves: Vec<_> =
-        comparable.map(|result| (result, &result.curve)).take(MAX_CURVES).collect();
+        comparable.map(|situation| (situation, &situation.curve)).take(MAX_CURVES).collect();
     let points = || curves.iter().flat_map(|(_, curve)| curve.iter());
-    let highest = points().map(|(_, value)| target.curve_value(*value)).fold(0.0, f64::max);
+    let highest = points().map(|(_, value)| labels.curve_value(*value)).fold(0.0, f64::max);
     let lowest =
-        baseline.curve.iter().map(|(_, value)| target.curve_value(*value)).fold(highest, f64::min);
+        baseline.curve.iter().map(|(_, value)| labels.curve_value(*value)).fold(highest, f64::min);
+    // Zoom in on the region around the limit, even if that clips the highest values.
     let visible_max = highest.min((limit * 10.0).max(lowest * 2.0)).max(limit * 1.5);
     let y_max = round_up(visible_max, if is_fraction { 1e-4 } else { 1e-3 });
-    let low = points().map(|(number, _)| *number).min().unwrap_or(0);
-    let high = points().map(|(number, _)| *number).max().unwrap_or(1).max(low + 1);
-    let x = |number: u32| LEFT + (RIGHT - LEFT) * f64::from(number - low) / f64::from(high - low);
+    let min_capacity = points().map(|(capacity, _)| *capacity).min().unwrap_or(0);
+    let max_capacity =
+        points().map(|(capacity, _)| *capacity).max().unwrap_or(1).max(min_capacity + 1);
+    let x = |capacity: u32| {
+        LEFT + (RIGHT - LEFT) * f64::from(capacity - min_capacity)
+            / f64::from(max_capacity - min_capacity)
+    };
     let y = |value: f64| BOTTOM - (BOTTOM - TOP) * value / y_max;
     let unit = if is_fraction { " %" } else { "" };
     let ticks = [0.0, y_max / 2.0, y_max];
-    let y_title = match outcome.target.unit {
+    let y_title = match result.target.unit {
         "1" if is_fraction => "Percentage".to_owned(),
         "1" => "Mean".to_owned(),
         unit => format!("Mean ({unit})"),
     };
-    let x_title = if answer.servers > 1 {
+    let x_title = if plan.servers > 1 {
         format!("{} per server", capitalise(noun))
     } else {
         capitalise(noun)
     };
-    let label = |value: f64| {
+    let format_tick = |value: f64| {
         if is_fraction {
             format!("{}", round_to_thousandths(value * 100.0))
         } else {
             format!("{}", round_to_thousandths(value))
         }
     };
-    let step = (round_up(f64::from(high - low) / 6.0, 1.0) as u32).max(1);
-    let x_ticks = (low..=high).filter(|number| number.is_multiple_of(step));
+    let step = (round_up(f64::from(max_capacity - min_capacity) / 6.0, 1.0) as u32).max(1);
+    let x_ticks = (min_capacity..=max_capacity).filter(|capacity| capacity.is_multiple_of(step));
     html! {
-        h2 { (target.curve_title) }
+        h2 { (labels.curve_title) }
         p.pale {
             @if curves.len() > 1 {
-                @for (number, (result, _)) in curves.iter().enumerate() {
-                    (line_legend(&format!("dash{number}"), &situation_name(answer, result))) " "
+                @for (index, (situation, _)) in curves.iter().enumerate() {
+                    (line_legend(&format!("dash{index}"), &situation_name(plan, situation))) " "
                 }
-            } @else { (line_legend("dash0", &situation_name(answer, baseline))) " " }
-            (line_legend("limit", &if is_fraction { format!("limit: {} %", label(limit)) } else { "limit".into() }))
+            } @else { (line_legend("dash0", &situation_name(plan, baseline))) " " }
+            (line_legend("limit", &if is_fraction { format!("limit: {} %", format_tick(limit)) } else { "limit".into() }))
         }
         svg.plot viewBox="0 -10 400 200" role="img" {
-            title { (target.curve_title) " by number of " (noun) }
+            title { (labels.curve_title) " by number of " (noun) }
             clipPath id="c" { path d=(format!("M{LEFT} 14H400V190H{LEFT}z")) {} }
             @for tick in ticks {
                 path.grid d=(format!("M{LEFT} {:.1}H{RIGHT}", y(tick))) {}
-                text.e x=(LEFT - 6.0) y=(format!("{:.1}", y(tick) + 4.0)) { (label(tick)) (unit) }
+                text.e x=(LEFT - 6.0) y=(format!("{:.1}", y(tick) + 4.0)) { (format_tick(tick)) (unit) }
             }
-            @for number in x_ticks { text.m x=(format!("{:.1}", x(number))) y="172" { (number) } }
+            @for capacity in x_ticks { text.m x=(format!("{:.1}", x(capacity))) y="172" { (capacity) } }
             text.e x="392" y="187" { (x_title) }
             text x="0" y="2" { (y_title) }
             path.limit d=(format!("M{LEFT} {:.1}H{RIGHT}", y(limit))) {}
-            @for (number, (result, curve)) in curves.iter().enumerate() {
-                path class=(format!("curve dash{number}")) clip-path="url(#c)" d=(polyline(curve.iter().map(|(number, value)| (x(*number), y(target.curve_value(*value)))))) {}
-                @if let Some(needed) = result.needed.min_sufficient {
-                    @if let Some((_, value)) = curve.iter().find(|(number, _)| *number == needed) {
-                        circle.dot cx=(format!("{:.1}", x(needed))) cy=(format!("{:.1}", y(target.curve_value(*value)))) r="4" {}
+            @for (index, (situation, curve)) in curves.iter().enumerate() {
+                path class=(format!("curve dash{index}")) clip-path="url(#c)" d=(polyline(curve.iter().map(|(capacity, value)| (x(*capacity), y(labels.curve_value(*value)))))) {}
+                @if let Some(needed) = situation.needed.min_sufficient {
+                    @if let Some((_, value)) = curve.iter().find(|(capacity, _)| *capacity == needed) {
+                        circle.dot cx=(format!("{:.1}", x(needed))) cy=(format!("{:.1}", y(labels.curve_value(*value)))) r="4" {}
                     }
                 }
             }
-            path.you d=(format!("M{:.1} 30V156", x(answer.current))) {}
-            text.m.s x=(format!("{:.1}", x(answer.current).clamp(LEFT + 30.0, RIGHT - 30.0))) y="24" { "you have " (answer.current) @if answer.servers > 1 { " each" } }
+            path.you d=(format!("M{:.1} 30V156", x(plan.current))) {}
+            text.m.s x=(format!("{:.1}", x(plan.current).clamp(LEFT + 30.0, RIGHT - 30.0))) y="24" { "you have " (plan.current) @if plan.servers > 1 { " each" } }
         }
     }
 }
@@ -364,46 +380,50 @@ fn polyline(points: impl Iterator<Item = (f64, f64)>) -> String {
     path
 }
 
-/// Renders the mean and peak number of lines or channels in use in each hour. Returns `None` if
-/// they are in use over fewer than three hours.
-pub(super) fn hourly_usage_chart(answer: &CapacityPlan) -> Option<Markup> {
+/// Renders the mean and peak number of lines or channels in use in each hour of the baseline.
+/// Returns `None` if they are in use over fewer than three hours.
+pub(super) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
     const SECS_PER_HOUR: f64 = 3_600.0;
-    let baseline = &answer.situations[0].at_current_capacity;
+    let baseline = &plan.situations[0].at_current_capacity;
+    // Each hour is `[mean, peak]`.
     let is_used = |hour: &[f64; 2]| hour[1] >= 0.05;
-    let first = baseline.in_use.iter().position(is_used)?;
-    let last = baseline.in_use.iter().rposition(is_used)? + 1;
-    if last - first < 3 {
+    let first_hour = baseline.in_use.iter().position(is_used)?;
+    let end_hour = baseline.in_use.iter().rposition(is_used)? + 1;
+    if end_hour - first_hour < 3 {
         return None;
     }
-    let noun = answer.resource;
-    let have = f64::from(answer.current * answer.servers);
-    let y_max = baseline.in_use.iter().map(|hour| hour[1]).fold(have, f64::max);
+    let noun = plan.resource;
+    let total_capacity = f64::from(plan.current * plan.servers);
+    let y_max = baseline.in_use.iter().map(|hour| hour[1]).fold(total_capacity, f64::max);
     let tick_step = round_up(y_max / 3.0, 1.0);
-    let x = |hour: f64| LEFT + (RIGHT - LEFT) * (hour - first as f64) / (last - first) as f64;
+    let x = |hour: f64| {
+        LEFT + (RIGHT - LEFT) * (hour - first_hour as f64) / (end_hour - first_hour) as f64
+    };
     let y = |value: f64| BOTTOM - (BOTTOM - TOP - 8.0) * value / y_max;
     let ticks = (0..)
         .map(|tick| f64::from(tick) * tick_step)
-        .take_while(|tick| *tick < have - tick_step / 4.0);
-    let start_hour =
-        (answer.start.as_secs_f64() + answer.shown_day_start.as_secs_f64()) / SECS_PER_HOUR;
-    let step = if last - first > 12 { 3 } else { 2 };
-    let labels = (first..=last).filter(|hour| (*hour + start_hour as usize).is_multiple_of(step));
+        .take_while(|tick| *tick < total_capacity - tick_step / 4.0);
+    let clock_offset =
+        (plan.start.as_secs_f64() + plan.shown_day_start.as_secs_f64()) / SECS_PER_HOUR;
+    let step = if end_hour - first_hour > 12 { 3 } else { 2 };
+    let labelled_hours =
+        (first_hour..=end_hour).filter(|hour| (*hour + clock_offset as usize).is_multiple_of(step));
     let heading =
-        describe_peak_hours(answer).unwrap_or_else(|| format!("{} in use", capitalise(noun)));
+        describe_peak_hours(plan).unwrap_or_else(|| format!("{} in use", capitalise(noun)));
     let [mean, peak] = baseline.peak_use();
     let bar_edges = |hour: usize| [x(hour as f64) + 1.5, x(hour as f64 + 1.0) - 1.5];
-    let bars = concat_paths(first..last, |hour| {
+    let bars = concat_paths(first_hour..end_hour, |hour| {
         let [left, right] = bar_edges(hour);
         format!("M{left:.1} 156V{:.1}H{right:.1}V156z", y(baseline.in_use[hour][0]))
     });
-    let peaks = concat_paths(first..last, |hour| {
+    let peaks = concat_paths(first_hour..end_hour, |hour| {
         let [left, right] = bar_edges(hour);
         format!("M{left:.1} {:.1}H{right:.1}", y(baseline.in_use[hour][1]))
     });
     Some(html! {
         h2 { (heading) }
         p.pale {
-            (situation_label(answer, &answer.situations[0])[0]) ": " (legend_swatch("need")) " hourly mean, up to " (format_approx(mean)) "; "
+            (situation_label(plan, &plan.situations[0])[0]) ": " (legend_swatch("need")) " hourly mean, up to " (format_approx(mean)) "; "
             svg.key viewBox="0 0 11 18" aria-hidden="true" { path.top d="M0 9h11" {} }
             " hourly peak, up to " (format_approx(peak))
         }
@@ -417,52 +437,53 @@ pub(super) fn hourly_usage_chart(answer: &CapacityPlan) -> Option<Markup> {
             }
             path.need d=(bars) {}
             path.top d=(peaks) {}
-            path.you d=(format!("M{LEFT} {:.1}H{RIGHT}", y(have))) {}
-            text.e.s x=(LEFT - 6.0) y=(format!("{:.1}", y(have) + 4.0)) { (have) }
-            text.e.s x="392" y=(format!("{:.1}", y(have) - 5.0)) { "you have " (have) }
-            @for hour in labels {
-                @let (class, at) = if hour == last { ("e", RIGHT + 6.0) } else { ("m", x(hour as f64)) };
-                text class=(class) x=(format!("{at:.1}")) y="172" { ((hour + start_hour as usize) % 24) ":00" }
+            path.you d=(format!("M{LEFT} {:.1}H{RIGHT}", y(total_capacity))) {}
+            text.e.s x=(LEFT - 6.0) y=(format!("{:.1}", y(total_capacity) + 4.0)) { (total_capacity) }
+            text.e.s x="392" y=(format!("{:.1}", y(total_capacity) - 5.0)) { "you have " (total_capacity) }
+            @for hour in labelled_hours {
+                @let (class, at) = if hour == end_hour { ("e", RIGHT + 6.0) } else { ("m", x(hour as f64)) };
+                text class=(class) x=(format!("{at:.1}")) y="172" { ((hour + clock_offset as usize) % 24) ":00" }
             }
         }
     })
 }
 
 /// Renders the costs of the capacities near the cheapest one.
-fn costs_table(answer: &CapacityPlan, costs: &CostAnalysis) -> Markup {
-    let is_cheapest = |number| Some(number) == costs.cheapest || costs.undecided.contains(&number);
+fn costs_table(plan: &CapacityPlan, costs: &CostAnalysis) -> Markup {
+    let may_be_cheapest =
+        |capacity| Some(capacity) == costs.cheapest || costs.undecided.contains(&capacity);
     html! {
         h2 { (costs::heading(costs)) }
         table.list {
-            thead { tr { @for heading in costs::columns(answer) { th.n { (heading) } } } }
+            thead { tr { @for heading in costs::columns(plan) { th.n { (heading) } } } }
             @for cost in &costs.by_capacity {
-                tr.chosen[is_cheapest(cost.capacity)] { @for it in costs::row(costs, cost) { td.n { (it) } } }
+                tr.chosen[may_be_cheapest(cost.capacity)] { @for it in costs::row(costs, cost) { td.n { (it) } } }
             }
         }
         @if let Some(note) = costs::redial_note(costs) { p.pale { (note) } }
     }
 }
 
-/// Renders the causes of delay for outgoing faxes in each situation. Returns `None` if no fax is
-/// sent.
-pub(super) fn waits_table(answer: &CapacityPlan) -> Option<Markup> {
-    let first = &answer.situations[0];
-    let heading = describe_main_wait(first)?;
-    let heading =
-        if answer.situations.len() > 1 { "What outgoing faxes wait for" } else { &heading };
-    let fraction = |result: &SituationResult, kind| {
-        result.at_current_capacity.counts.get(kind)
-            / result.at_current_capacity.counts.get(Counter::OutboundOffered)
+/// Renders the causes of delay for outgoing faxes in each situation. Returns `None` if the baseline
+/// has no outgoing faxes.
+pub(super) fn waits_table(plan: &CapacityPlan) -> Option<Markup> {
+    let baseline = &plan.situations[0];
+    let heading = describe_main_wait(baseline)?;
+    let heading = if plan.situations.len() > 1 { "What outgoing faxes wait for" } else { &heading };
+    // `Counter::OutboundOffered` counts all outgoing faxes offered, whether or not they were
+    // delivered.
+    let fraction = |situation: &SituationResult, kind| {
+        situation.at_current_capacity.counts.get(kind)
+            / situation.at_current_capacity.counts.get(Counter::OutboundOffered)
     };
     let with_outgoing = || {
-        answer
-            .situations
-            .iter()
-            .filter(|result| result.at_current_capacity.counts.get(Counter::OutboundOffered) > 0.0)
+        plan.situations.iter().filter(|situation| {
+            situation.at_current_capacity.counts.get(Counter::OutboundOffered) > 0.0
+        })
     };
     let is_shown = |kind: &Counter| {
         *kind == Counter::WaitedForLine
-            || with_outgoing().any(|result| fraction(result, *kind) > 0.0)
+            || with_outgoing().any(|situation| fraction(situation, *kind) > 0.0)
     };
     let kinds: Vec<_> = Counter::WAITS.into_iter().filter(is_shown).collect();
     Some(html! {
@@ -470,10 +491,10 @@ pub(super) fn waits_table(answer: &CapacityPlan) -> Option<Markup> {
         p.pale { "Outgoing faxes delayed by " (spell_out_span(MIN_NOTICEABLE_DELAY)) " or more" }
         table.list {
             thead { tr { th {} @for kind in &kinds { th.n { (details::wait_cause(*kind)) } } } }
-            @for result in with_outgoing() {
+            @for situation in with_outgoing() {
                 tr {
-                    td { (situation_name(answer, result)) }
-                    @for kind in &kinds { td.n { (format::short_percentage(fraction(result, *kind))) } }
+                    td { (situation_name(plan, situation)) }
+                    @for kind in &kinds { td.n { (format::short_percentage(fraction(situation, *kind))) } }
                 }
             }
         }

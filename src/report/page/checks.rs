@@ -1,5 +1,5 @@
-//! The report of scenario checks: the checks that did not pass, the agreement with exact values,
-//! and a list of all checks.
+//! The report of the checks that `faxsim test` runs on scenarios: the checks that did not pass, the
+//! agreement of simulated means with exact values from theory, and a list of all checks.
 
 use std::io::Write;
 
@@ -24,7 +24,7 @@ pub const CHECKS_FILE: &str = "checks.csv";
 pub const EXACT_VALUES_FILE: &str = "exact-values.csv";
 
 /// A sequence chart that explains a failed check. It shows either a run that differs from its
-/// golden record, or a fax that violates an expectation.
+/// golden record, or a fax that violates an expectation (an assertion in the scenario file).
 #[derive(Clone, Debug)]
 pub struct FailureChart {
     /// The full name of the first check that the run did not pass.
@@ -63,7 +63,8 @@ pub fn write_exact_values_csv(checks: &[CheckRecord], out: impl Write) -> csv::R
     Ok(out.flush()?)
 }
 
-/// Returns the figure of deviations from exact values, or nothing if no check has one.
+/// Returns the figure of deviations from exact values, or an empty list if no check has such a
+/// deviation.
 pub fn figures(checks: &[CheckRecord]) -> Vec<Figure> {
     let deviations: Vec<_> = with_exact(checks).filter_map(|(_, it)| it.distance()).collect();
     if deviations.is_empty() {
@@ -86,7 +87,7 @@ pub fn figures(checks: &[CheckRecord]) -> Vec<Figure> {
     }]
 }
 
-/// The maximum number of checks shown in full. Any others are collapsed.
+/// The maximum number of checks that did not pass to show in full. Any others are collapsed.
 const MAX_EXPANDED: usize = 3;
 
 /// Renders the page. `summary` is a line of totals, and `files` are the names of the files written
@@ -102,14 +103,14 @@ pub fn html(
         checks.iter().filter(|check| check.verdict != CheckVerdict::Passed).collect();
     // List failures before inconclusive checks.
     not_passed.stable_sort_by_key(|check| std::cmp::Reverse(check.verdict));
-    let [result, lead] = summarise(checks.len(), &not_passed);
+    let [headline, lead] = summarise(checks.len(), &not_passed);
     let scenarios = pluralise(by_file.len() as u64, "scenario", "scenarios");
     let context = html! { b { "Checks" } span { (scenarios) } span { (summary) } };
     let chart_of =
-        |check: &CheckRecord| charts.iter().find(|figure| figure.check == check.full_name());
+        |check: &CheckRecord| charts.iter().find(|chart| chart.check == check.full_name());
     let (expanded, collapsed) = not_passed.split_at(not_passed.len().min(MAX_EXPANDED));
     let body = html! {
-        (page_header(&context, &result, &lead, &[]))
+        (page_header(&context, &headline, &lead, &[]))
         @for check in expanded { section { (render_failure(check, chart_of(check))) } }
         section {
             @for check in collapsed {
@@ -132,21 +133,22 @@ pub fn html(
 /// for the first of them.
 fn summarise(total: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
     let Some(first) = not_passed.first() else {
-        let result = if total == 1 {
+        let headline = if total == 1 {
             "The check passed.".to_owned()
         } else {
             format!("All {total} checks passed.")
         };
-        return [result, String::new()];
+        return [headline, String::new()];
     };
+    // Verdicts are ordered by severity, so this also counts checks whose file is invalid.
     let failed = not_passed.iter().filter(|it| it.verdict >= CheckVerdict::Failed).count();
-    let checks = if total == 1 { "check" } else { "checks" };
-    let result = match (failed, not_passed.len()) {
-        (0, undecided) => format!("{undecided} of {total} {checks} could not be decided."),
-        (failed, _) => format!("{failed} of {total} {checks} failed."),
+    let noun = if total == 1 { "check" } else { "checks" };
+    let headline = match (failed, not_passed.len()) {
+        (0, undecided) => format!("{undecided} of {total} {noun} could not be decided."),
+        (failed, _) => format!("{failed} of {total} {noun} failed."),
     };
     [
-        result,
+        headline,
         format!("{}: {}. Observed: {}.", first.file, first.name, first.seen.trim_end_matches('.')),
     ]
 }

@@ -1,4 +1,5 @@
-//! Two charts of a run's delivery times: their distribution, and their breakdown by cause.
+//! Two charts of a run's delivery times: their distribution, and their breakdown by cause. Each
+//! `latency` parameter holds the histograms `[outgoing, incoming]`.
 
 use maud::{PreEscaped, html};
 
@@ -12,9 +13,10 @@ use crate::report::format::{self, span};
 use crate::report::headline;
 
 /// The name of the CSV file with the distribution of delivery times.
-pub(crate) const ARRIVALS_FILE: &str = "arrivals.csv";
+pub(crate) const DELIVERY_CDF_FILE: &str = "arrivals.csv";
 
-/// The segments of the breakdown: the CSS class, the label and the causes that each covers.
+/// The segments of the breakdown: the CSS class (a colour, or `out` for hatching), the label and
+/// the causes that each covers.
 const CAUSE_GROUPS: [(&str, &str, &[Cause]); 5] = [
     ("work", "in calls", &[Cause::Call]),
     ("bad", "waiting for a line", &[Cause::Line, Cause::Channel]),
@@ -45,16 +47,19 @@ pub(super) fn breakdown_chart(
     latency: &[LatencyHistogram; 2],
 ) -> Option<(SvgChart, String)> {
     let mut body = String::new();
+    // Each bar is a label, the overall mean (`None` for a bar of the slowest faxes), and the
+    // seconds spent in each group of causes.
     let mut bars = Vec::new();
-    for times in &findings.times {
-        let name = match times.direction {
+    for breakdown in &findings.times {
+        let name = match breakdown.direction {
             Direction::Outgoing => "Outgoing, until delivered",
             Direction::Incoming => "Incoming, until stored",
             Direction::Internal => "Internal, until stored",
         };
-        bars.push((name, Some(times.mean), sum_by_group(&|cause| times.seconds(cause))));
+        bars.push((name, Some(breakdown.mean), sum_by_group(&|cause| breakdown.seconds(cause))));
+        // The slowest twentieth is the slowest 5 %.
         let slowest =
-            latency.get(times.direction as usize).and_then(|latency| latency.slowest_mean(20));
+            latency.get(breakdown.direction as usize).and_then(|latency| latency.slowest_mean(20));
         bars.extend(
             slowest.map(|it| ("slowest 5 %", None, sum_by_group(&|cause| it[cause as usize]))),
         );
@@ -119,7 +124,7 @@ pub(super) fn distribution_chart(latency: &[LatencyHistogram; 2]) -> Option<(Svg
         legend,
         height: HEIGHT,
         body,
-        data_file: ARRIVALS_FILE,
+        data_file: DELIVERY_CDF_FILE,
     };
     Some((chart, distribution_heading(latency)))
 }
@@ -128,7 +133,7 @@ pub(super) fn distribution_chart(latency: &[LatencyHistogram; 2]) -> Option<(Svg
 /// covers 90 % of the faxes, or failing that 50 %.
 fn distribution_heading(latency: &[LatencyHistogram; 2]) -> String {
     let total: u64 = latency.iter().map(|latency| latency.delivered_count() + latency.failed).sum();
-    let fraction = |limit: f64| {
+    let fraction_within = |limit: f64| {
         let delivered = |latency: &LatencyHistogram| {
             let last_point =
                 latency.cdf().into_iter().take_while(|(seconds, _)| *seconds <= limit).last();
@@ -137,17 +142,21 @@ fn distribution_heading(latency: &[LatencyHistogram; 2]) -> String {
         };
         latency.iter().map(delivered).sum::<f64>() / total.max(1) as f64
     };
-    let limits =
-        || TIME_TICKS.into_iter().filter(|step| *step >= 1.0).map(|limit| (limit, fraction(limit)));
+    let limits = || {
+        TIME_TICKS
+            .into_iter()
+            .filter(|tick| *tick >= 1.0)
+            .map(|limit| (limit, fraction_within(limit)))
+    };
     let chosen = limits()
         .find(|(_, fraction)| *fraction >= 0.9)
         .or_else(|| limits().find(|(_, fraction)| *fraction >= 0.5));
     chosen.map_or_else(
         || "Most faxes were not delivered".to_owned(),
         |(limit, fraction)| {
-            let fraction =
+            let percentage =
                 if fraction >= 1.0 { "All".to_owned() } else { format::short_percentage(fraction) };
-            format!("{fraction} delivered within {}", format::short_span(limit))
+            format!("{percentage} delivered within {}", format::short_span(limit))
         },
     )
 }

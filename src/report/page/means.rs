@@ -1,6 +1,8 @@
 //! Responsive charts for the study page: means with confidence intervals by variation, and the
-//! values of individual runs. A filled marker differs significantly from the baseline; a hollow one
-//! does not.
+//! values of individual runs. A policy's marker is filled if it differs significantly from the
+//! baseline policy, and hollow otherwise. The baseline's own marker is always filled.
+//!
+//! The abbreviated CSS classes are explained in `chart::svg`.
 
 use std::fmt::Write as _;
 
@@ -12,13 +14,14 @@ use crate::record::metrics;
 use crate::record::study::SweepAxis;
 use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::palette::SERIES;
-use crate::report::chart::series::{scale_title, style_index, value_axis, with_bounds};
+use crate::report::chart::series::{style_index, sweep_axis_title, value_axis, with_bounds};
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent, label_row, stretch_to_width};
 use crate::report::conclusion::{StudySummary, metric_heading};
 use crate::report::format::{self, wrap};
 use crate::statistics::interval::Interval;
 
-/// The SVG paths of the markers: the baseline, five other policies, and the ideal pool.
+/// The SVG paths of the markers: the baseline, five other policies, and the idealised reference
+/// policy.
 const MARKER_PATHS: [&str; SERIES.len()] = [
     "M-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0-7 0z",
     "M-3-3h6v6h-6z",
@@ -31,16 +34,16 @@ const MARKER_PATHS: [&str; SERIES.len()] = [
 
 /// Returns the colour class and marker path that `policy` has in all charts of a study.
 pub(super) fn policy_style(
-    analysis: &StudySummary<'_>,
+    summary: &StudySummary<'_>,
     policy: usize,
 ) -> (&'static str, &'static str) {
-    let index = style_index(analysis.plan, policy);
+    let index = style_index(summary.plan, policy);
     (SERIES[index].name, MARKER_PATHS[index])
 }
 
 /// Renders the marker of `policy` as an inline icon, for use beside its name.
-pub(super) fn policy_marker(analysis: &StudySummary<'_>, policy: usize) -> Markup {
-    html! { svg width="12" height="9" viewBox="-6 -5 12 9" aria-hidden="true" { (render_marker(policy_style(analysis, policy), true)) } " " }
+pub(super) fn policy_marker(summary: &StudySummary<'_>, policy: usize) -> Markup {
+    html! { svg width="12" height="9" viewBox="-6 -5 12 9" aria-hidden="true" { (render_marker(policy_style(summary, policy), true)) } " " }
 }
 
 fn render_marker((colour, path): (&str, &str), is_filled: bool) -> Markup {
@@ -49,23 +52,23 @@ fn render_marker((colour, path): (&str, &str), is_filled: bool) -> Markup {
 }
 
 /// Returns the legend: a marker for each policy, followed by the meanings of the other symbols.
-pub(super) fn legend(analysis: &StudySummary<'_>) -> Vec<LegendEntry> {
-    let policies = analysis.plan.rules.iter().enumerate().map(|(policy, name)| {
+pub(super) fn legend(summary: &StudySummary<'_>) -> Vec<LegendEntry> {
+    let policies = summary.plan.rules.iter().enumerate().map(|(policy, name)| {
         LegendEntry::centred(
-            &render_marker(policy_style(analysis, policy), true),
+            &render_marker(policy_style(summary, policy), true),
             &format::policy_name(name),
         )
     });
     let mut entries: Vec<_> = policies.collect();
     if entries.len() > 1 {
         let significant_label =
-            format!("differs significantly from {}", format::policy_name(analysis.plan.baseline()));
+            format!("differs significantly from {}", format::policy_name(summary.plan.baseline()));
         let neutral_marker = |is_filled| render_marker(("ink", MARKER_PATHS[0]), is_filled);
         entries.push(LegendEntry::centred(&neutral_marker(true), &significant_label));
         entries.push(LegendEntry::centred(&neutral_marker(false), "no significant difference"));
     }
     entries.push(LegendEntry::swatch("rest", "95 % confidence interval"));
-    let exact = analysis.plan.metrics.iter().find_map(|metric| metric.exact.as_ref());
+    let exact = summary.plan.metrics.iter().find_map(|metric| metric.exact.as_ref());
     entries
         .extend(exact.map(|exact| LegendEntry::centred(&PreEscaped(EXACT_MARKER), &exact.formula)));
     entries
@@ -85,16 +88,17 @@ const WRAP_COLUMNS: usize = 42;
 const LINE_HEIGHT: i32 = 14;
 
 /// Returns the axis title `quantity` followed by the unit of `metric`.
-fn value_title(analysis: &StudySummary<'_>, metric: usize, quantity: &str) -> String {
-    let name = &analysis.plan.metrics[metric].name;
-    match analysis.display_unit(metric).name {
+fn value_title(summary: &StudySummary<'_>, metric: usize, quantity: &str) -> String {
+    let name = &summary.plan.metrics[metric].name;
+    match summary.display_unit(metric).name {
         "" if metrics::is_count(name) => format!("{quantity} (count)"),
         "" => quantity.to_owned(),
         unit => format!("{quantity} ({unit})"),
     }
 }
 
-/// Renders `text` in wrapped lines starting at `y`. Also returns the y coordinate of the next line.
+/// Renders `text` in wrapped lines starting at `y`, centred in the chart if `class` includes `m`.
+/// Also returns the y coordinate of the next line.
 fn wrapped_text(text: &str, class: &str, y: i32) -> (Markup, i32) {
     let lines = wrap(text, WRAP_COLUMNS);
     let x = class.contains('m').then_some("50%");
@@ -106,7 +110,7 @@ fn wrapped_text(text: &str, class: &str, y: i32) -> (Markup, i32) {
 /// chart's total height.
 fn horizontal_axis(axis: ValueAxis, title: &str, bottom: i32) -> (Markup, i32) {
     let ticks = axis.ticks(4);
-    let (title, next) = wrapped_text(&axis.title(title), "s m", bottom + 27);
+    let (title, next_y) = wrapped_text(&axis.title(title), "s m", bottom + 27);
     let markup = html! {
         @for (tick, _) in &ticks {
             @let x = css_percent(axis.position(*tick));
@@ -115,12 +119,12 @@ fn horizontal_axis(axis: ValueAxis, title: &str, bottom: i32) -> (Markup, i32) {
         (label_row(bottom + 12, true, ticks.iter().map(|(tick, label)| (axis.position(*tick), label.as_str()))))
         (title)
     };
-    (markup, next - LINE_HEIGHT + 4)
+    (markup, next_y - LINE_HEIGHT + 4)
 }
 
 /// Plots the means of one metric, converted to its display unit.
 struct MeansPlot<'a> {
-    analysis: &'a StudySummary<'a>,
+    summary: &'a StudySummary<'a>,
     metric: usize,
     /// The size of the display unit, by which raw values are divided.
     unit_size: f64,
@@ -131,20 +135,21 @@ struct MeansPlot<'a> {
 impl MeansPlot<'_> {
     /// Returns a mean and its confidence interval as `[mean, low, high]`.
     fn point(&self, variation: usize, policy: usize) -> Option<[f64; 3]> {
-        let mean = self.analysis.finding(variation, policy, self.metric).mean?;
+        let mean = self.summary.finding(variation, policy, self.metric).mean?;
         let interval = mean.interval.map(|it| Interval { low: it.low.max(0.0), ..it });
         Some(with_bounds(mean.value, interval).map(|value| value / self.unit_size))
     }
 
+    /// Returns the exact value from theory in `variation`, if it is known.
     fn exact(&self, variation: usize) -> Option<f64> {
         Some(
-            self.analysis.plan.metrics[self.metric].exact.as_ref()?.values[variation]?
+            self.summary.plan.metrics[self.metric].exact.as_ref()?.values[variation]?
                 / self.unit_size,
         )
     }
 
     fn axis(&self) -> ValueAxis {
-        let policies = 0..self.analysis.plan.rules.len();
+        let policies = 0..self.summary.plan.rules.len();
         let means = self
             .variations
             .iter()
@@ -154,30 +159,34 @@ impl MeansPlot<'_> {
     }
 
     fn marker(&self, variation: usize, policy: usize) -> Markup {
-        let is_filled = policy == self.analysis.plan.baseline
-            || is_significant(self.analysis.finding(variation, policy, self.metric));
-        render_marker(policy_style(self.analysis, policy), is_filled)
+        let is_filled = policy == self.summary.plan.baseline
+            || is_significant(self.summary.finding(variation, policy, self.metric));
+        render_marker(policy_style(self.summary, policy), is_filled)
     }
 
     /// Renders a curve for each policy against the varied parameter. Also returns the chart's
     /// height.
-    fn render_curves(&self, scale: &SweepAxis) -> (Markup, i32) {
-        let (plan, axis) = (self.analysis.plan, self.axis());
-        let (first, last) = (scale.values[0], scale.values[scale.values.len() - 1]);
-        let x = |variation: usize| 0.01 + 0.98 * (scale.values[variation] - first) / (last - first);
+    fn render_curves(&self, sweep: &SweepAxis) -> (Markup, i32) {
+        let (plan, axis) = (self.summary.plan, self.axis());
+        let (first, last) = (sweep.values[0], sweep.values[sweep.values.len() - 1]);
+        let x = |variation: usize| 0.01 + 0.98 * (sweep.values[variation] - first) / (last - first);
         let y = |value: f64| round_to_tenth(30.0 + PLOT_HEIGHT * (1.0 - axis.position(value)));
         let points = |policy: usize| {
-            self.variations.iter().filter_map(move |&it| Some((it, self.point(it, policy)?)))
+            self.variations
+                .iter()
+                .filter_map(move |&variation| Some((variation, self.point(variation, policy)?)))
         };
+        // `component` selects the mean (0), the lower bound (1) or the upper bound (2).
         let path = |points: &mut dyn Iterator<Item = (usize, [f64; 3])>, component: usize| {
-            let points = points
-                .map(|(it, values)| format!("{:.0} {}", x(it) * 1_000.0, y(values[component])));
+            let points = points.map(|(variation, values)| {
+                format!("{:.0} {}", x(variation) * 1_000.0, y(values[component]))
+            });
             points.collect::<Vec<_>>().join("L")
         };
         let curve = |policy: usize| {
             let (upper, lower) = (path(&mut points(policy), 2), path(&mut points(policy).rev(), 1));
             let dashes = (plan.rules[policy] == IDEAL_POLICY).then_some("4 3");
-            let (colour, _) = policy_style(self.analysis, policy);
+            let (colour, _) = policy_style(self.summary, policy);
             html! {
                 path.f.(colour) opacity=".16" d={ "M" (upper) "L" (lower) "z" } {}
                 path.l.n.(colour) stroke-width="1.5" stroke-dasharray=[dashes] d={ "M" (path(&mut points(policy), 0)) } {}
@@ -185,48 +194,50 @@ impl MeansPlot<'_> {
         };
         let ticks = axis.ticks(4);
         let bottom = PLOT_HEIGHT as i32 + 34;
-        let values =
-            plan.variations.iter().map(|it| it.name.split_once('=').map_or("", |(_, value)| value));
-        let (title, next) = wrapped_text(&scale_title(scale), "s m", bottom + 27);
+        let x_labels = plan
+            .variations
+            .iter()
+            .map(|variation| variation.name.split_once('=').map_or("", |(_, value)| value));
+        let (title, next_y) = wrapped_text(&sweep_axis_title(sweep), "s m", bottom + 27);
         let body = html! {
-            text.s y="10" { (axis.title(&value_title(self.analysis, self.metric, "Mean"))) }
+            text.s y="10" { (axis.title(&value_title(self.summary, self.metric, "Mean"))) }
             @for (tick, _) in &ticks { line.g x2="100%" y1=(y(*tick)) y2=(y(*tick)) {} }
             (stretch_to_width(0, bottom, 1_000, &html! { @for policy in 0..plan.rules.len() { (curve(policy)) } }))
-            @for policy in 0..plan.rules.len() { @for (it, [mean, ..]) in points(policy) {
-                svg x=(css_percent(x(it))) y=(y(mean)) overflow="visible" { (self.marker(it, policy)) }
+            @for policy in 0..plan.rules.len() { @for (variation, [mean, ..]) in points(policy) {
+                svg x=(css_percent(x(variation))) y=(y(mean)) overflow="visible" { (self.marker(variation, policy)) }
             } }
-            @for &it in &self.variations { @if let Some(exact) = self.exact(it) {
-                svg x=(css_percent(x(it))) y=(y(exact)) overflow="visible" { (PreEscaped(EXACT_MARKER)) }
+            @for &variation in &self.variations { @if let Some(exact) = self.exact(variation) {
+                svg x=(css_percent(x(variation))) y=(y(exact)) overflow="visible" { (PreEscaped(EXACT_MARKER)) }
             } }
             @for (tick, label) in &ticks { text.s y=(round_to_tenth(y(*tick) - 4.0)) { (label) } }
-            (label_row(bottom + 12, true, values.enumerate().map(|(it, value)| (x(it), value))))
+            (label_row(bottom + 12, true, x_labels.enumerate().map(|(variation, value)| (x(variation), value))))
             (title)
         };
-        (body, next - LINE_HEIGHT + 4)
+        (body, next_y - LINE_HEIGHT + 4)
     }
 
     /// Renders a row for each policy in each variation, under the variation's full name (or the
     /// policy's, if there is only one variation). Also returns the chart's height.
     fn render_rows(&self) -> (Markup, i32) {
-        let (plan, axis) = (self.analysis.plan, self.axis());
+        let (plan, axis) = (self.summary.plan, self.axis());
         let x = |value: f64| css_percent(axis.position(value));
         let (mut rows, mut y) = (Vec::new(), 11);
         for &variation in &self.variations {
             for policy in 0..plan.rules.len() {
-                let policy_name = &*self.analysis.policy_name(policy);
+                let policy_name = &*self.summary.policy_name(policy);
                 let variation_name =
                     (policy == 0).then(|| plan.variations[variation].name.as_str());
                 if let Some(name) =
                     if plan.variations.len() == 1 { Some(policy_name) } else { variation_name }
                 {
-                    let (label, next) =
+                    let (label, next_y) =
                         wrapped_text(name, "", if rows.is_empty() { y } else { y + 8 });
                     rows.push(label);
-                    y = next - 4;
+                    y = next_y - 4;
                 }
                 rows.push(html! {
                     @if let Some([mean, low, high]) = self.point(variation, policy) {
-                        line.l.(policy_style(self.analysis, policy).0) x1=(x(low)) x2=(x(high)) y1=(y) y2=(y) {}
+                        line.l.(policy_style(self.summary, policy).0) x1=(x(low)) x2=(x(high)) y1=(y) y2=(y) {}
                         svg x=(x(mean)) y=(y) overflow="visible" { (self.marker(variation, policy)) }
                     }
                     @if let Some(exact) = self.exact(variation) { svg x=(x(exact)) y=(y) overflow="visible" { (PreEscaped(EXACT_MARKER)) } }
@@ -235,36 +246,38 @@ impl MeansPlot<'_> {
             }
         }
         let (x_axis, height) =
-            horizontal_axis(axis, &value_title(self.analysis, self.metric, "Mean"), y);
+            horizontal_axis(axis, &value_title(self.summary, self.metric, "Mean"), y);
         (html! { (x_axis) @for row in rows { (row) } }, height)
     }
 }
 
-/// Returns the chart of the means of `metric`, with `name` as its file name.
-pub(super) fn means_chart(analysis: &StudySummary<'_>, metric: usize, name: String) -> SvgChart {
-    let (plan, scale) = (analysis.plan, analysis.plan.scale());
+/// Returns the chart of the means of `metric`, with `name` as its file name. It has curves if the
+/// study sweeps one numeric parameter, and rows otherwise.
+pub(super) fn means_chart(summary: &StudySummary<'_>, metric: usize, name: String) -> SvgChart {
+    let (plan, sweep) = (summary.plan, summary.plan.scale());
     let mut variations: Vec<_> = (0..plan.variations.len()).collect();
     let mut title = metric_heading(&plan.metrics[metric].name);
-    if scale.is_none() && variations.len() > MAX_VARIATIONS {
-        let badness = |&it: &usize| {
-            let per_policy = (0..plan.rules.len())
-                .filter_map(|policy| analysis.table.badness(analysis.finding(it, policy, metric)));
+    if sweep.is_none() && variations.len() > MAX_VARIATIONS {
+        let badness = |&variation: &usize| {
+            let per_policy = (0..plan.rules.len()).filter_map(|policy| {
+                summary.table.badness(summary.finding(variation, policy, metric))
+            });
             per_policy.fold(f64::NEG_INFINITY, f64::max)
         };
         variations.stable_sort_by(|a, b| badness(b).total_cmp(&badness(a)));
         variations.truncate(MAX_VARIATIONS);
         title = format!("{title} (the worst {MAX_VARIATIONS} variations)");
     }
-    let means =
-        MeansPlot { analysis, metric, unit_size: analysis.display_unit(metric).size, variations };
+    let plot =
+        MeansPlot { summary, metric, unit_size: summary.display_unit(metric).size, variations };
     let (body, height) =
-        scale.map_or_else(|| means.render_rows(), |scale| means.render_curves(&scale));
+        sweep.map_or_else(|| plot.render_rows(), |sweep| plot.render_curves(&sweep));
     let alt_text = format!("{title}: means by variation and policy");
     SvgChart {
         name,
         alt_text,
         title,
-        legend: legend(analysis),
+        legend: legend(summary),
         height,
         body,
         data_file: "summary.csv",
@@ -279,12 +292,12 @@ fn round_to_tenth(value: f64) -> f64 {
 /// Returns a strip plot of `metric` in the individual runs of the worst variation. `values` holds
 /// each policy's results.
 pub(super) fn runs_chart(
-    analysis: &StudySummary<'_>,
+    summary: &StudySummary<'_>,
     metric: usize,
     name: String,
     values: &[Vec<f64>],
 ) -> SvgChart {
-    let (plan, unit) = (analysis.plan, analysis.display_unit(metric));
+    let (plan, unit) = (summary.plan, summary.display_unit(metric));
     let points: Vec<_> = values.iter().flatten().map(|value| [value / unit.size; 3]).collect();
     let axis = ValueAxis::new(&points, true);
     let (mut rows, mut y) = (Vec::new(), 11);
@@ -295,20 +308,20 @@ pub(super) fn runs_chart(
             let _ = write!(path, "M{:.0} 0v13", axis.position(value / unit.size) * 1_000.0);
             path
         });
-        let strip = html! { path.l.n.(policy_style(analysis, policy).0) stroke-width="2" opacity=".75" d=(path) {} };
+        let strip = html! { path.l.n.(policy_style(summary, policy).0) stroke-width="2" opacity=".75" d=(path) {} };
         let median = sorted
             .get(sorted.len() / 2)
             .map(|it| format!(", median {}{}", unit.format_value(*it, None), unit.suffix()));
-        let (label, next) = wrapped_text(
-            &(analysis.policy_name(policy).into_owned() + &median.unwrap_or_default()),
+        let (label, next_y) = wrapped_text(
+            &(summary.policy_name(policy).into_owned() + &median.unwrap_or_default()),
             "",
             y,
         );
-        rows.push(html! { (label) (stretch_to_width(next - 9, 13, 1_000, &strip)) });
-        y = next + 24;
+        rows.push(html! { (label) (stretch_to_width(next_y - 9, 13, 1_000, &strip)) });
+        y = next_y + 24;
     }
     let (x_axis, height) =
-        horizontal_axis(axis, &value_title(analysis, metric, "Value of each run"), y - 12);
+        horizontal_axis(axis, &value_title(summary, metric, "Value of each run"), y - 12);
     let body = html! { (x_axis) @for row in rows { (row) } };
     let title = metric_heading(&plan.metrics[metric].name);
     let alt_text = format!("{title}: individual runs by policy");

@@ -1,7 +1,11 @@
 //! Self-contained HTML report pages, and the components that they share.
 //!
 //! Each page is a single file that loads no external resources, supports light and dark themes, and
-//! adapts to narrow screens. Only the animation and the what-if page need JavaScript.
+//! adapts to narrow screens. Only the animation and the what-if page (where readers try other input
+//! values) need JavaScript.
+//!
+//! The abbreviated CSS classes of charts are explained in `chart::svg`. In tables, `n` marks a
+//! numeric cell; `get` marks a row of download links.
 
 pub(crate) mod animation;
 pub mod campaign;
@@ -68,6 +72,7 @@ fn render_page_with_head(title: &str, head: &Markup, body: &Markup) -> String {
                 (head)
             }
             body {
+                // Include the hatching pattern only if a chart shows an outage.
                 @if body.0.contains("class=\"out\"") {
                     svg width="0" height="0" style="position:absolute" aria-hidden="true" { (PreEscaped(svg::HATCHING)) }
                 }
@@ -78,19 +83,19 @@ fn render_page_with_head(title: &str, head: &Markup, body: &Markup) -> String {
     format::sanitise_xml(&page.0) + "\n"
 }
 
-/// Renders a page's header: the `context` line, the main `result`, its `cause`, and up to four key
-/// figures, each a value and a label.
+/// Renders a page's header: the `context` line, the `headline`, the `lead` paragraph below it, and
+/// up to four key figures, each a value and a label.
 fn page_header(
     context: &Markup,
-    result: &str,
-    cause: &str,
+    headline: &str,
+    lead: &str,
     key_figures: &[(Markup, String)],
 ) -> Markup {
     html! {
         header {
             div.top { (context) }
-            h1 { (bind_numbers_to_units(result)) }
-            @if !cause.is_empty() { p.lead { (cause) } }
+            h1 { (bind_numbers_to_units(headline)) }
+            @if !lead.is_empty() { p.lead { (lead) } }
             @if !key_figures.is_empty() { dl.key {
                 @for (value, label) in key_figures { div { dt { (label) } dd { (value) } } }
             } }
@@ -139,7 +144,8 @@ fn what_if_link(files: &[&str]) -> Markup {
     html! { @if files.contains(&WHAT_IF_FILE) { a href=(WHAT_IF_FILE) { "Try other values" } } }
 }
 
-/// Renders `body` in a `<details>` element that is initially collapsed.
+/// Renders `body` in a `<details>` element that is initially collapsed. `hint` is secondary text
+/// after the `summary`.
 fn collapsible(summary: &str, hint: &str, body: &Markup) -> Markup {
     html! { details { summary { (summary) " " span { (hint) } } div { (body) } } }
 }

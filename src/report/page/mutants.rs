@@ -1,4 +1,5 @@
-//! The mutation testing report: which invariant detects each mutant, and how quickly.
+//! The mutation testing report: which invariant detects each mutant (a protocol variant with one
+//! injected bug), and how quickly.
 
 use std::io::Write;
 
@@ -50,13 +51,14 @@ pub fn csv(results: &[MutantResult], out: impl Write) -> csv::Result<()> {
     let cell = |value: Option<u64>| value.map_or(String::new(), |value| value.to_string());
     for &MutantResult { mutant, fault, law, steps, states, runs } in results {
         let (steps, states) = (cell(steps.map(|it| it as u64)), states.to_string());
-        let law = law.unwrap_or_default();
-        out.write_record([mutant, fault, law, &steps, &states, &cell(runs)])?;
+        let invariant = law.unwrap_or_default();
+        out.write_record([mutant, fault, invariant, &steps, &states, &cell(runs)])?;
     }
     Ok(out.flush()?)
 }
 
-/// Returns the figures of the states and the runs needed to detect each mutant.
+/// Returns two charts: the number of states, and the number of random runs, needed to detect each
+/// mutant.
 pub fn figures(results: &[MutantResult]) -> Vec<Figure> {
     let bars = |count: fn(&MutantResult) -> Option<u64>| -> Vec<_> {
         results.iter().map(|it| bars::Bar { name: it.mutant, count: count(it) }).collect()
@@ -97,7 +99,7 @@ pub fn html(
     figures: &[Figure],
     (command, files): (&Command, &[&str]),
 ) -> String {
-    let [result, lead] = summarise(results);
+    let [headline, lead] = summarise(results);
     let detected_count = |is_detected: fn(&MutantResult) -> bool| {
         let count = results.iter().filter(|it| is_detected(it)).count();
         html! { (count) " " (status_icon(count == results.len())) }
@@ -112,11 +114,13 @@ pub fn html(
     let max_count = |count: fn(&MutantResult) -> u64| {
         results.iter().map(count).max().unwrap_or(0).max(9) as f64
     };
-    let (states, runs) = (max_count(|it| it.states.into()), max_count(|it| it.runs.unwrap_or(0)));
-    let bar = |count: Option<u64>, max_count: f64| {
+    let (max_states, max_runs) =
+        (max_count(|it| it.states.into()), max_count(|it| it.runs.unwrap_or(0)));
+    let bar_cell = |count: Option<u64>, max_count: f64| {
         let Some(count) = count else {
             return html! { td { b { "not detected " (status_icon(false)) } } };
         };
+        // The CSS variable `--v` sets the bar's length, on a logarithmic scale.
         let width =
             format!("--v:{}", css_percent(libm::log1p(count as f64) / libm::log1p(max_count)));
         html! { td { (format_thousands(count)) i.bar.work style=(width) {} } }
@@ -125,15 +129,15 @@ pub fn html(
     let mut sorted: Vec<_> = results.iter().collect();
     sorted.stable_sort_by_key(|it| (it.is_found(), std::cmp::Reverse(it.runs)));
     let body = html! {
-        (page_header(&context, &result, &lead, &key_figures))
+        (page_header(&context, &headline, &lead, &key_figures))
         section { div.wide { table.full {
             thead { tr {
                 th { "bug" } th { "violated invariant, steps" } th { "states until detected" } th { "random runs until detected" }
             } }
             tbody { @for it in sorted { tr {
                 th scope="row" { (it.mutant) span.pale { (it.fault) } }
-                td { @if let (Some(law), Some(steps)) = (it.law, it.steps) { (invariants::display_name(law)) ", " (steps) } @else { "-" } }
-                (bar(it.law.map(|_| it.states.into()), states)) (bar(it.runs, runs))
+                td { @if let (Some(invariant), Some(steps)) = (it.law, it.steps) { (invariants::display_name(invariant)) ", " (steps) } @else { "-" } }
+                (bar_cell(it.law.map(|_| it.states.into()), max_states)) (bar_cell(it.runs, max_runs))
             } } }
         } } }
         section {
@@ -149,19 +153,20 @@ pub fn html(
 fn summarise(results: &[MutantResult]) -> [String; 2] {
     let missed: Vec<_> = results.iter().filter(|it| !it.is_found()).map(|it| it.mutant).collect();
     if !missed.is_empty() {
-        let result = format!("Injected bugs not detected: {} of {}.", missed.len(), results.len());
-        return [result, format!("Missed: {}.", missed.join(", "))];
+        let headline =
+            format!("Injected bugs not detected: {} of {}.", missed.len(), results.len());
+        return [headline, format!("Missed: {}.", missed.join(", "))];
     }
     let hardest = results.iter().max_by_key(|it| it.runs).filter(|_| results.len() > 1);
     let hardest = hardest.and_then(|it| Some((it.mutant, it.runs.filter(|runs| *runs > 1)?)));
-    let result = match results {
+    let headline = match results {
         [only] => format!("The injected bug {} was detected.", only.mutant),
         _ => format!("All {} injected bugs were detected.", results.len()),
     };
     let lead = hardest.map(|(name, runs)| {
         format!("The hardest, {name}, took {} random runs.", format_thousands(runs))
     });
-    [result, lead.unwrap_or_default()]
+    [headline, lead.unwrap_or_default()]
 }
 
 #[cfg(test)]

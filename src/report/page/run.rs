@@ -1,12 +1,12 @@
 //! The report of a single run: its results, charts over time, takeovers between servers, and
-//! notable jobs.
+//! notable jobs (faxes that were slow or not delivered).
 
 use std::collections::BTreeMap;
 use std::io::Write;
 
 use maud::{Markup, html};
 
-pub(crate) use super::delivery_times::ARRIVALS_FILE;
+pub(crate) use super::delivery_times::DELIVERY_CDF_FILE;
 use super::{
     animation, captioned_chart, collapsible, delivery_times, numeric_table, page_header,
     provenance, render_figure, render_page, status_icon, timeline, what_if_link,
@@ -39,10 +39,10 @@ const SERVERS_FILE: &str = "servers.csv";
 /// The maximum number of servers or LANs that get a panel in a figure.
 const MAX_PANELS: usize = 6;
 
-/// One of the scenario's expectations, checked against the run.
+/// One of the scenario's expectations (assertions about the results), checked against the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExpectationResult {
-    /// The expectation.
+    /// The text of the expectation.
     pub claim: String,
     /// The observed value.
     #[doc(alias = "observed")]
@@ -53,40 +53,41 @@ pub struct ExpectationResult {
 
 /// Returns the figures of `run`: the network map, disk usage, and queues and LANs.
 pub fn figures(run: RunData<'_>) -> Vec<Figure> {
-    let RunData { record, course } = run;
+    let RunData { record, course: series } = run;
     let mut figures = vec![Figure {
         name: "network".to_owned(),
         title: "Network utilisation".to_owned(),
         reading: "Bars show the mean utilisation of each server's lines (blue) and disk (grey). The figure beside \
                   each LAN is its utilisation by the fax system.",
-        svg: topology::draw(&alt_text("Network map", record), record, &course.network),
+        svg: topology::draw(&alt_text("Network map", record), record, &series.network),
         values: SERVERS_FILE,
     }];
     let time_axis =
-        over_time::TimeAxis { from: course.from, until: course.until(), start: record.start };
-    let mut add = |name: &str, title: &str, caption, panels: &[over_time::Panel<'_>]| {
+        over_time::TimeAxis { from: series.from, until: series.until(), start: record.start };
+    let mut add_figure = |name: &str, title: &str, caption, panels: &[over_time::Panel<'_>]| {
         let svg =
             over_time::draw(&alt_text(&format!("{title} over time"), record), time_axis, panels);
         let (name, title) = (name.to_owned(), title.to_owned());
         figures.push(Figure { name, title, reading: caption, svg, values: TIME_SERIES_FILE });
     };
-    let disks = busiest_servers(run, |server| {
-        sum(&course.servers[server].stored) / record.servers[server].storage.get() as f64
+    let fullest_servers = busiest_servers(run, |server| {
+        sum(&series.servers[server].stored) / record.servers[server].storage.get() as f64
     });
-    let disks: Vec<_> = disks.iter().map(|&server| storage_panel(run, server)).collect();
-    add(
+    let disk_panels: Vec<_> =
+        fullest_servers.iter().map(|&server| storage_panel(run, server)).collect();
+    add_figure(
         "storage",
         "Disk usage",
         "Averages over short intervals, all on the same scale. A dashed line marks the disk's capacity if it is in range. Hatching: \
          the server was down or drained, or its disk had failed.",
-        &disks,
+        &disk_panels,
     );
-    add(
+    add_figure(
         "load",
         "Queues and LANs",
         "Faxes in the system, faxes waiting for a line, and the utilisation of each LAN by the \
          fax system. Hatching: the LAN was down.",
-        &load_panels(run, &total_waiting(course)),
+        &load_panels(run, &total_waiting(series)),
     );
     figures
 }
@@ -103,37 +104,38 @@ fn max_value(values: &[f64]) -> f64 {
     values.iter().copied().fold(0.0, f64::max)
 }
 
-/// Returns up to [`MAX_PANELS`] servers with the largest `metric`, in scenario order.
-fn busiest_servers(run: RunData<'_>, metric: impl Fn(usize) -> f64) -> Vec<usize> {
+/// Returns the indices of up to [`MAX_PANELS`] servers with the largest `score`, in scenario order.
+fn busiest_servers(run: RunData<'_>, score: impl Fn(usize) -> f64) -> Vec<usize> {
     let mut servers: Vec<_> = (0..run.course.servers.len()).collect();
-    servers.stable_sort_by(|&a, &b| metric(b).total_cmp(&metric(a)).then(a.cmp(&b)));
+    servers.stable_sort_by(|&a, &b| score(b).total_cmp(&score(a)).then(a.cmp(&b)));
     servers.truncate(MAX_PANELS);
     servers.sort_unstable();
     servers
 }
 
 /// Returns the start and end of each outage of `component` that is of one of the given `kinds`.
-fn outage_intervals(course: &TimeSeries, component: &str, kinds: &[&str]) -> Vec<(f64, f64)> {
-    let until = course.until();
+fn outage_intervals(series: &TimeSeries, component: &str, kinds: &[&str]) -> Vec<(f64, f64)> {
+    let until = series.until();
     let is_match = |outage: &&OutagePeriod| outage.of == component && kinds.contains(&outage.what);
-    let outages = course.outages.iter().filter(is_match);
+    let outages = series.outages.iter().filter(is_match);
     outages.map(|outage| (outage.from, outage.until.unwrap_or(until))).collect()
 }
 
 fn storage_panel(run: RunData<'_>, server: usize) -> over_time::Panel<'_> {
-    let series = &run.course.servers[server];
+    let server_series = &run.course.servers[server];
     over_time::Panel {
-        title: series.name.clone(),
-        values: &series.stored,
+        title: server_series.name.clone(),
+        values: &server_series.stored,
         most: Some(run.record.servers[server].storage.get() as f64),
         top: storage_axis_max(run),
         words: format::octets,
-        broken: outage_intervals(run.course, &series.name, &["server", "storage", "drain"]),
+        broken: outage_intervals(run.course, &server_series.name, &["server", "storage", "drain"]),
     }
 }
 
-/// Returns the y-axis limit shared by the storage panels: the largest disk capacity below five
-/// times the peak usage, or else the peak usage itself.
+/// Returns the y-axis limit shared by the storage panels. This is the largest disk capacity that
+/// lies between the peak usage and five times the peak usage, or the peak usage itself if there is
+/// none.
 fn storage_axis_max(run: RunData<'_>) -> f64 {
     let peak = run.course.servers.iter().map(|it| max_value(&it.stored)).fold(0.0, f64::max);
     let sizes = run.record.servers.iter().map(|server| server.storage.get() as f64);
@@ -142,10 +144,10 @@ fn storage_axis_max(run: RunData<'_>) -> f64 {
 
 /// Returns the number of documents waiting for a line in each time interval, summed over all
 /// servers.
-fn total_waiting(course: &TimeSeries) -> Vec<f64> {
+fn total_waiting(series: &TimeSeries) -> Vec<f64> {
     let total =
-        |interval: usize| course.servers.iter().map(|server| server.waiting[interval]).sum();
-    (0..course.interval_count()).map(total).collect()
+        |interval: usize| series.servers.iter().map(|server| server.waiting[interval]).sum();
+    (0..series.interval_count()).map(total).collect()
 }
 
 fn load_panels<'a>(run: RunData<'a>, waiting: &'a [f64]) -> Vec<over_time::Panel<'a>> {
@@ -175,7 +177,7 @@ fn load_panels<'a>(run: RunData<'a>, waiting: &'a [f64]) -> Vec<over_time::Panel
 pub fn html(
     run: RunData<'_>,
     figures: &[Figure],
-    expected: &[ExpectationResult],
+    expectations: &[ExpectationResult],
     command: &Command,
     files: &[&str],
 ) -> String {
@@ -183,8 +185,13 @@ pub fn html(
     let findings = RunFindings { faxes: FaxCounts::from_record(&record), ..RunFindings::default() };
     let extended = ExtendedMetrics { findings, ..ExtendedMetrics::default() };
     let results = Results { record, run: extended, servers: Vec::new(), traffic: Vec::new() };
-    let report =
-        RunReport { run, results: &results, day: &RunTimeline::default(), figures, expected };
+    let report = RunReport {
+        run,
+        results: &results,
+        run_timeline: &RunTimeline::default(),
+        figures,
+        expectations,
+    };
     report.html(&report.charts(), command, files)
 }
 
@@ -193,21 +200,24 @@ pub fn html(
 pub(crate) struct RunReport<'a> {
     pub(crate) run: RunData<'a>,
     pub(crate) results: &'a Results,
-    pub(crate) day: &'a RunTimeline,
+    pub(crate) run_timeline: &'a RunTimeline,
     pub(crate) figures: &'a [Figure],
-    pub(crate) expected: &'a [ExpectationResult],
+    pub(crate) expectations: &'a [ExpectationResult],
 }
 
-/// A chart with its heading and caption.
+/// A chart with its heading and caption. A chart with an empty heading is shown at full width.
 type CaptionedChart = (SvgChart, String, &'static str);
 
 /// Writes the distribution of delivery times as CSV: seconds, and the fraction of all faxes
 /// delivered by then.
-pub(crate) fn write_arrivals_csv(day: &RunTimeline, out: impl Write) -> csv::Result<()> {
+pub(crate) fn write_delivery_cdf_csv(
+    run_timeline: &RunTimeline,
+    out: impl Write,
+) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["direction", "seconds", "share"])?;
-    for (times, direction) in day.latencies.iter().zip(["outgoing", "incoming"]) {
-        for (seconds, fraction) in times.cdf() {
+    for (histogram, direction) in run_timeline.latencies.iter().zip(["outgoing", "incoming"]) {
+        for (seconds, fraction) in histogram.cdf() {
             out.write_record([direction, &format!("{seconds:.3}"), &format!("{fraction:.6}")])?;
         }
     }
@@ -217,16 +227,17 @@ pub(crate) fn write_arrivals_csv(day: &RunTimeline, out: impl Write) -> csv::Res
 impl RunReport<'_> {
     /// Returns the page's main charts, omitting those for which the run has no data.
     pub(crate) fn charts(&self) -> Vec<CaptionedChart> {
-        let Self { run, day, results, .. } = self;
+        let Self { run, run_timeline, results, .. } = self;
         let outages = results.run.findings.outages.iter();
         let paused = outages.filter(|it| it.downtime.state == PartState::Paused);
-        let paused: Vec<_> = paused.map(|it| it.component.owner.as_str()).collect();
-        let overview = (!day.faxes.is_empty())
-            .then(|| (timeline::draw(*run, day, &paused), String::new(), ""));
-        let breakdown = delivery_times::breakdown_chart(&results.run.findings, &day.latencies)
-            .map(|(chart, heading)| (chart, heading, "Mean time per delivered fax, by cause."));
+        let paused_servers: Vec<_> = paused.map(|it| it.component.owner.as_str()).collect();
+        let overview = (!run_timeline.faxes.is_empty())
+            .then(|| (timeline::draw(*run, run_timeline, &paused_servers), String::new(), ""));
+        let breakdown =
+            delivery_times::breakdown_chart(&results.run.findings, &run_timeline.latencies)
+                .map(|(chart, heading)| (chart, heading, "Mean time per delivered fax, by cause."));
         let distribution =
-            delivery_times::distribution_chart(&day.latencies).map(|(chart, heading)| {
+            delivery_times::distribution_chart(&run_timeline.latencies).map(|(chart, heading)| {
                 (chart, heading, "Percentage of faxes delivered within a given time.")
             });
         overview.into_iter().chain(breakdown).chain(distribution).collect()
@@ -239,18 +250,20 @@ impl RunReport<'_> {
         command: &Command,
         files: &[&str],
     ) -> String {
-        let Self { run: RunData { record, course }, results, figures, expected, .. } = *self;
+        let Self {
+            run: RunData { record, course: series }, results, figures, expectations, ..
+        } = *self;
         let title = if record.title.is_empty() { "Simulation run" } else { &record.title };
         let Headline { result, cause } = headline::for_run(results);
         let causes = headline::describe_causes(results, [MAX_LIST_ROWS; 2]);
         let (wide, small): (Vec<_>, Vec<_>) =
             charts.iter().partition(|(_, heading, _)| heading.is_empty());
-        let has_undelivered = course.remarkable.iter().any(|job| job.outcome != "delivered");
+        let has_undelivered = series.remarkable.iter().any(|job| job.outcome != "delivered");
         let notable_heading =
             if has_undelivered { "Undelivered and slowest faxes" } else { "Slowest faxes" };
         let body = html! {
             (page_header(&run_context(record, files), &result, &cause, &self.key_figures()))
-            @for it in expected.iter().filter(|it| it.verdict != CheckVerdict::Passed) {
+            @for it in expectations.iter().filter(|it| it.verdict != CheckVerdict::Passed) {
                 p.harm { b { (it.verdict.word()) } " The scenario expects " (it.claim) ". Observed: " (it.seen) "." }
             }
             @for (chart, heading, caption) in wide { (captioned_chart(chart, heading, caption, &chart.legend)) }
@@ -262,24 +275,24 @@ impl RunReport<'_> {
                 @if !causes.is_empty() {
                     (collapsible("Problems and outages", "with their causes", &html! { ul { @for it in &causes { li { (it) } } } }))
                 }
-                @if !expected.is_empty() {
-                    (collapsible("Expectations", "checked against this run", &expectations_table(expected)))
+                @if !expectations.is_empty() {
+                    (collapsible("Expectations", "checked against this run", &expectations_table(expectations)))
                 }
-                @if !course.remarkable.is_empty() {
-                    (collapsible(notable_heading, "with their event logs", &notable_jobs(&course.remarkable, record.start)))
+                @if !series.remarkable.is_empty() {
+                    (collapsible(notable_heading, "with their event logs", &notable_jobs(&series.remarkable, record.start)))
                 }
                 @if !record.takeovers.is_empty() {
                     (collapsible("Takeovers", "by server and reason", &takeover_tables(&record.takeovers)))
                 }
                 (collapsible("Disks, queues and LANs", "over time", &html! {
                     @for it in figures { (render_figure(it)) }
-                    @if course.servers.len() > MAX_PANELS {
-                        p.pale { "The charts over time show the " (MAX_PANELS) " busiest of " (course.servers.len())
+                    @if series.servers.len() > MAX_PANELS {
+                        p.pale { "The charts over time show the " (MAX_PANELS) " busiest of " (series.servers.len())
                             " servers; the data files cover all of them." }
                     }
-                    @if course.more_outages > 0 {
-                        p.pale { "Only the first " (course.outages.len()) " outages are shown; "
-                            (course.more_outages) " more followed." }
+                    @if series.more_outages > 0 {
+                        p.pale { "Only the first " (series.outages.len()) " outages are shown; "
+                            (series.more_outages) " more followed." }
                     }
                 }))
                 (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {
@@ -299,7 +312,7 @@ impl RunReport<'_> {
             [(it.outgoing, "outgoing faxes delivered"), (it.incoming, "incoming faxes received")]
         });
         let on_time = on_time.into_iter().flatten().filter(|(it, _)| it.offered > 0);
-        let mut figures: Vec<_> = on_time
+        let mut key_figures: Vec<_> = on_time
             .map(|(OnTimeCounts { offered, delivered }, label)| {
                 let fraction = format::short_percentage(delivered as f64 / offered as f64);
                 (html! { (fraction) }, format!("of {label} within 5 minutes"))
@@ -308,14 +321,15 @@ impl RunReport<'_> {
         let taken_over: u64 = record.takeovers.iter().map(|it| it.count).sum();
         if taken_over > 0 {
             let noun = if taken_over == 1 { "fax taken over" } else { "faxes taken over" };
-            figures.push((html! { (format_thousands(taken_over)) }, format!("{noun} by a peer")));
+            key_figures
+                .push((html! { (format_thousands(taken_over)) }, format!("{noun} by a peer")));
         }
         let lost_or_duplicated = record.jobs().lost + record.doubled;
-        figures.push((
+        key_figures.push((
             html! { (format_thousands(lost_or_duplicated)) " " (status_icon(lost_or_duplicated == 0)) },
             "lost or duplicated".to_owned(),
         ));
-        figures
+        key_figures
     }
 }
 
@@ -338,26 +352,27 @@ fn run_context(record: &Record, files: &[&str]) -> Markup {
     }
 }
 
-fn expectations_table(expected: &[ExpectationResult]) -> Markup {
+fn expectations_table(expectations: &[ExpectationResult]) -> Markup {
     let row = |it: &ExpectationResult| {
         vec![it.claim.clone(), it.seen.clone(), it.verdict.word().to_owned()]
     };
-    numeric_table(&["expected", "observed", ""], expected.iter().map(row))
+    numeric_table(&["expected", "observed", ""], expectations.iter().map(row))
 }
 
 /// Renders the utilisation of each server's lines, disk and image processing.
 fn utilisation_table(record: &Record) -> Markup {
-    let lines = |it: &ServerRecord| it.lines_all_busy;
-    let storage =
+    let all_lines_busy = |it: &ServerRecord| it.lines_all_busy;
+    let peak_disk_use =
         |it: &ServerRecord| it.storage_max.get() as f64 / (it.storage.get() as f64).max(1.0);
     let mut servers: Vec<_> = record.servers.iter().filter(|it| it.lines > 0).collect();
     let total = servers.len();
     if total > MAX_UTILISATION_ROWS {
-        let used = |it: &ServerRecord| lines(it) + storage(it);
-        servers.stable_sort_by(|a, b| used(b).total_cmp(&used(a)));
+        let utilisation = |it: &ServerRecord| all_lines_busy(it) + peak_disk_use(it);
+        servers.stable_sort_by(|a, b| utilisation(b).total_cmp(&utilisation(a)));
         servers.truncate(MAX_UTILISATION_ROWS - 1);
     }
     let cell = |fraction: f64, colour: &str| {
+        // The CSS variable `--v` sets the bar's length.
         let width = format!("--v:{}", svg::css_percent(fraction.min(1.0)));
         html! { td { (format::short_percentage(fraction)) i.bar.(colour) style=(width) {} } }
     };
@@ -369,7 +384,7 @@ fn utilisation_table(record: &Record) -> Markup {
                 thead { tr { th { } th { "all lines busy" } th { "peak disk use" } th { "rendering" } } }
                 tbody { @for server in &servers { tr {
                     th scope="row" { (format::abbreviate(&server.name, 24)) }
-                    (cell(lines(server), "work")) (cell(storage(server), "rest")) (cell(server.imaging_busy, "rest"))
+                    (cell(all_lines_busy(server), "work")) (cell(peak_disk_use(server), "rest")) (cell(server.imaging_busy, "rest"))
                 } } }
             } }
             @if total > servers.len() { p.pale { "and " (total - servers.len()) " less busy servers" } }
@@ -383,21 +398,22 @@ const MAX_UTILISATION_ROWS: usize = 6;
 /// The maximum number of rows in a collapsible list or table.
 const MAX_LIST_ROWS: usize = 40;
 
-/// Renders a matrix of takeovers, with requesters as rows and helpers as columns, followed by a
-/// table by reason and medium.
-fn takeover_tables(kinds: &[TakeoverCount]) -> Markup {
-    let mut pairs: BTreeMap<(&str, &str), u64> = BTreeMap::new();
-    let mut causes: BTreeMap<(&str, &str), u64> = BTreeMap::new();
-    for kind in kinds {
-        *pairs.entry((&kind.asker, &kind.helper)).or_default() += kind.count;
-        *causes.entry((kind.cause, kind.way)).or_default() += kind.count;
+/// Renders a matrix of takeovers, followed by a table by reason and medium. The rows of the matrix
+/// are the requesters, which handed faxes over. Its columns are the helpers, which took them over.
+fn takeover_tables(takeovers: &[TakeoverCount]) -> Markup {
+    let mut by_requester_and_helper: BTreeMap<(&str, &str), u64> = BTreeMap::new();
+    let mut by_cause_and_medium: BTreeMap<(&str, &str), u64> = BTreeMap::new();
+    for entry in takeovers {
+        *by_requester_and_helper.entry((&entry.asker, &entry.helper)).or_default() += entry.count;
+        *by_cause_and_medium.entry((entry.cause, entry.way)).or_default() += entry.count;
     }
-    let mut helpers: Vec<_> = pairs.keys().map(|(_, helper)| *helper).collect();
+    let mut helpers: Vec<_> = by_requester_and_helper.keys().map(|(_, helper)| *helper).collect();
     helpers.sort_unstable();
     helpers.dedup();
-    let mut requesters: Vec<_> = pairs.keys().map(|(requester, _)| *requester).collect();
+    let mut requesters: Vec<_> =
+        by_requester_and_helper.keys().map(|(requester, _)| *requester).collect();
     requesters.dedup();
-    let max_count = pairs.values().copied().max().unwrap_or(1) as f64;
+    let max_count = by_requester_and_helper.values().copied().max().unwrap_or(1) as f64;
     let (row_count, column_count) =
         (requesters.len().min(MAX_LIST_ROWS), helpers.len().min(MAX_HELPER_COLUMNS));
     let shade = |count: u64| format!("--share:{:.0}%", count as f64 / max_count * 55.0);
@@ -412,7 +428,7 @@ fn takeover_tables(kinds: &[TakeoverCount]) -> Markup {
                 tbody { @for requester in &requesters[..row_count] { tr {
                     th { (requester) }
                     @for helper in &helpers[..column_count] {
-                        @match pairs.get(&(*requester, *helper)) {
+                        @match by_requester_and_helper.get(&(*requester, *helper)) {
                             Some(count) => td.cell style=(shade(*count)) { (count) },
                             None => td.cell { @if requester == helper { "" } @else { "0" } },
                         }
@@ -422,24 +438,26 @@ fn takeover_tables(kinds: &[TakeoverCount]) -> Markup {
             @if requesters.len() > row_count || helpers.len() > column_count {
                 p.pale { "Only the first servers are shown; the data file has all of them." }
             }
-            (numeric_table(&["reason", "over the LAN", "over the PSTN"], rows_by_cause(&causes)))
+            (numeric_table(&["reason", "over the LAN", "over the PSTN"], rows_by_cause(&by_cause_and_medium)))
     }
 }
 
 /// The maximum number of columns in the takeover matrix.
 const MAX_HELPER_COLUMNS: usize = 12;
 
-fn rows_by_cause(causes: &BTreeMap<(&str, &str), u64>) -> Vec<Vec<String>> {
-    let mut names: Vec<_> = causes.keys().map(|(cause, _)| *cause).collect();
-    names.dedup();
-    let count = |cause, medium| causes.get(&(cause, medium)).copied().unwrap_or(0).to_string();
+/// Returns a row `[reason, LAN count, PSTN count]` for each cause. `counts` is keyed by cause and
+/// medium.
+fn rows_by_cause(counts: &BTreeMap<(&str, &str), u64>) -> Vec<Vec<String>> {
+    let mut causes: Vec<_> = counts.keys().map(|(cause, _)| *cause).collect();
+    causes.dedup();
+    let count = |cause, medium| counts.get(&(cause, medium)).copied().unwrap_or(0).to_string();
     let reason = |cause| match cause {
         "storage" => "disk space",
         "unit" => "fax modem",
         "imaging" => "rendering",
-        b => b,
+        other => other,
     };
-    names
+    causes
         .into_iter()
         .map(|it| vec![reason(it).to_owned(), count(it, "lan"), count(it, "pstn")])
         .collect()
@@ -449,10 +467,12 @@ fn outcome_label(outcome: &str) -> &str {
     match outcome {
         "refused" => "rejected",
         "abandoned" => "failed",
-        b => b,
+        other => other,
     }
 }
 
+/// Renders each job with its event log. `start` is the run's start as an offset from Monday 00:00,
+/// if known.
 fn notable_jobs(jobs: &[NotableJob], start: Option<Span>) -> Markup {
     html! {
         p.pale { "The first faxes with each outcome other than delivery, and the slowest delivered faxes." }

@@ -46,15 +46,16 @@ pub fn write_depths_csv(depths: &[u32], out: impl Write) -> csv::Result<()> {
     Ok(out.flush()?)
 }
 
-/// Returns the figure of states by depth, or nothing if there are fewer than two depths.
+/// Returns the figure of states by depth, or an empty list if there are fewer than two depths.
+/// `depths` is as for [`write_depths_csv`].
 pub fn figures(depths: &[u32]) -> Vec<Figure> {
     if depths.len() < 2 {
         return Vec::new();
     }
-    let values: Vec<_> = (0..depths.len()).map(|depth| depth as f64).collect();
+    let step_counts: Vec<_> = (0..depths.len()).map(|depth| depth as f64).collect();
     let points = depths.iter().map(|&states| Some([f64::from(states); 3])).collect();
     let axes =
-        curves::Axes { across: "steps".to_owned(), values: &values, up: "states".to_owned() };
+        curves::Axes { across: "steps".to_owned(), values: &step_counts, up: "states".to_owned() };
     let curve = curves::Curve { name: "states found", points };
     vec![Figure {
         name: "states".to_owned(),
@@ -76,7 +77,7 @@ pub fn html(
     let SearchSummary { system, states, transitions, depth, octets, is_exhausted, never } = search;
     let no_violation_text =
         if *is_exhausted { "No violation in this small system." } else { "Inconclusive." };
-    let [result, other_violations] = violation::summarise(violations, no_violation_text);
+    let [headline, other_violations] = violation::summarise(violations, no_violation_text);
     let lead = match violations {
         [] if *is_exhausted => {
             "Every reachable state was checked. Larger systems may behave differently."
@@ -94,7 +95,7 @@ pub fn html(
         (html! { (octets / (*states).max(1) as usize) }, "bytes per state".to_owned()),
     ];
     let body = html! {
-        (page_header(&context, &result, lead, &key_figures))
+        (page_header(&context, &headline, lead, &key_figures))
         (violation::render_violations(violations))
         section {
             @if !never.is_empty() {

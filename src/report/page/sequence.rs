@@ -25,7 +25,7 @@ pub struct SequenceReport<'a> {
     pub title: &'a str,
     /// The name of the policy that the servers follow.
     pub rules: &'a str,
-    /// The job to which the report is restricted, if any.
+    /// The number of the job (one fax) to which the report is restricted, if any.
     pub job: Option<u32>,
     /// The run's sequence chart as SVG.
     pub chart: &'a str,
@@ -43,15 +43,16 @@ pub struct ExpectedChart {
     pub chart: String,
     /// The name of the file that defines the sequence.
     pub file: String,
-    /// Whether the run's message letters match the expected ones.
+    /// Whether the run's messages match the expected ones. They are compared by the letters that
+    /// identify their types.
     pub same: bool,
 }
 
 /// Renders the page. `origin` is the command that produced it and the names of the files written
 /// beside it.
-pub fn html(sequence: &SequenceReport<'_>, origin: (&Command, &[&str])) -> String {
+pub fn html(report: &SequenceReport<'_>, origin: (&Command, &[&str])) -> String {
     html_with_headline(
-        sequence,
+        report,
         &Headline { result: "Message sequence".to_owned(), cause: String::new() },
         origin,
     )
@@ -59,26 +60,26 @@ pub fn html(sequence: &SequenceReport<'_>, origin: (&Command, &[&str])) -> Strin
 
 /// Like [`html()`], with the run's result as the headline.
 pub(crate) fn html_with_headline(
-    sequence: &SequenceReport<'_>,
+    report: &SequenceReport<'_>,
     Headline { result, cause }: &Headline,
     (command, files): (&Command, &[&str]),
 ) -> String {
-    let SequenceReport { title, rules, job, chart, described, story } = *sequence;
+    let SequenceReport { title, rules: policy, job, chart, described: expected, story } = *report;
     let title = if title.is_empty() { "Simulation run" } else { title };
     let context = html! {
         b { (title) }
-        span { "policy " (format::policy_name(rules)) @if let Some(job) = job { ", job " (job) " only" } }
+        span { "policy " (format::policy_name(policy)) @if let Some(job) = job { ", job " (job) " only" } }
         (animation::link(files))
     };
     let caption =
         "Times are from the start of the run. Each arrow is drawn at the time its message is sent.";
     let body = html! {
         (page_header(&context, result, cause, &[]))
-        div.beside[described.is_some()] {
+        div.beside[expected.is_some()] {
             (super::sequence_chart(chart, "Message sequence", caption, &[MESSAGES_FILE, CHART_FILE]))
-            @if let Some(ExpectedChart { chart, file, same }) = described {
-                (super::sequence_chart(chart, if *same { "Expected sequence" } else { "Expected sequence (differs)" }, &format!(
-                    "From {file}. {}", if *same { "The run matches it." } else { "The run does not match it." }
+            @if let Some(ExpectedChart { chart, file, same: is_match }) = expected {
+                (super::sequence_chart(chart, if *is_match { "Expected sequence" } else { "Expected sequence (differs)" }, &format!(
+                    "From {file}. {}", if *is_match { "The run matches it." } else { "The run does not match it." }
                 ), &[]))
             }
         }
@@ -96,7 +97,7 @@ mod tests {
 
     #[test]
     fn expected_sequence_is_shown_beside_the_actual_one() {
-        let sequence = SequenceReport {
+        let report = SequenceReport {
             title: "Two",
             rules: "seed",
             job: Some(7),
@@ -106,7 +107,7 @@ mod tests {
         };
         let command = Command::new(["trace".to_owned()], None);
         let origin: (&Command, &[&str]) = (&command, &[CHART_FILE]);
-        let run_only = html(&sequence, origin);
+        let run_only = html(&report, origin);
         assert!(
             run_only.contains("<svg>run</svg>") && run_only.contains(", job 7 only"),
             "{run_only}"
@@ -116,7 +117,7 @@ mod tests {
         let (chart, file) = ("<svg>text</svg>".to_owned(), "two.letters".to_owned());
         let expected = ExpectedChart { chart, file, same: true };
         let page = |expected: &ExpectedChart| {
-            html(&SequenceReport { described: Some(expected), ..sequence }, origin)
+            html(&SequenceReport { described: Some(expected), ..report }, origin)
         };
         let matching = page(&expected);
         assert!(

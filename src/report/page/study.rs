@@ -1,5 +1,8 @@
 //! The report of a study: for each metric, which policies are better than the baseline, and by how
 //! much.
+//!
+//! A finding is the result for one metric in one variation under one policy. Its field `at` holds
+//! the indices `[variation, policy, metric]`.
 
 use maud::{Markup, html};
 
@@ -8,7 +11,7 @@ use crate::ordering::StableSort as _;
 use crate::record::conclusion::{FindingIndex, IDEAL_POLICY, is_significant};
 use crate::record::metrics::{Better, is_fraction, population_suffix};
 use crate::record::study::{Finding, ReplicationValues, StudyMetric, StudyPlan};
-use crate::report::chart::series::{scale_title, style_index, with_bounds};
+use crate::report::chart::series::{style_index, sweep_axis_title, with_bounds};
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::comparison::{constant_value, format_estimate, verdict_label};
 use crate::report::conclusion::{StudySummary, metric_heading, prose_term};
@@ -37,13 +40,13 @@ pub struct StudyProvenance {
     pub version: String,
     /// The BLAKE3 hash of the scenario file.
     pub blake3: String,
-    /// The number of replications, as text.
+    /// The number of replications that were run for each variation, as text to display.
     #[doc(alias = "replications")]
     pub made: String,
 }
 
 /// Returns the figures of a study at screen size. Each metric that is not constant gets a figure of
-/// its means and one of the differences from the baseline.
+/// its means and, if there are several policies, one of the differences from the baseline.
 pub fn figures(plan: &StudyPlan, findings: &[Finding]) -> Vec<Figure> {
     figures_sized(Size::SCREEN, plan, findings)
 }
@@ -51,29 +54,31 @@ pub fn figures(plan: &StudyPlan, findings: &[Finding]) -> Vec<Figure> {
 /// Like [`figures`], with the given `size`.
 pub fn figures_sized(size: Size, plan: &StudyPlan, findings: &[Finding]) -> Vec<Figure> {
     let metrics = plan.metrics.iter().enumerate();
-    let per_metric = metrics.flat_map(|(index, metric)| {
-        let per_metric: Vec<_> = findings.iter().filter(|it| it.at[2] == index).collect();
-        if constant_value(&per_metric).is_some() || per_metric.iter().all(|it| it.mean.is_none()) {
+    let figures = metrics.flat_map(|(index, metric)| {
+        let metric_findings: Vec<_> = findings.iter().filter(|it| it.at[2] == index).collect();
+        if constant_value(&metric_findings).is_some()
+            || metric_findings.iter().all(|it| it.mean.is_none())
+        {
             return Vec::new();
         }
-        let means = means_figure(size, plan, index, metric, &per_metric);
-        let differences = differences_figure(size, plan, index, metric, &per_metric);
+        let means = means_figure(size, plan, index, metric, &metric_findings);
+        let differences = differences_figure(size, plan, index, metric, &metric_findings);
         std::iter::once(means).chain(differences).collect()
     });
-    per_metric.collect()
+    figures.collect()
 }
 
 /// Returns the factor by which figures scale a metric: 100 for fractions, which are shown as
 /// percentages.
-fn display_factor(measured: &StudyMetric) -> f64 {
-    if is_fraction(&measured.name) { 100.0 } else { 1.0 }
+fn display_factor(metric: &StudyMetric) -> f64 {
+    if is_fraction(&metric.name) { 100.0 } else { 1.0 }
 }
 
-fn name_with_unit(measured: &StudyMetric) -> String {
-    match measured.unit {
-        _ if is_fraction(&measured.name) => format!("{} in %", measured.name),
-        "1" => measured.name.clone(),
-        unit => format!("{} in {unit}", measured.name),
+fn name_with_unit(metric: &StudyMetric) -> String {
+    match metric.unit {
+        _ if is_fraction(&metric.name) => format!("{} in %", metric.name),
+        "1" => metric.name.clone(),
+        unit => format!("{} in {unit}", metric.name),
     }
 }
 
@@ -95,15 +100,18 @@ fn find_finding<'f>(
     findings.iter().find(is_match).expect("every variation has a finding for each policy")
 }
 
+/// Returns `[mean, low, high]`, multiplied by the metric's [`display_factor`].
 fn scaled_mean(finding: &Finding, metric: &StudyMetric) -> Option<[f64; 3]> {
     let MeanEstimate { value, interval, .. } = finding.mean?;
     Some(with_bounds(value, interval).map(|it| it * display_factor(metric)))
 }
 
+/// Draws the means of one metric: as curves if the study sweeps one numeric parameter, and as dots
+/// otherwise.
 fn means_figure(
     size: Size,
     plan: &StudyPlan,
-    index: usize,
+    metric_index: usize,
     metric: &StudyMetric,
     findings: &[&Finding],
 ) -> Figure {
@@ -115,7 +123,7 @@ fn means_figure(
     );
     let alt_text = format!("Means of {}, by variation and policy.", metric.name);
     let names: Vec<_> = plan.rules.iter().map(|name| policy_name(name)).collect();
-    let (svg, caption) = if let Some(scale) = plan.scale() {
+    let (svg, caption) = if let Some(sweep) = plan.scale() {
         let curve = |policy_index: usize| {
             let points = (0..plan.variations.len())
                 .map(|it| scaled_mean(find_finding(findings, it, policy_index), metric));
@@ -125,9 +133,9 @@ fn means_figure(
         let mut order: Vec<_> = (0..plan.rules.len()).collect();
         order.stable_sort_by_key(|&policy_index| style_index(plan, policy_index));
         let curves: Vec<_> = order.into_iter().map(curve).collect();
-        let x_title = scale_title(&scale);
+        let x_title = sweep_axis_title(&sweep);
         let axes =
-            curves::Axes { across: x_title, values: &scale.values, up: name_with_unit(metric) };
+            curves::Axes { across: x_title, values: &sweep.values, up: name_with_unit(metric) };
         let caption = "Each point is the mean over all replications of one variation; bands are individual 95\u{a0}% \
                        confidence intervals. A difference can be significant even where bands overlap, because all \
                        policies use the same random numbers. Crosses, if any, mark exact values from theory.";
@@ -166,7 +174,7 @@ fn means_figure(
         )
     };
     Figure {
-        name: file_name(index, &metric.name, "means"),
+        name: file_name(metric_index, &metric.name, "means"),
         title,
         reading: caption,
         svg,
@@ -174,10 +182,12 @@ fn means_figure(
     }
 }
 
+/// Draws each policy's difference from the baseline in one metric. Returns `None` if there is only
+/// one policy.
 fn differences_figure(
     size: Size,
     plan: &StudyPlan,
-    index: usize,
+    metric_index: usize,
     metric: &StudyMetric,
     findings: &[&Finding],
 ) -> Option<Figure> {
@@ -208,7 +218,7 @@ fn differences_figure(
     let x_title = format!("{}, difference from {baseline}", name_with_unit(metric));
     let alt_text = format!("Differences in {} from {baseline}.", metric.name);
     Some(Figure {
-        name: file_name(index, &metric.name, "differences"),
+        name: file_name(metric_index, &metric.name, "differences"),
         title: format!("{}: difference from {baseline}", metric.name),
         reading: "Dots are means of paired differences; lines are joint 95\u{a0}% confidence intervals. A filled dot \
                   marks a significant difference.",
@@ -218,8 +228,8 @@ fn differences_figure(
 }
 
 /// Returns a figure's file name, without the extension.
-fn file_name(index: usize, metric: &str, suffix: &str) -> String {
-    format!("{:02}-{metric}-{suffix}", index + 1)
+fn file_name(metric_index: usize, metric: &str, suffix: &str) -> String {
+    format!("{:02}-{metric}-{suffix}", metric_index + 1)
 }
 
 /// Renders the page of a study with its `figures`.
@@ -227,26 +237,27 @@ pub fn html(
     plan: &StudyPlan,
     findings: &[Finding],
     figures: &[Figure],
-    source: &StudyProvenance,
+    provenance: &StudyProvenance,
 ) -> String {
-    html_with_runs(&StudySummary::new(plan, findings), figures, &[], source)
+    html_with_runs(&StudySummary::new(plan, findings), figures, &[], provenance)
 }
 
 /// Returns charts of individual runs, each with its heading: one for the metric in which the best
-/// policy wins, and one for the 95th percentile of delivery time. Omits a chart unless `outcomes`
-/// has several runs for it.
+/// policy wins, and one for the 95th percentile of delivery time. A chart is omitted unless
+/// `replications` has several runs for it.
 pub(crate) fn run_charts(
-    analysis: &StudySummary<'_>,
-    outcomes: &[ReplicationValues],
+    summary: &StudySummary<'_>,
+    replications: &[ReplicationValues],
 ) -> Vec<(String, SvgChart)> {
-    let plan = analysis.plan;
-    let best = analysis.best_policy().map(|(_, metric)| metric);
+    let plan = summary.plan;
+    let winning_metric = summary.best_policy().map(|(_, metric)| metric);
     let delivery_time =
         plan.metrics.iter().position(|metric| metric.name.ends_with("delivery_time.p95"));
-    let mut metrics: Vec<_> = best.into_iter().chain(delivery_time).collect();
+    let mut metrics: Vec<_> = winning_metric.into_iter().chain(delivery_time).collect();
     metrics.dedup();
     let values = |metric: usize, policy_index: usize| -> Vec<f64> {
-        let batches = outcomes.iter().flat_map(|outcome| outcome.chunks(plan.rules.len()));
+        let batches =
+            replications.iter().flat_map(|replication| replication.chunks(plan.rules.len()));
         batches.filter_map(|batch| batch[policy_index][metric]).collect()
     };
     let chart = |metric: usize| {
@@ -255,8 +266,8 @@ pub(crate) fn run_charts(
         let name = file_name(metric, &plan.metrics[metric].name, "runs");
         let has_several_runs = values.iter().any(|values| values.len() > 1);
         has_several_runs.then(|| {
-            let heading = analysis.compare_worst_runs(metric, &values);
-            let chart = means::runs_chart(analysis, metric, name, &values);
+            let heading = summary.compare_worst_runs(metric, &values);
+            let chart = means::runs_chart(summary, metric, name, &values);
             (heading.unwrap_or_else(|| "Individual runs".to_owned()), chart)
         })
     };
@@ -265,33 +276,33 @@ pub(crate) fn run_charts(
 
 /// Like [`html()`], but also shows the charts of individual `runs`.
 pub(crate) fn html_with_runs(
-    analysis: &StudySummary<'_>,
+    summary: &StudySummary<'_>,
     figures: &[Figure],
     runs: &[(String, SvgChart)],
-    source: &StudyProvenance,
+    provenance: &StudyProvenance,
 ) -> String {
-    let plan = analysis.plan;
-    let title = if source.title.is_empty() { "Study" } else { &source.title };
-    let [result, lead] = analysis.sentences();
-    let varying: Vec<_> =
-        (0..plan.metrics.len()).filter(|&metric| analysis.table.varies(metric)).collect();
+    let plan = summary.plan;
+    let title = if provenance.title.is_empty() { "Study" } else { &provenance.title };
+    let [headline, lead] = summary.sentences();
+    let varying_metrics: Vec<_> =
+        (0..plan.metrics.len()).filter(|&metric| summary.table.varies(metric)).collect();
     let chart_for = |&metric: &usize| {
-        means::means_chart(analysis, metric, file_name(metric, &plan.metrics[metric].name, "means"))
+        means::means_chart(summary, metric, file_name(metric, &plan.metrics[metric].name, "means"))
     };
-    let charts: Vec<_> = varying.iter().map(chart_for).collect();
-    let legend = means::legend(analysis);
+    let charts: Vec<_> = varying_metrics.iter().map(chart_for).collect();
+    let legend = means::legend(summary);
     let variation_note = match plan.variations.len() {
         1 => String::new(),
-        _ => format!(" with {}", plan.variations[analysis.conclusion.worst_variation].name),
+        _ => format!(" with {}", plan.variations[summary.conclusion.worst_variation].name),
     };
     let context = html! {
         b { (title) }
         span { (count_with_noun(plan.rules.len(), "policy", "policies")) }
-        span { (count_with_noun(plan.variations.len(), "variation", "variations")) ", " (source.made) " each" }
+        span { (count_with_noun(plan.variations.len(), "variation", "variations")) ", " (provenance.made) " each" }
     };
     let body = html! {
-        (page_header(&context, &result, &lead, &[]))
-        section { @if plan.rules.len() == 1 { (single_policy_table(analysis, &varying)) } @else { (comparison_table(analysis, &varying)) } (constant_metrics(plan, analysis.table.findings)) }
+        (page_header(&context, &headline, &lead, &[]))
+        section { @if plan.rules.len() == 1 { (single_policy_table(summary, &varying_metrics)) } @else { (comparison_table(summary, &varying_metrics)) } (constant_metrics(plan, summary.table.findings)) }
         section {
             (svg::render_legend(&legend))
             div.grid {
@@ -303,7 +314,7 @@ pub(crate) fn html_with_runs(
         }
         section {
             @if plan.rules.len() > 1 {
-                (collapsible(&format!("All differences from {}", analysis.policy_name(plan.baseline)), "with joint confidence intervals", &html! {
+                (collapsible(&format!("All differences from {}", summary.policy_name(plan.baseline)), "with joint confidence intervals", &html! {
                     @for it in figures.iter().filter(|it| it.name.ends_with("-differences")) { (render_figure(it)) }
                     @if plan.variations.len() > MAX_VARIATIONS {
                         p.pale { "The first " (MAX_VARIATIONS) " variations are shown; " (SUMMARY_FILE) " has all of them." }
@@ -312,8 +323,8 @@ pub(crate) fn html_with_runs(
             }
             (collapsible("Method", "and data files", &html! {
                 p {
-                    "faxsim " (source.version) ", " (source.scenario) " (BLAKE3 "
-                    (source.blake3.get(..16).unwrap_or_default()) "…), baseline " (analysis.policy_name(plan.baseline)) "; "
+                    "faxsim " (provenance.version) ", " (provenance.scenario) " (BLAKE3 "
+                    (provenance.blake3.get(..16).unwrap_or_default()) "…), baseline " (summary.policy_name(plan.baseline)) "; "
                     (count_with_noun(plan.comparisons(), "comparison", "comparisons")) " at a joint confidence level of "
                     (DEFAULT_CONFIDENCE * 100.0) " %. In each replication, all policies get the same traffic, pages and faults."
                 }
@@ -326,20 +337,22 @@ pub(crate) fn html_with_runs(
     render_page(title, &body)
 }
 
-/// The maximum number of variations for which the table shows a verdict symbol each.
+/// The maximum number of variations for which the table shows one verdict symbol per variation.
 const MAX_VERDICT_SYMBOLS: usize = 12;
 
-/// Renders each policy's means in the worst variation, with a symbol per variation that shows
-/// whether it differs significantly from the baseline.
-fn comparison_table(analysis: &StudySummary<'_>, metrics: &[usize]) -> Markup {
-    let plan = analysis.plan;
-    let per_variation = plan.variations.len() > 1 && plan.variations.len() <= MAX_VERDICT_SYMBOLS;
+/// Renders each policy's means in the worst variation, with symbols that show whether the policy
+/// differs significantly from the baseline. There is one symbol per variation, or only one for the
+/// worst variation if there are too many.
+fn comparison_table(summary: &StudySummary<'_>, metrics: &[usize]) -> Markup {
+    let plan = summary.plan;
+    let has_symbol_per_variation =
+        plan.variations.len() > 1 && plan.variations.len() <= MAX_VERDICT_SYMBOLS;
     let symbol = |variation: usize, policy_index: usize, metric: usize| {
-        let finding = analysis.finding(variation, policy_index, metric);
+        let finding = summary.finding(variation, policy_index, metric);
         let name = &plan.variations[variation].name;
-        let (symbol, colour, verdict) = match analysis.table.is_better(finding) {
+        let (symbol, colour, verdict) = match summary.table.is_better(finding) {
             Some(true) => {
-                ("■", means::policy_style(analysis, policy_index).0, "significantly better")
+                ("■", means::policy_style(summary, policy_index).0, "significantly better")
             }
             Some(false) => ("✕", "bad", "significantly worse"),
             None if is_significant(finding) => ("■", "rest", "significantly different"),
@@ -352,19 +365,20 @@ fn comparison_table(analysis: &StudySummary<'_>, metrics: &[usize]) -> Markup {
     };
     let cell = |policy_index: usize, metric: usize| {
         html! { td {
-            (mean_cell(analysis, [analysis.conclusion.worst_variation, policy_index, metric]))
+            (mean_cell(summary, [summary.conclusion.worst_variation, policy_index, metric]))
             @if policy_index != plan.baseline { div {
-                @if per_variation { @for it in 0..plan.variations.len() { (symbol(it, policy_index, metric)) } }
-                @else { (symbol(analysis.conclusion.worst_variation, policy_index, metric)) }
+                @if has_symbol_per_variation { @for it in 0..plan.variations.len() { (symbol(it, policy_index, metric)) } }
+                @else { (symbol(summary.conclusion.worst_variation, policy_index, metric)) }
             } }
         } }
     };
-    let symbols_note = if per_variation { "One symbol per variation, in order: " } else { "" };
+    let symbols_note =
+        if has_symbol_per_variation { "One symbol per variation, in order: " } else { "" };
     html! {
         div.wide { table.full.told[plan.rules.len() <= 4] style=(format!("--n:{}", plan.rules.len())) {
             thead { tr {
-                th { @if plan.variations.len() > 1 { "Worst variation: " (plan.variations[analysis.conclusion.worst_variation].name) } }
-                @for (policy_index, name) in plan.rules.iter().enumerate() { th { b { (means::policy_marker(analysis, policy_index)) (policy_name(name)) } } }
+                th { @if plan.variations.len() > 1 { "Worst variation: " (plan.variations[summary.conclusion.worst_variation].name) } }
+                @for (policy_index, name) in plan.rules.iter().enumerate() { th { b { (means::policy_marker(summary, policy_index)) (policy_name(name)) } } }
             } }
             tbody { @for &metric in metrics { tr {
                 th scope="row" {
@@ -378,9 +392,9 @@ fn comparison_table(analysis: &StudySummary<'_>, metrics: &[usize]) -> Markup {
                 @for policy_index in 0..plan.rules.len() { (cell(policy_index, metric)) }
             } } }
         } }
-        p.pale { "Means " @if per_variation { "of this variation" } @else { "of all runs" } ", with 95 % confidence intervals. "
+        p.pale { "Means " @if has_symbol_per_variation { "of this variation" } @else { "of all runs" } ", with 95 % confidence intervals. "
             @if plan.rules.len() > 1 {
-                (symbols_note) "■ significantly better than " (analysis.policy_name(plan.baseline)) ", ✕ significantly worse, = identical, – no significant difference."
+                (symbols_note) "■ significantly better than " (summary.policy_name(plan.baseline)) ", ✕ significantly worse, = identical, – no significant difference."
             }
             @if plan.rules.iter().any(|name| name == IDEAL_POLICY) {
                 " " (IDEAL_POLICY) " is an idealised reference that pools all lines and storage at no cost. It is not a bound \
@@ -391,37 +405,37 @@ fn comparison_table(analysis: &StudySummary<'_>, metrics: &[usize]) -> Markup {
 }
 
 /// Renders a mean with its confidence interval.
-fn mean_cell(analysis: &StudySummary<'_>, at: FindingIndex) -> Markup {
-    let Some(mean) = analysis.table.get(at).mean else { return html! { "-" } };
+fn mean_cell(summary: &StudySummary<'_>, at: FindingIndex) -> Markup {
+    let Some(mean) = summary.table.get(at).mean else { return html! { "-" } };
     let interval = mean.interval.filter(|it| it.low < it.high);
     html! {
         @if mean.value == 0.0 && interval.is_none() { b { "none" } " " span.pale { "in " (mean.count) " runs" } }
         @else {
-            b { (analysis.format_mean(at)) } " "
-            @if let Some(interval) = interval { span.pale { (analysis.display_unit(at[2]).format_interval(interval)) } }
+            b { (summary.format_mean(at)) } " "
+            @if let Some(interval) = interval { span.pale { (summary.display_unit(at[2]).format_interval(interval)) } }
         }
     }
 }
 
 /// Renders the table for a study of a single policy: a row for each variation, worst first.
-fn single_policy_table(analysis: &StudySummary<'_>, metrics: &[usize]) -> Markup {
-    let plan = analysis.plan;
+fn single_policy_table(summary: &StudySummary<'_>, metrics: &[usize]) -> Markup {
+    let plan = summary.plan;
     let mut variations: Vec<_> = (0..plan.variations.len()).collect();
-    if let Some(&[.., metric]) = analysis.conclusion.worst_findings.first() {
+    if let Some(&[.., metric]) = summary.conclusion.worst_findings.first() {
         let badness = |it: &usize| {
-            analysis.table.badness(analysis.finding(*it, 0, metric)).unwrap_or(f64::NEG_INFINITY)
+            summary.table.badness(summary.finding(*it, 0, metric)).unwrap_or(f64::NEG_INFINITY)
         };
         variations.stable_sort_by(|a, b| badness(b).total_cmp(&badness(a)));
     }
     html! { @if !metrics.is_empty() {
         div.wide { table.full {
             thead { tr {
-                th { "Policy " (analysis.policy_name(0)) }
+                th { "Policy " (summary.policy_name(0)) }
                 @for &metric in metrics { th { (metric_heading(&plan.metrics[metric].name)) } }
             } }
             tbody { @for &variation in variations.iter().take(MAX_VARIATIONS) { tr {
                 th scope="row" { (plan.variations[variation].name) }
-                @for &metric in metrics { td { (mean_cell(analysis, [variation, 0, metric])) } }
+                @for &metric in metrics { td { (mean_cell(summary, [variation, 0, metric])) } }
             } } }
         } }
         p.pale {
@@ -441,9 +455,9 @@ fn count_with_noun(count: usize, singular: &str, plural: &str) -> String {
 /// Renders a sentence for each metric that has the same value in every run.
 fn constant_metrics(plan: &StudyPlan, findings: &[Finding]) -> Markup {
     let sentences = plan.metrics.iter().enumerate().filter_map(|(index, metric)| {
-        let per_metric: Vec<_> = findings.iter().filter(|it| it.at[2] == index).collect();
+        let metric_findings: Vec<_> = findings.iter().filter(|it| it.at[2] == index).collect();
         let [value, _] =
-            format_estimate(constant_value(&per_metric)? * display_factor(metric), None, "");
+            format_estimate(constant_value(&metric_findings)? * display_factor(metric), None, "");
         Some(format!("{}: {value} in every run.", name_with_unit(metric)))
     });
     html! { p.pale { @for sentence in sentences { (sentence) " " } } }

@@ -1,8 +1,16 @@
 //! The timeline chart of a run. It shows the offered faxes at the top, and below them a row for
 //! each server and trunk with its line usage, blocked calls and outages.
 //!
-//! If there are many servers, only those with the most problems get a row. If a server has many
-//! lines, its row shows the number of busy lines instead of individual calls.
+//! If there are many servers, only those with the most problems get their own row. If a server has
+//! many lines, its row shows the number of busy lines instead of individual calls.
+//!
+//! The CSS classes are defined in `chart/svg.css` and `page.css`:
+//!
+//! - Shapes: `l` stroked, `f` filled, `n` non-scaling stroke, `g` grid line, `out` hatched, `hit`
+//!   tooltip area.
+//! - Text: `b` bold, `s` small, `w` shown only in wide charts.
+//! - Colours: `work` for a server's own faxes, `help` for a peer's, `rest` for faxes that are on
+//!   time or still in progress, `slow` for slow faxes and peaks, and `bad` for failures.
 
 use std::fmt::Write as _;
 
@@ -35,14 +43,16 @@ const CALL_RESOLUTION: usize = 3_600;
 /// Builds the chart row by row, from top to bottom.
 struct TimelineBuilder<'a> {
     series: &'a TimeSeries,
+    /// The start of the run as an offset from Monday 00:00, if known.
     start: Option<Span>,
-    /// The servers whose only outages were pauses.
+    /// The servers whose only outages were pauses, in which a server freezes and later resumes.
     paused: &'a [&'a str],
-    /// The vertical position of the next row.
+    /// The vertical position of the next row, in pixels.
     y: i32,
+    /// The SVG markup drawn so far.
     body: String,
     /// Whether each optional legend entry is needed, indexed by the `LEGEND_*` constants.
-    legend_used: [bool; 6],
+    legend_needed: [bool; 6],
 }
 
 const LEGEND_UNDELIVERED: usize = 0;
@@ -50,26 +60,26 @@ const LEGEND_BLOCKED: usize = 1;
 const LEGEND_PEER_CALLS: usize = 2;
 const LEGEND_OUTAGE: usize = 3;
 const LEGEND_PEAK: usize = 4;
-const LEGEND_LATE: usize = 5;
+const LEGEND_SLOW: usize = 5;
 
 /// Draws the timeline. `paused` names the servers whose only outages were pauses.
-pub(super) fn draw(run: RunData<'_>, day: &RunTimeline, paused: &[&str]) -> SvgChart {
-    let RunData { record, course } = run;
+pub(super) fn draw(run: RunData<'_>, timeline: &RunTimeline, paused: &[&str]) -> SvgChart {
+    let RunData { record, course: time_series } = run;
     let mut builder = TimelineBuilder {
-        series: course,
+        series: time_series,
         start: record.start,
         paused,
         y: 12,
         body: String::new(),
-        legend_used: [false; 6],
+        legend_needed: [false; 6],
     };
-    builder.draw_fax_columns(day);
-    let servers = select_servers(run, day);
+    builder.draw_fax_columns(timeline);
+    let servers = select_servers(run, timeline);
     for &server in &servers {
-        builder.draw_server(run, day, server);
+        builder.draw_server(run, timeline, server);
     }
     builder.draw_other_servers(run, &servers);
-    for trunk in course.trunks.iter().take(MAX_ROWS) {
+    for trunk in time_series.trunks.iter().take(MAX_ROWS) {
         let blocked = trunk.turned_away.iter().sum::<u32>();
         let notes = count_if_nonzero(blocked.into(), "blocked call", "blocked calls");
         let channels = pluralise(trunk.channels.into(), "channel", "channels");
@@ -78,7 +88,7 @@ pub(super) fn draw(run: RunData<'_>, day: &RunTimeline, paused: &[&str]) -> SvgC
         builder.draw_busy_area(&trunk.channels_busy, &[], &[], trunk.channels.into());
         builder.draw_outages(&trunk.name, [top, AREA_HEIGHT], None);
         builder.draw_blocked_calls(&trunk.turned_away, blocked);
-        let has_label = course.outages.iter().any(|outage| outage.of == trunk.name);
+        let has_label = time_series.outages.iter().any(|outage| outage.of == trunk.name);
         builder.y += if has_label { 38 } else { 22 };
     }
     builder.draw_network_outages(run);
@@ -92,17 +102,27 @@ fn count_if_nonzero(count: u64, singular: &str, plural: &str) -> Option<String> 
 
 /// Returns the servers that get their own row, in scenario order. If there are too many, picks
 /// those with the most problems.
-fn select_servers(RunData { record, course }: RunData<'_>, day: &RunTimeline) -> Vec<usize> {
+fn select_servers(
+    RunData { record, course: time_series }: RunData<'_>,
+    timeline: &RunTimeline,
+) -> Vec<usize> {
     let mut servers: Vec<_> =
         (0..record.servers.len()).filter(|&it| record.servers[it].lines > 0).collect();
     if servers.len() > MAX_ROWS {
         let sum = |counts: &[u32]| counts.iter().sum::<u32>();
         let severity = |server: usize| {
-            let ServerTimeline { gave_up, blocked_calls: in_vain, .. } = &day.servers[server];
+            let ServerTimeline { gave_up, blocked_calls, .. } = &timeline.servers[server];
             let name = &record.servers[server].name;
-            let outages = course.outages.iter().filter(|outage| outage.of == *name).count();
-            let busy = record.servers[server].lines_all_busy;
-            (sum(gave_up), outages, sum(in_vain), (busy * 1e6) as u32, usize::MAX - server)
+            let outages = time_series.outages.iter().filter(|outage| outage.of == *name).count();
+            let all_busy_fraction = record.servers[server].lines_all_busy;
+            // Compared in this order. The last element breaks ties in favour of earlier servers.
+            (
+                sum(gave_up),
+                outages,
+                sum(blocked_calls),
+                (all_busy_fraction * 1e6) as u32,
+                usize::MAX - server,
+            )
         };
         servers.stable_sort_by_key(|&server| std::cmp::Reverse(severity(server)));
         servers.truncate(MAX_ROWS - 1);
@@ -152,15 +172,16 @@ impl TimelineBuilder<'_> {
 
     /// Draws the offered faxes as columns, each covering a few time intervals and stacked by
     /// outcome.
-    fn draw_fax_columns(&mut self, day: &RunTimeline) {
+    fn draw_fax_columns(&mut self, timeline: &RunTimeline) {
         // Prefer a column duration that divides an hour or is a whole number of hours.
-        let is_round = |per_column: &&usize| {
-            let seconds = self.series.stretch * **per_column as f64;
+        let is_round = |intervals_per_column: &&usize| {
+            let seconds = self.series.stretch * **intervals_per_column as f64;
             let ratios = [3_600.0 / seconds, seconds / 3_600.0];
             ratios.iter().any(|ratio| *ratio >= 0.999 && (ratio - libm::round(*ratio)).abs() < 1e-6)
         };
-        let per_column = *[6, 5, 4, 9, 3, 10].iter().find(is_round).unwrap_or(&6);
-        let columns = day.faxes.chunks(per_column).map(|intervals| {
+        let intervals_per_column = *[6, 5, 4, 9, 3, 10].iter().find(is_round).unwrap_or(&6);
+        // Each column holds its fax counts, indexed by `DeliveryClass`.
+        let columns = timeline.faxes.chunks(intervals_per_column).map(|intervals| {
             intervals.iter().fold([0; 4], |sum: [u32; 4], counts| {
                 std::array::from_fn(|it| sum[it] + counts[it])
             })
@@ -168,9 +189,9 @@ impl TimelineBuilder<'_> {
         let columns: Vec<_> = columns.collect();
         let max_count =
             columns.iter().map(|column| column.iter().sum::<u32>()).max().unwrap_or(0).max(1);
-        let duration = short_span(self.series.stretch * per_column as f64);
-        let has_blocks = max_count <= MAX_BLOCKS;
-        let block_note = if has_blocks { "one block per fax, " } else { "" };
+        let duration = short_span(self.series.stretch * intervals_per_column as f64);
+        let draws_block_per_fax = max_count <= MAX_BLOCKS;
+        let block_note = if draws_block_per_fax { "one block per fax, " } else { "" };
         let notes = [
             format!("{block_note}{duration} per column"),
             format!("peak {}", format_thousands(max_count.into())),
@@ -185,35 +206,42 @@ impl TimelineBuilder<'_> {
         let width = 1.0 / columns.len() as f64;
         for (index, column) in columns.iter().enumerate() {
             let mut y = f64::from(plot_height);
-            for (fate, &count) in column.iter().enumerate().filter(|(_, count)| **count > 0) {
-                let _ =
-                    write!(paths[fate], "M{index}.5 {y:.1}v-{:.1}", fax_height * f64::from(count));
+            for (delivery_class, &count) in
+                column.iter().enumerate().filter(|(_, count)| **count > 0)
+            {
+                let _ = write!(
+                    paths[delivery_class],
+                    "M{index}.5 {y:.1}v-{:.1}",
+                    fax_height * f64::from(count)
+                );
                 y -= fax_height * f64::from(count);
             }
-            let at = index as f64 * width;
-            self.legend_used[LEGEND_LATE] |= column[DeliveryClass::Slow as usize] > 0;
+            let column_left = index as f64 * width;
+            self.legend_needed[LEGEND_SLOW] |= column[DeliveryClass::Slow as usize] > 0;
             let failed = column[DeliveryClass::Failed as usize];
             if failed > 0 {
-                self.legend_used[LEGEND_UNDELIVERED] = true;
-                crosses += &cross_at(at + width / 2.0, top + y as i32 - 6).0;
+                self.legend_needed[LEGEND_UNDELIVERED] = true;
+                crosses += &cross_at(column_left + width / 2.0, top + y as i32 - 6).0;
             }
-            let from = self.series.from + self.series.stretch * (index * per_column) as f64;
+            let from =
+                self.series.from + self.series.stretch * (index * intervals_per_column) as f64;
             let total = pluralise(column.iter().sum::<u32>().into(), "fax", "faxes");
+            // One suffix for each delivery class except the first, `Fast`.
             let suffixes = [" took over 5 minutes", " not delivered", " still in progress"];
             let details = column[1..].iter().zip(suffixes).filter(|(count, _)| **count > 0);
             tooltips += &html! {
-                rect.hit x=(css_percent(at)) y=(top) width=(css_percent(width)) height=(plot_height) {
-                    title { "from " (self.format_time(from)) ": " (total) @for (count, suffixes) in details { ", " (count) (suffixes) } }
+                rect.hit x=(css_percent(column_left)) y=(top) width=(css_percent(width)) height=(plot_height) {
+                    title { "from " (self.format_time(from)) ": " (total) @for (count, suffix) in details { ", " (count) (suffix) } }
                 }
             }.0;
         }
         let colours = ["rest", "slow", "bad", "rest"];
         // A dash pattern creates the gaps between blocks.
-        let dashes =
-            has_blocks.then(|| format!("{:.2} {:.2}", fax_height * 0.78, fax_height * 0.22));
+        let dashes = draws_block_per_fax
+            .then(|| format!("{:.2} {:.2}", fax_height * 0.78, fax_height * 0.22));
         let markup = html! { g stroke-width=".86" stroke-dasharray=[dashes] {
-            @for (fate, (path, colour)) in paths.iter().zip(colours).enumerate().filter(|(_, (path, _))| !path.is_empty()) {
-                path.l.(colour) d=(path) opacity=[(fate == DeliveryClass::InFlight as usize).then_some(".4")] {}
+            @for (delivery_class, (path, colour)) in paths.iter().zip(colours).enumerate().filter(|(_, (path, _))| !path.is_empty()) {
+                path.l.(colour) d=(path) opacity=[(delivery_class == DeliveryClass::InFlight as usize).then_some(".4")] {}
             }
         } };
         self.append(stretch_to_width(top, plot_height, columns.len(), &markup));
@@ -222,16 +250,17 @@ impl TimelineBuilder<'_> {
         self.y = top + plot_height + 24;
     }
 
+    /// Draws the row of the server with the given `index`.
     fn draw_server(
         &mut self,
-        RunData { record, course }: RunData<'_>,
-        day: &RunTimeline,
+        RunData { record, course: time_series }: RunData<'_>,
+        timeline: &RunTimeline,
         index: usize,
     ) {
-        let (server, activity) = (&record.servers[index], &day.servers[index]);
+        let (server, activity) = (&record.servers[index], &timeline.servers[index]);
         let blocked = activity.blocked_calls.iter().sum::<u32>();
         let peak_busy = activity.peak_busy_lines.iter().max().unwrap_or(&0);
-        let shows_calls = day.calls.is_some() && server.lines <= MAX_INDIVIDUAL_LINES;
+        let shows_calls = timeline.calls.is_some() && server.lines <= MAX_INDIVIDUAL_LINES;
         let notes = [
             count_if_nonzero(blocked.into(), "blocked call", "blocked calls"),
             count_if_nonzero(server.handed_over, "fax handed over", "faxes handed over"),
@@ -245,7 +274,7 @@ impl TimelineBuilder<'_> {
         ];
         self.draw_title(&server.name, &notes.into_iter().flatten().collect::<Vec<_>>());
         let top = self.y;
-        match &day.calls {
+        match &timeline.calls {
             Some(calls) if shows_calls => {
                 let calls: Vec<_> = calls.iter().filter(|call| call.server == index).collect();
                 self.draw_calls(&calls, server.lines as usize);
@@ -253,7 +282,7 @@ impl TimelineBuilder<'_> {
             }
             _ => {
                 self.draw_busy_area(
-                    &course.servers[index].lines_busy,
+                    &time_series.servers[index].lines_busy,
                     &activity.lines_for_peers,
                     &activity.peak_busy_lines,
                     server.lines.into(),
@@ -262,19 +291,22 @@ impl TimelineBuilder<'_> {
             }
         }
         self.draw_blocked_calls(&activity.blocked_calls, blocked);
-        let mut last = -1.0;
+        // Draw a cross where callers gave up, unless it would be too close to the previous cross.
+        let mut previous_cross = -1.0;
         for (interval, _) in activity.gave_up.iter().enumerate().filter(|(_, count)| **count > 0) {
             let at = (interval as f64 + 0.5) / activity.gave_up.len() as f64;
-            if at - last > 0.008 {
+            if at - previous_cross > 0.008 {
                 self.append(cross_at(at, self.y + 13));
-                last = at;
+                previous_cross = at;
             }
         }
         self.y += 38;
     }
 
-    /// Draws a lane for each of a server's `lines`, with each call as a bar on its lane.
+    /// Draws a lane for each of a server's `lines`, with each call as a bar on its lane. Lanes are
+    /// 9 pixels high and repeat every 11 pixels.
     fn draw_calls(&mut self, calls: &[&LineOccupancy], lines: usize) {
+        // One path for the server's own calls, and one for calls on behalf of peers.
         let mut paths = [const { String::new() }; 2];
         for call in calls.iter().filter(|call| call.line < lines) {
             let [from, until] = call.times.map(|at| self.position(at) * CALL_RESOLUTION as f64);
@@ -282,7 +314,7 @@ impl TimelineBuilder<'_> {
             let path = &mut paths[usize::from(call.for_peer)];
             let _ = write!(path, "M{from:.0} {y}h{:.1}", (until - from).max(1.5));
         }
-        self.legend_used[LEGEND_PEER_CALLS] |= !paths[1].is_empty();
+        self.legend_needed[LEGEND_PEER_CALLS] |= !paths[1].is_empty();
         (0..lines as i32).for_each(|line| self.draw_lane(self.y + line * 11, 9));
         let [own_calls, peer_calls] = paths;
         let markup = html! { g stroke-width="9" { path.l.work d=(own_calls) {} path.l.help d=(peer_calls) {} } };
@@ -292,29 +324,29 @@ impl TimelineBuilder<'_> {
     }
 
     /// Draws an area chart of busy lines out of a total of `lines`. For each time interval, `busy`
-    /// is the mean, `lines_for_peers` the part of it used for peers, and `peaks` the maximum.
+    /// is the mean, `for_peers` the part of it used for peers, and `peaks` the maximum.
     fn draw_busy_area(&mut self, busy: &[f64], for_peers: &[f64], peaks: &[u32], lines: f64) {
         self.draw_lane(self.y, AREA_HEIGHT);
-        let level = |value: f64| f64::from(AREA_HEIGHT) * (1.0 - (value / lines.max(1.0)).min(1.0));
+        let to_y = |value: f64| f64::from(AREA_HEIGHT) * (1.0 - (value / lines.max(1.0)).min(1.0));
         let step_path = |values: &mut dyn Iterator<Item = f64>| {
             let mut path = String::new();
-            let mut last = String::new();
+            let mut previous_y = String::new();
             for (interval, value) in values.enumerate() {
-                let y = format!("{:.1}", level(value));
-                if y != last {
+                let y = format!("{:.1}", to_y(value));
+                if y != previous_y {
                     let _ = write!(path, "H{interval}V{y}");
-                    last = y;
+                    previous_y = y;
                 }
             }
             path
         };
-        let end = format!("H{}V{AREA_HEIGHT}z", busy.len());
+        let closing_path = format!("H{}V{AREA_HEIGHT}z", busy.len());
         let has_peer_calls = for_peers.iter().any(|value| *value > 0.0);
-        self.legend_used[LEGEND_PEER_CALLS] |= has_peer_calls;
-        self.legend_used[LEGEND_PEAK] |= !peaks.is_empty();
+        self.legend_needed[LEGEND_PEER_CALLS] |= has_peer_calls;
+        self.legend_needed[LEGEND_PEAK] |= !peaks.is_empty();
         let markup = html! {
-            path.f.work d={ "M0 " (AREA_HEIGHT) (step_path(&mut busy.iter().copied())) (end) } {}
-            @if has_peer_calls { path.f.help d={ "M0 " (AREA_HEIGHT) (step_path(&mut for_peers.iter().copied())) (end) } {} }
+            path.f.work d={ "M0 " (AREA_HEIGHT) (step_path(&mut busy.iter().copied())) (closing_path) } {}
+            @if has_peer_calls { path.f.help d={ "M0 " (AREA_HEIGHT) (step_path(&mut for_peers.iter().copied())) (closing_path) } {} }
             @if !peaks.is_empty() {
                 path.l.slow.n d={ "M0 " (AREA_HEIGHT) (step_path(&mut peaks.iter().map(|&count| count.into()))) "H" (peaks.len()) } {}
             }
@@ -324,7 +356,11 @@ impl TimelineBuilder<'_> {
     }
 
     /// Draws one combined row for the servers that are not in `shown`.
-    fn draw_other_servers(&mut self, RunData { record, course }: RunData<'_>, shown: &[usize]) {
+    fn draw_other_servers(
+        &mut self,
+        RunData { record, course: time_series }: RunData<'_>,
+        shown: &[usize],
+    ) {
         let others: Vec<_> = (0..record.servers.len())
             .filter(|it| !shown.contains(it) && record.servers[*it].lines > 0)
             .collect();
@@ -334,10 +370,10 @@ impl TimelineBuilder<'_> {
         let lines: u32 = others.iter().map(|&it| record.servers[it].lines).sum();
         let notes = [pluralise(lines.into(), "line", "lines")];
         self.draw_title(&pluralise(others.len() as u64, "other server", "other servers"), &notes);
-        let busy = |interval: usize| {
-            others.iter().map(|&it| course.servers[it].lines_busy[interval]).sum()
+        let total_busy = |interval: usize| {
+            others.iter().map(|&it| time_series.servers[it].lines_busy[interval]).sum()
         };
-        let busy: Vec<f64> = (0..course.interval_count()).map(busy).collect();
+        let busy: Vec<f64> = (0..time_series.interval_count()).map(total_busy).collect();
         self.draw_busy_area(&busy, &[], &[], lines.into());
         self.y += 26;
     }
@@ -347,12 +383,12 @@ impl TimelineBuilder<'_> {
         if total == 0 {
             return;
         }
-        self.legend_used[LEGEND_BLOCKED] = true;
+        self.legend_needed[LEGEND_BLOCKED] = true;
         let max_count = counts.iter().copied().max().unwrap_or(1).max(4);
         let ticks = counts.iter().enumerate().filter(|(_, count)| **count > 0);
-        let path = ticks.fold(String::new(), |mut path, (at, &count)| {
+        let path = ticks.fold(String::new(), |mut path, (interval, &count)| {
             let length = 3.0 + 4.0 * f64::from(count) / f64::from(max_count);
-            let _ = write!(path, "M{at}.5 0v{length:.1}");
+            let _ = write!(path, "M{interval}.5 0v{length:.1}");
             path
         });
         let markup = html! { path.l.bad.n stroke-width="1.3" d=(path) {} };
@@ -360,8 +396,8 @@ impl TimelineBuilder<'_> {
     }
 
     /// Hatches and labels the outages of the component `name`, whose row is at `top` with the given
-    /// `height`. If `calls` is given, a line outage covers only one lane that has no call at that
-    /// time.
+    /// `height`. If `calls` is given, a line outage covers a single lane: the first that has no
+    /// call during the outage, or else the top lane.
     fn draw_outages(
         &mut self,
         name: &str,
@@ -393,8 +429,9 @@ impl TimelineBuilder<'_> {
         self.append(labels);
     }
 
+    /// Hatches the period `times`, given as `[start, end]` in seconds, with `label` as its tooltip.
     fn draw_hatching(&mut self, times: [f64; 2], [y, height]: [i32; 2], label: &str) {
-        self.legend_used[LEGEND_OUTAGE] = true;
+        self.legend_needed[LEGEND_OUTAGE] = true;
         let [from, until] = times.map(|at| self.position(at));
         let width = (until - from).max(0.002);
         let [start, end] = times.map(|at| self.format_time(at));
@@ -405,12 +442,13 @@ impl TimelineBuilder<'_> {
     }
 
     /// Draws one row for the outages of all components other than servers and trunks.
-    fn draw_network_outages(&mut self, RunData { record, course }: RunData<'_>) {
+    fn draw_network_outages(&mut self, RunData { record, course: time_series }: RunData<'_>) {
         let has_row = |name: &str| {
             record.servers.iter().any(|it| it.name == name)
-                || course.trunks.iter().any(|it| it.name == name)
+                || time_series.trunks.iter().any(|it| it.name == name)
         };
-        let outages: Vec<_> = course.outages.iter().filter(|outage| !has_row(&outage.of)).collect();
+        let outages: Vec<_> =
+            time_series.outages.iter().filter(|outage| !has_row(&outage.of)).collect();
         if outages.is_empty() {
             return;
         }
@@ -422,7 +460,7 @@ impl TimelineBuilder<'_> {
         let mut labels = Vec::new();
         for outage in outages {
             let name = abbreviate(&outage.of, 20);
-            let times = [outage.from, outage.until.unwrap_or(course.until())];
+            let times = [outage.from, outage.until.unwrap_or(time_series.until())];
             self.draw_hatching(times, [self.y, 9], &name);
             labels.push((self.position(outage.from), name));
         }
@@ -433,8 +471,9 @@ impl TimelineBuilder<'_> {
     }
 
     /// Adds the time axis, the grid and the legend, and returns the finished chart.
-    fn finish(self, RunData { record, course }: RunData<'_>) -> SvgChart {
-        let time_axis = TimeAxis { from: course.from, until: course.until(), start: record.start };
+    fn finish(self, RunData { record, course: time_series }: RunData<'_>) -> SvgChart {
+        let time_axis =
+            TimeAxis { from: time_series.from, until: time_series.until(), start: record.start };
         let ticks = time_ticks(time_axis, 12.0);
         let bottom = self.y - 12;
         let grid = html! { @for (at, _) in &ticks {
@@ -443,19 +482,19 @@ impl TimelineBuilder<'_> {
         let labels: Vec<_> =
             ticks.iter().map(|(at, label)| (self.position(*at), label.as_str())).collect();
         let axis = label_row(bottom + 13, true, labels);
-        let line = html! { path.l.slow d="M0 3h5v4h9" {} };
+        let peak_symbol = html! { path.l.slow d="M0 3h5v4h9" {} };
         let entries = [
             (true, LegendEntry::swatch("rest", "delivered within 5 minutes")),
-            (self.legend_used[LEGEND_LATE], LegendEntry::swatch("slow", "delivered later")),
-            (self.legend_used[LEGEND_UNDELIVERED], LegendEntry::cross("not delivered")),
-            (self.legend_used[LEGEND_BLOCKED], LegendEntry::ticks("blocked calls")),
+            (self.legend_needed[LEGEND_SLOW], LegendEntry::swatch("slow", "delivered later")),
+            (self.legend_needed[LEGEND_UNDELIVERED], LegendEntry::cross("not delivered")),
+            (self.legend_needed[LEGEND_BLOCKED], LegendEntry::ticks("blocked calls")),
             (true, LegendEntry::swatch("work", "line busy with the server's own faxes")),
             (
-                self.legend_used[LEGEND_PEER_CALLS],
+                self.legend_needed[LEGEND_PEER_CALLS],
                 LegendEntry::swatch("help", "line busy with a peer's faxes"),
             ),
-            (self.legend_used[LEGEND_PEAK], LegendEntry::new(line, "peak busy lines")),
-            (self.legend_used[LEGEND_OUTAGE], LegendEntry::hatched("outage")),
+            (self.legend_needed[LEGEND_PEAK], LegendEntry::new(peak_symbol, "peak busy lines")),
+            (self.legend_needed[LEGEND_OUTAGE], LegendEntry::hatched("outage")),
         ];
         let legend =
             entries.into_iter().filter(|(is_used, _)| *is_used).map(|(_, entry)| entry).collect();

@@ -13,7 +13,7 @@ pub use crate::compat::report_page_violation::*;
 /// An invariant violation and its counterexample, prepared for display.
 #[derive(Clone, Debug)]
 pub struct ViolationReport {
-    /// The violated invariant.
+    /// The violated invariant, identified by a fixed sentence such as "no job is lost".
     #[doc(alias = "invariant")]
     pub law: &'static str,
     /// A description of the violation.
@@ -32,7 +32,8 @@ pub struct ViolationReport {
     pub files: Vec<(String, String)>,
 }
 
-/// Invariants and the consequences of violating them, most severe first.
+/// Invariants and the consequences of violating them, most severe first. Each invariant is
+/// identified by a fixed sentence.
 const CONSEQUENCES: [(&str, &str); 9] = [
     ("no job is lost", "a fax can get lost"),
     ("no document is doubled without a doubt", "a fax can be delivered twice"),
@@ -72,7 +73,8 @@ fn by_severity(violations: &[ViolationReport]) -> Vec<&ViolationReport> {
     sorted
 }
 
-/// Returns a page's headline and lead sentence: the most severe consequence, then the others.
+/// Returns a page's `[headline, lead sentence]`. The headline states the most severe consequence,
+/// and the lead sentence lists the others. Without violations, the headline is `no_violation_text`.
 pub(super) fn summarise(violations: &[ViolationReport], no_violation_text: &str) -> [String; 2] {
     let consequences: Vec<_> =
         by_severity(violations).iter().map(|it| consequence(it.law).1).collect();
@@ -102,13 +104,13 @@ pub(super) fn render_violations(violations: &[ViolationReport]) -> Markup {
 fn render_counterexample(violation: &ViolationReport) -> Markup {
     let files: Vec<_> = violation.files.iter().map(|(file, _)| file.as_str()).collect();
     let notes: Vec<_> = violation.told.iter().map(|line| capitalise(line)).collect();
-    let notes =
+    let caption =
         format!("Violated: {}. {}.", invariants::display_name(violation.law), notes.join(". "));
     let heading = invariants::capitalise_description(&violation.what);
     html! {
         @match &violation.chart {
-            Some(svg) => (sequence_chart(svg, &heading, &notes, &files)),
-            None => { h2 { (heading) } p { (notes) } }
+            Some(svg) => (sequence_chart(svg, &heading, &caption, &files)),
+            None => { h2 { (heading) } p { (caption) } }
         }
         details open[violation.chart.is_none()] {
             summary { "Step by step" }

@@ -16,13 +16,14 @@ const OUTAGE_BAR_OFFSET: usize = 14;
 const MIN_BAR_HEIGHT: f64 = 6.0;
 
 /// Draws the name boxes, lifelines and state bars.
-pub(super) fn draw(svg: &mut String, drawing: &SequenceChart<'_>, layout: &Layout) {
-    let gaps = drawing.rows.iter().zip(&layout.row_centres);
+pub(super) fn draw(svg: &mut String, chart: &SequenceChart<'_>, layout: &Layout) {
+    let gaps = chart.rows.iter().zip(&layout.row_centres);
     let gaps = gaps.filter(|(row, _)| matches!(row, Row::Gap(_)));
     let gaps: Vec<_> = gaps.map(|(_, y)| (y - GAP_HEIGHT / 2, y + GAP_HEIGHT / 2)).collect();
-    for (index, name) in drawing.names.iter().enumerate() {
+    for (index, name) in chart.names.iter().enumerate() {
         draw_lifeline(svg, layout.lifeline_x(index), layout.lifeline_bottom, &gaps);
         let (x, left) = (layout.lifeline_x(index), layout.lifeline_x(index) - NAME_BOX_WIDTH / 2);
+        // CSS classes: `card` is a name box, `b` is bold and `m` is centred.
         let _ = write!(
             svg,
             "<rect class=\"card\" x=\"{left}\" y=\"{}\" width=\"{NAME_BOX_WIDTH}\" height=\"28\" rx=\"4\"/>\n\
@@ -32,22 +33,23 @@ pub(super) fn draw(svg: &mut String, drawing: &SequenceChart<'_>, layout: &Layou
             escape_xml(name),
         );
     }
-    for &StateBar { on, state, from, to } in drawing.bars {
-        let [top, bottom] =
-            [from, to].map(|rows| layout.row_y(rows).min(layout.lifeline_bottom as f64));
+    for &StateBar { on, state, from, to } in chart.bars {
+        let [top, bottom] = [from, to]
+            .map(|row_position| layout.row_y(row_position).min(layout.lifeline_bottom as f64));
         let padding = (MIN_BAR_HEIGHT - (bottom - top)).max(0.0) / 2.0;
         draw_bar(svg, state, layout.lifeline_x(on), top - padding, bottom + padding);
     }
 }
 
-fn draw_lifeline(svg: &mut String, x: usize, end: usize, gaps: &[(usize, usize)]) {
+/// Draws a lifeline down to `bottom_y`. It is dashed within `gaps`, each a `(top, bottom)` pair.
+fn draw_lifeline(svg: &mut String, x: usize, bottom_y: usize, gaps: &[(usize, usize)]) {
     let mut solid = format!("M{x},{LIFELINE_TOP}");
     let mut dashed = String::new();
     for (top, bottom) in gaps {
         let _ = write!(solid, " V{top} M{x},{bottom}");
         let _ = write!(dashed, "M{x},{top} V{bottom} ");
     }
-    let _ = writeln!(svg, "<path class=\"life\" d=\"{solid} V{end}\"/>");
+    let _ = writeln!(svg, "<path class=\"life\" d=\"{solid} V{bottom_y}\"/>");
     if !dashed.is_empty() {
         let _ = writeln!(svg, "<path class=\"gap\" d=\"{}\"/>", dashed.trim_end());
     }

@@ -62,7 +62,7 @@ pub struct Arrow {
     pub from: usize,
     /// The index of the receiver's lifeline.
     pub to: usize,
-    /// The letter that identifies the message type.
+    /// The single letter that abbreviates the message type in traces.
     pub letter: char,
     /// The label that describes the message.
     #[doc(alias = "label")]
@@ -99,7 +99,7 @@ pub enum ArrowEnd {
 pub enum BarState {
     /// The participant is in a call.
     Call,
-    /// The participant is down or has a failed part.
+    /// The participant is down, or one of its components has failed.
     Broken,
 }
 
@@ -116,7 +116,7 @@ pub struct StateBar {
     pub to: f64,
 }
 
-/// Width of the timestamp column, left of the name boxes.
+/// Width of the timestamp column, left of the name boxes. All lengths here are in pixels.
 const TIMESTAMP_WIDTH: usize = 76;
 /// Distance between lifelines, unless a label needs more.
 const MIN_COLUMN_WIDTH: usize = 168;
@@ -178,8 +178,9 @@ impl Layout {
         });
         let column_width = label_widths.fold(MIN_COLUMN_WIDTH, usize::max).min(MAX_COLUMN_WIDTH);
         let layout = Self { left, column_width, row_centres, lifeline_bottom, bottom, width: 0 };
-        let base = layout.lifeline_x(names.len().max(2) - 1) + RIGHT_MARGIN;
-        let width = rows.iter().map(|row| layout.required_width(row)).fold(base, usize::max);
+        let lifelines_width = layout.lifeline_x(names.len().max(2) - 1) + RIGHT_MARGIN;
+        let width =
+            rows.iter().map(|row| layout.required_width(row)).fold(lifelines_width, usize::max);
         Self { width, ..layout }
     }
 
@@ -187,14 +188,15 @@ impl Layout {
         self.left + index * self.column_width
     }
 
-    /// Returns the y coordinate of the fractional row index `rows`, interpolating between row
+    /// Returns the y coordinate of `position`, a fractional row index, by interpolating between row
     /// centres.
-    fn row_y(&self, rows: f64) -> f64 {
+    fn row_y(&self, position: f64) -> f64 {
         let Some(last) = self.row_centres.len().checked_sub(1) else { return TOP_MARGIN as f64 };
-        let above = (rows.max(0.0) as usize).min(last);
-        let y = self.row_centres[above] as f64;
-        let next = self.row_centres.get(above + 1).filter(|_| rows >= 0.0);
-        y + (rows - above as f64) * next.map_or(ROW_HEIGHT as f64, |next| *next as f64 - y)
+        let row_above = (position.max(0.0) as usize).min(last);
+        let y = self.row_centres[row_above] as f64;
+        let next_centre = self.row_centres.get(row_above + 1).filter(|_| position >= 0.0);
+        y + (position - row_above as f64)
+            * next_centre.map_or(ROW_HEIGHT as f64, |next_centre| *next_centre as f64 - y)
     }
 
     /// Returns the image width that the text of `row` needs.
@@ -217,9 +219,9 @@ pub fn draw(chart: &SequenceChart<'_>) -> String {
     let mut svg = String::new();
     axis::draw(&mut svg, chart, &layout);
     rows::draw(&mut svg, chart.rows, &layout);
-    let text = format!("{}: sequence chart", chart.title);
+    let alt_text = format!("{}: sequence chart", chart.title);
     let size = [layout.width, layout.bottom + LIFELINE_TAIL].map(|length| length as i32);
-    standalone_svg(&text, chart.title, &legend(&svg), size, true, &PreEscaped(svg))
+    standalone_svg(&alt_text, chart.title, &legend(&svg), size, true, &PreEscaped(svg))
 }
 
 /// Returns legend entries for the symbols that occur in the SVG markup `charts`.
@@ -227,6 +229,7 @@ pub(crate) fn legend(charts: &str) -> Vec<svg::LegendEntry> {
     use svg::LegendEntry;
     let line_sample = |class: &str| html! { path.(class) d="M0 4.5h14" {} };
     let timer = html! { circle.timer r="4" {} };
+    // Each entry is paired with the CSS class of the elements that it explains.
     let entries = [
         ("lan", LegendEntry::new(line_sample("lan"), "over the LAN")),
         ("pstn", LegendEntry::new(line_sample("pstn"), "over the PSTN")),

@@ -1,4 +1,7 @@
 //! Draws the rows of a chart: messages and other events.
+//!
+//! Among the CSS classes, `at` is a timestamp, `said` a message label, `news` the text of an event,
+//! and `b` bold text.
 
 use std::fmt::Write;
 
@@ -26,32 +29,34 @@ pub(super) fn draw(svg: &mut String, rows: &[Row], layout: &Layout) {
                 draw_message(svg, arrow, y, layout);
             }
             Row::End(at) => draw_timestamp(svg, &at.to_string(), y, layout),
-            Row::Gap(words) => draw_timestamp(svg, words, y, layout),
-            Row::Mark { at, on, sign, words } => {
+            Row::Gap(text) => draw_timestamp(svg, text, y, layout),
+            Row::Mark { at, on, sign, words: text } => {
                 draw_timestamp(svg, &at.to_string(), y, layout);
-                draw_mark(svg, *on, *sign, words, y, layout);
+                draw_mark(svg, *on, *sign, text, y, layout);
             }
-            Row::Closing(words) => {
-                let (words, y) = (escape_xml(words), y + 10);
+            Row::Closing(text) => {
+                let (text, y) = (escape_xml(text), y + 10);
                 let _ = writeln!(
                     svg,
-                    "<text class=\"closing\" x=\"{PADDING}\" y=\"{y}\">{words}</text>"
+                    "<text class=\"closing\" x=\"{PADDING}\" y=\"{y}\">{text}</text>"
                 );
             }
         }
     }
 }
 
+/// Returns the CSS class for the network that carries `arrow`.
 fn medium_class(arrow: &Arrow) -> &'static str {
     if arrow.pstn { "pstn" } else { "lan" }
 }
 
-/// Draws the arrow of a message that does not arrive in the row in which it is sent.
+/// Draws the arrow of a message that does not arrive in the row in which it is sent. Does nothing
+/// for a horizontal arrow.
 fn draw_slanted_arrow(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
     let class = medium_class(arrow);
     let (from, to) = (layout.lifeline_x(arrow.from), layout.lifeline_x(arrow.to));
     let midpoint = usize::midpoint(from, to);
-    let (x, end_y) = match arrow.end {
+    let (end_x, end_y) = match arrow.end {
         ArrowEnd::Level => return,
         ArrowEnd::Arrives(row) => {
             (if to > from { to - 2 } else { to + 2 }, layout.row_centres[row])
@@ -61,13 +66,17 @@ fn draw_slanted_arrow(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout
     };
     let _ = writeln!(
         svg,
-        "<line class=\"{class}\" x1=\"{from}\" y1=\"{y}\" x2=\"{x}\" y2=\"{end_y}\"/>"
+        "<line class=\"{class}\" x1=\"{from}\" y1=\"{y}\" x2=\"{end_x}\" y2=\"{end_y}\"/>"
     );
     match arrow.end {
-        ArrowEnd::Arrives(_) => draw_arrowhead(svg, class, (from, y), (x, end_y)),
+        ArrowEnd::Arrives(_) => draw_arrowhead(svg, class, (from, y), (end_x, end_y)),
         ArrowEnd::Lost(_) => {
-            let (left, right, top, bottom) =
-                (x - CROSS_RADIUS, x + CROSS_RADIUS, end_y - CROSS_RADIUS, end_y + CROSS_RADIUS);
+            let (left, right, top, bottom) = (
+                end_x - CROSS_RADIUS,
+                end_x + CROSS_RADIUS,
+                end_y - CROSS_RADIUS,
+                end_y + CROSS_RADIUS,
+            );
             let _ = writeln!(
                 svg,
                 "<path class=\"cross\" d=\"M{left},{top} L{right},{bottom} M{left},{bottom} \
@@ -102,17 +111,18 @@ fn draw_timestamp(svg: &mut String, text: &str, y: usize, layout: &Layout) {
     let _ = writeln!(svg, "<text class=\"at\" x=\"{x}\" y=\"{y}\">{text}</text>");
 }
 
+/// Draws the label of a message, and its arrow if that is horizontal.
 fn draw_message(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
     let (from, to) = (layout.lifeline_x(arrow.from), layout.lifeline_x(arrow.to));
     let class = medium_class(arrow);
     let half_width = arrow.label_width() / 2;
     // Place the label of a slanted arrow near the sender.
-    let middle = match arrow.end {
+    let label_x = match arrow.end {
         ArrowEnd::Level => usize::midpoint(from, to),
         _ if to > from => from + layout.column_width / 2,
         _ => from - layout.column_width / 2,
     };
-    let middle = middle.clamp(half_width, (layout.width - half_width).max(half_width));
+    let label_x = label_x.clamp(half_width, (layout.width - half_width).max(half_width));
     if arrow.end == ArrowEnd::Level {
         // The base of the arrowhead is closer to the sender than its tip.
         let (tip, base) = if to > from { (to - 2, to - 12) } else { (to + 2, to + 12) };
@@ -126,13 +136,14 @@ fn draw_message(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
     }
     let _ = writeln!(
         svg,
-        "<text class=\"said\" x=\"{middle}\" y=\"{}\"><tspan class=\"b\">{}</tspan>  {}</text>",
+        "<text class=\"said\" x=\"{label_x}\" y=\"{}\"><tspan class=\"b\">{}</tspan>  {}</text>",
         y - 9,
         arrow.letter,
         escape_xml(&arrow.words),
     );
 }
 
+/// Draws the text of an event, and a marker on its `lifeline`, if any.
 fn draw_mark(
     svg: &mut String,
     lifeline: Option<usize>,

@@ -1,5 +1,6 @@
-//! Tracks the state needed to phrase later events of a story: which servers are draining, where
-//! each document comes from, and the purpose of each handover.
+//! Tracks the state needed to phrase later events of a story (the event log in sentences): which
+//! servers are draining, where each document comes from, and the purpose of each handover, in which
+//! one server passes a job to another.
 
 use std::collections::{HashMap, HashSet};
 
@@ -13,12 +14,13 @@ use crate::scenario::Scenario;
 pub(crate) struct StoryContext<'s> {
     pub(super) scenario: &'s Scenario,
     draining: HashSet<ServerId>,
-    senders: HashMap<JobId, FacsimileId>,
+    /// The remote fax machine that sent each incoming job.
+    calling_facsimiles: HashMap<JobId, FacsimileId>,
     handovers: HashMap<HandoverKey, HandoverKind>,
-    /// Jobs received from facsimiles.
+    /// Unsettled jobs that come from facsimiles (remote fax machines).
     incoming: HashSet<JobId>,
-    /// Jobs whose latest call no trunk carried. The value is whether that call's
-    /// [`TraceEvent::CallBegins`] has been seen.
+    /// Jobs whose latest call was blocked because no trunk could carry it. The value is whether
+    /// that call's [`TraceEvent::CallBegins`] has been seen.
     blocked_by_trunk: HashMap<JobId, bool>,
     /// Handovers whose sender has requested their status.
     status_requested: HashSet<HandoverKey>,
@@ -29,7 +31,9 @@ pub(super) type HandoverKey = (Node, Node, JobId, HandoverId);
 
 #[derive(Clone, Copy)]
 enum HandoverKind {
+    /// A document is handed over for this purpose.
     Document(HandoverPurpose),
+    /// The sender claims a job of a dead server.
     Claim,
 }
 
@@ -38,7 +42,7 @@ impl<'s> StoryContext<'s> {
         Self {
             scenario,
             draining: HashSet::new(),
-            senders: HashMap::new(),
+            calling_facsimiles: HashMap::new(),
             handovers: HashMap::new(),
             incoming: HashSet::new(),
             blocked_by_trunk: HashMap::new(),
@@ -63,9 +67,11 @@ impl<'s> StoryContext<'s> {
                 self.blocked_by_trunk.insert(job, false);
             }
             TraceEvent::CallBegins(CallParties { job, .. }) => {
-                let rejected =
+                // A blocked outgoing call also emits `CallBegins`, so its entry must survive that
+                // event. Any other `CallBegins` is a new call, which clears the entry.
+                let is_blocked_call =
                     self.blocked_by_trunk.remove(&job) == Some(false) && !self.is_incoming(job);
-                if rejected {
+                if is_blocked_call {
                     self.blocked_by_trunk.insert(job, true);
                 }
             }
@@ -77,7 +83,7 @@ impl<'s> StoryContext<'s> {
         }
     }
 
-    /// Returns whether no trunk carried the latest call of `job`.
+    /// Returns whether the latest call of `job` was blocked because no trunk could carry it.
     pub(super) fn was_blocked_by_trunk(&self, job: JobId) -> bool {
         self.blocked_by_trunk.contains_key(&job)
     }
@@ -90,7 +96,7 @@ impl<'s> StoryContext<'s> {
     fn observe_message(&mut self, departure: &Departure) {
         let Departure { from, to, ref message, .. } = *departure;
         if let (Node::Facsimile(sender), Message::Image { job, .. }) = (from, message) {
-            self.senders.insert(*job, sender);
+            self.calling_facsimiles.insert(*job, sender);
         }
         let (Node::Server(_), Node::Server(_)) = (from, to) else { return };
         match *message {
@@ -126,10 +132,11 @@ impl<'s> StoryContext<'s> {
     pub(super) fn has_error_correction(&self, server: ServerId, job: JobId) -> bool {
         let Scenario { servers, facsimiles, .. } = self.scenario;
         let supports_ecm = |sender: &FacsimileId| facsimiles[sender.index()].spec.ecm;
-        servers[server.index()].spec.ecm && self.senders.get(&job).is_some_and(supports_ecm)
+        servers[server.index()].spec.ecm
+            && self.calling_facsimiles.get(&job).is_some_and(supports_ecm)
     }
 
-    /// Returns the purpose for which a document was handed over.
+    /// Returns the purpose for which a document was handed over, or `Help` if it is unknown.
     pub(super) fn handover_purpose(&self, key: HandoverKey) -> HandoverPurpose {
         match self.handovers.get(&key) {
             Some(HandoverKind::Document(purpose)) => *purpose,
@@ -175,10 +182,10 @@ pub(super) const fn handover_key(
     to: Node,
     side: HandoverSide,
     job: JobId,
-    round: HandoverId,
+    handover_id: HandoverId,
 ) -> HandoverKey {
     match side {
-        HandoverSide::Giver => (from, to, job, round),
-        HandoverSide::Taker => (to, from, job, round),
+        HandoverSide::Giver => (from, to, job, handover_id),
+        HandoverSide::Taker => (to, from, job, handover_id),
     }
 }

@@ -1,5 +1,5 @@
-//! Converts trace events to [`Sentence`] values, resolving IDs to names. The wording is left to
-//! `message` and `news`.
+//! Converts trace events to [`Sentence`] values, resolving IDs to names. The wording is left to the
+//! `message` and `news` modules.
 
 use super::context::{StoryContext, handover_key};
 use super::{
@@ -19,30 +19,44 @@ pub(crate) fn sentence_for_event<'s>(
     event: &TraceEvent,
 ) -> Option<Sentence<'s>> {
     let scenario = context.scenario;
-    let server = |id: ServerId| scenario.name_of(Node::Server(id));
-    let network = |story_event| Some(Sentence::Network(story_event));
+    let server_name = |id: ServerId| scenario.name_of(Node::Server(id));
+    let network_sentence = |story_event| Some(Sentence::Network(story_event));
     let (job, story_event) = match *event {
         TraceEvent::Departure(ref departure) => return sentence_for_message(context, departure),
         TraceEvent::FaultBegins { part, line } => {
-            return network(NetworkEvent::Fails(to_component(scenario, part, line)));
+            return network_sentence(NetworkEvent::Fails(to_component(scenario, part, line)));
         }
         TraceEvent::Repaired { part, line } => {
-            return network(NetworkEvent::Works(to_component(scenario, part, line)));
+            return network_sentence(NetworkEvent::Works(to_component(scenario, part, line)));
         }
-        TraceEvent::GoesSlow(id) => return network(NetworkEvent::GoesSlow(server(id))),
-        TraceEvent::SlowNoMore(id) => return network(NetworkEvent::SlowNoMore(server(id))),
-        TraceEvent::DrainBegins(id) => return network(NetworkEvent::DrainBegins(server(id))),
-        TraceEvent::DrainEnds(id) => return network(NetworkEvent::DrainEnds(server(id))),
-        TraceEvent::Drained(id) => return network(NetworkEvent::Drained(server(id))),
+        TraceEvent::GoesSlow(id) => {
+            return network_sentence(NetworkEvent::GoesSlow(server_name(id)));
+        }
+        TraceEvent::SlowNoMore(id) => {
+            return network_sentence(NetworkEvent::SlowNoMore(server_name(id)));
+        }
+        TraceEvent::DrainBegins(id) => {
+            return network_sentence(NetworkEvent::DrainBegins(server_name(id)));
+        }
+        TraceEvent::DrainEnds(id) => {
+            return network_sentence(NetworkEvent::DrainEnds(server_name(id)));
+        }
+        TraceEvent::Drained(id) => return network_sentence(NetworkEvent::Drained(server_name(id))),
         TraceEvent::Reach { server: id, peer, way: medium, .. } => {
-            return network(NetworkEvent::Reach(server(id), server(peer), to_reachability(medium)));
+            return network_sentence(NetworkEvent::Reach(
+                server_name(id),
+                server_name(peer),
+                to_reachability(medium),
+            ));
         }
         TraceEvent::Heartbeat { from, to, way: Medium::Pstn } => {
-            return network(NetworkEvent::Calls(server(from), server(to)));
+            return network_sentence(NetworkEvent::Calls(server_name(from), server_name(to)));
         }
-        TraceEvent::WarmUpOver => return network(NetworkEvent::WarmUpOver),
+        TraceEvent::WarmUpOver => return network_sentence(NetworkEvent::WarmUpOver),
         TraceEvent::NotAnswered { job, .. } if context.was_blocked_by_trunk(job) => return None,
-        TraceEvent::NotAnswered { server: id, job } => (job, JobEvent::NotAnswered(server(id))),
+        TraceEvent::NotAnswered { server: id, job } => {
+            (job, JobEvent::NotAnswered(server_name(id)))
+        }
         TraceEvent::TurnedAway { trunk, server: id, job, is_down, waits } => {
             let trunk = &*scenario.trunks[trunk.index()].name;
             let outcome = match (waits, context.is_incoming(job)) {
@@ -50,40 +64,43 @@ pub(crate) fn sentence_for_event<'s>(
                 (false, true) => BlockedCallOutcome::HearsBusy,
                 (false, false) => BlockedCallOutcome::Rejected,
             };
-            (job, JobEvent::TurnedAway(server(id), trunk, is_down, outcome))
+            (job, JobEvent::TurnedAway(server_name(id), trunk, is_down, outcome))
         }
-        TraceEvent::Accepted { server: id, job } => (job, JobEvent::Accepted(server(id))),
+        TraceEvent::Accepted { server: id, job } => (job, JobEvent::Accepted(server_name(id))),
         TraceEvent::Unhelped { asker: requester, job } => {
-            (job, JobEvent::Unhelped(server(requester)))
+            (job, JobEvent::Unhelped(server_name(requester)))
         }
-        TraceEvent::Reserved { server: id, asker: requester, job, parts } => {
-            (job, JobEvent::SetAside(server(id), reservable_parts(parts), server(requester)))
-        }
+        TraceEvent::Reserved { server: id, asker: requester, job, parts } => (
+            job,
+            JobEvent::SetAside(server_name(id), reservable_parts(parts), server_name(requester)),
+        ),
         TraceEvent::Released { server: id, asker: requester, job } => {
-            (job, JobEvent::FreeAgain(server(id), server(requester)))
+            (job, JobEvent::FreeAgain(server_name(id), server_name(requester)))
         }
-        TraceEvent::Moved { job, from, to } => (job, JobEvent::Moved(server(from), server(to))),
+        TraceEvent::Moved { job, from, to } => {
+            (job, JobEvent::Moved(server_name(from), server_name(to)))
+        }
         TraceEvent::TransferBroken { from, to, job } => {
-            (job, JobEvent::TransferBroken(server(from), server(to)))
+            (job, JobEvent::TransferBroken(server_name(from), server_name(to)))
         }
         TraceEvent::Disturbed { from, to, message, effect } => {
             let (from, to) = (scenario.name_of(from), scenario.name_of(to));
             (message.job()?, JobEvent::Disturbed(from, to, message.letter(), effect))
         }
         TraceEvent::Confirmed { server: id, job, page } => {
-            (job, JobEvent::PageConfirmed(server(id), page))
+            (job, JobEvent::PageConfirmed(server_name(id), page))
         }
         TraceEvent::Held { server: id, job } => {
-            (job, JobEvent::Held(server(id), context.has_error_correction(id, job)))
+            (job, JobEvent::Held(server_name(id), context.has_error_correction(id, job)))
         }
-        TraceEvent::HeldNoMore { server: id, job } => (job, JobEvent::HeldNoMore(server(id))),
+        TraceEvent::HeldNoMore { server: id, job } => (job, JobEvent::HeldNoMore(server_name(id))),
         TraceEvent::CallBroken { job, .. } if context.was_blocked_by_trunk(job) => return None,
         TraceEvent::CallBroken { server: id, job, end } => {
-            (job, JobEvent::CallFailed(server(id), to_call_failure(end)?))
+            (job, JobEvent::CallFailed(server_name(id), to_call_failure(end)?))
         }
-        TraceEvent::Expired { server: id, job } => (job, JobEvent::Expired(server(id))),
-        TraceEvent::InDoubt { server: id, job } => (job, JobEvent::InDoubt(server(id))),
-        TraceEvent::Adopted { server: id, job } => (job, JobEvent::TakenOver(server(id))),
+        TraceEvent::Expired { server: id, job } => (job, JobEvent::Expired(server_name(id))),
+        TraceEvent::InDoubt { server: id, job } => (job, JobEvent::InDoubt(server_name(id))),
+        TraceEvent::Adopted { server: id, job } => (job, JobEvent::TakenOver(server_name(id))),
         TraceEvent::Doubled(job) => (job, JobEvent::Doubled),
         TraceEvent::Settled(ref settlement) => (settlement.job, settlement_event(now, settlement)),
         // Messages or the job's settlement already cover these events, and LAN heartbeats would
@@ -138,21 +155,24 @@ fn settlement_event(now: Time, settlement: &Settlement) -> JobEvent<'static> {
     JobEvent::Settled(end, now.since(settlement.arrived).as_secs_f64())
 }
 
+/// Converts a failed or repaired `part` to a component with a name. `line` is zero-based.
 fn to_component(
     scenario: &Scenario,
     part: scenario::Part,
     line: Option<u32>,
 ) -> NetworkComponent<'_> {
-    let server = |id: ServerId| scenario.name_of(Node::Server(id));
-    let line = line.map_or(0, |line| line + 1);
+    let server_name = |id: ServerId| scenario.name_of(Node::Server(id));
+    // Number lines from 1, so that 0 means no line.
+    let line_number = line.map_or(0, |line| line + 1);
     match part {
-        scenario::Part::Server(id) if line > 0 => NetworkComponent::Line(server(id), 0),
-        scenario::Part::Server(id) => NetworkComponent::Server(server(id)),
-        scenario::Part::Line(id) => NetworkComponent::Line(server(id), line),
-        scenario::Part::Hook(id) => NetworkComponent::Hook(server(id), line),
-        scenario::Part::Unit(id) => NetworkComponent::Unit(server(id)),
-        scenario::Part::Storage(id) => NetworkComponent::Storage(server(id)),
-        scenario::Part::Imaging(id) => NetworkComponent::Imaging(server(id)),
+        // A server fault with a line number denotes a pause, which the story represents as line 0.
+        scenario::Part::Server(id) if line_number > 0 => NetworkComponent::Line(server_name(id), 0),
+        scenario::Part::Server(id) => NetworkComponent::Server(server_name(id)),
+        scenario::Part::Line(id) => NetworkComponent::Line(server_name(id), line_number),
+        scenario::Part::Hook(id) => NetworkComponent::Hook(server_name(id), line_number),
+        scenario::Part::Unit(id) => NetworkComponent::Unit(server_name(id)),
+        scenario::Part::Storage(id) => NetworkComponent::Storage(server_name(id)),
+        scenario::Part::Imaging(id) => NetworkComponent::Imaging(server_name(id)),
         scenario::Part::Lan(id) => NetworkComponent::Link(&scenario.lans[id.index()].name),
         scenario::Part::Bridge(id) => NetworkComponent::Link(&scenario.bridges[id.index()].name),
         scenario::Part::Trunk(id) => NetworkComponent::Trunk(&scenario.trunks[id.index()].name),
@@ -186,8 +206,8 @@ const fn to_call_failure(end: CallEnd) -> Option<CallFailure> {
     }
 }
 
-/// Returns the sentence for a sent message. Heartbeats are omitted, and messages that concern no
-/// particular job become network events.
+/// Returns the sentence for a sent message. Heartbeats and state reports are omitted. Other
+/// messages that concern no particular job become network events.
 fn sentence_for_message<'s>(
     context: &StoryContext<'s>,
     departure: &Departure,
@@ -282,8 +302,10 @@ fn message_kind<'s>(
         Message::Void { job, round, side } => {
             MessageKind::Void(context.cancel_reason(handover_key(from, to, side, job, round), side))
         }
-        Message::Assigned { purpose: subject, .. } => MessageKind::Assignment(subject),
-        Message::Claim { of: subject, .. } => MessageKind::Claim(name_of(Node::Server(subject))),
+        Message::Assigned { purpose, .. } => MessageKind::Assignment(purpose),
+        Message::Claim { of: dead_server, .. } => {
+            MessageKind::Claim(name_of(Node::Server(dead_server)))
+        }
         Message::Adopted { .. } => MessageKind::Adopted,
         Message::Read(_) => MessageKind::Read,
         Message::Own { .. } => MessageKind::Own,
@@ -297,8 +319,8 @@ fn message_kind<'s>(
     })
 }
 
-/// Returns the round number of a message, if a reader may need it to distinguish rounds of the same
-/// job.
+/// Returns the round number of a message, if a reader may need it. The number distinguishes the
+/// successive queries and handovers of one job.
 const fn displayed_round(message: &Message) -> Option<u32> {
     match *message {
         Message::Notice { round, .. }

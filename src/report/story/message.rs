@@ -1,12 +1,16 @@
 //! Phrases protocol messages as sentences that give the sender, the content, the receivers and the
-//! message letter.
+//! letter that abbreviates the message type in traces.
+//!
+//! A terminal is a client PC, and a facsimile is a remote fax machine. In a handover, one server
+//! passes a job to another. A second copy is a replica that a peer keeps in case the job's server
+//! fails.
 
 use crate::protocol::CallResult;
 pub use crate::protocol::{HandoverPurpose, Part};
 use crate::report::format;
 use crate::units::{DotsPerInch, Octets};
 
-/// The reason why a handover should continue.
+/// The reason why a server asks its peer to continue a handover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ContinueReason {
     /// The receiver of the message should keep working on the job.
@@ -55,14 +59,16 @@ pub enum MessageKind<'a> {
     Reception(&'a str),
     /// A server sends a document to the destination facsimile.
     Sending,
-    /// A server sends a terminal its image, optionally scaled to the given resolution.
+    /// A server sends a terminal the image of a received fax, optionally scaled to the given
+    /// resolution.
     Image(Option<DotsPerInch>),
-    /// A server lacks the given part and asks its peers for help.
+    /// A server lacks the given part (a resource such as a line or disk space) and asks its peers
+    /// for help.
     Question(Part),
     /// A draining server looks for a peer to take a job.
     Leaving,
-    /// The sender offers the requested part, and reports its free storage and its number of idle
-    /// lines (0 if not reported).
+    /// The sender offers the requested part: `(part, free disk space, idle lines)`. The number of
+    /// idle lines is 0 if it is not reported.
     Offer(Part, Octets, u32),
     /// The sender cannot provide the requested part.
     Refusal,
@@ -77,11 +83,11 @@ pub enum MessageKind<'a> {
     /// Arrival notification: a server notifies a terminal of a received document.
     #[doc(alias = "ArrivalNotification")]
     HasCome,
-    /// A terminal requests its image.
+    /// A terminal requests the image of a received fax.
     Request,
-    /// A server forwards the named terminal's request for its image.
+    /// A server forwards the named terminal's request for an image.
     PassedOn(&'a str),
-    /// The terminal has received its image.
+    /// The terminal has received the image that it requested.
     Shown,
     /// The result of sending a fax.
     Report(CallResult),
@@ -93,13 +99,14 @@ pub enum MessageKind<'a> {
     Wanted(ContinueReason),
     /// The handover is cancelled.
     Void(CancelReason),
-    /// The receiver's copy is reassigned to the given purpose.
+    /// The receiver already holds a copy of the document, and is to use it for the given purpose.
     Assignment(HandoverPurpose),
-    /// The sender claims a job of the named dead server, and asks who is working on it.
+    /// The sender claims a job of the named dead server, and asks which peer is working on the job.
     Claim(&'a str),
     /// The sender has permanently taken over one of the receiver's jobs.
     Adopted,
-    /// A terminal notifies another that a circulating document has been read or sent.
+    /// In a circulation, a document goes to each recipient in turn. A terminal notifies another
+    /// that the document has been read or sent.
     Read,
     /// A custom message that only its protocol can interpret.
     #[doc(alias = "Custom")]
@@ -116,9 +123,9 @@ pub struct StoryMessage<'a> {
     /// The kind of message.
     #[doc(alias = "kind")]
     pub what: MessageKind<'a>,
-    /// The letter that identifies the message type.
+    /// The single letter that abbreviates the message type in traces.
     pub letter: char,
-    /// The number of the query round or handover, if needed to distinguish it from others.
+    /// The number that distinguishes the successive queries or handovers of a job, if needed.
     pub round: Option<u32>,
     /// Whether only the document's header is sent.
     pub header_only: bool,
@@ -151,10 +158,12 @@ impl StoryMessage<'_> {
 
     /// Returns the sentence without the letter, medium, round and full stop.
     pub(super) fn clause(&self, to: &str) -> String {
-        let header = if self.header_only { ": the header, since the image is there" } else { "" };
-        format!("{} {}{header}", self.from, self.predicate(to))
+        let header_note =
+            if self.header_only { ": the header, since the image is there" } else { "" };
+        format!("{} {}{header_note}", self.from, self.predicate(to))
     }
 
+    /// Returns the part of the sentence that follows the sender's name.
     fn predicate(&self, to: &str) -> String {
         let job = self.job;
         match self.what {
@@ -186,10 +195,10 @@ impl StoryMessage<'_> {
             MessageKind::Question(part) => {
                 format!("{} for job {job} and asks {to}", describe_shortage(part))
             }
-            MessageKind::Offer(part, memory, lines) => {
+            MessageKind::Offer(part, free_space, lines) => {
                 format!(
                     "{}offers {to} {} for job {job}",
-                    describe_spare_capacity(part, memory, lines),
+                    describe_spare_capacity(part, free_space, lines),
                     describe_offered_part(part)
                 )
             }
@@ -214,8 +223,8 @@ impl StoryMessage<'_> {
             MessageKind::Shown => {
                 format!("tells {to} that the terminal has the image of job {job}")
             }
-            MessageKind::Report(outcome) => {
-                format!("tells {to} that {}", describe_outcome(outcome, job))
+            MessageKind::Report(result) => {
+                format!("tells {to} that {}", describe_call_result(result, job))
             }
             MessageKind::Acknowledgement => format!("acknowledges what {to} told it of job {job}"),
             MessageKind::StatusRequest => format!("asks {to} how job {job} stands"),
@@ -261,9 +270,9 @@ pub(super) const fn describe_offered_part(part: Part) -> &'static str {
 }
 
 /// Describes the spare capacity that an offering server reports, if any.
-fn describe_spare_capacity(part: Part, memory: Octets, lines: u32) -> String {
+fn describe_spare_capacity(part: Part, free_space: Octets, lines: u32) -> String {
     match (part, lines) {
-        (Part::Storage, _) => format!("has {} left and ", format::octets(memory.get() as f64)),
+        (Part::Storage, _) => format!("has {} left and ", format::octets(free_space.get() as f64)),
         (_, 0) => String::new(),
         (_, 1) => "has an idle line and ".to_owned(),
         (_, lines) => format!("has {lines} idle lines and "),
@@ -300,8 +309,8 @@ impl CancelReason {
 }
 
 /// Describes the result of sending `job`.
-fn describe_outcome(outcome: CallResult, job: u32) -> String {
-    let reason = match outcome {
+fn describe_call_result(result: CallResult, job: u32) -> String {
+    let reason = match result {
         CallResult::Sent => return format!("job {job} has been sent"),
         CallResult::Unknown => return format!("nobody knows whether job {job} has been sent"),
         CallResult::Busy => "the facsimile was busy",

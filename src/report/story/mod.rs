@@ -27,7 +27,8 @@ use crate::units::{Span, Time};
 #[doc(hidden)]
 pub use crate::compat::report_story::*;
 
-/// Width of a timestamp in seconds, enough for about eleven days.
+/// Width of a timestamp in characters. Timestamps are in seconds, so this is enough for about
+/// eleven days.
 const TIMESTAMP_WIDTH: usize = 12;
 
 /// One sentence of a story.
@@ -62,8 +63,8 @@ impl<'a> Sentence<'a> {
     }
 
     /// Merges the later sentence `other` into `self` if both are the same message to different
-    /// receivers. They must be sent at the same instant, unless the message is a query that goes to
-    /// one peer after another. Returns whether they were merged.
+    /// receivers. The messages must have been sent at the same instant, unless they are queries,
+    /// which go to one peer after another. Returns whether the sentences were merged.
     pub fn try_merge(&mut self, other: &Sentence<'a>, same_instant: bool) -> bool {
         match (self, other) {
             (Self::Message(message, receivers), Self::Message(other, new_receivers))
@@ -81,8 +82,8 @@ impl<'a> Sentence<'a> {
 }
 
 impl Sentence<'_> {
-    /// Returns the sentence without the patent's message letter. `reason`, if given, is appended to
-    /// a message.
+    /// Returns the sentence without the parenthesis that gives a message's type letter, medium and
+    /// round. `reason`, if given, is appended to the sentence of a message.
     pub(crate) fn to_plain_text(&self, reason: Option<&str>) -> String {
         match self {
             Self::Message(message, to) => {
@@ -92,8 +93,8 @@ impl Sentence<'_> {
         }
     }
 
-    /// Returns whether this sentence ends the hold that `earlier` began. If little time separates
-    /// them, neither is worth showing.
+    /// Returns whether `earlier` says that a server makes a sending fax machine wait, and this
+    /// sentence ends that wait. If little time separates the two, neither is worth showing.
     pub fn undoes(&self, earlier: &Sentence<'_>) -> bool {
         match (earlier, self) {
             (
@@ -104,7 +105,8 @@ impl Sentence<'_> {
         }
     }
 
-    /// Returns whether this sentence supersedes the network state that `earlier` reported.
+    /// Returns whether this sentence supersedes the network state that `earlier` reported, as a
+    /// repair supersedes a failure.
     pub fn outdates(&self, earlier: &Sentence<'_>) -> bool {
         match (earlier, self) {
             (Sentence::Network(earlier), Self::Network(later)) => later.supersedes(earlier),
@@ -114,7 +116,7 @@ impl Sentence<'_> {
 
     /// Returns whether the sentence reports an abnormal network state that persists afterwards.
     pub fn lasts(&self) -> bool {
-        matches!(self, Self::Network(news) if news.is_persistent_fault())
+        matches!(self, Self::Network(event) if event.starts_abnormal_state())
     }
 
     /// Returns whether the sentence ends the story, as an invariant violation does.
@@ -139,14 +141,14 @@ impl fmt::Display for Sentence<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Message(message, to) => f.write_str(&message.sentence(&join_names(to))),
-            Self::Job(job, news) => f.write_str(&news.sentence(*job)),
-            Self::Network(news) => news.fmt(f),
+            Self::Job(job, event) => f.write_str(&event.sentence(*job)),
+            Self::Network(event) => event.fmt(f),
         }
     }
 }
 
-/// Like [`line()`], but prefixed with the weekday and time of day if `start`, the run's offset from
-/// Monday 00:00, is known.
+/// Like [`line()`], but prefixed with the weekday and time of day if `start` is known. `start` is
+/// the start of the run as an offset from Monday 00:00.
 pub(crate) fn line_with_clock(
     start: Option<Span>,
     at: Timestamp,
@@ -212,9 +214,9 @@ mod tests {
     #[test]
     fn confirmed_page_leads_to_settlement() {
         let page = Sentence::Job(7, JobEvent::PageConfirmed("server14", 5));
-        let end = |job| Sentence::Job(job, JobEvent::Settled(JobEnd::Delivered, 92.0));
-        assert!(page.leads_to(&end(7)));
-        assert!(!page.leads_to(&end(8)) && !end(7).leads_to(&page));
+        let settled = |job| Sentence::Job(job, JobEvent::Settled(JobEnd::Delivered, 92.0));
+        assert!(page.leads_to(&settled(7)));
+        assert!(!page.leads_to(&settled(8)) && !settled(7).leads_to(&page));
     }
 
     #[test]
@@ -228,20 +230,23 @@ mod tests {
             header_only: false,
             public_line: false,
         };
-        let question = message(MessageKind::Question(Part::Imaging));
-        let mut merged = Sentence::Message(question, vec!["server15"]);
+        let query = message(MessageKind::Question(Part::Imaging));
+        let mut merged = Sentence::Message(query, vec!["server15"]);
         for peer in ["server16", "server58"] {
-            assert!(merged.try_merge(&Sentence::Message(question, vec![peer]), false));
+            assert!(merged.try_merge(&Sentence::Message(query, vec![peer]), false));
         }
-        let duplicate = Sentence::Message(question, vec!["server16"]);
-        let other = message(MessageKind::StatusRequest);
+        let duplicate = Sentence::Message(query, vec!["server16"]);
+        let status_request = message(MessageKind::StatusRequest);
         assert!(!merged.try_merge(&duplicate, true));
-        assert!(!merged.try_merge(&Sentence::Message(other, vec!["server17"]), true));
+        assert!(!merged.try_merge(&Sentence::Message(status_request, vec!["server17"]), true));
         assert!(!merged.try_merge(&Sentence::Job(7, JobEvent::Unhelped("server14")), true));
-        let mut other = Sentence::Message(other, vec!["server15"]);
+        let mut first_request = Sentence::Message(status_request, vec!["server15"]);
         let second_request =
             Sentence::Message(message(MessageKind::StatusRequest), vec!["server16"]);
-        assert!(!other.try_merge(&second_request, false) && other.try_merge(&second_request, true));
+        assert!(
+            !first_request.try_merge(&second_request, false)
+                && first_request.try_merge(&second_request, true)
+        );
         let expected = "server14 needs image processing for job 7 and asks server15, server16 and \
                      server58 (n, round 3).";
         assert_eq!(merged.to_string(), expected);

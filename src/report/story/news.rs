@@ -1,4 +1,6 @@
-//! Phrases job and network events other than messages as sentences.
+//! Phrases job and network events other than messages as sentences. A job is one fax, and a
+//! facsimile is a remote fax machine. A `letter` abbreviates a message type, as in traces;
+//! sentences show it in parentheses.
 
 use std::fmt;
 
@@ -60,8 +62,9 @@ impl fmt::Display for MessageFault {
 
 /// Describes where a job spent its time and, if it was not delivered, the `reason`.
 fn describe_time_breakdown(job: u32, times: &[(&str, f64)], reason: Option<&str>) -> String {
-    let time = |&(cause, seconds): &(_, f64)| format!("{cause} ({})", format::span(seconds));
-    let times: Vec<_> = times.iter().take(MAX_CAUSES).map(time).collect();
+    let format_cause =
+        |&(cause, seconds): &(_, f64)| format!("{cause} ({})", format::span(seconds));
+    let times: Vec<_> = times.iter().take(MAX_CAUSES).map(format_cause).collect();
     let reason = reason.map_or_else(String::new, |reason| format!(" It did not arrive: {reason}."));
     format!("The time of job {job} went to {}.{reason}", times.join(", "))
 }
@@ -83,7 +86,7 @@ pub enum JobEvent<'a> {
     /// No peer can help with the job.
     #[doc(alias = "NoPeerAvailable")]
     Unhelped(&'a str),
-    /// Parts are reserved for the job: `(server, parts, requester)`.
+    /// Resources are reserved for a peer's job: `(server, resources, requester)`.
     #[doc(alias = "Reserved")]
     SetAside(&'a str, Vec<Part>, &'a str),
     /// An unused reservation is released: `(server, requester)`.
@@ -95,10 +98,10 @@ pub enum JobEvent<'a> {
     Disturbed(&'a str, &'a str, char, MessageFault),
     /// The job moves instantly between servers: `(from, to)`.
     Moved(&'a str, &'a str),
-    /// The page with this number is confirmed.
+    /// A page is confirmed in a call: `(server, page number)`.
     PageConfirmed(&'a str, u32),
-    /// The server makes the sending facsimile wait. The flag is whether it signals RNR (receiver
-    /// not ready) rather than staying silent.
+    /// The server makes the sending facsimile wait. The flag is whether the server signals RNR
+    /// (receiver not ready) rather than staying silent.
     Held(&'a str, bool),
     /// The server stops making the facsimile wait.
     HeldNoMore(&'a str),
@@ -125,7 +128,7 @@ pub enum JobEvent<'a> {
     /// The job is delivered or reported a second time.
     #[doc(alias = "Duplicated")]
     Doubled,
-    /// The job settles, this many seconds after its arrival.
+    /// The job reaches its final outcome: `(outcome, seconds since the job was offered)`.
     Settled(JobEnd, f64),
     /// The job's time breakdown as `(cause, seconds)`, largest first, and the reason if it was not
     /// delivered.
@@ -182,9 +185,9 @@ impl JobEvent<'_> {
             Self::PageConfirmed(server, page) => {
                 format!("Page {page} of job {job} is confirmed in the call of {server}.")
             }
-            Self::Held(server, signal) => {
-                let signal = if *signal { " (RNR)" } else { "" };
-                format!("{server} keeps the facsimile of job {job} waiting{signal}.")
+            Self::Held(server, signals_rnr) => {
+                let rnr_note = if *signals_rnr { " (RNR)" } else { "" };
+                format!("{server} keeps the facsimile of job {job} waiting{rnr_note}.")
             }
             Self::HeldNoMore(server) => {
                 format!("{server} keeps the facsimile of job {job} waiting no longer.")
@@ -209,14 +212,14 @@ impl JobEvent<'_> {
             Self::GivenUpCalling => {
                 format!("The facsimile does not call with job {job} any more.")
             }
-            Self::TimerOver(server, outcome) => {
-                format!("The timer of {server} for {outcome} of job {job} runs out.")
+            Self::TimerOver(server, timer) => {
+                format!("The timer of {server} for {timer} of job {job} runs out.")
             }
             Self::Doubled => format!("Job {job} is delivered or reported once more."),
             Self::Reckoned(times, reason) => describe_time_breakdown(job, times, *reason),
-            Self::Settled(end, elapsed) => {
+            Self::Settled(outcome, elapsed) => {
                 let elapsed = format::span(*elapsed);
-                match end {
+                match outcome {
                     JobEnd::Delivered => {
                         format!("Job {job} is delivered, {elapsed} after it came.")
                     }
@@ -249,8 +252,8 @@ fn describe_call_failure(server: &str, job: u32, failure: CallFailure) -> String
 pub enum NetworkComponent<'a> {
     /// A whole server.
     Server(&'a str),
-    /// A server's line, numbered from 1, that is out of order or occupied by an unrelated call.
-    /// Line 0 means that the whole server is paused.
+    /// A server's line, numbered from 1, that is out of order or occupied by an unrelated call. As
+    /// a special case, line 0 stands for a pause of the whole server.
     Line(&'a str, u32),
     /// A server's line, numbered from 1, that stays off-hook after its call.
     Hook(&'a str, u32),
@@ -346,7 +349,8 @@ pub enum NetworkEvent<'a> {
 }
 
 impl NetworkEvent<'_> {
-    /// See [`Sentence::outdates`](super::Sentence::outdates).
+    /// Returns whether this event supersedes the state that `earlier` reported, as a repair
+    /// supersedes a failure.
     pub(super) fn supersedes(&self, earlier: &Self) -> bool {
         match (*earlier, *self) {
             (Self::Fails(old), Self::Works(new)) => old == new,
@@ -362,8 +366,8 @@ impl NetworkEvent<'_> {
         }
     }
 
-    /// See [`Sentence::lasts`](super::Sentence::lasts).
-    pub(super) const fn is_persistent_fault(&self) -> bool {
+    /// Returns whether the event reports an abnormal state that persists afterwards.
+    pub(super) const fn starts_abnormal_state(&self) -> bool {
         matches!(
             self,
             Self::Fails(_)
@@ -426,7 +430,7 @@ impl fmt::Display for NetworkEvent<'_> {
                 let recipient = if from == terminal { "it" } else { terminal };
                 write!(f, "{from} asks {to} what has come for {recipient} (S).")
             }
-            Self::Reach(server, peer, reach) => match reach {
+            Self::Reach(server, peer, reachability) => match reachability {
                 Reachability::Lan => write!(f, "{server} reaches {peer} by the LAN again."),
                 Reachability::PublicLine => {
                     write!(f, "{server} reaches {peer} by the public line only.")

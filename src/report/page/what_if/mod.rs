@@ -1,5 +1,5 @@
-//! The interactive what-if page: sliders and drop-down lists change a site's parameters, and the
-//! page shows the effect.
+//! The interactive what-if page: sliders and drop-down lists change the parameters of a site (a
+//! scenario), and the page shows the effect.
 //!
 //! The page embeds the simulator as WebAssembly. The command-line program writes the static
 //! document (`page`); the embedded simulator renders the controls and results with this module.
@@ -12,11 +12,13 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use super::capacity::{concat_paths, hourly_usage_chart, target_chart, target_result, waits_table};
+use super::capacity::{
+    concat_paths, hourly_usage_chart, render_target_result, target_chart, waits_table,
+};
 use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::{
-    RunClock, TargetLabels, details, format_approx, format_question, rate_period, verdict,
+    RunClock, TargetLabels, details, format_approx, format_questions, rate_period, verdict,
 };
 use crate::report::format;
 
@@ -49,32 +51,35 @@ pub(crate) enum ControlKind {
 
 /// The current results and control settings to display.
 pub(crate) struct WhatIfView<'s> {
-    pub(crate) answer: &'s CapacityPlan,
+    /// The capacity plan for the current settings. It has a single situation: normal operation, or
+    /// the outage that the user selected.
+    pub(crate) plan: &'s CapacityPlan,
     /// Whether the required number of lines or channels has been determined.
     pub(crate) is_complete: bool,
-    /// For each target, its metric by number of lines or channels.
+    /// For each target, its metric as `(number of lines or channels, value)` points.
     pub(crate) curves: &'s [Vec<(u32, f64)>],
-    /// The same curves for the unmodified site, if a parameter other than that number has been
-    /// changed.
+    /// The same curves for the unmodified site, if a parameter other than the number of lines or
+    /// channels has been changed.
     pub(crate) baseline_curves: Option<&'s [Vec<(u32, f64)>]>,
     pub(crate) controls: &'s [Control],
     /// The index of each control's selected value.
     pub(crate) choices: &'s [usize],
 }
 
-/// Renders `controls` as HTML.
+/// Renders `controls` as HTML. Control number N has the element ID `cN`, and the text that shows
+/// its value has `oN`. In attributes and styles, `now` marks the scenario's own value.
 pub(crate) fn render_controls(controls: &[Control]) -> String {
     let render_control = |index: usize, control: &Control| {
         let id = format!("c{index}");
         let label = html! { label.ask for=(id) { (control.label) " " output id=(format!("o{index}")) for=(id) {} } };
-        let last = control.values.len().saturating_sub(1).max(1);
+        let last_index = control.values.len().saturating_sub(1).max(1);
         let values = control.values.join("|");
         if control.kind == ControlKind::DropDown {
             return html! { div {
                 (label)
                 select id=(id) name=(control.name) data-now=(control.initial) data-values=(values) {
-                    @for (at, value) in control.values.iter().enumerate() {
-                        option selected[at == control.initial] { (option_label(control, value)) }
+                    @for (option_index, value) in control.values.iter().enumerate() {
+                        option selected[option_index == control.initial] { (option_label(control, value)) }
                     }
                 }
             } };
@@ -83,18 +88,18 @@ pub(crate) fn render_controls(controls: &[Control]) -> String {
             .map(|end| end.and_then(|end| end.parse::<f64>().ok()));
         // Offset the track so that the thumb sits below the right edge of the last box that it
         // selects.
-        let scale = match (control.kind, ends) {
+        let track_offset = match (control.kind, ends) {
             (ControlKind::CapacitySlider, [Some(low), Some(high)]) => {
                 format!("--low:{:.5};", low / high)
             }
             _ => String::new(),
         };
-        let initial = control.initial as f64 / last as f64;
+        let initial_fraction = control.initial as f64 / last_index as f64;
         html! { div.supply[control.kind == ControlKind::CapacitySlider] {
             (label)
             @if control.kind == ControlKind::CapacitySlider { div id="boxes" {} }
-            div.track style=(format!("{scale}--now:{initial:.5}")) {
-                input id=(id) name=(control.name) type="range" min="0" max=(last) value=(control.initial) data-now=(control.initial) data-values=(values);
+            div.track style=(format!("{track_offset}--now:{initial_fraction:.5}")) {
+                input id=(id) name=(control.name) type="range" min="0" max=(last_index) value=(control.initial) data-now=(control.initial) data-values=(values);
                 span.now { "now" }
             }
         } }
@@ -104,11 +109,11 @@ pub(crate) fn render_controls(controls: &[Control]) -> String {
         .enumerate()
         .map(|(index, control)| render_control(index, control))
         .collect::<Vec<_>>();
-    let (first, others) = match controls.first() {
+    let (capacity_slider, others) = match controls.first() {
         Some(Control { kind: ControlKind::CapacitySlider, .. }) => rendered.split_at(1),
         _ => rendered.split_at(0),
     };
-    html! { @for control in first { (control) } div.two { @for control in others { (control) } } }.0
+    html! { @for control in capacity_slider { (control) } div.two { @for control in others { (control) } } }.0
 }
 
 /// Returns the display text of a drop-down option. The page's URL uses the raw `value`.
@@ -120,13 +125,14 @@ fn option_label<'v>(control: &Control, value: &'v str) -> Cow<'v, str> {
     }
 }
 
-/// Renders the parts of the page that change with each setting and each run, keyed by element ID.
+/// Renders the parts of the page that change with each setting and each run, keyed by element ID:
+/// `asked` is the question, `say` the verdict, and `more` the details.
 pub(crate) fn render_outputs(view: &WhatIfView<'_>) -> BTreeMap<String, String> {
-    let WhatIfView { answer, is_complete, .. } = *view;
+    let WhatIfView { plan, is_complete, .. } = *view;
     let mut outputs = BTreeMap::new();
     let mut add = |id: &str, content: Markup| outputs.insert(id.to_owned(), content.0);
-    add("asked", html! { (format_question(answer)) });
-    add("say", html! { (verdict::what_if_verdict(answer, is_complete)) });
+    add("asked", html! { (format_questions(plan)) });
+    add("say", html! { (verdict::what_if_verdict(plan, is_complete)) });
     for (index, (control, &choice)) in view.controls.iter().zip(view.choices).enumerate() {
         add(&format!("o{index}"), render_setting(view, control, choice));
     }
@@ -138,31 +144,31 @@ pub(crate) fn render_outputs(view: &WhatIfView<'_>) -> BTreeMap<String, String> 
 
 /// Renders the selected value of `control` as text.
 fn render_setting(view: &WhatIfView<'_>, control: &Control, choice: usize) -> Markup {
-    let WhatIfView { answer, is_complete, .. } = *view;
-    let result = &answer.situations[0];
+    let WhatIfView { plan, is_complete, .. } = *view;
+    let result = &plan.situations[0];
     let value = control.values.get(choice).map_or("", String::as_str);
     match (control.kind, &*control.name) {
         (ControlKind::CapacitySlider, _) => {
             let [needed, spare] = if is_complete {
-                verdict::describe_needed(answer, result)
+                verdict::describe_needed(plan, result)
             } else {
                 Default::default()
             };
             html! { (value) " " small { (needed) @if !spare.is_empty() { ", " b { (spare) } } } }
         }
         (ControlKind::Slider, "faxes") => {
-            let (divisor, unit) = rate_period(answer);
-            let change = value.trim_end_matches('%').parse().unwrap_or(100_i32) - 100;
-            let comparison = match change {
+            let (divisor, unit) = rate_period(plan);
+            let change_percent = value.trim_end_matches('%').parse().unwrap_or(100_i32) - 100;
+            let comparison = match change_percent {
                 0 => "current volume".to_owned(),
-                1.. => format!("{change} % more than now"),
-                _ => format!("{} % fewer than now", -change),
+                1.. => format!("{change_percent} % more than now"),
+                _ => format!("{} % fewer than now", -change_percent),
             };
             html! { (format_approx(result.expected_faxes / divisor)) (unit) " " small { (comparison) } }
         }
         (ControlKind::DropDown, _) => {
             let outage = result.kind.outage().filter(|_| control.name == "down");
-            html! { @if let Some(outage) = outage { small { (RunClock::for_plan(answer).format_window(outage.window)) } } }
+            html! { @if let Some(outage) = outage { small { (RunClock::for_plan(plan).format_window(outage.window)) } } }
         }
         (ControlKind::Slider, _) => html! { (value) },
     }
@@ -170,30 +176,30 @@ fn render_setting(view: &WhatIfView<'_>, control: &Control, choice: usize) -> Ma
 
 /// Renders a box for each line or channel, coloured as needed, spare or missing.
 fn capacity_boxes(view: &WhatIfView<'_>) -> Markup {
-    let WhatIfView { answer, is_complete, .. } = *view;
-    let (have, result) = (answer.current, &answer.situations[0]);
+    let WhatIfView { plan, is_complete, .. } = *view;
+    let (current, result) = (plan.current, &plan.situations[0]);
     let slider_max = view.controls.first().and_then(|control| control.values.last()?.parse().ok());
-    let box_count: u32 = slider_max.unwrap_or(have);
+    let box_count: u32 = slider_max.unwrap_or(current);
     let needed = match result.needed.min_sufficient {
-        Some(least)
+        Some(min_sufficient)
             if is_complete && result.at_current_capacity.verdict != TargetVerdict::Undecided =>
         {
-            least
+            min_sufficient
         }
-        _ => have,
+        _ => current,
     };
     // Scale the gap with the number of boxes, so that its rendered width stays constant.
     let gap = (f64::from(box_count) * 0.025).min(3.0);
     let outline = |range: std::ops::Range<u32>| {
         let (left, width) = (gap / 2.0, 10.0 - gap);
-        concat_paths(range, |at| {
-            format!("M{:.2} 1h{width:.2}v18h-{width:.2}z", f64::from(at * 10) + left)
+        concat_paths(range, |box_index| {
+            format!("M{:.2} 1h{width:.2}v18h-{width:.2}z", f64::from(box_index * 10) + left)
         })
     };
     let segments = [
-        ("need", 0..needed.min(have)),
-        ("spare", needed.min(have)..have),
-        ("miss", have..needed.clamp(have, box_count.max(have))),
+        ("need", 0..needed.min(current)),
+        ("spare", needed.min(current)..current),
+        ("miss", current..needed.clamp(current, box_count.max(current))),
     ];
     html! {
         svg.wide viewBox=(format!("0 0 {} 20", box_count * 10)) preserveAspectRatio="none" aria-hidden="true" {
@@ -204,14 +210,14 @@ fn capacity_boxes(view: &WhatIfView<'_>) -> Markup {
 
 /// Renders the measured value and verdict for each target.
 fn target_results(view: &WhatIfView<'_>) -> Markup {
-    let result = &view.answer.situations[0].at_current_capacity;
-    html! { @for outcome in result.targets.iter().filter(|outcome| outcome.applies) {
+    let current_assessment = &view.plan.situations[0].at_current_capacity;
+    html! { @for outcome in current_assessment.targets.iter().filter(|outcome| outcome.applies) {
         @let target = TargetLabels::new(&outcome.target);
         p {
-            b { (target_result(outcome)) }
+            b { (render_target_result(outcome)) }
             span.range {
                 @match outcome.mean.as_ref().and_then(|mean| target.format_interval(&outcome.target, mean)) {
-                    Some(range) => { (range) " after " (result.runs) " runs" }
+                    Some(range) => { (range) " after " (current_assessment.runs) " runs" }
                     None => { "after one run" }
                 }
             }
@@ -221,35 +227,39 @@ fn target_results(view: &WhatIfView<'_>) -> Markup {
 
 /// Renders the warnings, the target curves, the causes of delay and the hourly usage.
 fn detail_sections(view: &WhatIfView<'_>) -> Markup {
-    let answer = view.answer;
+    let plan = view.plan;
     let curves = view.curves.iter().enumerate().filter(|(_, curve)| curve.len() > 1);
-    let curves = curves.map(|(target, points)| {
-        let mut answer = answer.clone();
-        let result = &mut answer.situations[0];
-        if result.limiting_target != target {
+    let charts = curves.map(|(target_index, points)| {
+        // `target_chart` plots the limiting target, so build a plan in which this target has that
+        // role.
+        let mut plan = plan.clone();
+        let result = &mut plan.situations[0];
+        if result.limiting_target != target_index {
             // The required capacity was determined by another target, so do not mark it on this
             // curve.
             (result.needed.max_insufficient, result.needed.min_sufficient) = (None, None);
         }
-        result.limiting_target = target;
+        result.limiting_target = target_index;
         result.curve.clone_from(points);
-        if let Some(baseline) = view.baseline_curves.and_then(|curves| curves.get(target)) {
-            let mut baseline = SituationResult { curve: baseline.clone(), ..result.clone() };
+        if let Some(baseline_curve) =
+            view.baseline_curves.and_then(|curves| curves.get(target_index))
+        {
+            let mut baseline = SituationResult { curve: baseline_curve.clone(), ..result.clone() };
             baseline.kind = SituationKind::Baseline;
             (baseline.needed.max_insufficient, baseline.needed.min_sufficient) = (None, None);
             result.kind = SituationKind::Overrides(vec!["Your settings".to_owned()]);
-            answer.situations.push(baseline);
+            plan.situations.push(baseline);
         }
-        target_chart(&answer)
+        target_chart(&plan)
     });
     html! {
-        @for warning in verdict::warnings(answer) { p.note { b { (warning) } } }
-        @let notes = details::notes(answer, &answer.situations[0]);
+        @for warning in verdict::warnings(plan) { p.note { b { (warning) } } }
+        @let notes = details::notes(plan, &plan.situations[0]);
         @if !notes.is_empty() { p.effects { (notes.join(" ")) } }
         div.more {
-            @for curve in curves { section { (curve) } }
-            @if let Some(waits) = waits_table(answer) { section { (waits) } }
-            @if let Some(hours) = hourly_usage_chart(answer) { section { (hours) } }
+            @for chart in charts { section { (chart) } }
+            @if let Some(waits) = waits_table(plan) { section { (waits) } }
+            @if let Some(hours) = hourly_usage_chart(plan) { section { (hours) } }
         }
     }
 }

@@ -1,5 +1,5 @@
-//! The static what-if document, which embeds a site and the simulator. The parent module renders
-//! the parts that change.
+//! The static what-if document, which embeds a site (a scenario) and the simulator. The parent
+//! module renders the parts that change.
 
 use maud::{PreEscaped, html};
 
@@ -14,9 +14,11 @@ const WORKER: &str = include_str!("worker.js");
 const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob:; worker-src blob:; \
                       style-src 'unsafe-inline'; img-src data:; form-action 'none'; base-uri 'none'";
 
-/// Renders the page. `site` is JSON, `logged_faxes` is the number of faxes from logs that it
-/// contains, and `wasm` is the simulator, gzipped and Base64-encoded.
-pub(crate) fn page(site: &str, title: &str, logged_faxes: usize, wasm: &str) -> String {
+/// Renders the page. `site_json` is the site, `logged_faxes` is the number of its faxes that come
+/// from call logs, and `wasm` is the simulator, gzipped and Base64-encoded.
+pub(crate) fn page(site_json: &str, title: &str, logged_faxes: usize, wasm: &str) -> String {
+    // `page.js` fills in the elements by ID: `asked` is the question, `say` the verdict, `more` the
+    // details, `trouble` an error banner, and `problem` an error in the scenario text.
     let body = html! {
         header {
             p.asked { span id="title" { (title) } " " span id="asked" {} }
@@ -50,7 +52,7 @@ pub(crate) fn page(site: &str, title: &str, logged_faxes: usize, wasm: &str) -> 
                 "The page works offline and sends no data. Your settings are kept in its URL."
             }
         }
-        script id="site" type="application/json" { (PreEscaped(site.replace('<', "\\u003c"))) }
+        script id="site" type="application/json" { (PreEscaped(site_json.replace('<', "\\u003c"))) }
         script id="worker" type="text/plain" { (PreEscaped(WORKER)) }
         script id="module" type="text/plain" { (PreEscaped(wasm)) }
         script { (PreEscaped(SCRIPT)) }

@@ -1,3 +1,4 @@
+//! Tests the wording of job and network events.
 use super::*;
 
 #[test]
