@@ -20,11 +20,12 @@ use crate::simulation::{CallParties, Departure, Observer, ServerLoad, Simulation
 use crate::units::Time;
 
 /// The maximum number of message transfers recorded. Recording stops at this limit.
-const MAX_MOVES: usize = 100_000;
+const MAX_RECORDED_TRANSFERS: usize = 100_000;
 
 /// The maximum number of servers. With more, the map is unreadable.
 const MAX_SERVERS: usize = 200;
 
+// Status labels shown on the map.
 const DOWN: &str = "▨ down";
 const PAUSED: &str = "▨ paused";
 const DRAINING: &str = "▲ draining";
@@ -43,7 +44,7 @@ pub(crate) fn html_page(
 /// An animated SVG.
 pub(crate) struct AnimatedSvg {
     /// The number of message transfers shown.
-    pub(crate) moves: u64,
+    pub(crate) transfer_count: u64,
     pub(crate) svg: String,
 }
 
@@ -59,7 +60,7 @@ pub(crate) fn animate(
     let (count, max) = (recording.transfers.len(), animation::MAX_TRANSFERS);
     let svg = animation::render_animated_svg(&recording)
         .ok_or(TraceError::TooManyMessages { count, max })?;
-    Ok(Some(AnimatedSvg { moves: count as u64, svg }))
+    Ok(Some(AnimatedSvg { transfer_count: count as u64, svg }))
 }
 
 /// Simulates and records `run`. Returns `None` if there are too many servers.
@@ -76,7 +77,9 @@ fn record<'s>(
         recorder.borrow_mut().add_caption(at, sentence);
     });
     let mut observer = TraceObserver::new(scenario, (narrator, &recorder));
-    run.observe_each_step(&mut observer, &mut |run| recorder.borrow_mut().sample_network(run))?;
+    run.observe_each_step(&mut observer, &mut |simulation| {
+        recorder.borrow_mut().sample_network(simulation)
+    })?;
     observer.listener.0.finish();
     Ok(Some(recorder.into_inner().finish()))
 }
@@ -90,16 +93,16 @@ struct AnimationRecorder<'s> {
     in_flight: Vec<InFlight>,
     /// For each server, the labels of its active abnormal states.
     server_states: Vec<Vec<&'static str>>,
-    /// For each server, the levels and the number of abnormal states that were last recorded.
+    /// For each server, the load and the number of abnormal states that were last recorded.
     last_samples: Vec<Option<(ServerLoad, usize)>>,
-    congested: Vec<bool>,
+    lan_is_congested: Vec<bool>,
     now_ms: u64,
 }
 
 /// A document in transit or a call in progress.
 struct InFlight {
-    /// Index into the recording's `moves`.
-    move_index: usize,
+    /// Index into the recording's `transfers`.
+    transfer_index: usize,
     from: Node,
     to: Node,
     job: JobId,
@@ -152,7 +155,7 @@ impl<'s> AnimationRecorder<'s> {
             in_flight: Vec::new(),
             server_states: vec![Vec::new(); server_count],
             last_samples: vec![None; server_count],
-            congested: vec![false; scenario.lans.len()],
+            lan_is_congested: vec![false; scenario.lans.len()],
             now_ms: 0,
         }
     }
@@ -165,7 +168,7 @@ impl<'s> AnimationRecorder<'s> {
         }
     }
 
-    /// Adds `sentence` as a caption, without the patent's message letters.
+    /// Adds `sentence` as a caption, without the one-letter codes of messages.
     fn add_caption(&mut self, at: Time, sentence: &Sentence<'_>) {
         let text =
             sentence.to_plain_text(self.congestion_reason(ceil_millis(at), sentence).as_deref());
@@ -177,16 +180,16 @@ impl<'s> AnimationRecorder<'s> {
         });
     }
 
-    /// Returns a "because" clause if `sentence` reports a handover over the PSTN while the sender's
-    /// LAN is congested.
-    fn congestion_reason(&self, at: u64, sentence: &Sentence<'_>) -> Option<String> {
+    /// Returns a "because" clause if `sentence` reports that a server hands a fax to a peer over
+    /// the PSTN while its own LAN is congested.
+    fn congestion_reason(&self, at_ms: u64, sentence: &Sentence<'_>) -> Option<String> {
         let Sentence::Message(message, _) = sentence else { return None };
         if !(message.public_line && matches!(message.what, MessageKind::HandOver(_))) {
             return None;
         }
         let network = &self.recording.network;
         let lan = network.servers.iter().find(|server| server.name == message.from)?.lan;
-        let state = self.recording.link_states[lan].iter().rfind(|(since, _)| *since <= at);
+        let state = self.recording.link_states[lan].iter().rfind(|(since, _)| *since <= at_ms);
         let is_congested = state.is_some_and(|(_, state)| *state == CONGESTED);
         is_congested.then(|| format!(", because {} is congested", network.lans[lan]))
     }
@@ -196,7 +199,7 @@ impl<'s> AnimationRecorder<'s> {
         if self.job.is_some() && message.job() != self.job {
             return;
         }
-        let (move_index, via_pstn) = (self.recording.transfers.len(), medium == Medium::Pstn);
+        let (transfer_index, via_pstn) = (self.recording.transfers.len(), medium == Medium::Pstn);
         let is_document = message.is_document() && !header_only;
         let label = (!is_document).then(|| short_label(&message));
         self.recording.transfers.push(Transfer {
@@ -208,19 +211,19 @@ impl<'s> AnimationRecorder<'s> {
             job: message.job().map(|job| job.0),
         });
         if let (Some(job), true) = (message.job(), is_document || via_pstn) {
-            self.in_flight.push(InFlight { move_index, from, to, job, via_pstn });
+            self.in_flight.push(InFlight { transfer_index, from, to, job, via_pstn });
         }
     }
 
     fn on_call_end(&mut self, call: CallParties) {
         let (now, server) = (self.now_ms, Node::Server(call.server));
-        let moves = &mut self.recording.transfers;
+        let transfers = &mut self.recording.transfers;
         self.in_flight.retain(|transfer| {
             let is_over = transfer.via_pstn
                 && transfer.job == call.job
                 && [transfer.from, transfer.to].contains(&server);
             if is_over {
-                moves[transfer.move_index].end = now;
+                transfers[transfer.transfer_index].end = now;
             }
             !is_over
         });
@@ -244,7 +247,7 @@ impl<'s> AnimationRecorder<'s> {
             scenario::Part::Line(_) => "▨ line down",
             scenario::Part::Hook(_) => "▨ line stuck busy",
             scenario::Part::Lan(id) => {
-                let repaired_state = if self.congested[id.index()] { CONGESTED } else { "" };
+                let repaired_state = if self.lan_is_congested[id.index()] { CONGESTED } else { "" };
                 return self
                     .set_link_state(id.index(), if failed { "▨ failed" } else { repaired_state });
             }
@@ -269,28 +272,30 @@ impl<'s> AnimationRecorder<'s> {
         }
     }
 
+    /// Records the status label of a LAN or bridge; an empty label means normal. `link_index`
+    /// counts the LANs first, then the bridges.
     fn set_link_state(&mut self, link_index: usize, state: &'static str) {
         self.recording.link_states[link_index].push((self.now_ms, state));
     }
 
-    /// Records the state of the simulation after an event. Returns `false` once `MAX_MOVES` is
-    /// reached.
+    /// Records the state of the simulation after an event. Returns `false` once
+    /// `MAX_RECORDED_TRANSFERS` is reached.
     fn sample_network<O: Observer>(&mut self, simulation: &Simulation<'_, O>) -> bool {
         let now = ceil_millis(simulation.now());
         self.now_ms = now;
-        let moves = &mut self.recording.transfers;
+        let transfers = &mut self.recording.transfers;
         self.in_flight.retain(|transfer| {
             let is_active =
                 transfer.via_pstn || simulation.is_moving(transfer.job, transfer.from, transfer.to);
             if !is_active {
-                moves[transfer.move_index].end = now;
+                transfers[transfer.transfer_index].end = now;
             }
             is_active
         });
-        for lan in 0..self.congested.len() {
+        for lan in 0..self.lan_is_congested.len() {
             let congested = simulation.is_congested(lan.into());
-            if self.congested[lan] != congested {
-                self.congested[lan] = congested;
+            if self.lan_is_congested[lan] != congested {
+                self.lan_is_congested[lan] = congested;
                 self.set_link_state(lan, if congested { CONGESTED } else { "" });
                 let verb = if congested { "is" } else { "is no longer" };
                 let text = format!("{} {verb} congested.", self.recording.network.lans[lan]);
@@ -301,7 +306,7 @@ impl<'s> AnimationRecorder<'s> {
         for server in 0..self.last_samples.len() {
             self.sample_server(server, simulation.levels(server.into()));
         }
-        let below_limit = self.recording.transfers.len() < MAX_MOVES;
+        let below_limit = self.recording.transfers.len() < MAX_RECORDED_TRANSFERS;
         if !below_limit {
             self.recording.end = now;
             self.recording.is_truncated = true;
@@ -309,29 +314,29 @@ impl<'s> AnimationRecorder<'s> {
         below_limit
     }
 
-    fn sample_server(&mut self, server: usize, levels: ServerLoad) {
+    fn sample_server(&mut self, server: usize, load: ServerLoad) {
         let states = &self.server_states[server];
-        let sample = Some((levels, states.len()));
+        let sample = Some((load, states.len()));
         if self.last_samples[server] == sample {
             return;
         }
         self.last_samples[server] = sample;
         let MapServer { lines, storage, low_water, .. } = self.recording.network.servers[server];
-        let stored = levels.stored.get();
+        let stored = load.stored.get();
         let shown_state =
             states.iter().find(|state| [DOWN, PAUSED].contains(state)).or(states.last());
         let label: Cow<'static, str> = match shown_state {
             Some(state) => (*state).into(),
             None if storage.saturating_sub(stored) <= low_water => "▲ disk space low".into(),
-            None if levels.waiting > 0 => format!("▲ {} queued", levels.waiting).into(),
-            None if lines > 0 && levels.lines_busy == lines => "▲ all lines busy".into(),
+            None if load.waiting > 0 => format!("▲ {} queued", load.waiting).into(),
+            None if lines > 0 && load.lines_busy == lines => "▲ all lines busy".into(),
             None => "".into(),
         };
-        let (at, busy, waiting) = (self.now_ms, levels.lines_busy, levels.waiting);
-        let rows = &mut self.recording.server_states[server];
+        let (at, busy, waiting) = (self.now_ms, load.lines_busy, load.waiting);
+        let snapshots = &mut self.recording.server_states[server];
         // Keep only the last sample of each millisecond.
-        rows.pop_if(|last| last.at == at);
-        rows.push(ServerSnapshot {
+        snapshots.pop_if(|last| last.at == at);
+        snapshots.push(ServerSnapshot {
             at,
             busy_lines: busy,
             waiting_documents: waiting,
@@ -342,10 +347,10 @@ impl<'s> AnimationRecorder<'s> {
 
     fn finish(mut self) -> Recording<'s> {
         for transfer in &self.in_flight {
-            self.recording.transfers[transfer.move_index].end = self.recording.end;
+            self.recording.transfers[transfer.transfer_index].end = self.recording.end;
         }
-        self.recording.captions.retain(|line| line.at <= self.recording.end);
-        self.recording.captions.stable_sort_by_key(|line| line.at);
+        self.recording.captions.retain(|caption| caption.at <= self.recording.end);
+        self.recording.captions.stable_sort_by_key(|caption| caption.at);
         self.recording
     }
 }
@@ -357,6 +362,7 @@ impl<'s> TraceListener<'s> for &RefCell<AnimationRecorder<'s>> {
         match notification.event {
             TraceEvent::Departure(ref departure) => recorder.on_departure(departure),
             TraceEvent::CallEnds(call) => recorder.on_call_end(call),
+            // For a whole server, `line: Some(_)` encodes a pause instead of a crash.
             TraceEvent::FaultBegins { part: scenario::Part::Server(server), line: Some(_) } => {
                 recorder.set_server_state(server, PAUSED, true);
             }

@@ -7,16 +7,17 @@ use crate::ids::JobId;
 use crate::report::headline::pluralise;
 use crate::report::sequence_svg::{self, SequenceChart};
 
-/// The maximum number of message and mark rows in an image.
+/// The maximum number of rows in an image, counting messages and marks (other events).
 pub(crate) const MAX_IMAGE_ROWS: u64 = 1_000;
 
-/// Renders a drawing, given the number of rows that were omitted.
+/// Renders a chart, given the number of rows that were omitted.
 pub(crate) type RenderFn = fn(&SequenceChart<'_>, u64) -> String;
 
 /// A rendered sequence chart, truncated to `MAX_IMAGE_ROWS` rows.
 pub(crate) struct ChartImage {
     /// The number of rows before truncation.
     pub(crate) total_rows: u64,
+    /// The output of the render function, such as SVG markup.
     pub(crate) text: String,
 }
 
@@ -35,15 +36,15 @@ pub(crate) fn draw_svg<P: TraceSource>(
     draw_with(source, job, render_svg)
 }
 
-/// Renders `drawing` as SVG, with a final row that counts the omitted rows.
-pub(crate) fn render_svg(drawing: &SequenceChart<'_>, omitted: u64) -> String {
+/// Renders `chart` as SVG. If rows were `omitted`, a final row says how many.
+pub(crate) fn render_svg(chart: &SequenceChart<'_>, omitted: u64) -> String {
     if omitted == 0 {
-        return sequence_svg::draw(drawing);
+        return sequence_svg::draw(chart);
     }
     let closing =
         sequence_svg::Row::Closing(pluralise(omitted, "more row", "more rows") + " not shown");
-    let rows = [drawing.rows, &[closing]].concat();
-    sequence_svg::draw(&SequenceChart { rows: &rows, ..*drawing })
+    let rows = [chart.rows, &[closing]].concat();
+    sequence_svg::draw(&SequenceChart { rows: &rows, ..*chart })
 }
 
 /// Renders the chart with `render`, limited to `job` if given.
@@ -65,11 +66,11 @@ pub(crate) fn draw_with<P: TraceSource>(
     source.for_each_row(job, &mut on_row, &|| true)?;
     rows.retain(|(_, row)| is_visible(&participants, job, row));
     let (rows, bars) = layout::lay_out(&participants, &rows);
-    let drawing = SequenceChart {
+    let chart = SequenceChart {
         title: &source.scenario().title,
         names: &participants.names(),
         rows: &rows,
         bars: &bars,
     };
-    Ok(ChartImage { total_rows, text: render(&drawing, total_rows.saturating_sub(MAX_IMAGE_ROWS)) })
+    Ok(ChartImage { total_rows, text: render(&chart, total_rows.saturating_sub(MAX_IMAGE_ROWS)) })
 }

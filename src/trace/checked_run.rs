@@ -1,5 +1,5 @@
-//! A trace source that repeats a run checked against invariants, up to the violation if there is
-//! one.
+//! A trace source that repeats a run of the fuzzer. If that run violated an invariant, the trace
+//! ends with the violation.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -26,7 +26,7 @@ pub(crate) struct CheckedRun<'s> {
 }
 
 impl<'s> CheckedRun<'s> {
-    /// Creates a source that repeats the run of `scenario` that produced `trial`.
+    /// Creates a source that repeats a fuzzed run of `scenario`. `trial` is the result of that run.
     pub(crate) fn new(scenario: &'s Scenario, trial: &TrialResult) -> Self {
         let violation =
             trial.broken.as_ref().map(|it| invariants::format_violation(it.law, &it.what));
@@ -60,9 +60,9 @@ impl TraceSource for CheckedRun<'_> {
         on_row: &mut dyn FnMut(Time, &ChartRow),
         should_continue: &dyn Fn() -> bool,
     ) -> Result<(), TraceError> {
-        let mut rows = RowBuilder::new(self.scenario, job, false, on_row);
-        self.run(&mut TraceObserver::new(self.scenario, &mut rows), should_continue);
-        let last_row_time = rows.finish();
+        let mut row_builder = RowBuilder::new(self.scenario, job, false, on_row);
+        self.run(&mut TraceObserver::new(self.scenario, &mut row_builder), should_continue);
+        let last_row_time = row_builder.finish();
         if let Some(description) = &self.violation {
             on_row(last_row_time, &ChartRow::violation(description));
         }

@@ -1,5 +1,10 @@
-//! Exports a run in Chrome's trace event format, which Perfetto opens. Each node is a process, with
-//! a track for outgoing messages, a track of calls for each line, and spans for failures.
+//! Exports a run in Chrome's trace event format, which Perfetto opens. Each node (server, terminal
+//! or facsimile) is a process, with a track for outgoing messages, a track of calls for each line,
+//! and spans for failures.
+//!
+//! The format's key `ph` is the event type: `M` for metadata, `i` for an instant, `X` for a span
+//! with a duration, and `b` and `e` for the beginning and end of a span. `tid` is the track, and
+//! `ts` the time in microseconds.
 
 use std::fmt::Write as _;
 use std::io::{self, Write};
@@ -28,6 +33,7 @@ pub(crate) fn write(
     let header_result = writer.out.write_all(b"[\n").and_then(|()| writer.write_metadata());
     header_result.map_err(TraceError::Write)?;
     run.observe(&mut TraceObserver::new(scenario, &mut writer), &write_error)?;
+    // Every event is followed by a comma, so an empty object must end the array.
     let footer_result = writer.out.write_all(b"{}]\n").and_then(|()| writer.out.flush());
     footer_result.map_err(TraceError::Write)?;
     Ok(writer.count)
@@ -38,6 +44,7 @@ struct EventWriter<'r, W> {
     scenario: &'r Scenario,
     job: Option<JobId>,
     out: W,
+    /// The number of calls and messages written.
     count: u64,
     write_error: &'r WriteErrorSlot,
 }
@@ -74,21 +81,31 @@ impl<W: Write> EventWriter<'_, W> {
         let servers = (0..sites.len()).map(|index| Node::Server(index.into()));
         let terminals = (0..scenario.terminals.len()).map(|index| Node::Terminal(index.into()));
         let facsimiles = (0..scenario.facsimiles.len()).map(|index| Node::Facsimile(index.into()));
-        let meta = |kind: &str, pid: u32, tid: u32, label: &str| json!({ "ph": "M", "name": kind, "pid": pid, "tid": tid, "args": { "name": label } });
+        let metadata_event = |kind: &str, pid: u32, tid: u32, label: &str| json!({ "ph": "M", "name": kind, "pid": pid, "tid": tid, "args": { "name": label } });
         for node in servers.chain(terminals).chain(facsimiles) {
-            self.write_event(&meta(
+            self.write_event(&metadata_event(
                 "process_name",
                 process_id(node),
                 MESSAGE_TRACK,
                 node_name(scenario, node),
             ))?;
-            self.write_event(&meta("thread_name", process_id(node), MESSAGE_TRACK, "messages"))?;
+            self.write_event(&metadata_event(
+                "thread_name",
+                process_id(node),
+                MESSAGE_TRACK,
+                "messages",
+            ))?;
         }
-        self.write_event(&meta("process_name", NETWORK_PID, MESSAGE_TRACK, "LANs and bridges"))?;
+        self.write_event(&metadata_event(
+            "process_name",
+            NETWORK_PID,
+            MESSAGE_TRACK,
+            "LANs and bridges",
+        ))?;
         for (server, site) in sites.iter().enumerate() {
             for line in 1..=site.lines {
                 let pid = process_id(Node::Server(server.into()));
-                self.write_event(&meta(
+                self.write_event(&metadata_event(
                     "thread_name",
                     pid,
                     MESSAGE_TRACK + line,
@@ -122,7 +139,7 @@ impl<W: Write> EventWriter<'_, W> {
             return Ok(());
         }
         self.count += 1;
-        let end = match call.end {
+        let outcome = match call.end {
             CallEnd::Complete => "complete",
             CallEnd::NotDialled => "not dialled",
             CallEnd::UnitFailed => "unit failed",
@@ -131,15 +148,15 @@ impl<W: Write> EventWriter<'_, W> {
             CallEnd::Broken => "broken",
             CallEnd::Unconfirmed => "unconfirmed",
         };
-        let duration = now.since(call.dialled).as_nanos() as f64 / 1e3;
+        let duration_micros = now.since(call.dialled).as_nanos() as f64 / 1e3;
         self.write_event(&json!({
             "ph": "X", "pid": process_id(Node::Server(call.server)), "tid": MESSAGE_TRACK + 1 + call.line,
-            "ts": micros(call.dialled), "dur": duration, "name": format!("job {}", call.job.0),
+            "ts": micros(call.dialled), "dur": duration_micros, "name": format!("job {}", call.job.0),
             "args": {
                 "facsimile": self.scenario.facsimiles[call.facsimile.index()].name,
                 "terminal": self.scenario.terminals[call.terminal.index()].name,
                 "pages": call.pages,
-                "end": end,
+                "end": outcome,
             },
         }))
     }

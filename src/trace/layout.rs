@@ -1,5 +1,8 @@
 //! Lays out a graphical sequence chart: the rows where messages start and end, gaps for idle time,
 //! and bars for server states. Rendering is left to `sequence_svg`.
+//!
+//! The rows of a simulated run have times. Those of a replayed model checker log have step numbers
+//! instead, and only there can an arrow end in a later row than it starts.
 
 use std::collections::BTreeMap;
 
@@ -41,7 +44,7 @@ struct PendingArrow {
     /// The step in which the message arrives or is lost.
     step: u32,
     /// The index of the row in which the arrow starts.
-    row: usize,
+    start_row: usize,
     is_lost: bool,
 }
 
@@ -62,19 +65,19 @@ impl RowLayout {
         self.finish_arrows(step);
         let row = match row {
             ChartRow::Message(departure, fate) => {
-                let row = self.entries.len();
+                let start_row = self.entries.len();
                 match *fate {
                     MessageFate::Arrived(step) => {
-                        self.pending.push(PendingArrow { step, row, is_lost: false });
+                        self.pending.push(PendingArrow { step, start_row, is_lost: false });
                     }
                     MessageFate::Lost(step) => {
-                        self.pending.push(PendingArrow { step, row, is_lost: true });
+                        self.pending.push(PendingArrow { step, start_row, is_lost: true });
                     }
                     MessageFate::Untracked | MessageFate::InTransit => {}
                 }
                 sequence_svg::Row::Arrow(to_arrow(participants, at, departure, *fate))
             }
-            ChartRow::Mark(EventMark { node, sign, text, .. }) => sequence_svg::Row::Mark {
+            ChartRow::Mark(EventMark { node, kind: sign, text, .. }) => sequence_svg::Row::Mark {
                 at,
                 on: node.map(|node| participants.column(node)),
                 sign: *sign,
@@ -102,11 +105,11 @@ impl RowLayout {
 
     /// Adds an end row for each pending arrow that arrives or is lost by `last_step`.
     fn finish_arrows(&mut self, last_step: u32) {
-        self.pending.stable_sort_by_key(|message| message.step);
-        let due = self.pending.iter().take_while(|message| message.step <= last_step).count();
-        for PendingArrow { step, row, is_lost } in self.pending.drain(..due) {
+        self.pending.stable_sort_by_key(|arrow| arrow.step);
+        let due_count = self.pending.iter().take_while(|arrow| arrow.step <= last_step).count();
+        for PendingArrow { step, start_row, is_lost } in self.pending.drain(..due_count) {
             let end_row = self.entries.len();
-            if let (_, sequence_svg::Row::Arrow(arrow)) = &mut self.entries[row] {
+            if let (_, sequence_svg::Row::Arrow(arrow)) = &mut self.entries[start_row] {
                 arrow.end =
                     if is_lost { ArrowEnd::Lost(end_row) } else { ArrowEnd::Arrives(end_row) };
             }
@@ -116,7 +119,7 @@ impl RowLayout {
     }
 
     /// Returns the fractional row position of an event at `at` that follows the first `rows_before`
-    /// rows, interpolating between its neighbours.
+    /// rows, interpolating between its neighbours. The top edge of the chart is at -0.5.
     fn interpolate_row(&self, at: Timestamp, rows_before: usize) -> f64 {
         let (before, following) = self.entries.split_at(rows_before);
         let row_and_time = |(row, (at, _)): (usize, &(Option<Timestamp>, _))| {
@@ -139,6 +142,7 @@ impl RowLayout {
     }
 }
 
+/// Returns `at` as a number to interpolate with: seconds, or the step number.
 fn axis_value(at: Timestamp) -> f64 {
     match at {
         Timestamp::Instant(at) => at.as_secs_f64(),
@@ -147,7 +151,8 @@ fn axis_value(at: Timestamp) -> f64 {
 }
 
 /// Returns one bar for each interval that a server spends in a state. Overlapping causes of the
-/// same state are merged.
+/// same state are merged. Each of `changes` comes with its time and the number of rows that precede
+/// it.
 fn state_bars(
     participants: &Participants<'_>,
     rows: &RowLayout,
@@ -156,11 +161,11 @@ fn state_bars(
     // For each lifeline and state: the number of active causes, and the row where the bar starts.
     let mut active: BTreeMap<(usize, BarState), (u32, f64)> = BTreeMap::new();
     let mut bars = Vec::new();
-    for &(at, rows_before, StateChange { node: lifeline, state, is_start: begins, .. }) in changes {
+    for &(at, rows_before, StateChange { node, state, is_start, .. }) in changes {
         let position = rows.interpolate_row(at, rows_before);
-        let lifeline = participants.column(lifeline);
+        let lifeline = participants.column(node);
         let (count, from) = active.entry((lifeline, state)).or_default();
-        match (begins, *count) {
+        match (is_start, *count) {
             (true, previous) => {
                 *from = if previous == 0 { position } else { *from };
                 *count += 1;
@@ -175,13 +180,13 @@ fn state_bars(
             (false, previous) => *count = previous.saturating_sub(1),
         }
     }
-    let end = rows.entries.len() as f64 - 0.5;
-    let open = active.into_iter().filter(|(_, (count, _))| *count > 0);
-    bars.extend(open.map(|((lifeline, state), (_, from))| StateBar {
+    let bottom_edge = rows.entries.len() as f64 - 0.5;
+    let still_active = active.into_iter().filter(|(_, (count, _))| *count > 0);
+    bars.extend(still_active.map(|((lifeline, state), (_, from))| StateBar {
         on: lifeline,
         state,
         from,
-        to: end,
+        to: bottom_edge,
     }));
     bars
 }
@@ -221,25 +226,27 @@ mod tests {
         Timestamp::Instant(Time::from_nanos(second * NANOS_PER_SECOND))
     }
 
-    fn mark(at: u64) -> (Timestamp, ChartRow) {
+    fn mark(second: u64) -> (Timestamp, ChartRow) {
         let sentence = Sentence::Network(NetworkEvent::WarmUpOver);
-        (at_second(at), ChartRow::mark(Some(Node::Server(S0)), &sentence))
+        (at_second(second), ChartRow::mark(Some(Node::Server(S0)), &sentence))
     }
 
-    fn change(at: u64, event: &TraceEvent) -> (Timestamp, ChartRow) {
-        (at_second(at), ChartRow::StateChange(state_changes(event)[0]))
+    fn change(second: u64, event: &TraceEvent) -> (Timestamp, ChartRow) {
+        (at_second(second), ChartRow::StateChange(state_changes(event)[0]))
     }
 
-    fn call(at: u64, begins: bool) -> (Timestamp, ChartRow) {
-        let caller = CallParties { server: S0, peer: None, job: JobId(1) };
-        let call = if begins { TraceEvent::CallBegins } else { TraceEvent::CallEnds };
-        change(at, &call(caller))
+    fn call(second: u64, begins: bool) -> (Timestamp, ChartRow) {
+        let parties = CallParties { server: S0, peer: None, job: JobId(1) };
+        let make_event = if begins { TraceEvent::CallBegins } else { TraceEvent::CallEnds };
+        change(second, &make_event(parties))
     }
 
-    fn failure(at: u64) -> (Timestamp, ChartRow) {
-        change(at, &TraceEvent::FaultBegins { part: Part::Server(S0), line: None })
+    fn failure(second: u64) -> (Timestamp, ChartRow) {
+        change(second, &TraceEvent::FaultBegins { part: Part::Server(S0), line: None })
     }
 
+    /// Lays out `events`. Each bar is returned as its state and its start and end positions, in
+    /// rows.
     fn rows_and_bars(
         events: &[(Timestamp, ChartRow)],
     ) -> (Vec<sequence_svg::Row>, Vec<(BarState, f64, f64)>) {

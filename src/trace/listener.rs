@@ -54,54 +54,61 @@ impl<'s, A: TraceListener<'s>, B: TraceListener<'s>> TraceListener<'s> for (A, B
 
 /// Adapts a [`TraceListener`] to the simulation's [`Observer`] interface.
 pub(crate) struct TraceObserver<'s, L> {
-    scene: StoryContext<'s>,
-    /// Jobs whose fax message was already reported when their call began. `None` if each is
-    /// reported when its first page is sent.
-    announced: Option<HashSet<JobId>>,
+    story_context: StoryContext<'s>,
+    /// Jobs whose fax was already reported at the start of its call, so that it is not reported
+    /// again. `None` if early reporting is off; each fax is then reported when its first page is
+    /// sent.
+    reported_early: Option<HashSet<JobId>>,
     pub(crate) listener: L,
 }
 
 impl<'s, L> TraceObserver<'s, L> {
-    /// Creates an observer that reports each message when it is sent. Stored stories use this form.
+    /// Creates an observer that reports each message when it is sent. The stories that tests
+    /// compare with stored files use this form.
     pub(crate) fn new(scenario: &'s Scenario, listener: L) -> Self {
-        Self { scene: StoryContext::new(scenario), announced: None, listener }
+        Self { story_context: StoryContext::new(scenario), reported_early: None, listener }
     }
 
     /// Like `new`, but reports a fax with a fixed call duration when its call begins.
     pub(crate) fn with_early_call_reports(scenario: &'s Scenario, listener: L) -> Self {
-        Self { announced: Some(HashSet::new()), ..Self::new(scenario, listener) }
+        Self { reported_early: Some(HashSet::new()), ..Self::new(scenario, listener) }
     }
 }
 
 impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
     fn see(&mut self, at: Time, event: &TraceEvent) {
-        self.scene.observe(event);
-        let already_reported = self.announced.as_mut().is_some_and(|announced| match *event {
-            TraceEvent::Departure(Departure { from, to, message, .. }) => {
-                let is_fax = [from, to].iter().any(|end| matches!(end, Node::Facsimile(_)));
-                is_fax && message.job().is_some_and(|job| announced.contains(&job))
-            }
-            TraceEvent::CallOver(call) => {
-                announced.remove(&call.job);
-                false
-            }
-            _ => false,
-        });
-        let narration =
-            if already_reported { None } else { sentence_for_event(&self.scene, at, event) };
-        self.listener.on_event(&TraceNotification { at, event: *event, sentence: narration });
+        self.story_context.observe(event);
+        let already_reported =
+            self.reported_early.as_mut().is_some_and(|reported_early| match *event {
+                TraceEvent::Departure(Departure { from, to, message, .. }) => {
+                    let is_fax =
+                        [from, to].iter().any(|endpoint| matches!(endpoint, Node::Facsimile(_)));
+                    is_fax && message.job().is_some_and(|job| reported_early.contains(&job))
+                }
+                TraceEvent::CallOver(call) => {
+                    reported_early.remove(&call.job);
+                    false
+                }
+                _ => false,
+            });
+        let sentence = if already_reported {
+            None
+        } else {
+            sentence_for_event(&self.story_context, at, event)
+        };
+        self.listener.on_event(&TraceNotification { at, event: *event, sentence });
     }
 
     fn annotate(&mut self, at: Time, annotation: &Annotation) {
-        if let (AnnotationKind::TimedCall(departure), Some(announced)) =
-            (annotation.0, &mut self.announced)
+        if let (AnnotationKind::TimedCall(departure), Some(reported_early)) =
+            (annotation.0, &mut self.reported_early)
         {
-            announced.extend(departure.message.job());
+            reported_early.extend(departure.message.job());
             let event = TraceEvent::Departure(departure);
             self.listener.on_event(&TraceNotification {
                 at,
                 event,
-                sentence: sentence_for_event(&self.scene, at, &event),
+                sentence: sentence_for_event(&self.story_context, at, &event),
             });
         }
     }

@@ -1,9 +1,9 @@
-//! Builds traces of runs and replays: sequence charts, stories, animations, and events for
-//! Perfetto.
+//! Builds traces of runs and replays: sequence charts, stories (the event log in sentences),
+//! animations, and events for Perfetto.
 //!
-//! Every format is built from a [`TraceSource`]: a [`ScenarioRun`], a run checked against
-//! invariants ([`checked_run`]), or the [`replay`] of a log. The caller supplies the writer and,
-//! through a [`RunDriver`], progress reporting and cancellation.
+//! A trace is built from a [`TraceSource`]: a [`ScenarioRun`], a run checked against invariants
+//! ([`checked_run`]), or the [`replay`] of a model checker's log. The caller supplies the writer
+//! and, through a [`RunDriver`], progress reporting and cancellation.
 
 pub(crate) mod animation;
 pub(crate) mod chart_image;
@@ -90,8 +90,8 @@ pub(crate) trait TraceSource {
     ) -> Result<(), TraceError>;
 }
 
-/// Adds the nodes in `row` to `participants`. The node of a network-level mark is added only if no
-/// `job` is selected.
+/// Adds the nodes in `row` to `participants`, and reserves width for `label` if the row is a
+/// message. If `job` is given, an event that concerns no job does not add its node.
 fn add_participants(
     participants: &mut Participants<'_>,
     job: Option<JobId>,
@@ -109,8 +109,9 @@ fn add_participants(
     }
 }
 
-/// Returns whether `row` is shown. If `job` is given, marks on nodes that are not participants are
-/// hidden. Marks on a LAN or bridge are always shown.
+/// Returns whether `row` is shown. State changes of nodes that are not participants are hidden. If
+/// `job` is given, so are the marks (events other than messages) on those nodes. Marks on a LAN or
+/// bridge are always shown.
 fn is_visible(participants: &Participants<'_>, job: Option<JobId>, row: &ChartRow) -> bool {
     match row {
         ChartRow::Mark(EventMark { node: Some(node), .. }) => {

@@ -12,8 +12,8 @@ pub(super) fn node_name(scenario: &Scenario, node: Node) -> &str {
     scenario.name_of(node)
 }
 
-/// Sort key for lifelines from left to right: terminals, servers, then facsimiles, each in scenario
-/// order.
+/// Sort key for lifelines from left to right: the kind of node (0 for terminals, 1 for servers, 2
+/// for facsimiles), then its index in the scenario.
 type ColumnKey = (u8, u32);
 
 const fn column_key(node: Node) -> ColumnKey {

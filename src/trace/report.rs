@@ -35,7 +35,8 @@ pub(crate) fn headline(
 }
 
 /// Returns a headline for a run whose messages, `actual`, differ from the expected sequence in
-/// `file`. The first mismatch is named only if the sequence has no gaps, that is, only one segment.
+/// `file`. `segments` is that sequence, split at its `...` wildcards. The first mismatch is named
+/// only if there is no wildcard.
 pub(crate) fn mismatch_headline(
     file: &str,
     segments: &[Vec<ExpectedMessage>],
@@ -88,11 +89,11 @@ pub(crate) fn csv_row<'s>(
     }
 }
 
-/// Renders an expected sequence as an SVG chart without times. The letters' comments label the
-/// arrows.
-pub(crate) fn expected_sequence_svg(scenario: &Scenario, letters: &[ExpectedMessage]) -> String {
-    let endpoints = |letter: &'_ ExpectedMessage| [letter.from.clone(), letter.to.clone()];
-    let mentioned: Vec<String> = letters.iter().flat_map(endpoints).collect();
+/// Renders an expected sequence as an SVG chart without times. Each arrow is labelled with the
+/// comment of its message.
+pub(crate) fn expected_sequence_svg(scenario: &Scenario, messages: &[ExpectedMessage]) -> String {
+    let endpoints = |message: &'_ ExpectedMessage| [message.from.clone(), message.to.clone()];
+    let mentioned: Vec<String> = messages.iter().flat_map(endpoints).collect();
     let mut names: Vec<_> =
         names_in_column_order(scenario).filter(|name| mentioned.contains(name)).collect();
     for name in mentioned {
@@ -101,18 +102,18 @@ pub(crate) fn expected_sequence_svg(scenario: &Scenario, letters: &[ExpectedMess
         }
     }
     let column = |name: &String| names.iter().position(|it| it == name).unwrap_or_default();
-    let arrow = |letter: &ExpectedMessage| {
+    let to_row = |message: &ExpectedMessage| {
         sequence_svg::Row::Arrow(Arrow {
             at: None,
-            from: column(&letter.from),
-            to: column(&letter.to),
-            letter: letter.letter,
-            words: letter.comment.clone(),
-            pstn: letter.pstn,
+            from: column(&message.from),
+            to: column(&message.to),
+            letter: message.letter,
+            words: message.comment.clone(),
+            pstn: message.pstn,
             end: ArrowEnd::Level,
         })
     };
-    let rows: Vec<_> = letters.iter().map(arrow).collect();
+    let rows: Vec<_> = messages.iter().map(to_row).collect();
     let title = format!("{}, expected sequence", scenario.title);
     sequence_svg::draw(&SequenceChart { title: &title, names: &names, rows: &rows, bars: &[] })
 }

@@ -31,7 +31,9 @@ pub(crate) enum ChartRow {
 /// The delivery outcome of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum MessageFate {
-    /// The arrival is not tracked; the arrow starts and ends in the same row.
+    /// The arrival is not tracked; the arrow starts and ends in the same row. This applies to every
+    /// message of a simulated run. The other variants occur in replays of model checker logs, which
+    /// count in steps.
     Untracked,
     /// The message arrived in the given step.
     Arrived(u32),
@@ -48,7 +50,7 @@ pub(crate) struct EventMark {
     job_id: Option<JobId>,
     /// The node concerned, or `None` for a LAN or bridge, which has no lifeline.
     pub(super) node: Option<Node>,
-    pub(super) sign: MarkKind,
+    pub(super) kind: MarkKind,
     pub(super) text: String,
 }
 
@@ -72,7 +74,7 @@ impl ChartRow {
         Self::Mark(EventMark {
             job_id: sentence.job().map(JobId),
             node,
-            sign: if is_timer { MarkKind::Timer } else { MarkKind::News },
+            kind: if is_timer { MarkKind::Timer } else { MarkKind::News },
             text: sentence.to_string(),
         })
     }
@@ -115,15 +117,17 @@ pub(crate) struct RowBuilder<'r, 's> {
     scenario: &'s Scenario,
     job: Option<JobId>,
     on_row: &'r mut dyn FnMut(Time, &ChartRow),
-    /// Rows buffered for `DEBOUNCE`, each mark with its sentence, because a later mark may cancel
-    /// an earlier one.
+    /// Rows that are held back for `DEBOUNCE`, because a later mark may cancel an earlier one. Each
+    /// has its time and, if it is a mark, its sentence.
     recent: VecDeque<(Time, ChartRow, Option<Sentence<'s>>)>,
-    /// Whether rows may be emitted. With `needs_message`, false until the first message.
-    started: bool,
+    /// Whether rows may be emitted. If `new` was given `needs_message`, this is false until the
+    /// first message.
+    may_emit: bool,
     /// The time at which the selected job was submitted.
     submitted_at: Option<Time>,
-    /// Rows that are emitted only if a requested row follows, each mark with its sentence. Marks
-    /// from before the job's submission are kept only while they still apply.
+    /// Rows that are emitted only if a requested row follows: a row of the selected job, or any row
+    /// if no job is selected. Network events from before the job's submission are kept only while
+    /// the condition that they report persists.
     deferred: Vec<(Time, ChartRow, Option<Sentence<'s>>)>,
     /// The time of the last row emitted.
     last_row_time: Time,
@@ -143,7 +147,7 @@ impl<'r, 's> RowBuilder<'r, 's> {
             job,
             on_row,
             recent: VecDeque::new(),
-            started: !needs_message,
+            may_emit: !needs_message,
             submitted_at: None,
             deferred: Vec::new(),
             last_row_time: Time::ZERO,
@@ -160,13 +164,13 @@ impl<'r, 's> RowBuilder<'r, 's> {
     fn flush(&mut self, now: Option<Time>) {
         let is_final = |at: Time| now.is_none_or(|now| now.since(at) >= DEBOUNCE);
         while let Some((at, row, sentence)) = self.recent.pop_front_if(|(at, ..)| is_final(*at)) {
-            self.emit(at, row, sentence);
+            self.emit_or_defer(at, row, sentence);
         }
     }
 
-    fn emit(&mut self, at: Time, row: ChartRow, sentence: Option<Sentence<'s>>) {
+    fn emit_or_defer(&mut self, at: Time, row: ChartRow, sentence: Option<Sentence<'s>>) {
         let is_requested = self.job.is_none() || !row.is_network_event();
-        self.started |= matches!(row, ChartRow::Message(..));
+        self.may_emit |= matches!(row, ChartRow::Message(..));
         if !is_requested && self.submitted_at.is_none_or(|submitted_at| at < submitted_at) {
             if let Some(sentence) = &sentence {
                 let is_outdated = |earlier: &Option<Sentence<'_>>| {
@@ -189,7 +193,7 @@ impl<'r, 's> RowBuilder<'r, 's> {
             self.submitted_at.get_or_insert(at);
         }
         self.deferred.push((at, row, sentence));
-        if self.started && is_requested {
+        if self.may_emit && is_requested {
             for (at, row, _) in self.deferred.drain(..) {
                 self.last_row_time = at;
                 (self.on_row)(at, &row);
@@ -203,6 +207,8 @@ impl<'r, 's> RowBuilder<'r, 's> {
         }
     }
 
+    /// Adds a mark for `sentence`. If the sentence cancels a recent mark, removes that mark
+    /// instead.
     fn add_mark(&mut self, now: Time, node: Option<Node>, sentence: Sentence<'s>) {
         let cancels = |earlier: &Sentence<'_>| sentence.undoes(earlier);
         let is_cancelled =
@@ -218,11 +224,11 @@ impl<'r, 's> RowBuilder<'r, 's> {
     /// though the story omits them.
     fn mark_sentence(&self, notification: &TraceNotification<'s>) -> Option<Sentence<'s>> {
         match notification.event {
-            TraceEvent::Elapsed { server, timer: expired } => {
+            TraceEvent::Elapsed { server, timer } => {
                 let server = node_name(self.scenario, Node::Server(server));
                 Some(Sentence::Job(
-                    expired.job()?.0,
-                    JobEvent::TimerOver(server, timer_description(expired)),
+                    timer.job()?.0,
+                    JobEvent::TimerOver(server, timer_description(timer)),
                 ))
             }
             _ => notification.sentence.clone(),
@@ -300,30 +306,30 @@ const fn mark_location(event: &TraceEvent) -> Option<MarkLocation> {
 
 /// Returns the server state changes caused by `event`.
 pub(crate) fn state_changes(event: &TraceEvent) -> Vec<StateChange> {
-    let change = |job_id, host, state, is_start| {
-        let host = Node::Server(host);
-        StateChange { job_id, node: host, state, is_start }
+    let change = |job_id, server_id, state, is_start| {
+        let node = Node::Server(server_id);
+        StateChange { job_id, node, state, is_start }
     };
     match *event {
         TraceEvent::FaultBegins { part, .. } => part
             .server()
-            .map(|host| change(None, host, BarState::Broken, true))
+            .map(|server_id| change(None, server_id, BarState::Broken, true))
             .into_iter()
             .collect(),
-        TraceEvent::GoesSlow(host) => vec![change(None, host, BarState::Broken, true)],
-        TraceEvent::SlowNoMore(host) => vec![change(None, host, BarState::Broken, false)],
+        TraceEvent::GoesSlow(server_id) => vec![change(None, server_id, BarState::Broken, true)],
+        TraceEvent::SlowNoMore(server_id) => vec![change(None, server_id, BarState::Broken, false)],
         TraceEvent::Repaired { part, .. } => part
             .server()
-            .map(|host| change(None, host, BarState::Broken, false))
+            .map(|server_id| change(None, server_id, BarState::Broken, false))
             .into_iter()
             .collect(),
         TraceEvent::CallBegins(CallParties { server, peer, job }) => {
             let servers = std::iter::once(server).chain(peer);
-            servers.map(|host| change(Some(job), host, BarState::Call, true)).collect()
+            servers.map(|server_id| change(Some(job), server_id, BarState::Call, true)).collect()
         }
         TraceEvent::CallEnds(CallParties { server, peer, job }) => {
             let servers = std::iter::once(server).chain(peer);
-            servers.map(|host| change(Some(job), host, BarState::Call, false)).collect()
+            servers.map(|server_id| change(Some(job), server_id, BarState::Call, false)).collect()
         }
         _ => Vec::new(),
     }

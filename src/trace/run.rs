@@ -90,7 +90,8 @@ impl<'s> ScenarioRun<'s> {
         })
     }
 
-    /// Runs the scenario and returns the settlement of one job, if it has one.
+    /// Runs the scenario and returns the settlement of `job`, which records how the job ended, if
+    /// it has one.
     pub(crate) fn settlement(&self, job: JobId) -> Result<Option<Settlement>, RunError> {
         let mut finder = SettlementFinder { job, settlement: None };
         self.observe_while(&mut finder, &|| true)?;
@@ -119,9 +120,12 @@ impl TraceSource for ScenarioRun<'_> {
         on_row: &mut dyn FnMut(Time, &ChartRow),
         should_continue: &dyn Fn() -> bool,
     ) -> Result<(), TraceError> {
-        let mut rows = RowBuilder::new(self.scenario, job, true, on_row);
-        self.observe_while(&mut TraceObserver::new(self.scenario, &mut rows), should_continue)?;
-        rows.finish();
+        let mut row_builder = RowBuilder::new(self.scenario, job, true, on_row);
+        self.observe_while(
+            &mut TraceObserver::new(self.scenario, &mut row_builder),
+            should_continue,
+        )?;
+        row_builder.finish();
         Ok(())
     }
 

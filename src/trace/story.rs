@@ -1,5 +1,5 @@
-//! Writes a run as a story. Sentences are buffered briefly so that related ones can be merged or
-//! cancel each other. The wording is defined in `report::story`.
+//! Writes a run as a story: its event log in sentences. Sentences are buffered briefly so that
+//! related ones can be merged or cancel each other. The wording is defined in `report::story`.
 
 use std::collections::VecDeque;
 use std::io::Write;
@@ -12,12 +12,12 @@ use crate::report::story::{self, JobEvent, Sentence};
 use crate::simulation::TraceEvent;
 use crate::units::{Span, Time};
 
-/// How long a sentence is buffered and may still change. Conditions that last less than this are
-/// not reported.
+/// How long a sentence is buffered and may still change. If a server holds a fax call (T.30 RNR)
+/// for less than this, neither the start nor the end of the hold is reported.
 pub(super) const DEBOUNCE: Span = Span::from_secs(1);
 
-/// Writes the story to `out`, limited to `job` if given. Returns the number of requested sentences,
-/// not counting network events included as context.
+/// Writes the story to `out`, limited to `job` if given. Returns the number of sentences. With a
+/// `job`, the network events that are included as context are not counted.
 pub(crate) fn write<P: TraceSource>(
     source: &P,
     job: Option<JobId>,
@@ -65,10 +65,13 @@ pub(crate) struct Narrator<'r, F> {
     recent: VecDeque<(Time, Sentence<'r>)>,
     /// The time at which the selected job was submitted.
     submitted_at: Option<Time>,
-    /// Network events that are emitted only if a requested sentence follows. Those from before the
-    /// job's submission are kept only while they still apply.
+    /// Network events that are emitted only if a sentence about the selected job follows. Those
+    /// from before the job's submission are kept only while the condition that they report
+    /// persists.
     deferred: Vec<(Time, Sentence<'r>)>,
-    count: u64,
+    /// The number of sentences emitted, excluding network events that are only context for the
+    /// selected job.
+    sentence_count: u64,
     on_sentence: F,
 }
 
@@ -88,11 +91,12 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> TraceListener<'r> for Narrator<'r, F> {
         // Report the breakdown only for a selected job; in a full story it would be repeated for
         // every job.
         if self.job == Some(job.0) && breakdown.spent.total() > Span::ZERO {
-            let times = breakdown.spent.by_size().into_iter();
-            let times =
-                times.map(|(cause, span)| (cause.story_words(), span.as_secs_f64())).collect();
+            let durations_by_cause = breakdown.spent.by_size().into_iter();
+            let durations_by_cause = durations_by_cause
+                .map(|(cause, span)| (cause.story_words(), span.as_secs_f64()))
+                .collect();
             let end_reason = breakdown.end.map(FailureReason::story_words);
-            self.push(at, Sentence::Job(job.0, JobEvent::Reckoned(times, end_reason)));
+            self.push(at, Sentence::Job(job.0, JobEvent::Reckoned(durations_by_cause, end_reason)));
         }
     }
 }
@@ -116,24 +120,28 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
             recent: VecDeque::new(),
             submitted_at: None,
             deferred: Vec::new(),
-            count: 0,
+            sentence_count: 0,
             on_sentence,
         }
     }
 
-    /// Flushes the buffered sentences after the run and returns the number of requested sentences.
+    /// Flushes the buffered sentences after the run and returns the number of sentences, excluding
+    /// network events that are only context for the selected job.
     pub(crate) fn finish(mut self) -> u64 {
         self.flush(None);
-        self.count
+        self.sentence_count
     }
 
+    /// Buffers `sentence`, unless it cancels a recent sentence or can be merged into one. It is
+    /// placed before any simultaneous sentence that is its consequence.
     fn buffer(&mut self, now: Time, sentence: Sentence<'r>) {
         let recent = &mut self.recent;
         if let Some(index) = recent.iter().position(|(_, earlier)| sentence.undoes(earlier)) {
             recent.remove(index);
         } else if !recent.iter_mut().any(|(at, earlier)| earlier.try_merge(&sentence, *at == now)) {
-            let follows = |(at, other): &(Time, Sentence)| *at == now && sentence.leads_to(other);
-            let index = recent.iter().position(follows).unwrap_or(recent.len());
+            let is_consequence =
+                |(at, other): &(Time, Sentence)| *at == now && sentence.leads_to(other);
+            let index = recent.iter().position(is_consequence).unwrap_or(recent.len());
             recent.insert(index, (now, sentence));
         }
     }
@@ -152,10 +160,10 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
                 continue;
             }
             self.submitted_at.get_or_insert(at);
-            let is_end = self.count > 0 && sentence.is_end();
+            let ends_story = self.sentence_count > 0 && sentence.is_end();
             self.deferred.push((at, sentence));
-            if is_requested || is_end {
-                self.count += 1;
+            if is_requested || ends_story {
+                self.sentence_count += 1;
                 for (at, sentence) in self.deferred.drain(..) {
                     (self.on_sentence)(at, &sentence);
                 }

@@ -1,4 +1,5 @@
-//! Streams a trace as text: a sequence chart, a list, letters, or JSON lines.
+//! Streams a trace as text: a sequence chart, a list of its rows, one-letter message codes, or JSON
+//! lines.
 
 use std::cell::RefCell;
 use std::io::{self, Write};
@@ -28,8 +29,10 @@ struct JsonMessage<'a> {
     job: Option<u32>,
     from: &'a str,
     to: &'a str,
+    /// The one-letter code of the message.
     letter: char,
     message: String,
+    /// The medium: `lan` or `pstn`.
     way: &'a str,
     /// The step in which the message arrives.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -39,7 +42,8 @@ struct JsonMessage<'a> {
     lost: Option<u32>,
 }
 
-/// Writes one line of letters per message. Returns the number of messages.
+/// Writes one line per message, with its sender, receiver, one-letter code and route. Returns the
+/// number of messages.
 pub(crate) fn write_letters<P: TraceSource>(
     source: &P,
     job: Option<JobId>,
@@ -60,7 +64,7 @@ pub(crate) fn write_json<P: TraceSource>(
 ) -> Result<u64, TraceError> {
     let scenario = source.scenario();
     write_messages(source, job, out, |out, now, departure, fate| {
-        let (from, to, way) = route_names(scenario, departure);
+        let (from, to, medium) = route_names(scenario, departure);
         let Departure { message, .. } = departure;
         let (at_s, step) = match P::position(now) {
             Timestamp::Instant(now) => (Some(now.as_secs_f64()), None),
@@ -79,7 +83,7 @@ pub(crate) fn write_json<P: TraceSource>(
             to,
             letter: message.letter(),
             message: message.to_string(),
-            way,
+            way: medium,
             arrives,
             lost,
         };
@@ -108,15 +112,15 @@ pub(crate) fn write_chart<P: TraceSource>(
         job.is_some() || participants.borrow().chart().is_some()
     })?;
     let participants = participants.into_inner();
-    let digits = participants.job_id_width();
+    let job_id_width = participants.job_id_width();
     let Some(chart) = participants.chart() else {
         return write_list(source, job, &participants, out);
     };
     let mut row_count = 0;
     write_rows(source, job, &participants, out, |out, now, row| {
         if row_count % ROWS_PER_HEADER == 0 {
-            let gap = if row_count == 0 { "" } else { "\n" };
-            writeln!(out, "{gap}{}", chart.head())?;
+            let separator = if row_count == 0 { "" } else { "\n" };
+            writeln!(out, "{separator}{}", chart.head())?;
         }
         row_count += 1;
         let at = P::position(now);
@@ -124,13 +128,16 @@ pub(crate) fn write_chart<P: TraceSource>(
             ChartRow::Message(departure, fate) => {
                 let (from, to) =
                     (participants.column(departure.from), participants.column(departure.to));
-                let note =
-                    format_note(&departure.message, &message_label(at, departure, *fate), digits);
+                let note = format_note(
+                    &departure.message,
+                    &message_label(at, departure, *fate),
+                    job_id_width,
+                );
                 writeln!(out, "{}", chart.row(from, to, &to_arrow(at, departure, *fate, &note)))
             }
-            ChartRow::Mark(EventMark { node, sign, text: label, .. }) => {
-                let node = node.map(|node| participants.column(node));
-                writeln!(out, "{}", chart.mark(node, *sign, at, label))
+            ChartRow::Mark(EventMark { node, kind: sign, text: label, .. }) => {
+                let column = node.map(|column| participants.column(column));
+                writeln!(out, "{}", chart.mark(column, *sign, at, label))
             }
             ChartRow::Closing(label) => writeln!(out, "{label}"),
             ChartRow::StateChange(_) => Ok(()),
@@ -138,6 +145,7 @@ pub(crate) fn write_chart<P: TraceSource>(
     })
 }
 
+/// Writes one line per row, with node names instead of lifelines. Returns the number of rows.
 fn write_list<P: TraceSource>(
     source: &P,
     job: Option<JobId>,
@@ -145,7 +153,7 @@ fn write_list<P: TraceSource>(
     out: &mut dyn Write,
 ) -> Result<u64, TraceError> {
     let scenario = source.scenario();
-    let width = max_name_width(scenario);
+    let name_width = max_name_width(scenario);
     write_rows(source, job, participants, out, |out, now, row| {
         let at = P::position(now);
         match row {
@@ -153,11 +161,11 @@ fn write_list<P: TraceSource>(
                 let (from, to, _) = route_names(scenario, departure);
                 let note = format_note(&departure.message, &message_label(at, departure, *fate), 1);
                 let arrow = to_arrow(at, departure, *fate, &note);
-                writeln!(out, "{}", sequence::arrow_line(from, to, width, &arrow))
+                writeln!(out, "{}", sequence::arrow_line(from, to, name_width, &arrow))
             }
-            ChartRow::Mark(EventMark { node, sign, text: label, .. }) => {
+            ChartRow::Mark(EventMark { node, kind: sign, text: label, .. }) => {
                 let node = node.map(|node| node_name(scenario, node));
-                writeln!(out, "{}", sequence::mark_line(node, *sign, width, at, label))
+                writeln!(out, "{}", sequence::mark_line(node, *sign, name_width, at, label))
             }
             ChartRow::Closing(label) => writeln!(out, "{label}"),
             ChartRow::StateChange(_) => Ok(()),
@@ -203,15 +211,15 @@ fn write_messages<P: TraceSource>(
     mut write_message: impl FnMut(&mut dyn Write, Time, &Departure, MessageFate) -> io::Result<()>,
 ) -> Result<u64, TraceError> {
     let participants = Participants::new(source.scenario(), usize::MAX);
-    let mut messages = 0;
+    let mut message_count = 0;
     write_rows(source, job, &participants, out, |out, now, row| match row {
         ChartRow::Message(departure, fate) => {
-            messages += 1;
+            message_count += 1;
             write_message(out, now, departure, *fate)
         }
         ChartRow::Mark(..) | ChartRow::StateChange(_) | ChartRow::Closing(_) => Ok(()),
     })?;
-    Ok(messages)
+    Ok(message_count)
 }
 
 fn to_arrow<'n>(
@@ -220,6 +228,7 @@ fn to_arrow<'n>(
     fate: MessageFate,
     note: &'n str,
 ) -> Arrow<'n> {
+    // Messages over the PSTN are drawn with a double line.
     let double = departure.way == Medium::Pstn;
     let lost = matches!(fate, MessageFate::Lost(_));
     Arrow { at, letter: departure.message.letter(), double, lost, note }
@@ -239,10 +248,10 @@ fn message_label(at: Timestamp, departure: &Departure, fate: MessageFate) -> Str
     }
 }
 
-/// Formats the note beside an arrow, with the job ID padded to `digits` characters.
-fn format_note(message: &Message, label: &str, digits: usize) -> String {
+/// Formats the note beside an arrow, with the job ID padded to `job_id_width` characters.
+fn format_note(message: &Message, label: &str, job_id_width: usize) -> String {
     match message.job() {
-        Some(job) => format!("job {:digits$}  {label}", job.0),
-        None => format!("    {:digits$}  {label}", ""),
+        Some(job) => format!("job {:job_id_width$}  {label}", job.0),
+        None => format!("    {:job_id_width$}  {label}", ""),
     }
 }

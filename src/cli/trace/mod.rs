@@ -172,7 +172,9 @@ pub(super) fn print_trace<P: TraceSource>(
 
 /// Prints the run as an animated SVG, unless nothing moves in it. Returns the number of moves.
 pub(super) fn animate(run: &ScenarioRun<'_>, job: Option<JobId>) -> Result<u64, Failure> {
-    let Some(AnimatedSvg { moves, svg }) = animation::animate(run, job)? else { return Ok(0) };
+    let Some(AnimatedSvg { transfer_count: moves, svg }) = animation::animate(run, job)? else {
+        return Ok(0);
+    };
     screen::print(&svg).map(|()| moves)
 }
 

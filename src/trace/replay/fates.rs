@@ -1,5 +1,6 @@
-//! Tracks whether and when each message in a replay arrives or is lost. Rounds may be renumbered
-//! while a message is in transit, so messages are matched by sender, receiver, letter and job.
+//! Tracks the fate of each message in a replay: whether and when it arrives or is lost. The model
+//! may change the round number in a message while it is in transit. So messages are matched by
+//! sender, receiver, one-letter code and job, not by their full contents.
 
 use std::collections::BTreeMap;
 
@@ -43,7 +44,7 @@ impl FateTracker {
 
     pub(super) fn on_action_start(&mut self, world: &World, step: u32) {
         self.step = step;
-        self.counts_before = count_mail(world);
+        self.counts_before = count_queued_messages(world);
         self.consumed = None;
     }
 
@@ -61,17 +62,19 @@ impl FateTracker {
         self.fates.push(MessageFate::Untracked);
     }
 
-    pub(super) fn on_delivery(&mut self, mail: &Envelope) {
-        self.consume(mail, MessageFate::Arrived(self.step));
+    pub(super) fn on_delivery(&mut self, envelope: &Envelope) {
+        self.consume(envelope, MessageFate::Arrived(self.step));
     }
 
-    pub(super) fn on_loss(&mut self, mail: &Envelope) {
-        self.consume(mail, MessageFate::Lost(self.step));
+    pub(super) fn on_loss(&mut self, envelope: &Envelope) {
+        self.consume(envelope, MessageFate::Lost(self.step));
     }
 
-    fn consume(&mut self, mail: &Envelope, fate: MessageFate) {
-        let Payload::Message(message) = mail.parcel else { return };
-        let key = (mail.from, mail.to, message.letter(), message.job());
+    /// Assigns `fate` to the message in `envelope`. Prefers an identical message in transit, and
+    /// otherwise takes the oldest with the same key.
+    fn consume(&mut self, envelope: &Envelope, fate: MessageFate) {
+        let Payload::Message(message) = envelope.parcel else { return };
+        let key = (envelope.from, envelope.to, message.letter(), message.job());
         self.consumed = Some(key);
         let is_match = |it: &Departure| departure_key(it) == key && it.message == message;
         if !self.resolve_first(fate, is_match) {
@@ -79,9 +82,9 @@ impl FateTracker {
         }
     }
 
-    /// Records that a second copy of `mail` is in transit.
-    pub(super) fn on_duplicate(&mut self, mail: &Envelope) {
-        let key = mail_key(mail);
+    /// Records that a second copy of `envelope` is in transit.
+    pub(super) fn on_duplicate(&mut self, envelope: &Envelope) {
+        let key = envelope_key(envelope);
         let is_match = |it: &SentMessage| Some(departure_key(&it.departure)) == key;
         if let Some(index) = self.in_transit.iter().position(is_match) {
             self.in_transit.insert(index, self.in_transit[index]);
@@ -115,21 +118,23 @@ impl FateTracker {
         true
     }
 
-    /// Marks as lost every message that is no longer in transit in `world` and has not arrived.
+    /// Marks as lost every message that is no longer in transit in `world` (the model's state after
+    /// the action) and has not arrived.
     pub(super) fn on_action_end(&mut self, world: &World) {
-        let counts_after = count_mail(world);
-        let mut expected = std::mem::take(&mut self.counts_before);
+        let counts_after = count_queued_messages(world);
+        // For each key, the number of messages that would be queued if none had been removed.
+        let mut expected_counts = std::mem::take(&mut self.counts_before);
         for SentMessage { step, departure, .. } in &self.in_transit {
             if *step == self.step && !is_bulk_transfer(departure) {
-                *expected.entry(departure_key(departure)).or_default() += 1;
+                *expected_counts.entry(departure_key(departure)).or_default() += 1;
             }
         }
         let (arrived, lost) = (MessageFate::Arrived(self.step), MessageFate::Lost(self.step));
-        for (key, expected) in expected {
+        for (key, expected_count) in expected_counts {
             let is_match = |it: &Departure| departure_key(it) == key;
             let (remaining, was_consumed) =
                 (counts_after.get(&key).copied().unwrap_or(0), self.consumed == Some(key));
-            for _ in 0..expected.saturating_sub(remaining + usize::from(was_consumed)) {
+            for _ in 0..expected_count.saturating_sub(remaining + usize::from(was_consumed)) {
                 self.resolve_first(lost, is_match);
             }
             // Messages that the model merged with the consumed one arrive with it.
@@ -146,16 +151,18 @@ fn departure_key(departure: &Departure) -> MessageKey {
     (*from, *to, message.letter(), message.job())
 }
 
-fn mail_key(mail: &Envelope) -> Option<MessageKey> {
-    match mail.parcel {
-        Payload::Message(message) => Some((mail.from, mail.to, message.letter(), message.job())),
+fn envelope_key(envelope: &Envelope) -> Option<MessageKey> {
+    match envelope.parcel {
+        Payload::Message(message) => {
+            Some((envelope.from, envelope.to, message.letter(), message.job()))
+        }
         Payload::Told(_) | Payload::Shown(_) => None,
     }
 }
 
-fn count_mail(world: &World) -> BTreeMap<MessageKey, usize> {
+fn count_queued_messages(world: &World) -> BTreeMap<MessageKey, usize> {
     let mut counts = BTreeMap::new();
-    for key in world.in_flight().iter().filter_map(mail_key) {
+    for key in world.in_flight().iter().filter_map(envelope_key) {
         *counts.entry(key).or_default() += 1;
     }
     counts

@@ -1,5 +1,6 @@
-//! Observes a replay and records its trace entries: messages with their fates, and other events.
-//! This is the only module that translates from the model's [`World`] to trace events.
+//! Observes the replay of a model checker's log and records its trace entries: messages with their
+//! fates (arrival or loss), and other events. This is the only module that translates from the
+//! model's state, a [`World`], to trace events.
 
 use std::collections::BTreeSet;
 
@@ -36,20 +37,21 @@ pub(crate) struct ReplayRecorder<'s> {
     dialled: Vec<(ServerId, JobId)>,
     /// The terminal of each job.
     terminals: Vec<TerminalId>,
-    /// A server that will crash in the middle of the next action, and the step that scheduled the
+    /// The step that scheduled a crash in the middle of the next action, and the server that will
     /// crash.
     pending_crash: Option<(u32, ServerId)>,
     /// The state before the current action.
     before: WorldSnapshot,
 }
 
-/// The parts of the world whose changes can be detected only by comparing before and after an
+/// The data in a world whose changes can be detected only by comparing it before and after an
 /// action.
 #[derive(Default)]
 struct WorldSnapshot {
-    /// For each job: the number of confirmed pages, and the number of deliveries plus reports.
+    /// For each job, a pair: the number of confirmed pages (0 for an outgoing job), and the number
+    /// of deliveries plus results reported to the client (0 for an incoming job).
     jobs: Vec<(u32, usize)>,
-    /// Each reservation's holder, requester and job.
+    /// For each reservation: the server that holds it, the peer that requested it, and the job.
     reservations: BTreeSet<(ServerId, ServerId, JobId)>,
 }
 
@@ -127,35 +129,44 @@ impl<'s> ReplayRecorder<'s> {
 
     /// Records the direct effects of `action`. The servers' reactions are recorded separately.
     fn record_action(&mut self, world: &World, action: &Action) {
-        let server = |id| Node::Server(id);
+        let server_node = |id| Node::Server(id);
         match *action {
             Action::Submit(job, to) => self.add_submission(world, job, to),
             Action::Arrive(id) => {
                 let terminal = Node::Terminal(world.job(id).terminal);
-                let to = world.job(id).sender().and_then(|client| match client {
+                let to = world.job(id).sender().and_then(|client_state| match client_state {
                     ClientState::Sends(to) => Some(to),
                     _ => None,
                 });
                 if let Some(to) = to {
-                    self.fates.on_document_end(terminal, server(to), id, true);
+                    self.fates.on_document_end(terminal, server_node(to), id, true);
                 }
             }
             Action::GiveUp(job) => self.add_job_event(FACSIMILE, job, JobEvent::GivenUpCalling),
             Action::Read(job, from) => {
                 let terminal = Node::Terminal(world.job(job).terminal);
-                self.add_message(terminal, server(from), Medium::Lan, Message::ImageRequest(job));
+                self.add_message(
+                    terminal,
+                    server_node(from),
+                    Medium::Lan,
+                    Message::ImageRequest(job),
+                );
             }
-            Action::Deliver(mail) => self.fates.on_delivery(&mail),
-            Action::Lose(mail) => {
-                self.fates.on_loss(&mail);
-                self.add_message_fault(&mail, JobEvent::MessageLost, NetworkEvent::MessageLost);
+            Action::Deliver(envelope) => self.fates.on_delivery(&envelope),
+            Action::Lose(envelope) => {
+                self.fates.on_loss(&envelope);
+                self.add_message_fault(&envelope, JobEvent::MessageLost, NetworkEvent::MessageLost);
             }
-            Action::Double(mail) => {
-                self.fates.on_duplicate(&mail);
-                self.add_message_fault(&mail, JobEvent::MessageTwice, NetworkEvent::MessageTwice);
+            Action::Double(envelope) => {
+                self.fates.on_duplicate(&envelope);
+                self.add_message_fault(
+                    &envelope,
+                    JobEvent::MessageTwice,
+                    NetworkEvent::MessageTwice,
+                );
             }
             Action::Confirm(id, job) => {
-                self.fates.on_document_end(server(id), FACSIMILE, job, true);
+                self.fates.on_document_end(server_node(id), FACSIMILE, job, true);
                 let page = world.job(job).pages;
                 self.add_event(id, TraceEvent::Confirmed { server: id, job, page });
             }
@@ -168,7 +179,7 @@ impl<'s> ReplayRecorder<'s> {
             }
             Action::Die(id) => {
                 self.add_network_event(
-                    server(id),
+                    server_node(id),
                     NetworkEvent::StopsForGood(self.server_name(id)),
                 );
             }
@@ -188,7 +199,7 @@ impl<'s> ReplayRecorder<'s> {
             }
             Action::Congest(id, congested) => {
                 let event = NetworkEvent::Congestion(self.server_name(id), congested);
-                self.add_network_event(server(id), event);
+                self.add_network_event(server_node(id), event);
             }
             Action::Drain(id, true) => self.add_event(id, TraceEvent::DrainBegins(id)),
             Action::Drain(id, false) => self.add_event(id, TraceEvent::DrainEnds(id)),
@@ -227,44 +238,46 @@ impl<'s> ReplayRecorder<'s> {
         self.add_message(Node::Terminal(job.terminal), Node::Server(to), Medium::Lan, message);
     }
 
+    /// Records the loss or duplication of `envelope`, as a `job_event` if it concerns a job and
+    /// otherwise as a `network_event`. Both take the sender, the receiver and the message's
+    /// one-letter code.
     fn add_message_fault(
         &mut self,
-        mail: &Envelope,
+        envelope: &Envelope,
         job_event: fn(&'s str, &'s str, char) -> JobEvent<'s>,
         network_event: fn(&'s str, &'s str, char) -> NetworkEvent<'s>,
     ) {
-        let (from, to) = (self.node_name(mail.from), self.node_name(mail.to));
-        match mail.parcel {
+        let (from, to) = (self.node_name(envelope.from), self.node_name(envelope.to));
+        match envelope.parcel {
             Payload::Message(message) => match message.job() {
                 Some(job) => {
-                    self.add_job_event(mail.from, job, job_event(from, to, message.letter()));
+                    self.add_job_event(envelope.from, job, job_event(from, to, message.letter()));
                 }
                 None => {
-                    self.add_network_event(mail.from, network_event(from, to, message.letter()));
+                    self.add_network_event(
+                        envelope.from,
+                        network_event(from, to, message.letter()),
+                    );
                 }
             },
             // The terminal sends this acknowledgement, so the server is the receiver.
             Payload::Told(job) | Payload::Shown(job) => {
-                self.add_job_event(mail.to, job, JobEvent::TakenUnheard(to, from));
+                self.add_job_event(envelope.to, job, JobEvent::TakenUnheard(to, from));
             }
         }
     }
 
-    fn add_timeout(&mut self, id: ServerId, expired: Timer) {
+    fn add_timeout(&mut self, id: ServerId, timer: Timer) {
         let (server, node) = (self.server_name(id), Node::Server(id));
-        match (expired.job(), expired) {
-            (Some(job), _) => self.add_job_event(
-                node,
-                job,
-                JobEvent::TimerOver(server, timer_description(expired)),
-            ),
+        match (timer.job(), timer) {
+            (Some(job), _) => {
+                self.add_job_event(node, job, JobEvent::TimerOver(server, timer_description(timer)))
+            }
             (None, Timer::Silence(peer)) => {
                 self.add_network_event(node, NetworkEvent::Silence(server, self.server_name(peer)));
             }
-            (None, _) => self.add_network_event(
-                node,
-                NetworkEvent::TimerOver(server, timer_description(expired)),
-            ),
+            (None, _) => self
+                .add_network_event(node, NetworkEvent::TimerOver(server, timer_description(timer))),
         }
     }
 
@@ -283,6 +296,7 @@ impl<'s> ReplayRecorder<'s> {
             }
             Output::Dial { job, .. } => self.dialled.push((server, job)),
             Output::Answer(job) => {
+                // Job IDs start at 1.
                 let Some(terminal) = self.terminals.get(job.index() - 1).copied() else { return };
                 let header = Header::of_client(terminal);
                 let message = Message::Image { job, request: Request::Keep(terminal), header };
@@ -323,9 +337,10 @@ impl<'s> ReplayRecorder<'s> {
     fn record_changes(&mut self, world: &World) {
         let before = std::mem::take(&mut self.before);
         for (index, job) in world.jobs().iter().enumerate() {
-            let (id, (pages, count_before)) = (JobId::from(index + 1), before.jobs[index]);
+            let (id, (confirmed_before, count_before)) =
+                (JobId::from(index + 1), before.jobs[index]);
             match &job.journey {
-                JobProgress::Incoming { confirmed, call, .. } if *confirmed > pages => {
+                JobProgress::Incoming { confirmed, call, .. } if *confirmed > confirmed_before => {
                     let server = call.map_or_else(|| job.home(), |call: IncomingCall| call.server);
                     self.add_event(
                         server,
@@ -350,8 +365,10 @@ impl<'s> ReplayRecorder<'s> {
                         (reservation.room > Octets::ZERO, Part::Storage),
                         (reservation.lines() > 0, Part::Line),
                     ];
-                    let reserved = resources.into_iter().filter(|(resources, _)| *resources);
-                    let parts = reserved.fold(Parts::NONE, |parts, (_, part)| parts.with(part));
+                    let reserved_resources =
+                        resources.into_iter().filter(|(is_reserved, _)| *is_reserved);
+                    let parts =
+                        reserved_resources.fold(Parts::NONE, |parts, (_, part)| parts.with(part));
                     self.add_event(
                         server,
                         TraceEvent::Reserved { server, asker: requester, job, parts },

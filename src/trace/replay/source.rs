@@ -1,5 +1,5 @@
-//! A trace source for a recorded replay. Nodes are named as in the log, and positions are step
-//! numbers instead of times.
+//! A trace source for the recorded replay of a model checker's log. Nodes (servers, terminals and
+//! the facsimile) are named as in the log, and positions are step numbers instead of times.
 
 use std::fmt::Write as _;
 
@@ -27,9 +27,9 @@ pub(crate) struct ReplayEntry<'s> {
 pub(super) enum EntryKind<'s> {
     /// A message is sent.
     Message(Departure, MessageFate),
-    /// An event at a node that also occurs in simulated runs.
+    /// An event that simulated runs have too, and the node at which it occurs.
     TraceEvent(Node, TraceEvent),
-    /// An event at a node that occurs only in the model, given as its sentence.
+    /// An event that only the model has: the node at which it occurs, and its story sentence.
     ModelEvent(Node, Sentence<'s>),
 }
 
@@ -104,7 +104,7 @@ impl TraceSource for RecordedReplay<'_> {
         on_row: &mut dyn FnMut(Time, &ChartRow),
         should_continue: &dyn Fn() -> bool,
     ) -> Result<(), TraceError> {
-        let mut scene = StoryContext::new(self.scenario);
+        let mut story_context = StoryContext::new(self.scenario);
         for ReplayEntry { step, kind } in &self.entries {
             let now = Self::step_time(*step);
             let event = match *kind {
@@ -117,12 +117,12 @@ impl TraceSource for RecordedReplay<'_> {
                 EntryKind::ModelEvent(..) => None,
             };
             if let Some(event) = &event {
-                scene.observe(event);
+                story_context.observe(event);
             }
             let row = match kind {
                 EntryKind::Message(departure, fate) => Some(ChartRow::Message(*departure, *fate)),
                 EntryKind::TraceEvent(node, event) => {
-                    let sentence = sentence_for_event(&scene, now, event);
+                    let sentence = sentence_for_event(&story_context, now, event);
                     sentence.map(|sentence| ChartRow::mark(Some(*node), &sentence))
                 }
                 EntryKind::ModelEvent(node, sentence) => {
