@@ -223,7 +223,7 @@ impl Compare {
                 folder,
                 (plan, &summaries),
                 (&mut runner.journal, &replications),
-                &study_origin.report_source(plan, &replications, revision),
+                &study_origin.provenance(plan, &replications, revision),
                 chart_options,
             )?;
             if self.open {

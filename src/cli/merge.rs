@@ -94,7 +94,7 @@ impl Merge {
                 folder,
                 (&plan, &summaries),
                 (&mut journal, &replications),
-                &origin.report_source(&plan, &replications, revision),
+                &origin.provenance(&plan, &replications, revision),
                 chart_options,
             )?;
         }

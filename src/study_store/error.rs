@@ -1,4 +1,4 @@
-//! The error type of the study store.
+//! The error type for access to a study's folder.
 
 use std::error::Error;
 use std::fmt::Display;

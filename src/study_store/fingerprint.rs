@@ -1,5 +1,5 @@
-//! The hash that identifies a scenario in study and run folders. The hashed bytes must stay the
-//! same across releases, or existing folders would no longer be recognised.
+//! The fingerprint: a hash that identifies a scenario in study and run folders. The hashed bytes
+//! must stay the same across releases, or existing folders would no longer be recognised.
 
 use std::fmt::{self, Write as _};
 
@@ -50,9 +50,10 @@ impl fmt::Debug for StableRows<'_> {
             LogRow { at, direction, terminal, facsimile, document, pages }
         });
         f.debug_list().entries(rows).finish()?;
-        // Call durations are hashed only if the log replays them.
-        let times: Vec<Span> = self.0.iter().filter_map(|row| row.call_time).collect();
-        if times.is_empty() { Ok(()) } else { write!(f, "{times:?}") }
+        // Call durations are hashed only if the rows have any, which is when the scenario replays
+        // them.
+        let call_durations: Vec<Span> = self.0.iter().filter_map(|row| row.call_time).collect();
+        if call_durations.is_empty() { Ok(()) } else { write!(f, "{call_durations:?}") }
     }
 }
 

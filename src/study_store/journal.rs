@@ -1,11 +1,12 @@
 //! The journal of a study: one CSV line for each work unit, appended as soon as the unit finishes.
-//! Each shard writes its own file and reads all of them. An incomplete last line, left by a killed
-//! process, is ignored.
+//! A work unit is one replication of one variation under all policies, and its outcome is the
+//! metric values of those runs. Each shard (one of the processes that share the work) writes its
+//! own file and reads all of them. An incomplete last line, left by a killed process, is ignored.
 //!
-//! The header line gives the model revision and the names of the metrics. All metrics of a run are
-//! stored, so that a study can later report on others without new runs. In files of revision 2, the
-//! header may list only the metrics. Files of revision 1 have no header and hold only the metrics
-//! that their study requested.
+//! The header line gives the revision of the simulation model and the names of the metrics. All
+//! metrics of a run are stored, so that a study can later report on other metrics without new runs.
+//! In files of revision 2, the header may list only the metrics. Files of revision 1 have no header
+//! and hold only the metrics that their study requested.
 
 use std::collections::{BTreeMap, BTreeSet};
 #[cfg(not(windows))]
@@ -33,8 +34,9 @@ struct LinePosition {
     line: u64,
 }
 
-/// The labels of the two sections of a header line.
+/// The label before the revision in a header line.
 const REVISION_PREFIX: &str = "revision,";
+/// The label before the metric names in a header line.
 const METRICS_PREFIX: &str = "metrics,";
 
 /// A journal file that is open for reading.
@@ -70,8 +72,9 @@ pub(crate) struct Journal {
 struct JournalWriter {
     path: PathBuf,
     file: File,
-    length: u64,
-    lines: u64,
+    /// The length of the file in bytes.
+    byte_length: u64,
+    line_count: u64,
     last_sync: Instant,
 }
 
@@ -95,8 +98,9 @@ impl Journal {
         Ok(journal)
     }
 
-    /// Like [`Self::read`], but also opens the file of `shard` for appending; `None` means all of
-    /// the work. A new file stores `metrics`, and its header is written with the first run.
+    /// Like [`Self::read`], but also opens the file of `shard` for appending; a `shard` of `None`
+    /// means all of the work. An incomplete last line of that file is removed. If the file is new,
+    /// it will store `metrics`, and its header is written with the first run.
     pub(crate) fn open(
         folder: &Path,
         plan: &StudyPlan,
@@ -119,10 +123,10 @@ impl Journal {
             );
             return Err(StoreError::unusable(message));
         };
-        let mut text = Vec::new();
-        file.read_to_end(&mut text).map_err(write_error)?;
-        let length = text.iter().rposition(|&octet| octet == b'\n').map_or(0, |last| last + 1);
-        let lines = text[..length].split_inclusive(|&octet| octet == b'\n').count();
+        let mut contents = Vec::new();
+        file.read_to_end(&mut contents).map_err(write_error)?;
+        let length = contents.iter().rposition(|&octet| octet == b'\n').map_or(0, |last| last + 1);
+        let lines = contents[..length].split_inclusive(|&octet| octet == b'\n').count();
         file.set_len(length as u64).map_err(write_error)?;
         file.seek(SeekFrom::End(0)).map_err(write_error)?;
         let mut journal = Self::read(folder, plan, default_metrics)?;
@@ -135,7 +139,8 @@ impl Journal {
             journal.add_file(&path, plan, header)?;
         }
         let (length, lines, last_sync) = (length as u64, lines as u64, Instant::now());
-        journal.writer = Some(JournalWriter { path, file, length, lines, last_sync });
+        journal.writer =
+            Some(JournalWriter { path, file, byte_length: length, line_count: lines, last_sync });
         Ok(journal)
     }
 
@@ -162,6 +167,8 @@ impl Journal {
         Ok(self.files.len() - 1)
     }
 
+    /// Registers a file and indexes its lines. Fails on an invalid line, or if a unit appears twice
+    /// with different results.
     fn read_file(
         &mut self,
         path: &Path,
@@ -172,7 +179,7 @@ impl Journal {
         let file_index = self.add_file(path, plan, header)?;
         let file = File::open(path).map_err(|error| StoreError::reading(path, error))?;
         let mut reader = BufReader::new(file);
-        let (mut offset, mut line, mut text) = (0, 0, String::new());
+        let (mut offset, mut line_number, mut text) = (0, 0, String::new());
         loop {
             text.clear();
             let bytes_read =
@@ -180,10 +187,10 @@ impl Journal {
             if !text.ends_with('\n') {
                 return Ok(());
             }
-            line += 1;
-            let position = LinePosition { file: file_index, offset, line };
+            line_number += 1;
+            let position = LinePosition { file: file_index, offset, line: line_number };
             offset += bytes_read as u64;
-            if line == 1 && is_header_line(&text) {
+            if line_number == 1 && is_header_line(&text) {
                 continue;
             }
             let parsed = self.parse_study_metrics(file_index, &text);
@@ -191,19 +198,19 @@ impl Journal {
                 parsed.filter(|(unit, _)| (unit.variation as usize) < plan.variations.len());
             let Some((unit, outcome)) = valid else {
                 let message = format_args!(
-                    "{}:{line} is not a valid journal line; delete it to repeat that run",
+                    "{}:{line_number} is not a valid journal line; delete it to repeat that run",
                     path.display()
                 );
                 return Err(StoreError::unusable(message));
             };
-            if let Some(&first) = self.units.get(&unit) {
-                if self.outcome_at(first)? != outcome {
+            if let Some(&earlier) = self.units.get(&unit) {
+                if self.outcome_at(earlier)? != outcome {
                     let message = format_args!(
-                        "{}:{line} and {}:{} have different results for {unit}; delete the one that is \
+                        "{}:{line_number} and {}:{} have different results for {unit}; delete the one that is \
                          wrong",
                         path.display(),
-                        self.files[first.file].path.display(),
-                        first.line,
+                        self.files[earlier.file].path.display(),
+                        earlier.line,
                     );
                     return Err(StoreError::unusable(message));
                 }
@@ -263,7 +270,8 @@ impl Journal {
         Some((unit, outcome.into_iter().map(select).collect()))
     }
 
-    /// Returns the index, name and header of each file that contains runs.
+    /// Returns the index, name and header of each file that contains runs. A unit that appears in
+    /// several files counts only for the first.
     pub(crate) fn files(&self) -> Vec<(usize, String, &JournalHeader)> {
         let used: BTreeSet<_> =
             self.units.values().map(|position| position.file).collect_by_insertion();
@@ -312,13 +320,14 @@ impl Journal {
         self.writer.is_some()
     }
 
-    /// Returns the metrics that an outcome passed to [`Self::append`] must contain.
-    pub(crate) fn metrics(&self) -> &[String] {
-        let writer = self
+    /// Returns the names of the metrics that an outcome passed to [`Self::append`] must contain.
+    /// Empty if the journal is not open for writing.
+    pub(crate) fn metrics_to_write(&self) -> &[String] {
+        let written_file = self
             .writer
             .as_ref()
             .and_then(|writer| self.files.iter().find(|it| it.path == writer.path));
-        writer.map_or(&[], |writer| &writer.header.metrics)
+        written_file.map_or(&[], |written_file| &written_file.header.metrics)
     }
 
     /// Appends the outcome of a finished unit.
@@ -333,17 +342,20 @@ impl Journal {
         let line = format_line(unit, outcome);
         let write_error = |error| StoreError::writing(&writer.path, error);
         let header =
-            if writer.length == 0 { self.files[file].header.to_line() } else { String::new() };
+            if writer.byte_length == 0 { self.files[file].header.to_line() } else { String::new() };
         writer.file.write_all((header.clone() + &line).as_bytes()).map_err(write_error)?;
-        writer.length += header.len() as u64;
-        writer.lines += u64::from(!header.is_empty());
+        writer.byte_length += header.len() as u64;
+        writer.line_count += u64::from(!header.is_empty());
         if writer.last_sync.elapsed() >= SYNC_INTERVAL {
             writer.file.sync_data().map_err(write_error)?;
             writer.last_sync = Instant::now();
         }
-        writer.lines += 1;
-        self.units.insert(unit, LinePosition { file, offset: writer.length, line: writer.lines });
-        writer.length += line.len() as u64;
+        writer.line_count += 1;
+        self.units.insert(
+            unit,
+            LinePosition { file, offset: writer.byte_length, line: writer.line_count },
+        );
+        writer.byte_length += line.len() as u64;
         Ok(())
     }
 }
@@ -368,25 +380,29 @@ fn read_header(
     path: &Path,
     default_metrics: &[String],
 ) -> Result<Option<JournalHeader>, StoreError> {
-    let mut first = String::new();
-    let read = File::open(path).and_then(|file| BufReader::new(file).read_line(&mut first));
+    let mut first_line = String::new();
+    let read = File::open(path).and_then(|file| BufReader::new(file).read_line(&mut first_line));
     read.map_err(|error| StoreError::reading(path, error))?;
-    if !first.ends_with('\n') {
+    if !first_line.ends_with('\n') {
         // Another shard has only just created the file.
         return Ok(None);
     }
-    let explicit = first.strip_prefix(REVISION_PREFIX).and_then(|rest| {
+    let revision_and_rest = first_line.strip_prefix(REVISION_PREFIX).and_then(|rest| {
         let (revision, rest) = rest.split_once(',')?;
         Some((revision.parse().ok()?, rest))
     });
-    let names = explicit.map_or(&*first, |(_, rest)| rest).trim_end().strip_prefix(METRICS_PREFIX);
+    let names = revision_and_rest
+        .map_or(&*first_line, |(_, rest)| rest)
+        .trim_end()
+        .strip_prefix(METRICS_PREFIX);
     let metrics = names.map_or_else(
         || default_metrics.to_vec(),
         |names| names.split(',').map(str::to_owned).collect(),
     );
+    // Without a stated revision, a list of metrics implies revision 2, and no header revision 1.
     let inferred_revision = if names.is_some() { 2 } else { 1 };
-    let revision = explicit.map_or(inferred_revision, |(revision, _)| revision);
-    Ok(Some(JournalHeader { revision, is_revision_explicit: explicit.is_some(), metrics }))
+    let revision = revision_and_rest.map_or(inferred_revision, |(revision, _)| revision);
+    Ok(Some(JournalHeader { revision, is_revision_explicit: revision_and_rest.is_some(), metrics }))
 }
 
 /// Returns the headers of all non-empty journal files in `folder`.
@@ -410,13 +426,15 @@ fn journal_paths(folder: &Path) -> Result<Vec<PathBuf>, StoreError> {
     Ok(paths)
 }
 
-/// Rejects a shard whose count differs from that of the shards already in `folder`, because it
-/// would repeat their work. This happens under Slurm, which reports a task count of 1 when a single
-/// task of an array is rerun.
+/// Rejects `shard` if the folder's journal files divide the work into a different number of shards,
+/// because it would repeat their work. This happens under Slurm, which reports a task count of 1
+/// when a single task of an array is rerun.
 fn check_shard_count(folder: &Path, shard: Shard) -> Result<(), StoreError> {
     let paths = journal_paths(folder)?;
-    let count = |path: &PathBuf| path.file_stem()?.to_str()?.rsplit_once("-of-")?.1.parse().ok();
-    let counts: Vec<u32> = paths.iter().filter_map(count).filter(|count| *count > 1).collect();
+    let shard_count_of =
+        |path: &PathBuf| path.file_stem()?.to_str()?.rsplit_once("-of-")?.1.parse().ok();
+    let counts: Vec<u32> =
+        paths.iter().filter_map(shard_count_of).filter(|count| *count > 1).collect();
     match counts.last() {
         Some(count) if !counts.contains(&shard.count) => {
             let message = format_args!(
@@ -438,8 +456,8 @@ pub(crate) fn is_journal(path: &Path) -> bool {
     name.starts_with("journal-") && path.extension().is_some_and(|extension| extension == "csv")
 }
 
-/// Formats a journal line: the variation (from 1), the replication, then the values by policy and
-/// metric. Each value uses the shortest text that parses back to the same number.
+/// Formats a journal line: the variation (from 1), the replication, then the values by batch,
+/// policy and metric. Each value uses the shortest text that parses back to the same number.
 fn format_line(unit: WorkUnit, outcome: &ReplicationValues) -> String {
     let values = outcome.iter().flatten().map(|value| match value {
         Some(value) => format!(",{value}"),
@@ -448,9 +466,11 @@ fn format_line(unit: WorkUnit, outcome: &ReplicationValues) -> String {
     format!("{},{}{}\n", unit.variation + 1, unit.replication, values.collect::<String>())
 }
 
+/// Parses a line written by [`format_line`]; `None` if it is malformed or has the wrong number of
+/// values.
 fn parse_line(
     line: &str,
-    [rows_per_unit, metrics]: [usize; 2],
+    [rows_per_unit, metric_count]: [usize; 2],
 ) -> Option<(WorkUnit, ReplicationValues)> {
     let mut cells = line.split(',');
     let variation = cells.next()?.parse::<u32>().ok()?.checked_sub(1)?;
@@ -458,9 +478,9 @@ fn parse_line(
     let values: Vec<Option<f64>> = cells
         .map(|cell| if cell.is_empty() { Some(None) } else { cell.parse().ok().map(Some) })
         .collect::<Option<_>>()?;
-    let is_complete = values.len() == rows_per_unit * metrics;
+    let is_complete = values.len() == rows_per_unit * metric_count;
     is_complete.then(|| {
-        let outcome = values.chunks(metrics.max(1)).map(<[_]>::to_vec).collect();
+        let outcome = values.chunks(metric_count.max(1)).map(<[_]>::to_vec).collect();
         (WorkUnit { variation, replication }, outcome)
     })
 }

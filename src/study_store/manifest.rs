@@ -1,6 +1,6 @@
 //! The manifest `study.json`, which identifies the study in a folder. It holds everything that
 //! determines the results or is needed to report them. It has no dates or paths, so it is the same
-//! on every machine.
+//! on every machine. The results of the runs are in separate CSV files, the journals.
 
 use std::fs;
 use std::io::{ErrorKind, Write as _};
@@ -46,7 +46,9 @@ pub(crate) struct StudyManifest {
     title: String,
     /// The BLAKE3 hash of the scenario file and of the rows of its call logs.
     blake3: String,
+    /// The names of the policies that the study compares.
     rules: Vec<String>,
+    /// The name of the policy that the others are compared with.
     baseline: String,
     metrics: Vec<MetricEntry>,
     variations: Vec<VariationEntry>,
@@ -79,37 +81,38 @@ struct MetricEntry {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct VariationEntry {
     name: String,
+    /// The overrides that define the variation, as arguments of `--set`.
     set: Vec<String>,
 }
 
 impl StudyManifest {
     /// Creates the manifest for `plan`.
     pub(crate) fn new(
-        scenario: &Path,
+        scenario_path: &Path,
         loaded: &LoadedScenario,
         plan: &StudyPlan,
         replications: u32,
         precision: Option<String>,
         command: &Command,
     ) -> Self {
-        let metric = |it: &StudyMetric| MetricEntry {
+        let metric_entry = |it: &StudyMetric| MetricEntry {
             name: it.name.clone(),
             unit: it.unit.to_owned(),
             exact: it.exact.clone().map(|ExactValues { formula, values }| (formula, values)),
         };
         let variation_entry =
             |it: &Variation| VariationEntry { name: it.name.clone(), set: it.set.clone() };
-        let name = scenario.file_name().unwrap_or(scenario.as_os_str());
+        let file_name = scenario_path.file_name().unwrap_or(scenario_path.as_os_str());
         Self {
             program: PROGRAM.to_owned(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             revision: Some(REVISION),
-            scenario: name.to_string_lossy().into_owned(),
+            scenario: file_name.to_string_lossy().into_owned(),
             title: loaded.scenario.title.clone(),
             blake3: fingerprint(loaded, ""),
             rules: plan.rules.clone(),
             baseline: plan.baseline().to_owned(),
-            metrics: plan.metrics.iter().map(metric).collect(),
+            metrics: plan.metrics.iter().map(metric_entry).collect(),
             variations: plan.variations.iter().map(variation_entry).collect(),
             replications,
             precision,
@@ -128,8 +131,9 @@ impl StudyManifest {
         self.headerless_metrics.clone().unwrap_or_else(|| self.metric_names())
     }
 
-    /// Adapts this manifest to continue the `existing` study in `folder`. The inner error names the
-    /// difference that prevents reuse of the existing runs.
+    /// Adapts this manifest to continue the `existing` study in `folder`. The outer error is a
+    /// failure to read the folder. The inner error names the difference that prevents reuse of the
+    /// existing runs.
     pub(crate) fn resume_from(
         mut self,
         existing: &Self,
@@ -177,7 +181,7 @@ impl StudyManifest {
 
     /// Returns the provenance shown in the report, given the replications `completed` for each
     /// variation and the model `revision`.
-    pub(crate) fn report_source(
+    pub(crate) fn provenance(
         &self,
         plan: &StudyPlan,
         completed: &[u32],
@@ -211,15 +215,17 @@ impl StudyManifest {
     }
 
     /// Writes the manifest and a copy of the scenario into `folder`, each atomically.
-    pub(crate) fn write(&self, folder: &Path, scenario: &str) -> Result<(), StoreError> {
+    pub(crate) fn write(&self, folder: &Path, scenario_text: &str) -> Result<(), StoreError> {
         let text = serde_json::to_string_pretty(self).expect("the manifest is serializable") + "\n";
         write_atomically(&folder.join(MANIFEST_FILE), |out| out.write_all(text.as_bytes()))?;
-        write_atomically(&folder.join(&self.scenario), |out| out.write_all(scenario.as_bytes()))
+        write_atomically(&folder.join(&self.scenario), |out| {
+            out.write_all(scenario_text.as_bytes())
+        })
     }
 
-    /// Returns a difference from `other`, apart from the scenario, that prevents reuse of its runs.
-    /// The replication count and the requested metrics do not affect individual runs, so they are
-    /// not compared.
+    /// Returns the first difference from `other` in policies, variations or batches, any of which
+    /// prevents reuse of its runs. The replication count may differ, because it does not affect
+    /// individual runs. [`Self::resume_from`] checks the scenario and the metrics separately.
     fn incompatibility(&self, other: &Self) -> Option<&'static str> {
         let differences = [
             ("different policies", self.rules != other.rules),
@@ -238,19 +244,19 @@ impl StudyManifest {
                 metric.exact.clone().map(|(formula, values)| ExactValues { formula, values });
             Some(StudyMetric { better: metrics::better(&name), name, unit, exact })
         };
-        let variation =
+        let to_variation =
             |it: &VariationEntry| Variation { name: it.name.clone(), set: it.set.clone() };
         Some(StudyPlan {
-            variations: self.variations.iter().map(variation).collect(),
+            variations: self.variations.iter().map(to_variation).collect(),
             rules: self.rules.clone(),
-            baseline: self.rules.iter().position(|rules| *rules == self.baseline)?,
+            baseline: self.rules.iter().position(|policy| *policy == self.baseline)?,
             metrics: self.metrics.iter().map(to_plan_metric).collect::<Option<_>>()?,
             batches: self.batches,
         })
     }
 
-    /// Reconstructs a runnable design from the scenario copy in `folder`; `None` if the copy alone
-    /// does not reproduce the fingerprint and `plan`.
+    /// Reconstructs a runnable design from the scenario copy in `folder`. Returns `None` if the
+    /// copy cannot be loaded, or if it does not reproduce the manifest's fingerprint and `plan`.
     pub(crate) fn design(&self, folder: &Path, plan: &StudyPlan) -> Option<Design> {
         let path = folder.join(&self.scenario);
         let loaded = load(&path, &Overrides::default()).ok()?;

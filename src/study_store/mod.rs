@@ -1,8 +1,9 @@
-//! The files in a study's folder: its manifest, its finished runs and its results.
+//! The files in the folder of a study (a comparison of policies over many runs): its manifest, its
+//! finished runs and its results.
 //!
-//! - `manifest` identifies the study, using the `fingerprint` of its scenario.
-//! - `journal` appends finished runs to one file per `shard`.
-//! - `revisions` checks that all runs come from one revision of the model.
+//! - `manifest` identifies the study, using the `fingerprint` (hash) of its scenario.
+//! - `journal` appends finished runs to one file per `shard` (one process's part of the work).
+//! - `revisions` checks that all runs come from one revision of the simulation model.
 //! - `results` writes the tables and the report.
 
 mod error;

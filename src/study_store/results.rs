@@ -14,7 +14,8 @@ use crate::report::figure::Size;
 use crate::report::page::{FILE, study as page};
 use crate::report::{comparison, json};
 
-/// The names of the result tables.
+/// The file names of the result tables: the values of each run, the summary as CSV, and the summary
+/// as JSON.
 const TABLE_FILES: [&str; 3] = ["runs.csv", "summary.csv", "summary.json"];
 
 /// Whether [`write_tables`] wrote the result files.
@@ -38,8 +39,8 @@ pub(crate) fn write_tables(
         return Ok(WriteStatus::ReadOnly);
     }
     let mut journal_error = None;
-    let runs = folder.join(TABLE_FILES[0]);
-    let written = write_atomically(&runs, |out| {
+    let runs_path = folder.join(TABLE_FILES[0]);
+    let write_result = write_atomically(&runs_path, |out| {
         let mut rows = comparison::RunsWriter::for_plan(plan, out)?;
         for (variation, count) in replications.iter().enumerate() {
             for replication in 1..=*count {
@@ -55,7 +56,7 @@ pub(crate) fn write_tables(
         }
         rows.finish()
     });
-    journal_error.map_or(written, Err)?;
+    journal_error.map_or(write_result, Err)?;
     write_atomically(&folder.join(TABLE_FILES[1]), |out| comparison::csv(plan, findings, out))?;
     let json = json::study::render(journal.revision(), plan, findings);
     write_atomically(&folder.join(TABLE_FILES[2]), |out| out.write_all(json.as_bytes()))?;
@@ -65,36 +66,39 @@ pub(crate) fn write_tables(
 /// Maximum number of individual runs that the report shows.
 const MAX_RUNS_SHOWN: u32 = 200;
 
-/// Writes the HTML report and its charts. `after_figure` is called with the path and SVG text of
-/// each figure once it is written.
+/// Writes the HTML report and its charts, unless the folder is read-only and already has a report.
+/// `after_figure` is called with the path and SVG text of each summary figure once it is written,
+/// but not for the charts of individual runs.
 pub(crate) fn write_report<E: From<StoreError>>(
     folder: &Path,
-    (plan, found): (&StudyPlan, &[Finding]),
+    (plan, findings): (&StudyPlan, &[Finding]),
     (journal, replications): (&mut Journal, &[u32]),
-    source: &page::StudyProvenance,
+    provenance: &page::StudyProvenance,
     size: Size,
     after_figure: &dyn Fn(&Path, &str) -> Result<(), E>,
 ) -> Result<(), E> {
     if folder.join(FILE).exists() && is_read_only(folder) {
         return Ok(());
     }
-    let figures = page::figures_sized(size, plan, found);
+    let figures = page::figures_sized(size, plan, findings);
     for figure in &figures {
         let path = folder.join(format!("{}.svg", figure.name));
         write_atomically(&path, |out| out.write_all(figure.svg.as_bytes()))?;
         after_figure(&path, &figure.svg)?;
     }
-    let found = StudySummary::new(plan, found);
-    let variation = found.conclusion.worst_variation as u32;
-    let shown = 1..=replications[found.conclusion.worst_variation].min(MAX_RUNS_SHOWN);
-    let outcomes = shown.map(|replication| journal.outcome(WorkUnit { variation, replication }));
-    let runs = page::run_charts(&found, &outcomes.collect::<Result<Vec<_>, _>>()?);
-    for (_, chart) in &runs {
+    let summary = StudySummary::new(plan, findings);
+    let variation = summary.conclusion.worst_variation as u32;
+    let shown_replications =
+        1..=replications[summary.conclusion.worst_variation].min(MAX_RUNS_SHOWN);
+    let outcomes =
+        shown_replications.map(|replication| journal.outcome(WorkUnit { variation, replication }));
+    let run_charts = page::run_charts(&summary, &outcomes.collect::<Result<Vec<_>, _>>()?);
+    for (_, chart) in &run_charts {
         let path = folder.join(format!("{}.svg", chart.name));
         write_atomically(&path, |out| out.write_all(chart.to_svg().as_bytes()))?;
     }
-    let text = page::html_with_runs(&found, &figures, &runs, source);
-    Ok(write_atomically(&folder.join(FILE), |out| out.write_all(text.as_bytes()))?)
+    let html = page::html_with_runs(&summary, &figures, &run_charts, provenance);
+    Ok(write_atomically(&folder.join(FILE), |out| out.write_all(html.as_bytes()))?)
 }
 
 /// Returns whether `name` is the name of a result table, the report or one of its charts.

@@ -1,5 +1,6 @@
-//! Ensures that all runs of a study come from one revision of the model. A journal file that does
-//! not record its revision is accepted as current if a sample of its runs can be reproduced.
+//! Ensures that all runs of a study come from one revision of the simulation model. A journal file
+//! (a file of finished runs) that does not record its revision is accepted as current if a sample
+//! of its runs can be reproduced.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -15,7 +16,7 @@ use crate::record::study::ReplicationValues;
 /// the last digits.
 const RELATIVE_TOLERANCE: f64 = 1e-6;
 
-/// A finished unit, the names of its metrics, and its outcome in the journal.
+/// A finished work unit, the names of its metrics, and their values in the journal.
 pub(crate) type StoredRun = (WorkUnit, Vec<String>, ReplicationValues);
 
 /// Runs stored units again, and returns their new outcomes in the same order.
@@ -27,19 +28,19 @@ pub(crate) fn has_mixed_revisions(journal: &Journal) -> bool {
     files.iter().any(|(.., header)| header.revision != files[0].2.revision)
 }
 
-/// Returns an error if the journal mixes revisions, or if `is_adding` is set and its revision is
-/// not the current one. If `rerun` is given, files that do not record their revision are first
-/// tested by reproducing some of their runs.
+/// Returns an error if the journal mixes revisions, or if `will_add_runs` is set and the journal's
+/// revision is not the current one. If `rerun` is given, a file that does not record its revision
+/// first gets the chance to count as current, by reproducing some of its runs.
 pub(crate) fn ensure_single_revision<E: From<StoreError>>(
     journal: &mut Journal,
     folder: &Path,
-    is_adding: bool,
+    will_add_runs: bool,
     rerun: Option<Rerun<'_, E>>,
 ) -> Result<(), E> {
-    let current = is_adding.then_some(REVISION);
+    let revision_of_new_runs = will_add_runs.then_some(REVISION);
     let distinct_revisions = |journal: &Journal| {
         let revisions = journal.files().into_iter().map(|(.., header)| header.revision);
-        revisions.chain(current).collect_by_insertion::<BTreeSet<_>>()
+        revisions.chain(revision_of_new_runs).collect_by_insertion::<BTreeSet<_>>()
     };
     if distinct_revisions(journal).len() <= 1 {
         return Ok(());
@@ -67,13 +68,13 @@ pub(crate) fn ensure_single_revision<E: From<StoreError>>(
              folder, or start over with --force"
         )
     } else {
-        let files = files
+        let file_revisions = files
             .iter()
             .map(|(_, name, header)| format!("{name} has revision {}", header.revision));
         format!(
             "{folder} mixes model revisions that give different results: {}; keep the files of one \
              revision, and make the missing runs with the faxsim of that revision",
-            files.collect::<Vec<_>>().join(", ")
+            file_revisions.collect::<Vec<_>>().join(", ")
         )
     };
     Err(StoreError::unusable(message).into())
@@ -94,9 +95,10 @@ fn is_reproducible<E: From<StoreError>>(
         stored.push((unit, metrics, outcome));
     }
     let new_outcomes = rerun(&stored)?;
-    let is_match = |(outcome, (_, metrics, stored)): (_, &(_, Vec<String>, _))| {
+    let is_match = |(outcome, (_, metrics, stored_outcome)): (_, &(_, Vec<String>, _))| {
         let values = |outcome: &Vec<Vec<Option<f64>>>| outcome.concat();
-        let pairs = values(&outcome).into_iter().zip(values(stored)).zip(metrics.iter().cycle());
+        let pairs =
+            values(&outcome).into_iter().zip(values(stored_outcome)).zip(metrics.iter().cycle());
         // The event count depends on the engine's implementation, not on the model.
         pairs.filter(|(_, metric)| *metric != "events").all(|((new, old), _)| match (new, old) {
             (Some(new), Some(old)) => {

@@ -1,4 +1,4 @@
-//! The part of a study's work that one process does.
+//! A shard: the part of a study's work that one process does.
 
 /// One of `count` equal parts of the work. `number` counts from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

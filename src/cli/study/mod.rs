@@ -269,7 +269,7 @@ impl<'a> StudyRunner<'a> {
             !runner::is_interrupted()
         };
         // Check before each run too, because a short run may never call `should_continue`.
-        let metrics = journal.metrics().to_vec();
+        let metrics = journal.metrics_to_write().to_vec();
         let work = |unit: &WorkUnit| {
             if should_continue() {
                 design.run_with_metrics(&metrics, *unit, &mut &should_continue)
