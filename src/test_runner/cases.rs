@@ -1,4 +1,6 @@
-//! Lists the checks of a scenario file, without running them.
+//! Lists the checks of a scenario file, without running them. Checks come from the file's
+//! expectations (`[[expect]]` tables), and from golden records stored next to it. An expectation
+//! has claims about metrics, such as `lost == 0`, and may have a sequence of expected messages.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -17,7 +19,7 @@ pub(crate) struct TestSuite {
     pub(super) file: String,
     pub(crate) path: PathBuf,
     /// The `--set` options from the command line.
-    set: Vec<String>,
+    overrides: Vec<String>,
     /// The parsed scenario; `None` if the file is missing or invalid.
     pub(super) loaded: Option<LoadedScenario>,
     /// Modified copies of the scenario that expectations require.
@@ -29,15 +31,15 @@ pub(crate) struct TestSuite {
 /// A scenario with the overrides that one or more expectations require.
 struct ScenarioVariant {
     /// The `--set` options that the expectation applies to the file.
-    set: Vec<String>,
-    /// Whether the run has the length that the scenario specifies for `--full`.
+    overrides: Vec<String>,
+    /// Whether the run has the length that the scenario specifies for `faxsim test --full`.
     full: bool,
     scenario: Scenario,
 }
 
 /// Identifies a claim or expected message sequence, and the runs that test it.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct ClaimSpec {
+pub(super) struct CheckSpec {
     /// The index of the expectation.
     pub(super) expectation: usize,
     /// The index of the claim within the expectation; 0 for a message sequence.
@@ -46,7 +48,8 @@ pub(super) struct ClaimSpec {
     pub(super) variant: Option<usize>,
     /// The number of replications; `None` for a single run with the scenario's own seed.
     pub(super) replications: Option<u32>,
-    /// Whether the width of the confidence interval is limited, as under `--full`.
+    /// Whether the confidence interval must also be narrow enough. This applies to comparisons with
+    /// exact values under `--full`.
     pub(super) full: bool,
 }
 
@@ -63,17 +66,17 @@ pub(super) struct TestCase {
 pub(super) enum CaseKind {
     /// The check cannot run because the scenario has this problem.
     Invalid(ScenarioError),
-    /// The user named a scenario that has no checks.
+    /// The scenario was given on the command line, but has no checks.
     NoChecks,
     /// A claim about a metric holds.
-    Claim(ClaimSpec),
+    Claim(CheckSpec),
     /// Some fax exchanges the expected messages.
-    Messages(ClaimSpec),
+    Messages(CheckSpec),
     /// The run matches the `.golden` file.
     Golden,
-    /// The run's story matches the `.story` file.
+    /// The run's story (its event log in sentences) matches the `.story` file.
     Story,
-    /// The run's messages match the `.letters` file.
+    /// The run's messages, identified by the patent's letters for them, match the `.letters` file.
     Letters,
 }
 
@@ -81,25 +84,26 @@ impl TestSuite {
     /// Loads a scenario and lists its checks.
     ///
     /// With `bless`, a scenario that was named explicitly gets a golden record even if it has none
-    /// yet. With `full`, comparisons with exact values use the scenario's longer `full` settings.
-    /// If `set` has overrides, the golden records do not apply and are skipped.
+    /// yet. With `full`, expectations that are only for `--full` are included, and comparisons with
+    /// exact values use the scenario's longer `full` settings. If there are `overrides`, the golden
+    /// records do not apply and are skipped.
     pub(crate) fn new(
         host: &dyn Host,
         scenario_file: &ScenarioFile,
         bless: bool,
         full: bool,
-        set: &[String],
+        overrides: &[String],
     ) -> Self {
         let path = scenario_file.path.clone();
         let mut suite = Self {
             file: path.display().to_string(),
             path,
-            set: set.to_vec(),
+            overrides: overrides.to_vec(),
             loaded: None,
             variants: Vec::new(),
             cases: Vec::new(),
         };
-        match host.load(&suite.path, &Overrides { seed: None, set: set.to_vec() }) {
+        match host.load(&suite.path, &Overrides { seed: None, set: overrides.to_vec() }) {
             Ok(loaded) => {
                 let expectations = loaded.scenario.expect.iter().enumerate();
                 for (index, expectation) in expectations.filter(|(_, it)| full || !it.only_full) {
@@ -118,8 +122,10 @@ impl TestSuite {
             (STORY_EXTENSION, CaseKind::Story),
             (LETTERS_EXTENSION, CaseKind::Letters),
         ] {
-            let is_new = bless && scenario_file.is_named && extension == GOLDEN_EXTENSION;
-            if set.is_empty() && (is_new || suite.path.with_extension(extension).exists()) {
+            let should_create = bless && scenario_file.is_named && extension == GOLDEN_EXTENSION;
+            if overrides.is_empty()
+                && (should_create || suite.path.with_extension(extension).exists())
+            {
                 suite.add_case(extension, None, kind);
             }
         }
@@ -145,18 +151,19 @@ impl TestSuite {
         full: bool,
     ) {
         let scenario = &loaded.scenario;
-        let rules = expectation.rules.iter().flatten().map(|&rules| Some(rules));
-        let rules: Vec<_> = rules.collect();
-        for &rules in if rules.is_empty() { &[None] } else { &rules[..] } {
-            let set = expectation.set.iter().cloned();
-            let set: Vec<_> = set.chain(rules.map(|rules| format!("rules={rules}"))).collect();
+        let policies = expectation.rules.iter().flatten().map(|&policy| Some(policy));
+        let policies: Vec<_> = policies.collect();
+        for &policy in if policies.is_empty() { &[None] } else { &policies[..] } {
+            let overrides = expectation.set.iter().cloned();
+            let overrides: Vec<_> =
+                overrides.chain(policy.map(|policy| format!("rules={policy}"))).collect();
             let overrides_text: String = expectation.set.iter().flat_map(|it| [", ", it]).collect();
-            let policy_text = rules.map_or(String::new(), |rules| format!(", under {rules}"));
+            let policy_text = policy.map_or(String::new(), |policy| format!(", under {policy}"));
             if !expectation.messages.is_empty() {
                 let replications = expectation.replications;
                 let to_kind = |variant| {
                     let (expectation, claim, full) = (index, 0, false);
-                    CaseKind::Messages(ClaimSpec {
+                    CaseKind::Messages(CheckSpec {
                         expectation,
                         claim,
                         variant,
@@ -164,8 +171,9 @@ impl TestSuite {
                         full,
                     })
                 };
-                let kind =
-                    self.ensure_variant(host, &set, false).map_or_else(CaseKind::Invalid, to_kind);
+                let kind = self
+                    .ensure_variant(host, &overrides, false)
+                    .map_or_else(CaseKind::Invalid, to_kind);
                 let runs_text = replications
                     .map_or(String::new(), |count| format!(", in each of {count} runs"));
                 let messages = expectation.messages.join(", then ");
@@ -176,12 +184,12 @@ impl TestSuite {
                 let full = full && assertion.comparison == Comparison::Agrees;
                 let full_replications = scenario.full.replications.filter(|_| full);
                 let replications = full_replications.or(expectation.replications);
-                let mean =
+                let mean_text =
                     replications.map_or(String::new(), |count| format!(", mean of {count} runs"));
-                let kind = match self.ensure_variant(host, &set, full) {
+                let kind = match self.ensure_variant(host, &overrides, full) {
                     Ok(variant) => {
                         let expectation = index;
-                        CaseKind::Claim(ClaimSpec {
+                        CaseKind::Claim(CheckSpec {
                             expectation,
                             claim,
                             variant,
@@ -192,7 +200,7 @@ impl TestSuite {
                     Err(problem) => CaseKind::Invalid(problem),
                 };
                 self.add_case(
-                    &format!("{assertion}{mean}{overrides_text}{policy_text}"),
+                    &format!("{assertion}{mean_text}{overrides_text}{policy_text}"),
                     loaded.line_of_claim(index, claim),
                     kind,
                 );
@@ -200,27 +208,28 @@ impl TestSuite {
         }
     }
 
-    /// Returns the index of the variant for `set` and `full`, loading it if it is new; `None` for
-    /// the unmodified scenario.
+    /// Returns the index of the variant for `overrides` and `full`, loading it if it is new; `None`
+    /// for the unmodified scenario.
     fn ensure_variant(
         &mut self,
         host: &dyn Host,
-        set: &[String],
+        overrides: &[String],
         full: bool,
     ) -> Result<Option<usize>, ScenarioError> {
-        if set.is_empty() && !full {
+        if overrides.is_empty() && !full {
             return Ok(None);
         }
-        let is_match = |variant: &ScenarioVariant| variant.set == set && variant.full == full;
+        let is_match =
+            |variant: &ScenarioVariant| variant.overrides == overrides && variant.full == full;
         if let Some(index) = self.variants.iter().position(is_match) {
             return Ok(Some(index));
         }
-        let options = [&self.set, set].concat();
+        let options = [&self.overrides, overrides].concat();
         let mut scenario = host.load(&self.path, &Overrides { seed: None, set: options })?.scenario;
         if full {
             scenario.length = scenario.full.length.unwrap_or(scenario.length);
         }
-        self.variants.push(ScenarioVariant { set: set.to_vec(), full, scenario });
+        self.variants.push(ScenarioVariant { overrides: overrides.to_vec(), full, scenario });
         Ok(Some(self.variants.len() - 1))
     }
 
@@ -238,22 +247,23 @@ impl TestSuite {
 
     /// Returns the `--set` options that reproduce `variant` from the file.
     pub(super) fn options(&self, variant: Option<usize>) -> Vec<String> {
-        let Some(ScenarioVariant { set, full, scenario }) = variant.map(|it| &self.variants[it])
+        let Some(ScenarioVariant { overrides: set, full, scenario }) =
+            variant.map(|it| &self.variants[it])
         else {
-            return self.set.clone();
+            return self.overrides.clone();
         };
         let length = full.then(|| format!("length={}", scenario.length));
         // The variant's policy overrides one from the command line.
-        let has_rules = set.iter().any(|option| option.starts_with("rules="));
+        let sets_policy = set.iter().any(|option| option.starts_with("rules="));
         let from_command_line =
-            self.set.iter().filter(|it| !(has_rules && it.starts_with("rules=")));
+            self.overrides.iter().filter(|it| !(sets_policy && it.starts_with("rules=")));
         from_command_line.chain(set).cloned().chain(length).collect()
     }
 }
 
-/// Keeps only the checks whose names contain `filter` and are in `failed`; either condition is
-/// skipped if it is `None`. Drops suites that have no checks left. Returns the names of all checks
-/// before filtering.
+/// Keeps only the checks whose names contain `filter` and are in `failed`, the checks that failed
+/// last time. Either condition is skipped if it is `None`. Drops suites that have no checks left.
+/// Returns the names of all checks before filtering.
 pub(crate) fn filter_checks(
     suites: &mut Vec<TestSuite>,
     filter: Option<&str>,
@@ -263,12 +273,12 @@ pub(crate) fn filter_checks(
     for TestSuite { file, loaded, cases, .. } in suites.iter_mut() {
         // If a check that failed no longer exists under that name, the file has changed, so run all
         // of its checks.
-        let is_changed = |name: &String| belongs_to_file(file, name) && !names.contains(name);
-        let failed = failed.filter(|failed| !failed.iter().any(is_changed));
+        let is_stale_name = |name: &String| belongs_to_file(file, name) && !names.contains(name);
+        let failed = failed.filter(|failed| !failed.iter().any(is_stale_name));
         cases.retain(|case| {
             let name = full_name(file, &case.name);
-            // The checks of a file that cannot be loaded are unknown, so the filter cannot exclude
-            // it.
+            // The checks of a file that cannot be loaded are unknown, so `filter` must not exclude
+            // that file.
             (loaded.is_none() || filter.is_none_or(|it| name.contains(it)))
                 && failed.is_none_or(|failed| failed.contains(&name))
         });

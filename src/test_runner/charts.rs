@@ -14,9 +14,9 @@ use crate::trace::{ScenarioRun, chart_image};
 /// Maximum number of charts in a report.
 const MAX_CHARTS: usize = 20;
 
-/// Renders a sequence chart for each failed check: of the fax that explains the failure, or, once
-/// per file, of the run that differs from a golden record. Charts that would be too large are
-/// omitted.
+/// Renders sequence charts for failed checks, up to [`MAX_CHARTS`]. If a single fax explains the
+/// failure, the chart shows that fax. If the run differs from a golden record, the chart shows the
+/// whole run, once per scenario file. Charts that would be too large are omitted.
 pub(crate) fn failure_charts(
     host: &dyn Host,
     checks: &[CheckRecord],
@@ -27,12 +27,12 @@ pub(crate) fn failure_charts(
     let mut charted_files = BTreeSet::new();
     for (check, culprit) in checks.iter().zip(culprits) {
         let Some(suite) = suites.iter().find(|it| it.file == check.file) else { continue };
-        let is_record =
+        let is_golden_check =
             [GOLDEN_EXTENSION, STORY_EXTENSION, LETTERS_EXTENSION].contains(&check.name.as_str());
         let svg = match *culprit {
             _ if check.verdict != CheckVerdict::Failed || charts.len() == MAX_CHARTS => None,
             Some((variant, seed, job)) => FailedRun { host, suite, variant, seed }.chart(job)?,
-            None if is_record && charted_files.insert(&check.file) => {
+            None if is_golden_check && charted_files.insert(&check.file) => {
                 chart_image::draw_svg(&ScenarioRun::new(suite.scenario(None), host), None)?
                     .into_complete_text()
             }

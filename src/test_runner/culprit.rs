@@ -1,4 +1,5 @@
-//! Finds the fax that best explains a failed check, and formats its story.
+//! Finds the fax that best explains a failed check, and formats its story (its event log in
+//! sentences).
 
 use super::cases::TestSuite;
 use super::evaluate::run_arguments;
@@ -16,6 +17,7 @@ const HEAD_AND_TAIL_LINES: (usize, usize) = (8, 12);
 pub(super) struct FailedRun<'s> {
     pub(super) host: &'s dyn Host,
     pub(super) suite: &'s TestSuite,
+    /// The index of the suite's scenario variant; `None` for the unmodified scenario.
     pub(super) variant: Option<usize>,
     /// The run's seed; `None` for the scenario's own.
     pub(super) seed: Option<u64>,
@@ -27,7 +29,8 @@ impl FailedRun<'_> {
         Scenario { seed: self.seed.unwrap_or(scenario.seed), ..scenario }
     }
 
-    /// Returns the fax that best explains why `value` violates `claim`, if a single fax can.
+    /// Returns the fax that best explains why the observed `value` violates `claim`, or `None` if
+    /// no single fax explains it.
     pub(super) fn find_culprit(
         &self,
         claim: &MetricClaim,
@@ -39,11 +42,11 @@ impl FailedRun<'_> {
             Comparison::More | Comparison::AtLeast => false,
             Comparison::Equal | Comparison::Unequal | Comparison::Agrees => value > claim.limit,
         };
-        let Some(mut search) = SuspectFinder::new(&scenario, &claim.measure, is_too_high) else {
+        let Some(mut finder) = SuspectFinder::new(&scenario, &claim.measure, is_too_high) else {
             return Ok(None);
         };
-        ScenarioRun::new(&scenario, self.host).observe_while(&mut search, &|| true)?;
-        Ok(search.finish(Time::ZERO + scenario.length))
+        ScenarioRun::new(&scenario, self.host).observe_while(&mut finder, &|| true)?;
+        Ok(finder.finish(Time::ZERO + scenario.length))
     }
 
     /// Renders the sequence chart of `job`; `None` if it would be too large.
@@ -66,13 +69,13 @@ impl FailedRun<'_> {
             "fax       job {}, from faxsim trace {arguments} --job {} --format story",
             job.0, job.0
         )];
-        let (first, last) = HEAD_AND_TAIL_LINES;
-        let omitted = lines.len().saturating_sub(first + last);
+        let (head_len, tail_len) = HEAD_AND_TAIL_LINES;
+        let omitted = lines.len().saturating_sub(head_len + tail_len);
         for (index, line) in lines.iter().enumerate() {
-            if omitted > 0 && index == first {
+            if omitted > 0 && index == head_len {
                 output.push(format!("    ... {omitted} more ..."));
             }
-            if index < first || index >= first + omitted {
+            if index < head_len || index >= head_len + omitted {
                 output.push(format!("  {line}"));
             }
         }

@@ -24,15 +24,16 @@ pub(super) fn first_diff(expected: &[String], actual: &[String]) -> Option<(usiz
         expected.iter().zip(actual).take_while(|(expected, actual)| expected == actual).count();
     let context = expected[common_len.saturating_sub(CONTEXT_LINES)..common_len].iter();
     let mut diff: Vec<_> = context.map(|line| format!("    {line}")).collect();
-    let (max_len, mut matching) = (diff.len() + MAX_DIFF_LINES, 0);
+    let (max_len, mut consecutive_matches) = (diff.len() + MAX_DIFF_LINES, 0);
     let (mut expected, mut actual) = (&expected[common_len..], &actual[common_len..]);
     let appears_soon =
         |line: &String, text: &[String]| text.iter().take(LOOKAHEAD).any(|it| it == line);
-    while diff.len() < max_len && matching < CONTEXT_LINES {
+    while diff.len() < max_len && consecutive_matches < CONTEXT_LINES {
         match (expected, actual) {
             ([old, old_rest @ ..], [new, new_rest @ ..]) if old == new => {
                 diff.push(format!("    {old}"));
-                (expected, actual, matching) = (old_rest, new_rest, matching + 1);
+                (expected, actual, consecutive_matches) =
+                    (old_rest, new_rest, consecutive_matches + 1);
                 continue;
             }
             ([old, old_rest @ ..], [new, new_rest @ ..]) => {
@@ -62,12 +63,14 @@ pub(super) fn first_diff(expected: &[String], actual: &[String]) -> Option<(usiz
                 break;
             }
         }
-        matching = 0;
+        consecutive_matches = 0;
     }
     diff.truncate(max_len);
     // Within each changed block, list the removed lines before the added ones.
-    let is_same = |line: &String| line.starts_with("    ");
-    for lines in diff.chunk_by_mut(|previous, next| is_same(previous) == is_same(next)) {
+    let is_context_line = |line: &String| line.starts_with("    ");
+    for lines in
+        diff.chunk_by_mut(|previous, next| is_context_line(previous) == is_context_line(next))
+    {
         lines.stable_sort_by_key(|line| line.starts_with("  +"));
     }
     Some((common_len, diff))

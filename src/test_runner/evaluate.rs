@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use super::cases::{CaseKind, ClaimSpec, TestCase, TestSuite};
+use super::cases::{CaseKind, CheckSpec, TestCase, TestSuite};
 use super::culprit::FailedRun;
 use super::golden;
 use super::runs::{RunOutput, RunOutputs, seeds};
@@ -23,7 +23,8 @@ pub(super) struct CaseResult {
     pub(super) summary: String,
     /// The full, multi-line report.
     pub(super) report: String,
-    /// For a comparison with an exact value: how well the mean agrees, and the numbers compared.
+    /// For a comparison with an exact value from theory: how well the mean agrees, and the numbers
+    /// compared.
     pub(super) agreement: Option<(Agreement, ExactComparison)>,
     /// The fax that explains the failure, if a single fax does.
     pub(super) culprit: Option<CulpritFax>,
@@ -54,37 +55,38 @@ impl CaseResult {
     }
 }
 
-/// Executes all checks in order. Returns each check's result, its duration and the fax that
-/// explains its failure. With `bless`, golden records are written instead of compared.
+/// Executes all checks in order. Returns three parallel lists: each check's result, its duration,
+/// and the fax that explains its failure. With `bless`, golden records are written instead of
+/// compared.
 pub(crate) fn run_checks(
     host: &dyn Host,
     suites: &[TestSuite],
     bless: bool,
 ) -> Result<(Vec<CheckRecord>, Vec<Duration>, CulpritFaxes), TestError> {
     let mut runs = RunOutputs::execute(host, suites)?;
-    let (mut checks, mut times, mut culprits) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut checks, mut durations, mut culprits) = (Vec::new(), Vec::new(), Vec::new());
     let mut agreements = Vec::new();
-    for (index, suite) in suites.iter().enumerate() {
+    for (suite_index, suite) in suites.iter().enumerate() {
         for TestCase { name, line, kind } in &suite.cases {
-            let run_time = runs.take_wall_time(index, kind);
+            let run_time = runs.take_wall_time(suite_index, kind);
             let start = Instant::now();
             let result = match *kind {
                 CaseKind::Invalid(ref problem) => invalid_scenario_result(suite, problem),
                 CaseKind::NoChecks => no_checks_result(suite),
-                CaseKind::Claim(spec) => {
-                    check_claim(host, suite, spec, &|seed| runs.get(index, spec.variant, seed))?
-                }
-                CaseKind::Messages(spec) => {
-                    check_messages(host, suite, spec, &|seed| runs.get(index, spec.variant, seed))?
-                }
+                CaseKind::Claim(spec) => check_claim(host, suite, spec, &|seed| {
+                    runs.get(suite_index, spec.variant, seed)
+                })?,
+                CaseKind::Messages(spec) => check_messages(host, suite, spec, &|seed| {
+                    runs.get(suite_index, spec.variant, seed)
+                })?,
                 CaseKind::Golden => {
-                    golden::check_record(host, suite, runs.get(index, None, None), bless)?
+                    golden::check_record(host, suite, runs.get(suite_index, None, None), bless)?
                 }
                 CaseKind::Letters => {
-                    golden::check_letters(suite, runs.get(index, None, None), bless)?
+                    golden::check_letters(suite, runs.get(suite_index, None, None), bless)?
                 }
                 CaseKind::Story => {
-                    golden::check_story(host, suite, runs.get(index, None, None), bless)?
+                    golden::check_story(host, suite, runs.get(suite_index, None, None), bless)?
                 }
             };
             let CaseResult { verdict, summary, report, agreement, culprit } = result;
@@ -93,24 +95,25 @@ pub(crate) fn run_checks(
             checks.push(CheckRecord { file, line, name, verdict, seen: summary, report, exact });
             agreements.push(agreement);
             culprits.push(culprit);
-            times.push(run_time + start.elapsed());
+            durations.push(run_time + start.elapsed());
         }
     }
     tolerate_expected_misses(&mut checks, &agreements);
-    Ok((checks, times, culprits))
+    Ok((checks, durations, culprits))
 }
 
-/// Corrects for multiple comparisons. About 1 % of exact values fall outside their 99 % interval by
-/// chance, so such misses pass as long as their total stays within what sampling error explains.
+/// Corrects for multiple comparisons. An exact value from theory falls outside the 99 % confidence
+/// interval of the simulated mean about 1 % of the time by chance. Such misses pass if there are no
+/// more of them than sampling error explains.
 fn tolerate_expected_misses(checks: &mut [CheckRecord], agreements: &[Option<Agreement>]) {
-    let values = agreements.iter().flatten().count();
+    let comparisons = agreements.iter().flatten().count();
     let missed = agreements.iter().filter(|it| **it == Some(Agreement::Missed)).count();
-    let allowed = expect::misses_allowed(values);
+    let allowed = expect::misses_allowed(comparisons);
     for (check, _) in
         checks.iter_mut().zip(agreements).filter(|(_, it)| **it == Some(Agreement::Missed))
     {
         let note = format!(
-            "outside the interval; misses: {missed} of {values}, sampling error allows {allowed}"
+            "outside the interval; misses: {missed} of {comparisons}, sampling error allows {allowed}"
         );
         check.seen = format!("{} ({note})", check.seen);
         check.report.insert_str(0, &format!("sampling  {note}\n"));
@@ -150,11 +153,12 @@ fn no_checks_result(suite: &TestSuite) -> CaseResult {
     CaseResult::new(CheckVerdict::Vacuous, "there is nothing to check".to_owned(), report)
 }
 
-/// Evaluates a claim. `run` returns the output of the run with a given seed.
+/// Evaluates a claim about a metric, such as `lost == 0`. `run` returns the output of the run with
+/// a given seed.
 fn check_claim<'r>(
     host: &dyn Host,
     suite: &TestSuite,
-    spec: ClaimSpec,
+    spec: CheckSpec,
     run: &dyn Fn(Option<u64>) -> &'r RunOutput,
 ) -> Result<CaseResult, TestError> {
     let expectation = &suite.scenario(None).expect[spec.expectation];
@@ -163,11 +167,16 @@ fn check_claim<'r>(
     let values: Vec<_> = runs.iter().map(|output| (output.seed, output.value(spec))).collect();
     let is_mean_claim = spec.replications.is_some();
     let is_exact_comparison = claim.comparison == Comparison::Agrees;
-    let width = expect::max_half_width(claim, expectation.within);
+    let max_half_width = expect::max_half_width(claim, expectation.within);
     let relative_allowance = expectation.allowance.unwrap_or(0.0);
     let allowance = relative_allowance * claim.limit;
     let judgement = if is_exact_comparison {
-        expect::evaluate_agreement(claim, relative_allowance, spec.full.then_some(width), &values)
+        expect::evaluate_agreement(
+            claim,
+            relative_allowance,
+            spec.full.then_some(max_half_width),
+            &values,
+        )
     } else {
         expect::evaluate(claim, is_mean_claim, &values)
     };
@@ -179,10 +188,13 @@ fn check_claim<'r>(
     };
     let busy_counts =
         runs.iter().filter_map(|output| output.busy_calls(spec)).reduce(|sum, next| sum + next);
-    let calls = CallMetricNames::for_blocked_metric(&claim.measure, suite.scenario(spec.variant))
-        .zip(busy_counts);
+    let names_and_counts =
+        CallMetricNames::for_blocked_metric(&claim.measure, suite.scenario(spec.variant))
+            .zip(busy_counts);
     let summary = summary
-        + &calls.map_or_else(String::new, |(calls, busy_counts)| calls.claim_suffix(&busy_counts));
+        + &names_and_counts.map_or_else(String::new, |(metric_names, busy_counts)| {
+            metric_names.claim_suffix(&busy_counts)
+        });
     let warning = claim.triviality_error().map(|reason| format!(" (warning: {reason})"));
     let summary = summary + &warning.unwrap_or_default();
     let worst = judgement.worst.filter(|_| is_mean_claim);
@@ -199,9 +211,9 @@ fn check_claim<'r>(
     }
     if judgement.verdict == CheckVerdict::Undecided {
         lines.push(if is_exact_comparison {
-            let width = format_precise(claim, width);
+            let max_half_width_text = format_precise(claim, max_half_width);
             format!(
-                "fix       use more or longer runs: the confidence interval must be within {width}"
+                "fix       use more or longer runs: the confidence interval must be within {max_half_width_text}"
             )
         } else {
             "fix       raise `replications`, or move the limit away from the mean".to_owned()
@@ -235,15 +247,17 @@ fn check_claim<'r>(
 fn check_messages<'r>(
     host: &dyn Host,
     suite: &TestSuite,
-    spec: ClaimSpec,
+    spec: CheckSpec,
     run: &dyn Fn(Option<u64>) -> &'r RunOutput,
 ) -> Result<CaseResult, TestError> {
     let expected = &suite.scenario(None).expect[spec.expectation].messages;
     let seeds = seeds(spec);
-    let lacks_match = |seed: &&Option<u64>| {
-        run(**seed).longest_match(spec).is_none_or(|(_, count)| count < expected.len())
+    let lacks_full_match = |seed: &&Option<u64>| {
+        run(**seed)
+            .longest_match(spec)
+            .is_none_or(|(_, matched_count)| matched_count < expected.len())
     };
-    let Some(&failing_seed) = seeds.iter().find(lacks_match) else {
+    let Some(&failing_seed) = seeds.iter().find(lacks_full_match) else {
         let first = run(seeds[0]).longest_match(spec);
         return Ok(CaseResult::passed(
             first.map_or_else(String::new, |(job, _)| format!("job {}", job.0)),
@@ -254,8 +268,8 @@ fn check_messages<'r>(
     let (verdict, summary) = match longest_match {
         _ if !output.has_jobs => (CheckVerdict::Vacuous, "no faxes were submitted".to_owned()),
         None => (CheckVerdict::Failed, format!("no fax has {}", expected[0])),
-        Some((job, count)) => {
-            let (last_matched, next) = (&expected[count - 1], &expected[count]);
+        Some((job, matched_count)) => {
+            let (last_matched, next) = (&expected[matched_count - 1], &expected[matched_count]);
             (
                 CheckVerdict::Failed,
                 format!("job {} has {last_matched}, and no {next} after it", job.0),
@@ -278,7 +292,8 @@ fn check_messages<'r>(
 }
 
 fn format_mean(claim: &MetricClaim, MeanEstimate { value, interval, .. }: MeanEstimate) -> String {
-    let (format, level): (fn(&MetricClaim, f64) -> String, _) = match claim.comparison {
+    let (format, confidence_percent): (fn(&MetricClaim, f64) -> String, _) = match claim.comparison
+    {
         Comparison::Agrees => (format_precise, 99),
         _ => (format_value, 95),
     };
@@ -286,7 +301,11 @@ fn format_mean(claim: &MetricClaim, MeanEstimate { value, interval, .. }: MeanEs
     let Some(Interval { low, high }) = interval else {
         return format!("{mean}, from a single run");
     };
-    format!("{mean}, {level} % interval {} to {}", format(claim, low), format(claim, high))
+    format!(
+        "{mean}, {confidence_percent} % interval {} to {}",
+        format(claim, low),
+        format(claim, high)
+    )
 }
 
 /// Formats `value` with five significant digits and its unit.
@@ -294,6 +313,7 @@ fn format_precise(claim: &MetricClaim, value: f64) -> String {
     let magnitude = if value == 0.0 { 0.0 } else { libm::floor(libm::log10(value.abs())) };
     let decimals = (4.0 - magnitude).clamp(0.0, 12.0) as usize;
     let number = format!("{value:.decimals$}");
+    // The unit "1" marks a dimensionless metric.
     if claim.unit == "1" { number } else { format!("{number} {}", claim.unit) }
 }
 

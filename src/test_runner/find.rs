@@ -12,9 +12,10 @@ use crate::study_store::manifest::MANIFEST_FILE;
 
 /// The file extension of golden records.
 pub(crate) const GOLDEN_EXTENSION: &str = "golden";
-/// The file extension of recorded stories.
+/// The file extension of recorded stories (event logs in sentences).
 pub(crate) const STORY_EXTENSION: &str = "story";
-/// The file extension of recorded message sequences.
+/// The file extension of recorded message sequences, which identify messages by the patent's
+/// letters for them.
 pub(crate) const LETTERS_EXTENSION: &str = "letters";
 
 /// A scenario file to test. It may be missing, if only its golden record was found.
@@ -26,8 +27,8 @@ pub(crate) struct ScenarioFile {
     pub(super) is_named: bool,
 }
 
-/// Returns the scenarios in `paths`, without duplicates. Folders are searched recursively, in name
-/// order.
+/// Returns the scenarios in `paths`, or in the current folder if `paths` is empty, without
+/// duplicates. Folders are searched recursively, in name order.
 pub(crate) fn find_scenarios(paths: &[PathBuf]) -> Result<Vec<ScenarioFile>, TestError> {
     let current_folder = [PathBuf::from(".")];
     let mut found: Vec<ScenarioFile> = Vec::new();
@@ -90,12 +91,12 @@ fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io
     Ok(())
 }
 
-/// Returns whether faxsim wrote `folder`. Such a folder has a copy of a scenario, but not of the
-/// files that the scenario refers to.
+/// Returns whether faxsim wrote `folder`. Such a folder is not tested: it has a copy of a scenario,
+/// but not of the files that the scenario refers to.
 fn is_output_folder(folder: &Path) -> bool {
     let manifests = [MANIFEST_FILE, origin::FILE].map(|name| fs::read_to_string(folder.join(name)));
     let mut parsed = manifests.iter().flatten().filter_map(|text| serde_json::from_str(text).ok());
-    parsed.any(|origin: serde_json::Value| origin["program"] == "faxsim")
+    parsed.any(|manifest: serde_json::Value| manifest["program"] == "faxsim")
 }
 
 /// Returns whether a TOML file appears to define servers or expectations. The file is scanned, not

@@ -1,5 +1,7 @@
-//! Compares a run with the `.golden`, `.story` and `.letters` files next to its scenario and
-//! reports the first differences. With `--bless`, writes those files instead.
+//! Compares a run with the files next to its scenario, and reports the first differences. With
+//! `--bless`, writes those files instead. A `.golden` file records messages, outcomes and metrics;
+//! a `.story` file, the event log in sentences; and a `.letters` file, the messages by the patent's
+//! letters for them.
 
 use std::fs;
 use std::path::Path;
@@ -80,14 +82,14 @@ pub(super) fn check_record(
                 + &format_metric_diff(expected, &actual.transcript)
         }
     };
-    let model = match expected.revision() {
+    let revision_note = match expected.revision() {
         REVISION => String::new(),
         other => format!(
             "model     revision {other} in the record, {REVISION} in this faxsim; see the changelog for what changed\n"
         ),
     };
     let report = format!(
-        "expected  a match with {}\nseen      {summary}\n{details}{model}{}",
+        "expected  a match with {}\nseen      {summary}\n{details}{revision_note}{}",
         path.display(),
         format_commands(suite)
     );
@@ -102,8 +104,8 @@ fn format_line_diff(
     expected: &Transcript,
     actual: &RecordedRun,
 ) -> Result<String, TestError> {
-    if let Some((matching, diff)) = first_diff(expected.lines(), actual.transcript.lines()) {
-        return Ok(format!("first     in line {}\n{}", matching + 1, join_lines(&diff)));
+    if let Some((matching_lines, diff)) = first_diff(expected.lines(), actual.transcript.lines()) {
+        return Ok(format!("first     in line {}\n{}", matching_lines + 1, join_lines(&diff)));
     }
     if expected.is_complete() {
         // Only the metrics differ, unless the file was edited by hand.
@@ -153,7 +155,7 @@ pub(super) fn check_story(
         // The file may be the output of `faxsim trace`, which shows times of day and lists timed
         // calls at their start. Compare with whichever format matches for longer.
         let scenario = suite.scenario(None);
-        let printed =
+        let trace_lines =
             trace::story::lines(&ScenarioRun::new(scenario, host), None, scenario.known_start())?;
         let common_prefix_len = |lines: &[String]| {
             lines
@@ -162,8 +164,8 @@ pub(super) fn check_story(
                 .take_while(|(line, expected_line)| line == expected_line)
                 .count()
         };
-        if common_prefix_len(&printed) > common_prefix_len(&actual) {
-            actual = printed;
+        if common_prefix_len(&trace_lines) > common_prefix_len(&actual) {
+            actual = trace_lines;
         }
     }
     Ok(match compare_lines(&path, &expected, &actual, |matching| matching + 1) {
@@ -173,7 +175,8 @@ pub(super) fn check_story(
 }
 
 /// Compares a run's messages with the `.letters` file, or writes the file if `bless` is set. A file
-/// with comments or gaps is never overwritten, because they would be lost.
+/// with comments or gaps (`...` lines, which match any messages) is never overwritten, because
+/// those would be lost.
 pub(super) fn check_letters(
     suite: &TestSuite,
     output: &RunOutput,
@@ -182,49 +185,49 @@ pub(super) fn check_letters(
     let path = suite.path.with_extension(LETTERS_EXTENSION);
     let actual = output.letters.as_ref().expect("the messages were requested for this run");
     let contents = read(&path);
-    let has_comments = contents.as_ref().is_ok_and(|text| letters::has_comments(text));
-    let pieces = match contents.and_then(|text| letters::parse_segments(&text)) {
-        _ if bless && !has_comments => return write_if_changed(&path, &join_lines(actual)),
-        Ok(pieces) => pieces,
+    let has_comments_or_gaps = contents.as_ref().is_ok_and(|text| letters::has_comments(text));
+    let segments = match contents.and_then(|text| letters::parse_segments(&text)) {
+        _ if bless && !has_comments_or_gaps => return write_if_changed(&path, &join_lines(actual)),
+        Ok(segments) => segments,
         Err(message) => {
             return Ok(CaseResult::invalid_file(format!("{}: {message}", path.display())));
         }
     };
-    let result = match &pieces[..] {
+    let result = match &segments[..] {
         [sequence] => {
-            let line = |matching: usize| match (sequence.get(matching), sequence.last()) {
-                (Some(letter), _) => letter.line,
+            let line_number = |matching: usize| match (sequence.get(matching), sequence.last()) {
+                (Some(message), _) => message.line,
                 (None, last) => last.map_or(1, |last| last.line + 1),
             };
             let expected: Vec<_> = sequence.iter().map(ToString::to_string).collect();
-            compare_lines(&path, &expected, actual, line)
+            compare_lines(&path, &expected, actual, line_number)
         }
-        _ => letters::find_missing_segment(&pieces, actual)
-            .map(|(piece, after)| missing_messages_failure(&path, &pieces[piece], after)),
+        _ => letters::find_missing_segment(&segments, actual)
+            .map(|(index, after)| missing_messages_failure(&path, &segments[index], after)),
     };
     let Some(result) = result else {
-        return Ok(CaseResult::passed(format!("{} messages", pieces.concat().len())));
+        return Ok(CaseResult::passed(format!("{} messages", segments.concat().len())));
     };
     let file = format::path_argument(&suite.file);
-    let bless = if has_comments {
+    let how_to_accept = if has_comments_or_gaps {
         "edit the file by hand: --bless would lose its comments and gaps".to_owned()
     } else {
         bless_command(suite)
     };
     let report = format!(
-        "{}replay    faxsim trace {file} --format letters\nto accept {bless}\n",
+        "{}replay    faxsim trace {file} --format letters\nto accept {how_to_accept}\n",
         result.report
     );
     Ok(CaseResult { report, ..result })
 }
 
-/// Returns the failure for a `piece` of the file that does not occur after the run's first `after`
-/// messages.
-fn missing_messages_failure(path: &Path, piece: &[ExpectedMessage], after: usize) -> CaseResult {
-    let line = piece.first().map_or(1, |letter| letter.line);
+/// Returns the failure for a `segment` of the file (the messages between two gaps) that does not
+/// occur after the run's first `after` messages.
+fn missing_messages_failure(path: &Path, segment: &[ExpectedMessage], after: usize) -> CaseResult {
+    let line = segment.first().map_or(1, |message| message.line);
     let summary = format!("the messages from line {line} on do not occur after message {after}");
     let lines: Vec<_> =
-        piece.iter().take(MAX_MISSING_SHOWN).map(|letter| format!("  - {letter}")).collect();
+        segment.iter().take(MAX_MISSING_SHOWN).map(|message| format!("  - {message}")).collect();
     let report = format!(
         "expected  a match with {}\nseen      {summary}\n{}",
         path.display(),
@@ -260,14 +263,16 @@ fn compare_lines(
 /// point.
 fn format_divergence(difference: Divergence, story: &[(Time, String)]) -> String {
     let Divergence { same: matching, same_at, differs } = difference;
-    let Some((differs, differs_at)) = differs else {
+    let Some((first_differing_line, differs_at)) = differs else {
         return format!("first     after line {matching}, the last checkpoint\n");
     };
     let instant = format::instant(differs_at);
-    let mut lines = vec![match differs - matching {
-        1 => format!("first     in line {differs}, at {instant} (> marks the current run)"),
+    let mut lines = vec![match first_differing_line - matching {
+        1 => format!(
+            "first     in line {first_differing_line}, at {instant} (> marks the current run)"
+        ),
         _ => format!(
-            "first     in lines {} to {differs}, until {instant} (> marks the current run)",
+            "first     in lines {} to {first_differing_line}, until {instant} (> marks the current run)",
             matching + 1
         ),
     }];
@@ -277,9 +282,9 @@ fn format_divergence(difference: Divergence, story: &[(Time, String)]) -> String
     let (context, rest) = story.split_at(context_len);
     let shown = context[context.len().saturating_sub(CONTEXT_LINES)..].iter();
     lines.extend(shown.map(|(_, line)| format!("    {line}")));
-    let diverging =
+    let diverging_line_count =
         rest.iter().take_while(|(at, _)| *at <= differs_at).count().clamp(1, MAX_DIVERGENCE_LINES);
-    lines.extend(rest.iter().take(diverging).map(|(_, line)| format!("  > {line}")));
+    lines.extend(rest.iter().take(diverging_line_count).map(|(_, line)| format!("  > {line}")));
     if rest.is_empty() {
         lines.push("  > no more events".to_owned());
     }

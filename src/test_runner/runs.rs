@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use super::cases::{CaseKind, ClaimSpec, TestSuite};
+use super::cases::{CaseKind, CheckSpec, TestSuite};
 use super::{Host, TestError};
 use crate::ordering::CollectByInsertion as _;
 use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
@@ -23,7 +23,8 @@ use crate::verify::{expect, letters};
 /// (`None` for the scenario's own).
 type RunKey = (usize, Option<usize>, Option<u64>);
 
-/// Identifies a claim: the index of its expectation, and its index within that expectation.
+/// Identifies a claim, which is one assertion about a metric: the index of its expectation (an
+/// `[[expect]]` table), and its index within that expectation.
 type ClaimKey = (usize, usize);
 
 /// The outputs that a run must record.
@@ -31,9 +32,12 @@ type ClaimKey = (usize, usize);
 struct RequiredOutputs {
     claims: BTreeSet<ClaimKey>,
     /// The indices of the expectations that have a message sequence.
-    messages: BTreeSet<usize>,
+    sequence_expectations: BTreeSet<usize>,
+    /// Whether to record the data for the golden record.
     golden: bool,
+    /// Whether to record the story, which is the event log in sentences.
     story: bool,
+    /// Whether to record each message, identified by its one-letter code.
     letters: bool,
 }
 
@@ -48,30 +52,30 @@ pub(crate) struct RunOutput {
     /// Counts of calls that got a busy signal, for claims about blocked faxes.
     busy_calls: BTreeMap<ClaimKey, BusyCallCounts>,
     /// For each expected message sequence, the fax that matched the longest prefix.
-    messages: BTreeMap<usize, BestMatch>,
+    best_matches: BTreeMap<usize, BestMatch>,
     wall_time: Duration,
     /// The data for the golden record, if requested.
     pub(super) golden: Option<RecordedRun>,
     /// The lines of the story with their times, if requested.
     pub(super) story: Option<Vec<(Time, String)>>,
-    /// The messages, one per line, if requested.
+    /// The messages, one per line and each identified by its one-letter code, if requested.
     pub(super) letters: Option<Vec<String>>,
 }
 
 impl RunOutput {
     /// Returns the value of the claim's metric, if the run has one.
-    pub(super) fn value(&self, spec: ClaimSpec) -> Option<f64> {
+    pub(super) fn value(&self, spec: CheckSpec) -> Option<f64> {
         self.values[&(spec.expectation, spec.claim)]
     }
 
     /// Returns the counts of calls that got a busy signal, if they are relevant to the claim.
-    pub(super) fn busy_calls(&self, spec: ClaimSpec) -> Option<BusyCallCounts> {
+    pub(super) fn busy_calls(&self, spec: CheckSpec) -> Option<BusyCallCounts> {
         self.busy_calls.get(&(spec.expectation, spec.claim)).copied()
     }
 
     /// Returns the fax that matched the most expected messages, and how many it matched.
-    pub(super) fn longest_match(&self, spec: ClaimSpec) -> BestMatch {
-        self.messages[&spec.expectation]
+    pub(super) fn longest_match(&self, spec: CheckSpec) -> BestMatch {
+        self.best_matches[&spec.expectation]
     }
 }
 
@@ -97,22 +101,24 @@ impl RunOutputs {
                     }
                     CaseKind::Messages(spec) => {
                         for seed in seeds(spec) {
-                            let required = required.entry((index, spec.variant, seed)).or_default();
-                            required.messages.insert(spec.expectation);
+                            let outputs_of_run =
+                                required.entry((index, spec.variant, seed)).or_default();
+                            outputs_of_run.sequence_expectations.insert(spec.expectation);
                         }
                     }
                     CaseKind::Claim(spec) => {
                         for seed in seeds(spec) {
-                            let required = required.entry((index, spec.variant, seed)).or_default();
-                            required.claims.insert((spec.expectation, spec.claim));
+                            let outputs_of_run =
+                                required.entry((index, spec.variant, seed)).or_default();
+                            outputs_of_run.claims.insert((spec.expectation, spec.claim));
                         }
                     }
                 }
             }
         }
-        let list: Vec<_> = required.into_iter().collect();
-        let outputs = host.run_all(list.len(), &|index, progress| {
-            let ((suite_index, variant, seed), required) = &list[index];
+        let runs: Vec<_> = required.into_iter().collect();
+        let outputs = host.run_all(runs.len(), &|index, progress| {
+            let ((suite_index, variant, seed), required) = &runs[index];
             let scenario = suites[*suite_index].scenario(*variant);
             match *seed {
                 Some(seed) => {
@@ -121,7 +127,7 @@ impl RunOutputs {
                 None => execute_run(scenario, required, progress),
             }
         })?;
-        Ok(Self(list.into_iter().map(|(key, _)| key).zip(outputs).collect_by_insertion()))
+        Ok(Self(runs.into_iter().map(|(key, _)| key).zip(outputs).collect_by_insertion()))
     }
 
     /// Returns the output of a run. See [`RunKey`] for the parameters.
@@ -151,7 +157,7 @@ impl RunOutputs {
 }
 
 /// Returns the seeds of the runs that test a claim; `None` stands for the scenario's own seed.
-pub(super) fn seeds(spec: ClaimSpec) -> Vec<Option<u64>> {
+pub(super) fn seeds(spec: CheckSpec) -> Vec<Option<u64>> {
     spec.replications.map_or(vec![None], |count| (1..=u64::from(count)).map(Some).collect())
 }
 
@@ -178,16 +184,18 @@ fn execute_run(
     let story_observer =
         required.story.then(|| TraceObserver::new(scenario, Narrator::new(None, on_sentence)));
     let golden_recorder = required.golden.then(|| TranscriptRecorder::new(scenario));
-    let letters = required.letters.then(|| MessageRecorder { scenario, lines: Vec::new() });
-    let sequence_matcher = SequenceMatcher::new(scenario, required.messages.iter().copied());
-    let mut observers = ((golden_recorder, letters), (story_observer, sequence_matcher));
+    let message_recorder =
+        required.letters.then(|| MessageRecorder { scenario, lines: Vec::new() });
+    let sequence_matcher =
+        SequenceMatcher::new(scenario, required.sequence_expectations.iter().copied());
+    let mut observers = ((golden_recorder, message_recorder), (story_observer, sequence_matcher));
     let finished = simulation::run(scenario, &mut observers, progress)?;
     let results = finished.results(scenario);
     let (record, values) = (&results.record, results.values());
-    let ((golden_recorder, letters), (story_observer, sequence_matcher)) = observers;
+    let ((golden_recorder, message_recorder), (story_observer, sequence_matcher)) = observers;
     let has_story = story_observer.map(|observer| observer.listener.finish()).is_some();
     let golden = golden_recorder.map(|golden_recorder| golden_recorder.finish(&results));
-    let value = |&(expectation, claim): &ClaimKey| {
+    let claim_value = |&(expectation, claim): &ClaimKey| {
         let assertion = &scenario.expect[expectation].that[claim];
         ((expectation, claim), expect::find_metric_value(assertion, &values))
     };
@@ -203,9 +211,9 @@ fn execute_run(
         busy_calls: required.claims.iter().filter_map(busy_calls).collect_by_insertion(),
         seed: record.seed,
         has_jobs: record.jobs().offered > 0,
-        values: required.claims.iter().map(value).collect_by_insertion(),
-        messages: required
-            .messages
+        values: required.claims.iter().map(claim_value).collect_by_insertion(),
+        best_matches: required
+            .sequence_expectations
             .iter()
             .copied()
             .zip(sequence_matcher.finish())
@@ -213,7 +221,7 @@ fn execute_run(
         wall_time: start.elapsed(),
         golden,
         story: has_story.then_some(lines),
-        letters: letters.map(|letters| letters.lines),
+        letters: message_recorder.map(|message_recorder| message_recorder.lines),
     })
 }
 
