@@ -1,6 +1,7 @@
-//! The back end of the page `what-if.html`, on which a user changes a site's settings and sees the
-//! capacity verdict update. It runs in a browser, so requests and responses are JSON strings, and
-//! it uses no clock, threads or files.
+//! The back end of the page `what-if.html`, on which a user changes the settings of a site (a fax
+//! installation, described by a scenario) and sees whether it still meets its service targets. It
+//! runs in a browser, so requests and responses are JSON strings, and it uses no clock, threads or
+//! files.
 //!
 //! - `site` holds the scenario and its controls. Each choice is a `--set` option or an extra fault.
 //! - `experiment::capacity::incremental` refines the answer with each run.
@@ -72,8 +73,8 @@ impl WhatIfSession {
 
     fn open(&mut self, input: &PageInput) -> Result<Json, String> {
         if cfg!(target_family = "wasm") {
-            // A browser has no command line, so infer from the scenario text whether to call the
-            // patent's policy `seed` or `patent`.
+            // The patent's policy has two names, `seed` and `patent`. A browser has no command line
+            // to show which one the user prefers, so infer that from the scenario text.
             let mentions_seed =
                 ["\"seed\"", "\"seed/", "'seed'", "'seed/"].map(|it| input.text.contains(it));
             format::set_use_patent_name(!mentions_seed.contains(&true));
@@ -109,21 +110,22 @@ impl WhatIfSession {
         let Some(site) = &self.site else { return json!({}) };
         let Some(planner) = &self.planner else {
             let hint = "Edit the scenario below to see its results.";
+            // The keys name the page's output areas; `say` is the headline.
             return json!({ "html": { "asked": "", "say": hint, "results": "", "more": "" } });
         };
         let (answer, is_final) = planner.answer();
-        let baseline: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
-        let baseline = self.caches.get(&site.cache_key(&baseline));
-        let baseline = baseline.map(|cache| planner.curves_from(cache));
-        let shown = WhatIfView {
+        let initial_choices: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
+        let baseline_cache = self.caches.get(&site.cache_key(&initial_choices));
+        let baseline_curves = baseline_cache.map(|cache| planner.curves_from(cache));
+        let view = WhatIfView {
             plan: &answer,
             is_complete: is_final,
             curves: &planner.curves(),
-            baseline_curves: baseline.as_deref(),
+            baseline_curves: baseline_curves.as_deref(),
             controls: &site.controls,
             choices: &self.choices,
         };
-        json!({ "html": render_outputs(&shown) })
+        json!({ "html": render_outputs(&view) })
     }
 
     fn print(&self) -> Json {
@@ -136,9 +138,12 @@ impl WhatIfSession {
 
 /// Removes ANSI style sequences from `text`.
 fn strip_ansi_styles(text: &str) -> String {
-    let mut parts = text.split('\u{1b}');
-    let first = parts.next().unwrap_or_default().to_owned();
-    first + &parts.map(|part| part.split_once('m').map_or("", |(_, rest)| rest)).collect::<String>()
+    let mut pieces = text.split('\u{1b}');
+    let first = pieces.next().unwrap_or_default().to_owned();
+    first
+        + &pieces
+            .map(|piece| piece.split_once('m').map_or("", |(_, rest)| rest))
+            .collect::<String>()
 }
 
 #[cfg(test)]
@@ -147,33 +152,33 @@ mod tests {
 
     const OFFICE: &str = include_str!("../../scenarios/office-1993.toml");
 
-    fn open(page: &mut WhatIfSession, text: &str) -> Json {
+    fn open(session: &mut WhatIfSession, text: &str) -> Json {
         let request = json!({ "do": "open", "name": "office.toml", "text": text });
-        serde_json::from_str(&page.handle_request(&request.to_string())).unwrap()
+        serde_json::from_str(&session.handle_request(&request.to_string())).unwrap()
     }
 
-    fn send(page: &mut WhatIfSession, request: &str) -> Json {
-        serde_json::from_str(&page.handle_request(request)).unwrap()
+    fn send(session: &mut WhatIfSession, request: &str) -> Json {
+        serde_json::from_str(&session.handle_request(request)).unwrap()
     }
 
     #[test]
     fn choice_changes_scenario_text_and_answer() {
-        let mut page = WhatIfSession::default();
-        let opened = open(&mut page, OFFICE);
+        let mut session = WhatIfSession::default();
+        let opened = open(&mut session, OFFICE);
         let controls = opened["html"]["controls"].as_str().unwrap();
         for expected in ["Lines", "Faxes", "Outage", "server16", "hardened"] {
             assert!(controls.contains(expected), "{expected}: {controls}");
         }
-        assert_eq!(send(&mut page, r#"{"do":"run"}"#), json!({ "more": true }));
-        let before = send(&mut page, r#"{"do":"show"}"#);
-        let mut choices = page.choices.clone();
+        assert_eq!(send(&mut session, r#"{"do":"run"}"#), json!({ "more": true }));
+        let before = send(&mut session, r#"{"do":"show"}"#);
+        let mut choices = session.choices.clone();
         choices[0] += 2;
         let request = json!({ "do": "set", "choices": choices }).to_string();
-        let text = send(&mut page, &request)["text"].as_str().unwrap().to_owned();
+        let text = send(&mut session, &request)["text"].as_str().unwrap().to_owned();
         assert_eq!(text, OFFICE.replace("\nlines = 2\n", "\nlines = 4\n"));
-        send(&mut page, r#"{"do":"run"}"#);
-        let after = send(&mut page, r#"{"do":"show"}"#);
-        let headline = |shown: &Json| shown["html"]["say"].as_str().unwrap().to_owned();
+        send(&mut session, r#"{"do":"run"}"#);
+        let after = send(&mut session, r#"{"do":"show"}"#);
+        let headline = |response: &Json| response["html"]["say"].as_str().unwrap().to_owned();
         assert!(
             headline(&before).contains("2 lines") && headline(&after).contains("4 lines"),
             "{after}"
@@ -182,20 +187,20 @@ mod tests {
 
     #[test]
     fn invalid_scenario_reports_location_and_keeps_previous_state() {
-        let mut page = WhatIfSession::default();
-        open(&mut page, OFFICE);
-        let problem =
-            open(&mut page, &OFFICE.replace("storage = \"5 MiB\"", "storage = \"5 apples\""));
-        let problem = problem["problem"].as_str().unwrap();
+        let mut session = WhatIfSession::default();
+        open(&mut session, OFFICE);
+        let response =
+            open(&mut session, &OFFICE.replace("storage = \"5 MiB\"", "storage = \"5 apples\""));
+        let problem = response["problem"].as_str().unwrap();
         assert!(problem.starts_with("office.toml:37:11: "), "{problem}");
-        assert_eq!(send(&mut page, r#"{"do":"run"}"#), json!({ "more": true }));
+        assert_eq!(send(&mut session, r#"{"do":"run"}"#), json!({ "more": true }));
     }
 
     #[test]
     fn scenario_without_targets_can_be_printed() {
-        let mut page = WhatIfSession::default();
-        open(&mut page, include_str!("../../scenarios/seed/embodiment-4.toml"));
-        let printed = send(&mut page, r#"{"do":"print"}"#);
+        let mut session = WhatIfSession::default();
+        open(&mut session, include_str!("../../scenarios/seed/embodiment-4.toml"));
+        let printed = send(&mut session, r#"{"do":"print"}"#);
         assert!(printed["printed"].as_str().unwrap().contains("digest "), "{printed}");
     }
 }

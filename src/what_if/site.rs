@@ -1,5 +1,6 @@
-//! A site and the controls with which the what-if page changes it. Every choice is applied to the
-//! scenario's text, so that the text alone defines what is simulated.
+//! A site (a fax installation, described by a scenario) and the controls with which the what-if
+//! page changes it. Every choice is applied to the scenario's text, so that the text alone defines
+//! what is simulated.
 
 use serde::{Deserialize, Serialize};
 
@@ -22,7 +23,7 @@ use crate::units::Time;
 const MAX_RUNS: u32 = 200;
 /// Approximate number of points on a curve.
 const CURVE_POINTS: usize = 12;
-/// The selectable fax volumes, in percent of the scenario's.
+/// The selectable fax volumes, as percentages of the scenario's own volume.
 const LOAD_PERCENTS: [u32; 19] =
     [25, 50, 60, 70, 80, 90, 100, 110, 120, 130, 140, 150, 160, 170, 180, 200, 220, 250, 300];
 /// Maximum number of servers and trunks in the outage list. A longer list would be unusable.
@@ -39,10 +40,10 @@ pub(crate) struct PageInput {
     /// The service targets. If empty, the default targets apply.
     #[serde(default)]
     pub(crate) targets: Vec<String>,
-    /// The resource to size and its candidate values, as `path=values`.
+    /// The `--choose` option: the resource to size and its candidate values, as `path=values`.
     #[serde(default)]
     pub(crate) choose: Option<String>,
-    /// Further settings to offer as controls, each as `path=values`.
+    /// The `--vary` options: further settings to offer as controls, each as `path=values`.
     #[serde(default)]
     pub(crate) vary: Vec<String>,
 }
@@ -66,7 +67,7 @@ enum ScenarioChange {
     /// Applies these `--set` options.
     Set(Vec<String>),
     /// Adds an outage of the named server or trunk.
-    Down(String),
+    Outage(String),
 }
 
 /// A scenario with its controls.
@@ -90,7 +91,7 @@ impl Site {
         let input = input.clone();
         let mut site =
             Self { input, title, controls: Vec::new(), changes: Vec::new(), resource: None };
-        if site.claims(&loaded)?.is_empty() {
+        if site.parse_targets(&loaded)?.is_empty() {
             return Ok(site);
         }
         site.add_capacity_control(&loaded.scenario)?;
@@ -101,22 +102,24 @@ impl Site {
         Ok(site)
     }
 
+    /// Adds a control with `choices` as (label, effect) pairs, of which the one at index `initial`
+    /// is preselected. A control with only one choice is omitted, unless it is the capacity slider.
     fn add_control(
         &mut self,
         name: &str,
         label: &str,
-        form: ControlKind,
+        kind: ControlKind,
         initial: usize,
         choices: Vec<(String, ScenarioChange)>,
     ) {
-        if choices.len() < 2 && form != ControlKind::CapacitySlider {
+        if choices.len() < 2 && kind != ControlKind::CapacitySlider {
             return;
         }
         let (values, changes) = choices.into_iter().unzip();
         self.controls.push(Control {
             name: name.to_owned(),
             label: label.to_owned(),
-            kind: form,
+            kind,
             initial,
             values,
         });
@@ -166,10 +169,11 @@ impl Site {
                 .collect(),
         };
         let initial = capacities.iter().position(|capacity| *capacity == current).unwrap_or(0);
-        let set = |capacity: &u32| {
+        let change_for = |capacity: &u32| {
             ScenarioChange::Set(paths.iter().map(|path| format!("{path}={capacity}")).collect())
         };
-        let choices = capacities.iter().map(|capacity| (capacity.to_string(), set(capacity)));
+        let choices =
+            capacities.iter().map(|capacity| (capacity.to_string(), change_for(capacity)));
         let label = match &resource {
             SizedResource::Channels(_) => "Channels".to_owned(),
             SizedResource::Lines(servers) if servers.len() > 1 => "Lines per server".to_owned(),
@@ -185,8 +189,8 @@ impl Site {
     }
 
     fn add_load_control(&mut self, scenario: &Scenario) {
-        let has_rate = |it: &Traffic| matches!(it.arrivals, Arrivals::Poisson { .. });
-        if !scenario.traffic.iter().filter(|it| it.active).all(has_rate) {
+        let is_poisson = |it: &Traffic| matches!(it.arrivals, Arrivals::Poisson { .. });
+        if !scenario.traffic.iter().filter(|it| it.active).all(is_poisson) {
             return;
         }
         let initial = LOAD_PERCENTS.iter().position(|percent| *percent == 100).unwrap_or(0);
@@ -206,11 +210,12 @@ impl Site {
 
     fn add_outage_control(&mut self, scenario: &Scenario) {
         let servers = scenario.servers.iter().map(|server| &server.name);
-        let parts =
+        let components =
             servers.chain(scenario.trunks.iter().map(|trunk| &trunk.name)).take(MAX_OUTAGE_CHOICES);
-        let parts = parts.map(|part| (part.clone(), ScenarioChange::Down(part.clone())));
+        let components =
+            components.map(|name| (name.clone(), ScenarioChange::Outage(name.clone())));
         let no_outage = ("nothing".to_owned(), ScenarioChange::Set(Vec::new()));
-        let choices = std::iter::once(no_outage).chain(parts).collect();
+        let choices = std::iter::once(no_outage).chain(components).collect();
         self.add_control("down", "Outage", ControlKind::DropDown, 0, choices);
     }
 
@@ -223,8 +228,9 @@ impl Site {
             names.insert(0, scenario.rules);
         }
         let is_valid = |name: &&str| {
-            let set = vec![format!("rules={name}")];
-            *name == scenario.rules || parse_scenario(&self.input, &self.input.text, set).is_ok()
+            let options = vec![format!("rules={name}")];
+            *name == scenario.rules
+                || parse_scenario(&self.input, &self.input.text, options).is_ok()
         };
         names.retain(is_valid);
         let initial = names.iter().position(|name| *name == scenario.rules).unwrap_or(0);
@@ -249,20 +255,20 @@ impl Site {
         let requested = self.input.vary.iter().map(|axis| Axis::parse(axis));
         let requested = requested.collect::<Result<Vec<_>, _>>()?;
         let study_axes = scenario.study.vary.iter().filter(|axis| {
-            let change = |change: &ScenarioChange| matches!(change, ScenarioChange::Set(set) if set.iter().any(|it| it.starts_with(&format!("{}=", axis.path))));
-            !self.changes.iter().flatten().any(change)
+            let sets_same_path = |change: &ScenarioChange| matches!(change, ScenarioChange::Set(options) if options.iter().any(|it| it.starts_with(&format!("{}=", axis.path))));
+            !self.changes.iter().flatten().any(sets_same_path)
         });
         let study_axes: Vec<_> = study_axes.cloned().collect();
         for axis in if requested.is_empty() { study_axes } else { requested } {
             let choice = |value: &String| {
-                let set = format!("{}={value}", axis.path);
-                (unquote(value).to_owned(), ScenarioChange::Set(vec![set]))
+                let option = format!("{}={value}", axis.path);
+                (unquote(value).to_owned(), ScenarioChange::Set(vec![option]))
             };
             let mut choices: Vec<_> = axis.values.iter().map(choice).collect();
             let mut initial = None;
             for (index, (_, change)) in choices.iter().enumerate() {
-                let ScenarioChange::Set(set) = change else { continue };
-                let changed = parse_scenario(&self.input, &self.input.text, set.clone())?;
+                let ScenarioChange::Set(options) = change else { continue };
+                let changed = parse_scenario(&self.input, &self.input.text, options.clone())?;
                 if changed.scenario == *scenario {
                     initial.get_or_insert(index);
                 }
@@ -270,46 +276,48 @@ impl Site {
             if initial.is_none() {
                 choices.insert(0, ("as it is".to_owned(), ScenarioChange::Set(Vec::new())));
             }
-            let form = if initial.is_some() && choices.len() > 2 {
+            let kind = if initial.is_some() && choices.len() > 2 {
                 ControlKind::Slider
             } else {
                 ControlKind::DropDown
             };
-            self.add_control(&axis.path, &axis.path, form, initial.unwrap_or(0), choices);
+            self.add_control(&axis.path, &axis.path, kind, initial.unwrap_or(0), choices);
         }
         Ok(())
     }
 
     /// Returns the scenario with `choices` applied.
     pub(super) fn apply_choices(&self, choices: &[usize]) -> Result<LoadedScenario, String> {
-        let (mut text, mut set) = (self.input.text.clone(), Vec::new());
+        let (mut text, mut overrides) = (self.input.text.clone(), Vec::new());
         for ((control, changes), &choice) in self.controls.iter().zip(&self.changes).zip(choices) {
             match changes.get(choice) {
                 Some(_) if choice == control.initial => {}
-                Some(ScenarioChange::Set(options)) => set.extend(options.iter().cloned()),
-                Some(ScenarioChange::Down(part)) => text += &self.fault_table(part)?,
+                Some(ScenarioChange::Set(options)) => overrides.extend(options.iter().cloned()),
+                Some(ScenarioChange::Outage(component)) => text += &self.fault_table(component)?,
                 None => return Err(format!("{} has no choice {choice}", control.label)),
             }
         }
-        parse_scenario(&self.input, &text, set)
+        parse_scenario(&self.input, &text, overrides)
     }
 
-    /// Returns a `[[faults]]` table that takes `part` down during the busy hour.
-    fn fault_table(&self, part: &str) -> Result<String, String> {
+    /// Returns a `[[faults]]` table that takes the server or trunk `component` down during the busy
+    /// hour.
+    fn fault_table(&self, component: &str) -> Result<String, String> {
         let scenario = parse_scenario(&self.input, &self.input.text, Vec::new())?.scenario;
         let at = default_failure_time(&scenario);
-        let clock = scenario.start.after(at);
+        let clock_time = scenario.start.after(at);
         let use_clock_time =
             scenario.start.is_explicit() && at.as_nanos().is_multiple_of(1_000_000_000);
-        let at = if use_clock_time { clock.to_string() } else { at.since(Time::ZERO).to_string() };
+        let at =
+            if use_clock_time { clock_time.to_string() } else { at.since(Time::ZERO).to_string() };
         let separator = if self.input.text.ends_with('\n') { "" } else { "\n" };
         Ok(format!(
-            "{separator}\n[[faults]]\nname = \"what-if\"\npart = \"{part}\"\nat = \"{at}\"\nrepair-after = \"{OUTAGE_HOURS} h\"\n"
+            "{separator}\n[[faults]]\nname = \"what-if\"\npart = \"{component}\"\nat = \"{at}\"\nrepair-after = \"{OUTAGE_HOURS} h\"\n"
         ))
     }
 
-    /// Returns the situation that `choices` describe. If an outage is selected, it is the
-    /// scenario's last fault.
+    /// Returns whether `choices` describe normal operation or an outage. `scenario` must have the
+    /// choices applied, so that a selected outage is its last fault.
     fn situation_kind(
         &self,
         scenario: &Scenario,
@@ -317,9 +325,9 @@ impl Site {
     ) -> Result<SituationKind, String> {
         let mut chosen =
             self.changes.iter().zip(choices).filter_map(|(changes, choice)| changes.get(*choice));
-        let is_down = chosen.any(|change| matches!(change, ScenarioChange::Down(_)));
+        let has_outage = chosen.any(|change| matches!(change, ScenarioChange::Outage(_)));
         let Some(Fault { part, when: FaultSchedule::At { instants, repair_after }, .. }) =
-            scenario.faults.last().filter(|_| is_down)
+            scenario.faults.last().filter(|_| has_outage)
         else {
             return Ok(SituationKind::Baseline);
         };
@@ -336,7 +344,7 @@ impl Site {
     }
 
     /// Returns the targets from the command line, or else the default targets.
-    fn claims(&self, loaded: &LoadedScenario) -> Result<Vec<MetricClaim>, String> {
+    fn parse_targets(&self, loaded: &LoadedScenario) -> Result<Vec<MetricClaim>, String> {
         let defaults = default_targets(&loaded.scenario);
         let targets: Vec<_> = match &self.input.targets[..] {
             [] => defaults,
@@ -352,15 +360,17 @@ impl Site {
         choices: &[usize],
     ) -> Result<Option<CapacityRequest>, String> {
         let Some(resource) = &self.resource else { return Ok(None) };
-        let targets =
-            Targets { claims: self.claims(loaded)?, are_default: self.input.targets.is_empty() };
+        let targets = Targets {
+            claims: self.parse_targets(loaded)?,
+            are_default: self.input.targets.is_empty(),
+        };
         let situations = vec![(self.situation_kind(&loaded.scenario, choices)?, targets)];
         let source = Source { name: &self.input.name, text: loaded.text() };
         CapacityRequest::new(source, &[], &loaded.scenario, resource.clone(), situations, MAX_RUNS)
             .map(Some)
     }
 
-    /// Returns `choices` without the number of lines or channels.
+    /// Returns `choices` without the number of lines or channels, which is the first control.
     pub(super) fn cache_key(&self, choices: &[usize]) -> Vec<usize> {
         choices.iter().skip(usize::from(self.resource.is_some())).copied().collect()
     }
@@ -380,7 +390,8 @@ impl Site {
 fn parse_scenario(
     input: &PageInput,
     text: &str,
-    set: Vec<String>,
+    overrides: Vec<String>,
 ) -> Result<LoadedScenario, String> {
-    parse(&input.name, text, &Overrides { seed: None, set }).map_err(|problem| problem.to_string())
+    parse(&input.name, text, &Overrides { seed: None, set: overrides })
+        .map_err(|problem| problem.to_string())
 }

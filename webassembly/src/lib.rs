@@ -7,17 +7,19 @@ use std::cell::RefCell;
 use faxsim::what_if::WhatIfSession;
 
 thread_local! {
+    /// The page's session, which persists between requests.
     static PAGE: RefCell<WhatIfSession> = RefCell::default();
+    /// The buffer shared with the page. It holds the request, and then the response.
     static TEXT: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
 }
 
 /// Allocates a buffer for a request of `octets` bytes, and returns a pointer to it.
 #[unsafe(no_mangle)]
 pub extern "C" fn room(octets: usize) -> *mut u8 {
-    TEXT.with_borrow_mut(|text| {
-        text.clear();
-        text.resize(octets, 0);
-        text.as_mut_ptr()
+    TEXT.with_borrow_mut(|buffer| {
+        buffer.clear();
+        buffer.resize(octets, 0);
+        buffer.as_mut_ptr()
     })
 }
 
@@ -26,12 +28,12 @@ pub extern "C" fn room(octets: usize) -> *mut u8 {
 #[unsafe(no_mangle)]
 pub extern "C" fn ask() -> *const u8 {
     let request = TEXT.take();
-    let answer =
-        PAGE.with_borrow_mut(|page| page.handle_request(&String::from_utf8_lossy(&request)));
-    TEXT.with_borrow_mut(|text| {
-        text.clear();
-        text.extend((answer.len() as u32).to_le_bytes());
-        text.extend(answer.bytes());
-        text.as_ptr()
+    let response =
+        PAGE.with_borrow_mut(|session| session.handle_request(&String::from_utf8_lossy(&request)));
+    TEXT.with_borrow_mut(|buffer| {
+        buffer.clear();
+        buffer.extend((response.len() as u32).to_le_bytes());
+        buffer.extend(response.bytes());
+        buffer.as_ptr()
     })
 }
