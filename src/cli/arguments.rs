@@ -42,7 +42,8 @@ impl ScenarioArguments {
     }
 }
 
-/// Loads a scenario. Later output spells policy names as the scenario file does.
+/// Loads a scenario. If a policy has two names (`patent` is also called `seed`), later output uses
+/// the name that the scenario file does.
 pub(super) fn load(path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError> {
     scenario::load(path, overrides).inspect(|loaded| spelling::adopt_from_scenario(loaded.text()))
 }

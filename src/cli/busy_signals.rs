@@ -1,5 +1,6 @@
-//! Reports the fraction of calls that get a busy signal alongside metrics of blocked faxes. If
-//! callers retry, few faxes are blocked even though many calls are.
+//! Reports the fraction of calls that get a busy signal, to accompany a metric that counts blocked
+//! faxes. The two differ if callers retry: many calls may then get a busy signal even though few
+//! faxes are blocked for good.
 
 use super::study::StudyDir;
 use crate::record::study::{StudyMetric, StudyPlan};
@@ -10,79 +11,81 @@ use crate::study_store::journal::Journal;
 
 /// The busy-signal metrics that accompany the metrics the user requested.
 #[derive(Clone, Debug, Default)]
-pub(super) struct CompanionMetrics(Vec<CallMetricNames>);
+pub(super) struct BusySignalMetrics(Vec<CallMetricNames>);
 
-impl CompanionMetrics {
+impl BusySignalMetrics {
     /// Finds the busy-signal metrics that accompany the `requested` metrics.
     pub(super) fn new<'m>(
         requested: impl IntoIterator<Item = &'m str>,
         scenario: &Scenario,
     ) -> Self {
-        let calls = requested
+        let metric_names = requested
             .into_iter()
             .filter_map(|name| CallMetricNames::for_blocked_metric(name, scenario));
-        Self(calls.collect())
+        Self(metric_names.collect())
     }
 
     /// Returns the names of the additional metrics that the runs must record.
     pub(super) fn metrics(&self) -> impl Iterator<Item = &String> {
-        self.0.iter().flat_map(|calls| [&calls.busy_fraction, &calls.attempts])
+        self.0.iter().flat_map(|names| [&names.busy_fraction, &names.attempts])
     }
 
     /// Sums each metric's call counts over the runs of a study, keyed by
-    /// `[variation index, policy index]`. Combinations without data are omitted, for example if an
-    /// older release wrote the journal.
+    /// `[variation index, policy index]`. The counts come from the study's journal, its file of
+    /// per-run results. Combinations without data are omitted, for example if an older release
+    /// wrote the journal.
     #[expect(clippy::type_complexity, reason = "the doc comment describes the tuple")]
     pub(super) fn totals(
         &self,
         study_dir: &StudyDir,
         plan: &StudyPlan,
     ) -> Vec<(&CallMetricNames, Vec<([usize; 2], BusyCallCounts)>)> {
-        let read_journal = |calls: &CallMetricNames| {
+        let read_journal = |names: &CallMetricNames| {
             let metric = |name: &String| StudyMetric {
                 name: name.clone(),
                 unit: "1",
                 better: None,
                 exact: None,
             };
-            let metrics = [&calls.busy_fraction, &calls.attempts].map(metric).into();
+            let metrics = [&names.busy_fraction, &names.attempts].map(metric).into();
             let plan = StudyPlan { metrics, ..plan.clone() };
             Journal::read(study_dir.path(), &plan, &[]).ok()?.all_outcomes().ok()
         };
-        let totals = self.0.iter().map(|calls| {
+        let totals_by_metric = self.0.iter().map(|names| {
             let policy_count = plan.rules.len();
             let mut totals = vec![BusyCallCounts::default(); plan.variations.len() * policy_count];
-            for (unit, outcome) in read_journal(calls).unwrap_or_default() {
+            for (work_unit, outcome) in read_journal(names).unwrap_or_default() {
                 for (row, values) in outcome.iter().enumerate() {
                     if let Some(run_counts) = BusyCallCounts::new([values[0], values[1]]) {
                         let sum = &mut totals
-                            [unit.variation as usize * policy_count + row % policy_count];
+                            [work_unit.variation as usize * policy_count + row % policy_count];
                         *sum = *sum + run_counts;
                     }
                 }
             }
-            let totals = totals.into_iter().enumerate().filter(|(_, totals)| totals.runs > 0);
+            let totals_with_data =
+                totals.into_iter().enumerate().filter(|(_, counts)| counts.runs > 0);
             (
-                calls,
-                totals
-                    .map(|(at, totals)| ([at / policy_count, at % policy_count], totals))
+                names,
+                totals_with_data
+                    .map(|(index, counts)| ([index / policy_count, index % policy_count], counts))
                     .collect(),
             )
         });
-        totals.collect()
+        totals_by_metric.collect()
     }
 
     /// Formats one line for each metric, giving the range of busy-signal rates in the study.
     pub(super) fn format_notes(&self, study_dir: &StudyDir, plan: &StudyPlan) -> String {
-        let line = |(calls, totals): (&CallMetricNames, Vec<([usize; 2], BusyCallCounts)>)| {
-            let rates = totals.iter().map(|(_, totals)| totals.busy_fraction());
+        let line = |(names, totals): (&CallMetricNames, Vec<([usize; 2], BusyCallCounts)>)| {
+            let rates = totals.iter().map(|(_, counts)| counts.busy_fraction());
             let min = rates.clone().min_by(f64::total_cmp)?;
             let max = rates.max_by(f64::total_cmp)?;
-            let CallMetricNames { blocked_faxes: requested, busy_fraction: busy, .. } = calls;
+            let CallMetricNames { blocked_faxes: blocked_metric, busy_fraction: busy, .. } = names;
             let [min, max] = [min, max].map(format::percentage);
             let range = if min == max { max } else { format!("{min} to {max}") };
             Some(format!(
-                "Callers retry, so {requested} counts only those who give up; {range} of calls get a busy \
+                "Callers retry, so {blocked_metric} counts only those who give up; {range} of calls get a busy \
                  signal (see --metric {busy})\n"
             ))
         };

@@ -19,7 +19,7 @@ const FILE_NAME: &str = "xferfaxlog";
 
 /// An observer that writes one log record for each call.
 pub(super) struct CallLogWriter<'r, W: Write> {
-    rows: LogWriter<W>,
+    writer: LogWriter<W>,
     path: PathBuf,
     scenario: &'r Scenario,
     error_slot: &'r ErrorSlot,
@@ -45,12 +45,12 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
         scenario: &'r Scenario,
         error_slot: &'r ErrorSlot,
     ) -> Self {
-        Self { rows: LogWriter::new(out), path, scenario, error_slot }
+        Self { writer: LogWriter::new(out), path, scenario, error_slot }
     }
 
     /// Flushes the log.
     pub(super) fn finish(self) -> std::result::Result<(), Failure> {
-        self.rows.finish().map_err(|error| Failure::writing(&self.path, error))
+        self.writer.finish().map_err(|error| Failure::writing(&self.path, error))
     }
 
     fn write(&mut self, now: Time, call: &FinishedCall) -> Result<()> {
@@ -59,7 +59,7 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
         let start = if is_outgoing { Some(call.dialled) } else { call.answered };
         let Some(start) = start else { return Ok(()) };
         let is_complete = call.end == CallEnd::Complete;
-        self.rows.write(&CallRecord {
+        self.writer.write(&CallRecord {
             date: self.scenario.date(start),
             sent: is_outgoing,
             server: &self.scenario.servers[call.server.index()].name,

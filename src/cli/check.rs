@@ -1,5 +1,5 @@
-//! `faxsim check`: exhaustively model-checks a small system that runs the real protocol code of the
-//! servers and, if there is one, the shared queue.
+//! `faxsim check`: exhaustively model-checks a small system. The model runs the real protocol code
+//! of the servers, and that of the shared queue if the policy has one.
 
 use std::fmt::Write as _;
 use std::num::NonZeroUsize;
@@ -138,6 +138,7 @@ impl Check {
         self.mutant.map_or(MutantSetup::DEFAULT, MutantSetup::for_mutant)
     }
 
+    /// Returns the number of faxes: that of `--faxes`, or else the default.
     fn faxes(&self) -> u32 {
         self.faxes.unwrap_or(self.default_setup().faxes)
     }
@@ -158,10 +159,11 @@ impl Check {
         }
         if let Some((key, _)) = settings.iter().find(|(key, _)| !policy.has_setting(key)) {
             let has_key = |entry: &&Entry| entry.default_rules().has_setting(key);
-            let supported: Vec<_> = systems::entries().filter(has_key).map(Entry::name).collect();
-            let supported = scenario::quoted_list(&supported);
+            let supporting_policies: Vec<_> =
+                systems::entries().filter(has_key).map(Entry::name).collect();
+            let policy_list = scenario::quoted_list(&supporting_policies);
             let message = format!(
-                "--{key} applies only to {supported}, not to `{}`",
+                "--{key} applies only to {policy_list}, not to `{}`",
                 format::policy_name(&self.rules)
             );
             return Err(Failure::new(Exit::Usage, message));
@@ -191,7 +193,7 @@ impl Check {
         let system = self.system()?;
         runner::listen_for_interrupts()?;
         let command = self.command_line();
-        let page = self.report.start(&command)?;
+        let report_writer = self.report.start(&command)?;
         let started = Instant::now();
         let bar = ProgressBar::new_spinner();
         let limits = Limits { states: self.max_states, threads: runner::thread_count(self.jobs) };
@@ -200,25 +202,28 @@ impl Check {
             let violation_note = if broken > 0 { ", violation found" } else { "" };
             bar.set_message(format!("{states} states, depth {depth}{violation_note}"));
             bar.tick();
+            // With a mutant (an injected bug), one violation is enough.
             !runner::is_interrupted() && (self.mutant.is_none() || broken == 0)
         };
-        let extra = ExtraFaults { stops_within_steps: self.stop_within_steps, pauses: self.pauses };
-        let report = check::check_with(&system, extra, &limits, &mut should_continue);
+        let extra_faults =
+            ExtraFaults { stops_within_steps: self.stop_within_steps, pauses: self.pauses };
+        let report = check::check_with(&system, extra_faults, &limits, &mut should_continue);
         bar.finish_and_clear();
         let elapsed = started.elapsed();
         if runner::is_interrupted() && report.broken.is_empty() {
             return Err(Failure::interrupted_with(describe_progress(&report)));
         }
-        let logs =
+        let log_paths =
             self.out.as_ref().map_or(Ok(Vec::new()), |folder| self.write_logs(&report, folder));
-        let mut text = format_report(&report, logs.as_deref().unwrap_or_default(), elapsed);
+        let mut text = format_report(&report, log_paths.as_deref().unwrap_or_default(), elapsed);
         if self.mutant.is_none() && !runner::is_interrupted() {
             text += &format_coverage(&report, &system.rules);
         }
         screen::print(&text)?;
-        logs?;
-        if let Some(page) = page {
-            self.write_report(page, &system, &report)?;
+        // A failure to write the logs is reported only now, so that the result is still printed.
+        log_paths?;
+        if let Some(report_writer) = report_writer {
+            self.write_report(report_writer, &system, &report)?;
             self.report.open_if_requested()?;
         }
         if runner::is_interrupted() {
@@ -282,13 +287,16 @@ impl Check {
         format!("{}-{invariant}.log", self.rules.replace('/', "-"))
     }
 
+    /// Writes the HTML report and its files. Each counterexample gets a section with its sequence
+    /// chart and its story (its events in sentences).
     fn write_report(
         &self,
-        mut page: ReportWriter<'_>,
+        mut report_writer: ReportWriter<'_>,
         system: &System,
         report: &check::Report,
     ) -> Result<(), Failure> {
-        page.add(page::DEPTHS_FILE, &|out| page::write_depths_csv(&report.by_depth, out))?;
+        report_writer
+            .add(page::DEPTHS_FILE, &|out| page::write_depths_csv(&report.by_depth, out))?;
         let sections = report.broken.iter().map(|counterexample| {
             let name = self.log_name(counterexample);
             let log = counterexample.log();
@@ -308,7 +316,7 @@ impl Check {
         });
         let sections = sections.collect::<Result<Vec<_>, Failure>>()?;
         for (name, text) in sections.iter().flat_map(|section| &section.files) {
-            page.add_text(name, text)?;
+            report_writer.add_text(name, text)?;
         }
         let description =
             format!("{}, {}", format::policy_name(&self.rules), describe_system(system));
@@ -324,7 +332,8 @@ impl Check {
             never: uncovered,
         };
         let figures = page::figures(&report.by_depth);
-        page.finish(&figures, |provenance| page::html(&search, &sections, &figures, provenance))
+        report_writer
+            .finish(&figures, |provenance| page::html(&search, &sections, &figures, provenance))
     }
 }
 
@@ -335,17 +344,17 @@ fn describe_progress(&check::Report { states, depth, .. }: &check::Report) -> St
 
 fn describe_system(system: &System) -> String {
     let &System { servers, faxes, room, faults, losses, .. } = system;
-    let parts = [
+    let quantities = [
         (servers, "server", "servers"),
         (faxes, "fax", "faxes"),
         (room, "page of disk space per server", "pages of disk space per server"),
         (faults.into(), "fault", "faults"),
         (losses.into(), "loss", "losses"),
     ];
-    let parts = parts.map(|(count, singular, plural)| {
+    let phrases = quantities.map(|(count, singular, plural)| {
         format!("{count} {}", if count == 1 { singular } else { plural })
     });
-    parts.join(", ")
+    phrases.join(", ")
 }
 
 /// Formats the jobs and steps of a counterexample, without its verdict.
@@ -361,7 +370,7 @@ fn format_length(counterexample: &check::CounterexampleTrace) -> String {
     )
 }
 
-fn format_report(report: &check::Report, logs: &[PathBuf], elapsed: Duration) -> String {
+fn format_report(report: &check::Report, log_paths: &[PathBuf], elapsed: Duration) -> String {
     let mut text = String::new();
     for (index, counterexample) in report.broken.iter().enumerate() {
         let verdict = invariants::format_verdict(
@@ -374,7 +383,7 @@ fn format_report(report: &check::Report, logs: &[PathBuf], elapsed: Duration) ->
             format_steps(counterexample),
             format_length(counterexample)
         );
-        if let Some(log) = logs.get(index) {
+        if let Some(log) = log_paths.get(index) {
             let _ = writeln!(text, "faxsim replay {}", format::path_argument(log));
         }
         text.push('\n');

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum, value_parser};
 
-use super::busy_signals::CompanionMetrics;
+use super::busy_signals::BusySignalMetrics;
 use super::exit::{Exit, Failure};
 use super::policy_names::resolve;
 use super::study::figure_options::FigureArguments;
@@ -44,6 +44,7 @@ const EXAMPLES: &str = "  faxsim compare office.toml
   faxsim compare office.toml --vary load=0.5..2:0.5 --report study --figure-size 85x60
   faxsim compare office.toml --out study --shard 0/4            # then faxsim merge study";
 
+/// `seed` is the internal name of the `patent` policy, not a random seed.
 const DEFAULT_POLICIES: [&str; 4] = ["conventional", "seed", "hardened", "ideal-pool"];
 
 const DEFAULT_METRICS: [&str; 8] = [
@@ -57,7 +58,8 @@ const DEFAULT_METRICS: [&str; 8] = [
     "jain.carried",
 ];
 
-/// The value of `--warm-up` that estimates the warm-up from pilot runs.
+/// The value of `--warm-up` that estimates the warm-up from pilot runs, using the Marginal Standard
+/// Error Rule with batches of 5.
 const MSER_5: &str = "mser-5";
 
 const DEFAULT_REPLICATIONS: u32 = 20;
@@ -181,23 +183,25 @@ impl Compare {
             design = self.design(&loaded, study, &warm_ups)?;
         }
         let metrics = design.plan.metrics.iter().map(|it| &*it.name);
-        let busy_calls = CompanionMetrics::new(metrics, &loaded.scenario);
-        design.request_extra_metrics(busy_calls.metrics());
+        let busy_signal_metrics = BusySignalMetrics::new(metrics, &loaded.scenario);
+        design.request_extra_metrics(busy_signal_metrics.metrics());
         let stopping = self.stopping_rule(study, &design.plan)?;
         if self.list {
             return screen::print(&self.format_plan(&design.plan, &stopping));
         }
         let precision = self.precision.clone();
         let (plan, command) = (&design.plan, self.command_line());
-        let study_origin =
+        let study_manifest =
             StudyManifest::new(&self.file, &loaded, plan, stopping.most, precision, &command);
         let study_dir =
-            self.study.open_dir(self.report.as_deref(), study_origin.clone(), &loaded)?;
+            self.study.open_dir(self.report.as_deref(), study_manifest.clone(), &loaded)?;
         let mut runner = StudyRunner::new(&design, &study_dir, self.shard, self.study.jobs)?;
         if let Some(shard) = self.shard {
-            let variations = design.plan.variations.len();
-            let units = units_between(&vec![0; variations], &vec![stopping.most; variations]);
-            let units = (0_u64..).zip(units).filter(|(at, _)| shard.contains(*at));
+            let variation_count = design.plan.variations.len();
+            // A work unit is one replication of one variation under all policies.
+            let units =
+                units_between(&vec![0; variation_count], &vec![stopping.most; variation_count]);
+            let units = (0_u64..).zip(units).filter(|(index, _)| shard.contains(*index));
             let units: Vec<_> = units.map(|(_, unit)| unit).collect();
             runner.run_units(&units)?;
             return screen::print(&format!(
@@ -215,7 +219,7 @@ impl Compare {
             return Err(Failure::new(Exit::Vacuous, "these metrics have no value in any run"));
         }
         if let StudyDir::Persistent(folder, ..) = &study_dir {
-            study_dir.write_pending_origin()?;
+            study_dir.write_pending_manifest()?;
             output::write_tables(folder, plan, &mut runner.journal, &replications, &summaries)?;
         }
         if let Some(folder) = &self.report {
@@ -223,7 +227,7 @@ impl Compare {
                 folder,
                 (plan, &summaries),
                 (&mut runner.journal, &replications),
-                &study_origin.provenance(plan, &replications, revision),
+                &study_manifest.provenance(plan, &replications, revision),
                 chart_options,
             )?;
             if self.open {
@@ -239,9 +243,9 @@ impl Compare {
             text = comparison::headline(plan, &summaries)
                 + &describe_study(&loaded.scenario, plan, &replications)
                 + &text;
-            let busy_calls = busy_calls.format_notes(&study_dir, plan);
-            if !busy_calls.is_empty() {
-                text = format!("{}\n\n{busy_calls}", text.trim_end());
+            let busy_signal_notes = busy_signal_metrics.format_notes(&study_dir, plan);
+            if !busy_signal_notes.is_empty() {
+                text = format!("{}\n\n{busy_signal_notes}", text.trim_end());
             }
             if let Some(warning) = warning {
                 text = format!("{}\n\n{warning}.\n", text.trim_end());
@@ -284,8 +288,8 @@ impl Compare {
         Command::new(words, None)
     }
 
-    /// Builds the study's design. `estimate_warm_ups` holds one warm-up period for each variation,
-    /// or is empty.
+    /// Builds the study's design. `warm_ups` holds one warm-up period for each variation, or is
+    /// empty.
     fn design(
         &self,
         loaded: &LoadedScenario,
@@ -306,19 +310,19 @@ impl Compare {
                 .map(|name| resolve_policy("--policy", name))
                 .collect::<Result<_, _>>()?
         };
-        if let Some(duplicate) =
+        if let Some(duplicate_index) =
             (1..policies.len()).find(|&it| policies[..it].contains(&policies[it]))
         {
             return Err(usage(format!(
                 "the policy `{}` is listed twice",
-                format::policy_name(policies[duplicate])
+                format::policy_name(policies[duplicate_index])
             )));
         }
         let baseline = match &self.baseline {
             Some(name) => resolve_policy("--baseline", name)?,
             None => study.baseline.filter(|_| self.rules.is_empty()).unwrap_or(policies[0]),
         };
-        let baseline = policies.iter().position(|it| *it == baseline).ok_or_else(|| {
+        let baseline_index = policies.iter().position(|it| *it == baseline).ok_or_else(|| {
             let baseline = format::policy_name(baseline);
             usage(format!(
                 "the baseline `{baseline}` is not among the policies; add it to --policy"
@@ -352,8 +356,8 @@ impl Compare {
         let name = self.file.display().to_string();
         let source = Source { name: &name, text: loaded.text() };
         let to_load = if self.list { validation_sample(&variations) } else { variations.clone() };
-        let mut design =
-            Design::new(source, to_load, &policies, baseline, &metrics).map_err(to_failure)?;
+        let mut design = Design::new(source, to_load, &policies, baseline_index, &metrics)
+            .map_err(to_failure)?;
         design.plan.variations = variations;
         design.plan.batches = self.batches.or(study.batches).unwrap_or(1);
         Ok(design)
@@ -407,10 +411,10 @@ impl Compare {
         let invalid = |reason: String| {
             Failure::new(Exit::Usage, format_args!("--precision {text}: {reason}"))
         };
-        let Some((metric, fraction)) = text.split_once('=') else {
+        let Some((metric, percent_text)) = text.split_once('=') else {
             return Err(invalid("write METRIC=PERCENT, such as delivery_time.p95=5%".to_owned()));
         };
-        let metric = plan
+        let metric_index = plan
             .metrics
             .iter()
             .position(|it| it.name == canonical_name(metric.trim()))
@@ -418,14 +422,14 @@ impl Compare {
                 invalid(format!("`{metric}` is not among the metrics; add it with --metric"))
             })?;
         let percent =
-            fraction.trim().strip_suffix('%').and_then(|it| it.trim().parse::<f64>().ok());
+            percent_text.trim().strip_suffix('%').and_then(|it| it.trim().parse::<f64>().ok());
         let fraction = percent.map(|percent| percent / 100.0).filter(|fraction| *fraction > 0.0);
         let fraction = fraction
             .ok_or_else(|| invalid("the precision must be a percentage, such as 5%".to_owned()))?;
         let max_replications = requested.unwrap_or(DEFAULT_MAX_REPLICATIONS);
         Ok(StoppingRule {
             most: max_replications,
-            precision: Some(Precision { metric, share: fraction }),
+            precision: Some(Precision { metric: metric_index, share: fraction }),
         })
     }
 
@@ -436,8 +440,8 @@ impl Compare {
         }
         let metrics: Vec<_> = plan.metrics.iter().map(|metric| metric.name.as_str()).collect();
         let policies: Vec<_> = plan.rules.iter().map(|name| format::policy_name(name)).collect();
-        let variations = plan.variations.len();
-        let runs = variations as u64 * plan.rules.len() as u64 * u64::from(stopping.most);
+        let variation_count = plan.variations.len();
+        let runs = variation_count as u64 * plan.rules.len() as u64 * u64::from(stopping.most);
         let (at_most, until) = match &self.precision {
             Some(precision) => ("at most ", format!(", until {precision}")),
             None => ("", String::new()),
@@ -448,7 +452,7 @@ impl Compare {
         };
         let _ = write!(
             text,
-            "variations  {variations}\npolicies    {}\nbaseline    {}\nmetrics     {}\n\
+            "variations  {variation_count}\npolicies    {}\nbaseline    {}\nmetrics     {}\n\
              replications of each  {at_most}{}{in_batches}{until}\nruns        {at_most}{runs}\n",
             policies.join(", "),
             format::policy_name(plan.baseline()),
@@ -459,15 +463,15 @@ impl Compare {
     }
 }
 
-/// Selects the variations that `--list` loads to validate the study: those that introduce a new
-/// value (up to a limit), plus the last. This suffices because an invalid value is invalid in every
-/// variation.
+/// Selects the variations that `--list` loads to validate the study: each variation that uses an
+/// override that no earlier one has (up to a limit), plus the last. Loading an override once
+/// suffices, because an invalid value is invalid in every variation.
 fn validation_sample(variations: &[Variation]) -> Vec<Variation> {
     const MAX_VARIATIONS: usize = 200;
-    let mut seen_values = BTreeSet::new();
+    let mut seen_overrides = BTreeSet::new();
     let sample = variations
         .iter()
-        .filter(|it| it.set.iter().filter(|set| seen_values.insert(*set)).count() > 0);
+        .filter(|it| it.set.iter().filter(|setting| seen_overrides.insert(*setting)).count() > 0);
     let mut sample: Vec<_> = sample.take(MAX_VARIATIONS).cloned().collect();
     sample.extend(variations.last().filter(|last| sample.last() != Some(last)).cloned());
     sample
@@ -480,7 +484,7 @@ fn estimate_warm_ups(design: &Design, jobs: Option<NonZeroUsize>) -> Result<Vec<
         runner::run_parallel(&variations, jobs, "pilots", |&variation, should_continue| {
             design.warm_up(variation, &mut || should_continue(()))
         })?;
-    let span = |(estimates, variation): (WarmUp, &Variation)| match estimates {
+    let warm_up_period = |(estimate, variation): (WarmUp, &Variation)| match estimate {
         WarmUp::Lasts(span) => Ok(span),
         WarmUp::NotOver => {
             let message = format_args!(
@@ -491,7 +495,7 @@ fn estimate_warm_ups(design: &Design, jobs: Option<NonZeroUsize>) -> Result<Vec<
             Err(Failure::new(Exit::Undecided, message))
         }
     };
-    estimates.into_iter().zip(&design.plan.variations).map(span).collect()
+    estimates.into_iter().zip(&design.plan.variations).map(warm_up_period).collect()
 }
 
 /// Describes the study in one line: title, variations, policies and replications.

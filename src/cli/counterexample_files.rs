@@ -10,20 +10,20 @@ use super::exit::Failure;
 /// any of the names exists with different contents, all files get the same numeric suffix, as in
 /// `27-2.log`.
 pub(super) fn write(folder: &Path, files: &[(String, String)]) -> Result<Vec<PathBuf>, Failure> {
-    let paths = |number: u32| -> Vec<PathBuf> {
+    let numbered_paths = |number: u32| -> Vec<PathBuf> {
         files.iter().map(|(name, _)| folder.join(numbered_name(name, number))).collect()
     };
-    let are_free = |paths: &Vec<PathBuf>| {
+    let can_write = |paths: &Vec<PathBuf>| {
         let mut candidates = paths.iter().zip(files);
         !candidates.any(|(path, (_, text))| {
             fs::read(path).is_ok_and(|existing| existing != text.as_bytes())
         })
     };
     let mut number = 1;
-    while !are_free(&paths(number)) {
+    while !can_write(&numbered_paths(number)) {
         number += 1;
     }
-    let paths = paths(number);
+    let paths = numbered_paths(number);
     fs::create_dir_all(folder).map_err(|error| Failure::writing(folder, error))?;
     for (path, (_, text)) in paths.iter().zip(files) {
         fs::write(path, text).map_err(|error| Failure::writing(path, error))?;

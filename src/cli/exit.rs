@@ -20,7 +20,7 @@ pub enum Exit {
     Usage,
     /// Two runs that should be identical differed.
     Nondeterminism,
-    /// Nothing ran, or the result is vacuous.
+    /// Nothing ran, or the result is vacuous: what was to be checked or measured never occurred.
     Vacuous,
     /// Inconclusive: the budget ran out before there was an answer.
     Undecided,
@@ -118,7 +118,8 @@ impl Failure {
         let error = error.to_string();
         // Windows cannot replace a file that is open in a spreadsheet: ERROR_ACCESS_DENIED,
         // ERROR_SHARING_VIOLATION.
-        let is_in_use = ["(os error 5)", "(os error 32)"].iter().any(|end| error.ends_with(end));
+        let is_in_use =
+            ["(os error 5)", "(os error 32)"].iter().any(|suffix| error.ends_with(suffix));
         let hint = if cfg!(windows) && is_in_use {
             "; close it if it is open in another program"
         } else {
@@ -155,8 +156,8 @@ impl Failure {
 impl From<ScenarioError> for Failure {
     /// Omits the `error:` prefix: the message starts with its source location, so that editors can
     /// jump to it.
-    fn from(problem: ScenarioError) -> Self {
-        Self { exit: Exit::Usage, message: problem.to_string() }
+    fn from(error: ScenarioError) -> Self {
+        Self { exit: Exit::Usage, message: error.to_string() }
     }
 }
 

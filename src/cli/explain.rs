@@ -30,18 +30,20 @@ pub(super) struct Explain {
 impl Explain {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let ScenarioArguments { file, seed, set } = &self.scenario;
-        let Some(calls) = estimate_calls(file)? else {
+        // Only an image file has call estimates. Any other file is taken to be a scenario.
+        let Some(call_estimates) = estimate_calls(file)? else {
             return screen::print(&self.scenario.load()?.explain());
         };
         if seed.is_some() || !set.is_empty() {
             let message = "--seed and --set do not apply to an image file; remove them";
             return Err(Failure::new(Exit::Usage, message));
         }
-        let (name, pages) = (file_name(file), pluralise(calls.pages as u64, "page", "pages"));
+        let (name, pages) =
+            (file_name(file), pluralise(call_estimates.pages as u64, "page", "pages"));
         screen::print(&format!(
             "{name} has {pages}. Call duration from answer to hang-up:\n\n{}\nMMR is sent with error correction \
              (ECM), MH and MR without.\n",
-            lists::call_durations(&calls)
+            lists::call_durations(&call_estimates)
         ))
     }
 }

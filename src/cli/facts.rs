@@ -1,4 +1,5 @@
-//! `faxsim facts`: lists the variables that the expression of a custom selection strategy can use.
+//! `faxsim facts`: lists the variables ("facts") that the expression of a custom selection strategy
+//! can use. A selection strategy picks the peer that takes over a fax.
 
 use std::io::{IsTerminal, stdout};
 

@@ -2,7 +2,9 @@
 //!
 //! Files are written to a temporary directory first. A new folder is then renamed into place. An
 //! existing folder is kept and only its files are replaced, because it may be a mount point or a
-//! shell's working directory. Files that faxsim did not write are never overwritten.
+//! shell's working directory. Files that faxsim did not write are never overwritten: each output
+//! folder has an origin file, `origin.json`, which records the command that wrote it and lists its
+//! files.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
@@ -30,7 +32,7 @@ pub(super) struct StagedFolder<'c> {
 impl<'c> StagedFolder<'c> {
     /// Starts staging a folder for `destination`. Existing contents must be the output of the same
     /// `command`, or of any faxsim command if `force` is set.
-    pub(super) fn claim(
+    pub(super) fn new(
         destination: &Path,
         force: bool,
         command: &'c Command,
@@ -62,13 +64,13 @@ impl<'c> StagedFolder<'c> {
             .map_err(|error| Failure::writing(&self.final_path(name), error))
     }
 
-    /// Creates the file `name` in the folder and fills it by calling `contents`.
+    /// Creates the file `name` in the folder and fills it by calling `write_contents`.
     pub(super) fn write(
         &self,
         name: &str,
-        contents: &dyn Fn(File) -> csv::Result<()>,
+        write_contents: &dyn Fn(File) -> csv::Result<()>,
     ) -> Result<(), Failure> {
-        contents(self.create(name)?)
+        write_contents(self.create(name)?)
             .map_err(|error| Failure::writing(&self.final_path(name), error))
     }
 
@@ -91,36 +93,39 @@ impl<'c> StagedFolder<'c> {
         fs::rename(self.staged_path(), &self.destination)
     }
 
-    /// Replaces the files of an existing folder. In the meantime, its origin file marks the folder
-    /// as unfinished and lists both the old and the new files, so that a later command may
-    /// overwrite them after a crash.
+    /// Replaces the files of an existing folder. While this is under way, a temporary origin file
+    /// with an empty command marks the folder as unfinished. It lists both the old and the new
+    /// files, so that a later command may overwrite them after a crash.
     fn replace_files(&self) -> Result<(), Failure> {
-        let (new, destination) = (self.staged_path(), &self.destination);
-        let origin = new.join(origin::FILE);
-        let new_files = fs::read_to_string(&origin).ok().and_then(|text| Origin::from_json(&text));
+        let (staged_dir, destination) = (self.staged_path(), &self.destination);
+        let staged_origin_path = staged_dir.join(origin::FILE);
+        let new_files =
+            fs::read_to_string(&staged_origin_path).ok().and_then(|text| Origin::from_json(&text));
         let new_files = new_files.map_or_else(Vec::new, |origin| origin.files);
         // The user may have removed some of the old files.
         let existing =
             file_names(destination).map_err(|error| Failure::writing(destination, error))?;
-        let mut old = read_origin(destination).map_or_else(Vec::new, |origin| origin.files);
-        old.retain(|name| existing.contains(name));
-        let all_files = new_files.iter().chain(&old).cloned().collect();
-        let unfinished = self.staging.path().join(origin::FILE);
+        let mut old_files = read_origin(destination).map_or_else(Vec::new, |origin| origin.files);
+        old_files.retain(|name| existing.contains(name));
+        let all_files = new_files.iter().chain(&old_files).cloned().collect();
+        let unfinished_origin_path = self.staging.path().join(origin::FILE);
         let text = Origin::new(Command::new([], None), None, all_files).to_json();
-        fs::write(&unfinished, text).map_err(|error| Failure::writing(&unfinished, error))?;
-        let replace = |new: &Path, name: &str| {
-            let old = destination.join(name);
-            fs::rename(new, &old).map_err(|error| Failure::writing(&old, error))
+        fs::write(&unfinished_origin_path, text)
+            .map_err(|error| Failure::writing(&unfinished_origin_path, error))?;
+        let replace = |source: &Path, name: &str| {
+            let target = destination.join(name);
+            fs::rename(source, &target).map_err(|error| Failure::writing(&target, error))
         };
-        replace(&unfinished, origin::FILE)?;
+        replace(&unfinished_origin_path, origin::FILE)?;
         for name in &new_files {
-            replace(&new.join(name), name)?;
+            replace(&staged_dir.join(name), name)?;
         }
-        for name in old.iter().filter(|name| !new_files.contains(name)) {
-            let old = destination.join(name);
-            fs::remove_file(&old).map_err(|error| Failure::writing(&old, error))?;
+        for name in old_files.iter().filter(|name| !new_files.contains(name)) {
+            let obsolete_path = destination.join(name);
+            fs::remove_file(&obsolete_path)
+                .map_err(|error| Failure::writing(&obsolete_path, error))?;
         }
-        replace(&origin, origin::FILE)
+        replace(&staged_origin_path, origin::FILE)
     }
 }
 
@@ -165,6 +170,7 @@ fn check_replaceable(destination: &Path, force: bool, command: &Command) -> Resu
             "contains {other}, which faxsim did not write, so it will not be overwritten; choose another folder"
         ));
     }
+    // An empty command marks an unfinished folder, which any command may replace.
     match origin {
         Some(origin)
             if !force && !origin.command.words.is_empty() && origin.command != *command =>

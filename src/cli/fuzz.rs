@@ -1,5 +1,5 @@
-//! `faxsim fuzz`: simulates a network with random faults, and shrinks a counterexample for each
-//! violated invariant.
+//! `faxsim fuzz`: simulates a network many times with random faults. For each violated invariant,
+//! shrinks one failing run to a minimal counterexample.
 
 use std::fmt::Write as _;
 use std::num::NonZeroUsize;
@@ -97,8 +97,8 @@ impl Fuzz {
         let network = BaseNetwork::new(&name, &loaded);
         network.check_fuzzable().map_err(|problem| Failure::new(Exit::Usage, problem))?;
         let policy = loaded.scenario.rules_of(loaded.scenario.rules);
-        let has_mutants = policy.is_some_and(|policy| policy.has_setting("mutant"));
-        if !has_mutants && (self.require_marks || self.mutant.is_some()) {
+        let supports_mutants = policy.is_some_and(|policy| policy.has_setting("mutant"));
+        if !supports_mutants && (self.require_marks || self.mutant.is_some()) {
             let message = format_args!(
                 "--require-marks and --mutant apply only to `hardened`, not to `{}`",
                 format::policy_name(loaded.scenario.rules)
@@ -107,12 +107,13 @@ impl Fuzz {
         }
         let config = CampaignConfig {
             seed: self.seed,
+            // With a time limit, the number of runs is in effect unlimited.
             runs: if self.time.is_some() { u64::MAX >> 2 } else { self.runs },
             threads: runner::thread_count(self.jobs),
             only_first: self.mutant.is_some(),
         };
         let command = self.command_line(&loaded);
-        let report = self.report.start(&command)?;
+        let report_writer = self.report.start(&command)?;
         let (outcome, counterexamples) = runner::with_silent_panics(|| {
             let outcome = self.run_campaign(&network, config)?;
             let violations = outcome.by_invariant().into_iter();
@@ -121,30 +122,31 @@ impl Fuzz {
             let counterexamples = counterexamples.collect::<Result<Vec<_>, _>>()?;
             Ok::<_, Failure>((outcome, counterexamples))
         })?;
-        let written: Result<Vec<_>, _> = match (report, self.report.folder()) {
-            (Some(report), Some(folder)) => {
+        let written_paths: Result<Vec<_>, _> = match (report_writer, self.report.folder()) {
+            (Some(report_writer), Some(folder)) => {
                 let title = &loaded.scenario.title;
-                let written = self.write_report(report, title, &outcome, &counterexamples);
-                let files = |counterexample: &ViolationReport| {
+                let write_result =
+                    self.write_report(report_writer, title, &outcome, &counterexamples);
+                let paths_of = |counterexample: &ViolationReport| {
                     counterexample
                         .files
                         .iter()
                         .map(|(name, _)| folder.join(name))
                         .collect::<Vec<_>>()
                 };
-                written.map(|()| counterexamples.iter().map(files).collect())
+                write_result.map(|()| counterexamples.iter().map(paths_of).collect())
             }
             _ => counterexamples
                 .iter()
                 .map(|it| counterexample_files::write(&self.out, &it.files))
                 .collect(),
         };
-        let mut files = written.iter().flatten();
+        let mut files = written_paths.iter().flatten();
         let texts = counterexamples
             .iter()
             .map(|counterexample| format_counterexample(counterexample, files.next()) + "\n");
         screen::print(&(texts.collect::<String>() + &self.format_summary(&outcome)))?;
-        written?;
+        written_paths?;
         self.report.open_if_requested()?;
         self.verdict(&outcome)
     }
@@ -164,7 +166,8 @@ impl Fuzz {
         Command::new(words, Some(fingerprint(loaded, "")))
     }
 
-    /// Returns the scenario overrides: those that the mutant needs, followed by `--set`.
+    /// Returns the scenario overrides: those that the mutant (an injected bug) needs, followed by
+    /// `--set`.
     fn overrides_with_mutant(&self) -> Vec<String> {
         let mutant_overrides = self.mutant.map(mutants::scenario_overrides);
         mutant_overrides.into_iter().flatten().chain(self.set.clone()).collect()
@@ -214,7 +217,8 @@ impl Fuzz {
     ) -> Result<ViolationReport, Failure> {
         let seed = seeds[0];
         let original = campaign::run_seed(network, seed)?;
-        let original_actions = original.plan.actions.len();
+        let original_action_count = original.plan.actions.len();
+        // Nondeterminism cannot be reproduced reliably, so such a run is not shrunk.
         let shrunk = if violation.law == DETERMINISM {
             original
         } else {
@@ -223,20 +227,20 @@ impl Fuzz {
         let final_violation = shrunk.trial.broken.as_ref().unwrap_or(violation);
         let other_seeds = match seeds.len() - 1 {
             0 => String::new(),
-            extra => {
+            other_count => {
                 let listed: Vec<_> =
                     seeds[1..].iter().take(MAX_SEEDS_LISTED).map(ToString::to_string).collect();
-                let ellipsis = if extra > MAX_SEEDS_LISTED { ", ..." } else { "" };
-                format!(" (and {extra} more: {}{ellipsis})", listed.join(", "))
+                let ellipsis = if other_count > MAX_SEEDS_LISTED { ", ..." } else { "" };
+                format!(" (and {other_count} more: {}{ellipsis})", listed.join(", "))
             }
         };
-        let remaining = shrunk.plan.actions.len();
+        let shrunk_action_count = shrunk.plan.actions.len();
         let end = format::span(shrunk.trial.end.as_secs_f64());
         let mut details = vec![
             format!("seed     {seed}{other_seeds}"),
             format!(
-                "shrunk   from {} to {remaining}; last event at {end}",
-                pluralise(original_actions as u64, "action", "actions")
+                "shrunk   from {} to {shrunk_action_count}; last event at {end}",
+                pluralise(original_action_count as u64, "action", "actions")
             ),
         ];
         if runner::is_interrupted() {
@@ -251,13 +255,15 @@ impl Fuzz {
         let full_chart = render_chart(&run, None)?;
         let job_chart = job.map_or(Ok(None), |job| render_chart(&run, Some(job)))?;
         let story = story::lines(&run, job, None)?;
-        let file = |extension: &str| format!("{}.{extension}", shrunk.plan.seed);
+        let file_name_with = |extension: &str| format!("{}.{extension}", shrunk.plan.seed);
         let toml = network.text(&shrunk.plan, &final_violation.to_string());
         let toml = toml + &regression_expectation(final_violation.law, &scenario);
-        let mut files =
-            vec![(file("log"), format_comment(final_violation) + &log), (file("toml"), toml)];
+        let mut files = vec![
+            (file_name_with("log"), format_comment(final_violation) + &log),
+            (file_name_with("toml"), toml),
+        ];
         let chart = full_chart.as_ref().or(job_chart.as_ref());
-        files.extend(chart.map(|chart| (file("svg"), chart.clone())));
+        files.extend(chart.map(|chart| (file_name_with("svg"), chart.clone())));
         Ok(ViolationReport {
             law: final_violation.law,
             what: final_violation.what.clone(),
@@ -279,7 +285,7 @@ impl Fuzz {
 
     fn write_report(
         &self,
-        mut report: ReportWriter<'_>,
+        mut report_writer: ReportWriter<'_>,
         title: &str,
         outcome: &CampaignResult,
         counterexamples: &[ViolationReport],
@@ -287,27 +293,30 @@ impl Fuzz {
         let &CampaignResult { runs, twice, ref marks, ref broken } = outcome;
         let marks = marks.counts().collect();
         let stopped = self.time.is_some() || runner::is_interrupted();
-        let (seed, broken) = (self.seed, broken.len());
-        let campaign = page::Campaign { title, seed, runs, stopped, twice, broken, marks };
-        report.add(page::COVERAGE_FILE, &|out| page::write_coverage_csv(&campaign, out))?;
+        let (seed, failed_runs) = (self.seed, broken.len());
+        let campaign =
+            page::Campaign { title, seed, runs, stopped, twice, broken: failed_runs, marks };
+        report_writer.add(page::COVERAGE_FILE, &|out| page::write_coverage_csv(&campaign, out))?;
         for (name, text) in counterexamples.iter().flat_map(|counterexample| &counterexample.files)
         {
-            report.add_text(name, text)?;
+            report_writer.add_text(name, text)?;
         }
         let figures = page::figures(&campaign);
-        report.finish(&figures, |provenance| {
+        report_writer.finish(&figures, |provenance| {
             page::html(&campaign, counterexamples, &figures, provenance)
         })
     }
 
     fn format_summary(&self, outcome: &CampaignResult) -> String {
+        // `twice` counts the runs that were repeated, `marks` the runs that reached each coverage
+        // point, and `broken` lists the runs that failed.
         let CampaignResult { runs, twice, marks, broken } = outcome;
-        let last = self.seed + runs.saturating_sub(1);
+        let last_seed = self.seed + runs.saturating_sub(1);
         let mut text = match *runs {
             0 => "no run finished\n".to_owned(),
             1 => format!("1 run with seed {}; {} failed\n", self.seed, broken.len()),
             _ => format!(
-                "{runs} runs with seeds {} to {last}; {twice} repeated to check determinism; {} failed\n",
+                "{runs} runs with seeds {} to {last_seed}; {twice} repeated to check determinism; {} failed\n",
                 self.seed,
                 broken.len()
             ),
@@ -323,7 +332,7 @@ impl Fuzz {
             let _ = writeln!(text, "not reached: {}", missing.join("; "));
         }
         if *runs > 0 && runner::is_interrupted() {
-            let _ = writeln!(text, "to continue: --seed {}", last + 1);
+            let _ = writeln!(text, "to continue: --seed {}", last_seed + 1);
         }
         text
     }

@@ -9,6 +9,7 @@ use clap::{Command, Error};
 use super::exit::Exit;
 use crate::report::format::wrap;
 
+/// The heading of each group, with the names of its commands.
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Describe a site", &["new", "explain"]),
     ("Simulate it", &["run", "trace"]),
@@ -18,31 +19,34 @@ const GROUPS: [(&str, &[&str]); 6] = [
     ("Set up editors and shells", &["schema", "completions"]),
 ];
 
+/// The width in characters of the column of command names, including its indentation.
 const NAME_WIDTH: usize = 15;
 const LINE_WIDTH: usize = 100;
 
 /// Gives `program` a help template that lists the subcommands by group.
 pub(super) fn with_grouped_help(program: Command) -> Command {
-    let heading = *program.get_styles().get_header();
-    let literal = *program.get_styles().get_literal();
+    let heading_style = *program.get_styles().get_header();
+    let literal_style = *program.get_styles().get_literal();
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
     for (title, names) in GROUPS {
-        let _ = writeln!(template, "\n{heading}{title}:{heading:#}");
+        let _ = writeln!(template, "\n{heading_style}{title}:{heading_style:#}");
         for name in names {
-            // Clap adds `help` later.
+            // `help` is not found here, because clap adds that subcommand later.
             let about = program.find_subcommand(name).and_then(Command::get_about);
             let about = about.map_or("Print the help of a command".to_owned(), ToString::to_string);
             let padding = " ".repeat(NAME_WIDTH - 2 - name.len());
             let about =
                 wrap(&about, LINE_WIDTH - NAME_WIDTH).join(&format!("\n{:NAME_WIDTH$}", ""));
-            let _ = writeln!(template, "  {literal}{name}{literal:#}{padding}{about}");
+            let _ = writeln!(template, "  {literal_style}{name}{literal_style:#}{padding}{about}");
         }
     }
-    let _ = write!(template, "\n{heading}Options:{heading:#}\n{{options}}{{after-help}}");
+    let _ =
+        write!(template, "\n{heading_style}Options:{heading_style:#}\n{{options}}{{after-help}}");
     program.help_template(template)
 }
 
-/// Adds a tip where `--policy` is given to a command that takes the policy from its scenario.
+/// Adds a tip to `error` if it is about `--policy` being given to a command that takes the policy
+/// from its scenario.
 pub(super) fn with_policy_tip(mut error: Error) -> Error {
     let is_policy = |it: &ContextValue| ["--policy", "--rules"].contains(&&*it.to_string());
     if error.kind() == ErrorKind::UnknownArgument

@@ -1,4 +1,5 @@
-//! Writes `jobs.csv`. Each job is written when it settles, so memory use stays constant.
+//! Writes `jobs.csv`, which has one row for each job (fax). A row is written as soon as the job's
+//! outcome is known, so memory use stays constant.
 
 use std::fs::File;
 use std::path::PathBuf;
@@ -16,7 +17,7 @@ const FILE_NAME: &str = "jobs.csv";
 
 /// An observer that writes one row for each job.
 pub(super) struct JobCsvWriter<'r> {
-    rows: JobWriter<File>,
+    writer: JobWriter<File>,
     path: PathBuf,
     scenario: &'r Scenario,
     error_slot: &'r ErrorSlot,
@@ -30,14 +31,14 @@ impl<'r> JobCsvWriter<'r> {
         error_slot: &'r ErrorSlot,
     ) -> Result<Self, Failure> {
         let path = folder.final_path(FILE_NAME);
-        let rows = JobWriter::with_causes(folder.create(FILE_NAME)?)
+        let writer = JobWriter::with_causes(folder.create(FILE_NAME)?)
             .map_err(|error| Failure::writing(&path, error))?;
-        Ok(Self { rows, path, scenario, error_slot })
+        Ok(Self { writer, path, scenario, error_slot })
     }
 
     /// Flushes the file.
     pub(super) fn finish(self) -> Result<(), Failure> {
-        self.rows.finish().map_err(|error| Failure::writing(&self.path, error))
+        self.writer.finish().map_err(|error| Failure::writing(&self.path, error))
     }
 
     fn write(
@@ -46,17 +47,18 @@ impl<'r> JobCsvWriter<'r> {
         settlement: &Settlement,
         breakdown: &LatencyBreakdown,
     ) -> ::csv::Result<()> {
-        let path = |part| self.scenario.component(part).path();
+        let component_path = |part| self.scenario.component(part).path();
+        // `harm` is set, with its reason, if the fax was lost, failed or late.
         let harm = classify_harm(settlement, breakdown, self.scenario.late_after);
         let causes = JobCauses {
             due_s: breakdown.due.as_secs_f64(),
             stored_s: settlement.stored.map(Time::as_secs_f64),
             reason: harm.map(|(_, reason)| reason.name()),
-            failed_part: harm.and(breakdown.failed_part).map(path),
+            failed_part: harm.and(breakdown.failed_part).map(component_path),
             outage_delay_s: breakdown.spent.on(Cause::Down).as_secs_f64(),
-            delayed_by: breakdown.outage.map(|outage| path(outage.part)),
+            delayed_by: breakdown.outage.map(|outage| component_path(outage.part)),
         };
-        let job = JobRow {
+        let row = JobRow {
             job: settlement.job.0,
             direction: settlement.direction.name(),
             terminal: &self.scenario.terminals[settlement.terminal.index()].name,
@@ -73,7 +75,7 @@ impl<'r> JobCsvWriter<'r> {
             },
             dials: settlement.dials,
         };
-        self.rows.write_with_causes(&job, &causes)
+        self.writer.write_with_causes(&row, &causes)
     }
 }
 

@@ -28,9 +28,9 @@ pub(super) struct Keys {
 
 impl Keys {
     pub(super) fn run(&self) -> Result<(), Failure> {
-        let name =
+        let qualified_name =
             |key: &ScenarioKey| format!("{}.{}", key.table.trim_matches(['[', ']']), key.name);
-        let keys = self.search.filter(scenario::keys(), name, |key| key.about.clone())?;
+        let keys = self.search.filter(scenario::keys(), qualified_name, |key| key.about.clone())?;
         if stdout().is_terminal() {
             let row = |key: &ScenarioKey| {
                 let meaning = format!("{} Value: {}.", key.about, key.value);

@@ -1,4 +1,6 @@
-//! `faxsim live`: runs the servers of a scenario as real processes that can be killed.
+//! `faxsim live`: runs the servers of a scenario as real processes that can be killed. A simulation
+//! of the same scenario drives them, and checks that each process behaves like its simulated
+//! counterpart.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -57,7 +59,7 @@ pub(super) struct Live {
     /// Kill a server before its Nth output (`server1:25`), or before each output in a range (`server1:10-40`).
     /// Messages, calls and timers count as outputs; heartbeats do not. The server restarts after 30 s; can be
     /// repeated
-    #[arg(long, value_name = "SERVER:N", value_parser = parse_stop)]
+    #[arg(long, value_name = "SERVER:N", value_parser = parse_kill_range)]
     stop: Vec<KillRange>,
     /// Run once for every output of every server, killing the server just before that output
     #[arg(long, conflicts_with_all = ["stop", "keep"])]
@@ -93,7 +95,8 @@ impl ValueEnum for InjectedBug {
     }
 }
 
-/// A value of `--stop`: kill `server` before each of its outputs numbered `first..=last`.
+/// A value of `--stop`: kill `server` before each of its outputs (messages, calls and timers)
+/// numbered `first..=last`.
 #[derive(Clone, Debug)]
 struct KillRange {
     server: String,
@@ -101,7 +104,7 @@ struct KillRange {
     last: u32,
 }
 
-fn parse_stop(text: &str) -> Result<KillRange, String> {
+fn parse_kill_range(text: &str) -> Result<KillRange, String> {
     let usage_hint = "expected a server name and a number from 1, such as server1:25, or a range, such as server1:10-40";
     let (server, numbers) = text.rsplit_once(':').ok_or(usage_hint)?;
     let (first, last) = numbers.split_once('-').unwrap_or((numbers, numbers));
@@ -135,12 +138,12 @@ impl Live {
         for KillRange { server, .. } in &self.stop {
             check_server_name(&loaded.scenario, server)?;
         }
-        let text = with_stops(&loaded, &self.stop);
+        let text = scenario_with_kills(&loaded, &self.stop);
         let dir = RunDir::new(self.keep.as_deref())?;
         let outcome = self.run_once(&text, &loaded.page_images()?, dir.path())?;
         screen::print(&outcome.to_string())?;
-        let requested_kills: u32 = self.stop.iter().map(|stop| stop.last - stop.first + 1).sum();
-        let kills = outcome.tally.mid_step_kills;
+        let requested_kills: u32 = self.stop.iter().map(|range| range.last - range.first + 1).sum();
+        let kills = outcome.stats.mid_step_kills;
         match outcome.failure {
             Some((exit, reason)) => Err(Failure::new(exit, reason)),
             None if kills < requested_kills as usize => {
@@ -164,19 +167,27 @@ impl Live {
         let path = folder.join(SCENARIO_FILE);
         fs::write(&path, text).map_err(|error| Failure::writing(&path, error))?;
         let scenario = scenario::parse(SCENARIO_FILE, text, &Overrides::default())?.scenario;
-        let program = env::current_exe().map_err(|error| start_failure(&error))?;
-        let start = |server: ServerId, folder: &Path| {
+        let program = env::current_exe().map_err(|error| server_start_failure(&error))?;
+        let server_command = |server: ServerId, folder: &Path| {
             let mut command = Command::new(&program);
             command.arg("live").arg(&path).arg("--serve").arg(server.0.to_string()).arg(folder);
             command
         };
-        let key = SysRng.try_next_u64().map_err(|error| Failure::new(Exit::Unwritable, error))?;
+        let shared_secret =
+            SysRng.try_next_u64().map_err(|error| Failure::new(Exit::Unwritable, error))?;
         let delivered_dir = self.keep.is_some().then_some(DELIVERED_DIR);
-        let options = SupervisorOptions { key, output_folder: delivered_dir, bug: self.mistake };
-        let trial = runner::with_silent_panics(|| trial::run_full_length(&scenario));
-        let supervisor = Supervisor::new(&scenario, folder, &start, options, page_images);
-        let mut supervisor = supervisor.map_err(|error| start_failure(&error))?;
-        let max_lag = self.simulate(&scenario, end_time(&scenario, &trial), &mut supervisor)?;
+        let options = SupervisorOptions {
+            key: shared_secret,
+            output_folder: delivered_dir,
+            bug: self.mistake,
+        };
+        // Simulate the scenario without processes first, to check the invariants and find the end
+        // time.
+        let simulated_run = runner::with_silent_panics(|| trial::run_full_length(&scenario));
+        let supervisor = Supervisor::new(&scenario, folder, &server_command, options, page_images);
+        let mut supervisor = supervisor.map_err(|error| server_start_failure(&error))?;
+        let max_lag =
+            self.simulate(&scenario, end_time(&scenario, &simulated_run), &mut supervisor)?;
         let divergence = supervisor.divergence().map(|it| {
             let (name, at) = (scenario.server_name(it.server), format::instant(it.at));
             match &it.error {
@@ -190,16 +201,16 @@ impl Live {
                 }
             }
         });
-        let tally = supervisor.stats();
+        let stats = supervisor.stats();
         drop(supervisor);
-        let violated = trial.broken.map(|it| {
+        let invariant_failure = simulated_run.broken.map(|it| {
             let violation = invariants::format_violation(it.law, &it.what);
             (Exit::CheckFailed, format!("an invariant is violated: {violation}"))
         });
         Ok(LiveOutcome {
             servers: scenario.sites().len(),
-            tally,
-            failure: divergence.or(violated),
+            stats,
+            failure: divergence.or(invariant_failure),
             max_lag,
         })
     }
@@ -242,8 +253,8 @@ impl Live {
         }
         bar.iter().for_each(TimeProgress::clear);
         if has_diverged.get() {
-            // Ctrl-C also reaches the servers, possibly first. Wait for the signal, so that their
-            // exit is not reported as a divergence.
+            // Ctrl-C also reaches the server processes, possibly before this one. Give the signal
+            // time to arrive here, so that their exit is not reported as a divergence.
             thread::sleep(Duration::from_millis(50));
         }
         if runner::is_interrupted() {
@@ -264,41 +275,41 @@ impl Live {
     /// Runs once for each output of each server, killing that server just before that output.
     fn sweep(&self, loaded: &LoadedScenario) -> Result<(), Failure> {
         let scenario = &loaded.scenario;
-        let mut outputs = OutputCounter(vec![0; scenario.sites().len()]);
-        runner::observe(scenario, &mut outputs, &|| true)?;
-        let stops: Vec<_> = (0..scenario.sites().len())
+        let mut output_counts = OutputCounter(vec![0; scenario.sites().len()]);
+        runner::observe(scenario, &mut output_counts, &|| true)?;
+        let kill_ranges: Vec<_> = (0..scenario.sites().len())
             .flat_map(|server| {
                 let name = scenario.server_name(server.into()).to_owned();
-                let kill_at = move |finished| KillRange {
+                let kill_at = move |output_number| KillRange {
                     server: name.clone(),
-                    first: finished,
-                    last: finished,
+                    first: output_number,
+                    last: output_number,
                 };
-                (1..=outputs.0[server]).map(kill_at)
+                (1..=output_counts.0[server]).map(kill_at)
             })
             .collect();
-        let bar = CountProgress::new(stops.len(), "runs");
+        let bar = CountProgress::new(kill_ranges.len(), "runs");
         let (page_images, mut failures) = (loaded.page_images()?, Vec::new());
-        for (finished, stop) in stops.iter().enumerate() {
+        for (finished, range) in kill_ranges.iter().enumerate() {
             let dir = RunDir::new(None)?;
-            let text = with_stops(loaded, std::slice::from_ref(stop));
+            let text = scenario_with_kills(loaded, std::slice::from_ref(range));
             let outcome = self.run_once(&text, &page_images, dir.path());
             bar.increment();
             if runner::is_interrupted() {
                 bar.clear();
-                let message = format_args!("{finished} of {} runs finished", stops.len());
+                let message = format_args!("{finished} of {} runs finished", kill_ranges.len());
                 return Err(Failure::interrupted_with(message));
             }
             match outcome?.failure {
                 Some((Exit::CheckFailed, reason)) => {
-                    failures.push(format!("--stop {}:{}  {reason}\n", stop.server, stop.first));
+                    failures.push(format!("--stop {}:{}  {reason}\n", range.server, range.first));
                 }
                 Some((exit, reason)) => return Err(Failure::new(exit, reason)),
                 None => {}
             }
         }
         bar.clear();
-        let runs = pluralise(stops.len() as u64, "run", "runs");
+        let runs = pluralise(kill_ranges.len() as u64, "run", "runs");
         screen::print(&format!("{runs}, each killing a server before a different output.\n"))?;
         if failures.is_empty() {
             return screen::print(
@@ -314,10 +325,11 @@ impl Live {
     }
 }
 
-/// Returns the time at which a live run ends: when the trial run has no more work that can ever
-/// complete, but not before the end of the scenario.
-pub(super) fn end_time(scenario: &Scenario, trial: &TrialResult) -> Time {
-    trial.end.max(Time::ZERO + scenario.length)
+/// Returns the time at which a live run ends, given a purely simulated run of the same scenario.
+/// This is when that run has no more work that can ever complete, but not before the end of the
+/// scenario.
+pub(super) fn end_time(scenario: &Scenario, simulated_run: &TrialResult) -> Time {
+    simulated_run.end.max(Time::ZERO + scenario.length)
 }
 
 /// Counts the outputs of each server.
@@ -338,7 +350,7 @@ impl Observer for OutputCounter {
 /// The result of a live run.
 struct LiveOutcome {
     servers: usize,
-    tally: LiveStats,
+    stats: LiveStats,
     /// The exit status and message of the first divergence or invariant violation.
     failure: Option<(Exit, String)>,
     max_lag: Duration,
@@ -346,29 +358,29 @@ struct LiveOutcome {
 
 impl std::fmt::Display for LiveOutcome {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Self { servers, tally, max_lag, .. } = self;
+        let Self { servers, stats, max_lag, .. } = self;
         let mut text = format!(
             "{} took {} and exchanged {}.\n",
             pluralise(*servers as u64, "server", "servers"),
-            pluralise(tally.steps as u64, "step", "steps"),
-            pluralise(tally.messages as u64, "message", "messages"),
+            pluralise(stats.steps as u64, "step", "steps"),
+            pluralise(stats.messages as u64, "message", "messages"),
         );
-        if tally.kills > 0 {
-            let stops = pluralise(tally.kills as u64, "time", "times");
+        if stats.kills > 0 {
+            let kill_count_text = pluralise(stats.kills as u64, "time", "times");
             let _ = writeln!(
                 text,
-                "Servers went down {stops} ({} in the middle of a step).",
-                format_thousands(tally.mid_step_kills as u64)
+                "Servers went down {kill_count_text} ({} in the middle of a step).",
+                format_thousands(stats.mid_step_kills as u64)
             );
         }
-        let [delivered, refused, abandoned, lost] = tally.settled;
-        let in_progress = tally.offered.saturating_sub(tally.settled.iter().sum());
+        let [delivered, refused, abandoned, lost] = stats.settled;
+        let in_progress = stats.offered.saturating_sub(stats.settled.iter().sum());
         let _ = write!(
             text,
             "{} of {} delivered, with {}",
             format_thousands(delivered),
-            pluralise(tally.offered, "fax", "faxes"),
-            pluralise(tally.pages as u64, "page", "pages"),
+            pluralise(stats.offered, "fax", "faxes"),
+            pluralise(stats.pages as u64, "page", "pages"),
         );
         let others = [
             (refused, "rejected"),
@@ -405,7 +417,7 @@ fn run_server(scenario: &Scenario, serve: &[String]) -> Result<(), Failure> {
         .map_err(|error| Failure::printing(&error))
 }
 
-fn start_failure(error: &io::Error) -> Failure {
+fn server_start_failure(error: &io::Error) -> Failure {
     Failure::new(Exit::Unwritable, format_args!("the servers can't be started: {error}"))
 }
 
@@ -435,12 +447,12 @@ fn check_server_name(scenario: &Scenario, name: &str) -> Result<(), Failure> {
     Err(Failure::new(Exit::Usage, message))
 }
 
-/// Returns the scenario as self-contained TOML, with a fault added for each of `stops`.
-fn with_stops(loaded: &LoadedScenario, stops: &[KillRange]) -> String {
+/// Returns the scenario as self-contained TOML, with a fault added for each of `kill_ranges`.
+fn scenario_with_kills(loaded: &LoadedScenario, kill_ranges: &[KillRange]) -> String {
     let text = loaded.text_with_inline_logs();
     let mut root: toml::Table = toml::from_str(&text).expect("a loaded scenario is valid TOML");
     let faults = root.entry("faults").or_insert_with(|| toml::Value::Array(Vec::new()));
-    for KillRange { server, first, last } in stops {
+    for KillRange { server, first, last } in kill_ranges {
         let mut fault = toml::Table::new();
         fault.insert("part".to_owned(), server.as_str().into());
         let numbers: Vec<i64> = (*first..=*last).map(i64::from).collect();
@@ -462,7 +474,7 @@ enum RunDir {
 impl RunDir {
     fn new(keep: Option<&Path>) -> Result<Self, Failure> {
         let Some(folder) = keep else {
-            let folder = tempfile::tempdir().map_err(|error| start_failure(&error))?;
+            let folder = tempfile::tempdir().map_err(|error| server_start_failure(&error))?;
             return Ok(Self::Temporary(folder));
         };
         if fs::read_dir(folder).is_ok_and(|mut files| files.next().is_some()) {

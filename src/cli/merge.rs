@@ -49,34 +49,36 @@ impl Merge {
         let folder = &self.folder;
         let refuse =
             |reason: &str| Failure::new(Exit::Usage, format_args!("{} {reason}", folder.display()));
-        let origin = StudyManifest::read(folder)?
+        let manifest = StudyManifest::read(folder)?
             .ok_or_else(|| refuse("holds no study; give the folder of `faxsim compare --out`"))?;
-        if origin.precision.is_some() {
+        if manifest.precision.is_some() {
             return Err(refuse(
                 "holds a study with --precision, which has no shards; continue it with `faxsim compare`",
             ));
         }
-        spelling::adopt_from_study(&origin, folder);
+        spelling::adopt_from_study(&manifest, folder);
         let plan =
-            origin.plan().ok_or_else(|| refuse("holds a study of another version of faxsim"))?;
-        let mut journal = Journal::read(folder, &plan, &origin.default_journal_metrics())?;
+            manifest.plan().ok_or_else(|| refuse("holds a study of another version of faxsim"))?;
+        let mut journal = Journal::read(folder, &plan, &manifest.default_journal_metrics())?;
+        // The design is needed only to repeat stored runs, which may establish their model
+        // revision.
         let design = revisions::has_mixed_revisions(&journal)
-            .then(|| origin.design(folder, &plan))
+            .then(|| manifest.design(folder, &plan))
             .flatten();
         check_revisions(&mut journal, folder, false, design.as_ref(), None)?;
         let revision = journal.revision();
-        let replications = vec![origin.replications; plan.variations.len()];
+        let replications = vec![manifest.replications; plan.variations.len()];
         let units = units_between(&vec![0; plan.variations.len()], &replications);
         let missing: Vec<_> = units.iter().filter(|unit| !journal.contains(**unit)).collect();
         if !missing.is_empty() {
             let listed: Vec<_> =
                 missing.iter().take(MAX_MISSING_LISTED).map(ToString::to_string).collect();
-            let remainder = match missing.len().saturating_sub(MAX_MISSING_LISTED) {
+            let more_suffix = match missing.len().saturating_sub(MAX_MISSING_LISTED) {
                 0 => String::new(),
-                remainder => format!(", and {remainder} more"),
+                unlisted => format!(", and {unlisted} more"),
             };
             let message = format_args!(
-                "{} of {} replications are missing: {}{remainder}; rerun their shards",
+                "{} of {} replications are missing: {}{more_suffix}; rerun their shards",
                 missing.len(),
                 units.len(),
                 listed.join(", "),
@@ -94,7 +96,7 @@ impl Merge {
                 folder,
                 (&plan, &summaries),
                 (&mut journal, &replications),
-                &origin.provenance(&plan, &replications, revision),
+                &manifest.provenance(&plan, &replications, revision),
                 chart_options,
             )?;
         }

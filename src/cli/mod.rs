@@ -122,8 +122,8 @@ static VERSION: LazyLock<String> = LazyLock::new(|| {
     format!("{} ({commit}revision {REVISION} of the model)", env!("CARGO_PKG_VERSION"))
 });
 
-/// The entry point for a program that adds custom protocols. Every command accepts their names as
-/// policies, and scenarios may contain their settings.
+/// The entry point for a program that adds custom protocols. Every command accepts the protocols'
+/// names as policies, and scenarios may contain the protocols' settings.
 ///
 /// # Panics
 ///

@@ -57,15 +57,15 @@ impl Mutants {
         let command = Command::new(words, None);
         let report = self.report.start(&command)?;
         let results = runner::with_silent_panics(|| {
-            // Test one mutant at a time: a few take most of the time, and each uses all processors.
-            let jobs = Some(NonZeroUsize::MIN);
-            runner::run_parallel(&selected, jobs, "mutants", |&mutant, should_continue| {
+            // Test one mutant at a time. A few mutants take most of the time, and the test of one
+            // mutant already uses all processors.
+            let threads = Some(NonZeroUsize::MIN);
+            runner::run_parallel(&selected, threads, "mutants", |&mutant, should_continue| {
                 test_mutant(mutant, || should_continue(()))
             })
         })?;
         let is_terminal = stdout().is_terminal();
-        let rows =
-            results.iter().map(|(results, elapsed)| table_row(results, *elapsed, is_terminal));
+        let rows = results.iter().map(|(result, elapsed)| table_row(result, *elapsed, is_terminal));
         if is_terminal {
             screen::print(&tables::mutants(rows, screen::width()))?;
         } else {
@@ -73,14 +73,14 @@ impl Mutants {
             let lines = std::iter::once(heading).chain(rows).map(|row| row.join("\t") + "\n");
             screen::print(&lines.collect::<String>())?;
         }
-        let results: Vec<_> = results.into_iter().map(|(results, _)| results).collect();
+        let results: Vec<_> = results.into_iter().map(|(result, _)| result).collect();
         if let Some(mut report) = report {
             report.add(page::MUTANTS_FILE, &|out| page::csv(&results, out))?;
             let figures = page::figures(&results);
             report.finish(&figures, |provenance| page::html(&results, &figures, provenance))?;
             self.report.open_if_requested()?;
         }
-        match results.iter().filter(|results| !results.is_found()).count() {
+        match results.iter().filter(|result| !result.is_found()).count() {
             0 => Ok(()),
             1 => Err(Failure::new(Exit::CheckFailed, "1 mutant was not detected")),
             missed => Err(Failure::new(
@@ -98,26 +98,26 @@ fn test_mutant(
     mut should_continue: impl FnMut() -> bool,
 ) -> Option<(MutantResult, Duration)> {
     let started = Instant::now();
-    let report = mutants::find(mutant, &mut should_continue);
+    let check_report = mutants::find(mutant, &mut should_continue);
     let fuzz_outcome =
         mutants::find_by_fuzzing(mutant, runner::thread_count(None), should_continue);
     if runner::is_interrupted() {
         return None;
     }
-    let counterexample = report.broken.first();
+    let counterexample = check_report.broken.first();
     let result = MutantResult {
         mutant: mutant.name(),
         fault: mutant.fault(),
         law: counterexample.map(|counterexample| counterexample.violation.law),
         steps: counterexample.map(|counterexample| counterexample.steps.len()),
-        states: counterexample.map_or(report.states, |counterexample| counterexample.states),
+        states: counterexample.map_or(check_report.states, |counterexample| counterexample.states),
         runs: (!fuzz_outcome.broken.is_empty()).then_some(fuzz_outcome.runs),
     };
     Some((result, started.elapsed()))
 }
 
-/// Returns a mutant's table row. Tab-separated output shows the invariant's identifier; a terminal
-/// shows its display name.
+/// Returns a mutant's table row. The violated invariant (`law`) is shown by its display name on a
+/// terminal, and by its identifier in tab-separated output.
 fn table_row(result: &MutantResult, elapsed: Duration, is_terminal: bool) -> Vec<String> {
     let invariant = if is_terminal {
         result.law.map_or("none: not detected", invariants::display_name)

@@ -31,7 +31,7 @@ const EXAMPLES: &str = "  faxsim new
   faxsim new playground.html --playground";
 
 /// The options that conflict with `--example`.
-const OTHER_SOURCES: [&str; 9] = [
+const EXAMPLE_CONFLICTS: [&str; 9] = [
     "servers",
     "lines",
     "channels",
@@ -55,7 +55,7 @@ pub(super) struct New {
     #[arg(value_name = "FILE")]
     file: Option<PathBuf>,
     /// Write this shipped example, such as office-1993, with the files that it needs
-    #[arg(long, value_name = "NAME", conflicts_with_all = OTHER_SOURCES)]
+    #[arg(long, value_name = "NAME", conflicts_with_all = EXAMPLE_CONFLICTS)]
     example: Option<String>,
     /// List the shipped examples
     #[arg(long, exclusive = true)]
@@ -86,8 +86,8 @@ impl New {
         if let Some(next_steps) = self.protocol.write(self.file.as_deref())? {
             return screen::print(&next_steps);
         }
-        if let Some(model) = self.from_log.fit()? {
-            return self.write_model(&model);
+        if let Some(fitted) = self.from_log.fit()? {
+            return self.write_fitted_scenario(&fitted);
         }
         let site = self.site.resolve()?;
         let scenario = site.as_ref().map_or_else(|| template().to_owned(), SiteParameters::to_toml);
@@ -100,17 +100,17 @@ impl New {
     }
 
     /// Writes the fitted scenario, then prints a summary of the log and the quality of the fit.
-    fn write_model(&self, model: &FittedScenario) -> Result<(), Failure> {
+    fn write_fitted_scenario(&self, fitted: &FittedScenario) -> Result<(), Failure> {
         let Some(path) = &self.file else {
-            screen::print(&model.text)?;
-            let _ = write!(anstream::stderr(), "{}", model.format_report()?);
+            screen::print(&fitted.text)?;
+            let _ = write!(anstream::stderr(), "{}", fitted.format_report()?);
             return Ok(());
         };
-        write_new(path, &model.text)?;
+        write_new(path, &fitted.text)?;
         let file = format::path_argument(path);
         let next_steps = format!(
             "\nWrote {file}. To simulate twice the traffic: `faxsim run {file} --set load=2`\n"
         );
-        screen::print(&(model.format_report()? + &next_steps))
+        screen::print(&(fitted.format_report()? + &next_steps))
     }
 }

@@ -10,8 +10,9 @@ use super::exit::{Exit, Failure};
 use crate::report::format;
 use crate::scenario::{self, Scenario, hint, quoted_list};
 
-/// Looks up the policy `name`, given for `option`, in `scenario`. `define_hint` explains how to
-/// define a selection strategy, and is shown if only that part of the name is unknown.
+/// Looks up the policy `name`, given for `option`, in `scenario`. A name may have the form
+/// `protocol/strategy`. `define_hint` explains how to define a selection strategy, and may be shown
+/// if only the strategy is unknown.
 pub(super) fn resolve(
     option: &str,
     name: &str,
@@ -24,6 +25,7 @@ pub(super) fn resolve(
         let display_names: Vec<_> =
             known.iter().map(|name| format::policy_name(name).into_owned()).collect();
         let fallback_hint = || match canonical.split_once('/') {
+            // `seed` is the canonical name of the patent's policy.
             Some(("seed" | "hardened", _)) => define_hint.to_owned(),
             _ => format!("choose from {}", quoted_list(&display_names)),
         };

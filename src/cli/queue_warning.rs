@@ -12,24 +12,24 @@ pub(super) fn for_policies<'r>(
     policies: impl IntoIterator<Item = &'r str>,
 ) -> Option<String> {
     let is_ineffective = |name: &&str| {
-        let Some(policies) = scenario.rules_of(name) else { return false };
-        let settings = policies.settings();
+        let Some(policy) = scenario.rules_of(name) else { return false };
+        let settings = policy.settings();
         let can_queue_at_peer = settings.get("waits-at").is_none_or(|it| it != "home")
             || settings.get("waiting-threshold").is_some_and(|it| it != 0);
         !can_queue_at_peer
             && matches!(
-                policies.choose(),
+                policy.choose(),
                 Some(SelectionStrategy::Policy(it)) if it.compares_queues()
             )
     };
     let affected: Vec<_> =
         policies.into_iter().filter(is_ineffective).map(format::policy_name).collect();
     let affected: Vec<&str> = affected.iter().map(AsRef::as_ref).collect();
-    let system = affected.first()?.split('/').next()?;
+    let protocol = affected.first()?.split('/').next()?;
     let verb = if affected.len() == 1 { "compares" } else { "compare" };
     Some(format!(
         "{} {verb} queue lengths (`waiting`) only among servers with an idle line, whose queues are empty; \
-         set settings.{system}.waits-at=\"shortest-queue\" to let faxes queue at another server",
+         set settings.{protocol}.waits-at=\"shortest-queue\" to let faxes queue at another server",
         quoted_list(&affected)
     ))
 }

@@ -61,19 +61,19 @@ impl<'c> ReportWriter<'c> {
     /// Starts the report of `command` in the folder `path`. Fails if the folder may not be
     /// overwritten.
     pub(super) fn start(path: &Path, force: bool, command: &'c Command) -> Result<Self, Failure> {
-        let folder = StagedFolder::claim(path, force, command)?;
+        let folder = StagedFolder::new(path, force, command)?;
         Ok(Self { folder, command, files: Vec::new() })
     }
 }
 
 impl ReportWriter<'_> {
-    /// Adds the file `name`, which `contents` writes.
+    /// Adds the file `name` by calling `write_contents` on it.
     pub(super) fn add(
         &mut self,
         name: &str,
-        contents: &dyn Fn(&mut dyn Write) -> csv::Result<()>,
+        write_contents: &dyn Fn(&mut dyn Write) -> csv::Result<()>,
     ) -> Result<(), Failure> {
-        self.folder.write(name, &|mut out| contents(&mut out))?;
+        self.folder.write(name, &|mut out| write_contents(&mut out))?;
         self.files.push(name.to_owned());
         Ok(())
     }
@@ -83,18 +83,18 @@ impl ReportWriter<'_> {
         self.add(name, &|out| Ok(out.write_all(text.as_bytes())?))
     }
 
-    /// Adds the charts and the HTML page, then publishes the folder. `html` renders the page from
-    /// the command and the names of the other files.
+    /// Adds the charts, the HTML page and `origin.json`, then publishes the folder. `render_html`
+    /// renders the page from the command and the names of the other files.
     pub(super) fn finish(
         mut self,
         figures: &[Figure],
-        html: impl FnOnce((&Command, &[&str])) -> String,
+        render_html: impl FnOnce((&Command, &[&str])) -> String,
     ) -> Result<(), Failure> {
         for figure in figures {
             self.add_text(&format!("{}.svg", figure.name), &figure.svg)?;
         }
         let file_names: Vec<_> = self.files.iter().map(String::as_str).collect();
-        let html = html((self.command, &file_names));
+        let html = render_html((self.command, &file_names));
         self.add_text(page::FILE, &html)?;
         let Self { folder, command, files } = self;
         let origin = Origin::new(command.clone(), None, files).to_json();

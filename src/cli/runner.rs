@@ -82,6 +82,8 @@ impl From<RunError> for Failure {
     }
 }
 
+/// Calls `run` with a progress callback that updates a progress bar. The callback cancels the run
+/// on Ctrl-C, which is an error, or once `should_continue` returns false, which is not.
 fn drive<T>(
     scenario: &Scenario,
     should_continue: &dyn Fn() -> bool,
@@ -97,40 +99,40 @@ fn drive<T>(
     if is_interrupted() { Err(RunError::Interrupted) } else { Ok(finished) }
 }
 
-/// Returns the number of threads to use: `jobs`, or by default the number of processors.
-pub(super) fn thread_count(jobs: Option<NonZeroUsize>) -> NonZeroUsize {
-    jobs.or_else(|| thread::available_parallelism().ok()).unwrap_or(NonZeroUsize::MIN)
+/// Returns the number of threads to use: `threads` if given, otherwise the number of processors.
+pub(super) fn thread_count(threads: Option<NonZeroUsize>) -> NonZeroUsize {
+    threads.or_else(|| thread::available_parallelism().ok()).unwrap_or(NonZeroUsize::MIN)
 }
 
-/// Applies `work` to all `items` on `jobs` threads and returns the results in the order of `items`.
-/// `label` names the items on the progress bar. `work` receives a progress callback and should stop
-/// early if that returns false.
+/// Applies `work` to all `items` in parallel and returns the results in the order of `items`.
+/// `threads` defaults to the number of processors, and `label` names the items on the progress bar.
+/// `work` receives a progress callback and should stop early if the callback returns false.
 pub(super) fn run_parallel<T: Sync, A, R: Send>(
     items: &[T],
-    jobs: Option<NonZeroUsize>,
+    threads: Option<NonZeroUsize>,
     label: &str,
     work: impl Fn(&T, &mut dyn FnMut(A) -> bool) -> Option<R> + Sync,
 ) -> Result<Vec<R>, Failure> {
-    Ok(try_run_parallel(items, jobs, label, work)?)
+    Ok(try_run_parallel(items, threads, label, work)?)
 }
 
 /// Like [`run_parallel`], but returns the library's error type.
 pub(super) fn try_run_parallel<T: Sync, A, R: Send>(
     items: &[T],
-    jobs: Option<NonZeroUsize>,
+    threads: Option<NonZeroUsize>,
     label: &str,
     work: impl Fn(&T, &mut dyn FnMut(A) -> bool) -> Option<R> + Sync,
 ) -> Result<Vec<R>, RunError> {
     install_interrupt_handler()?;
     let bar = CountProgress::new(items.len(), label);
-    let results = in_order::map(items, thread_count(jobs), |item| {
+    let results = in_order::map(items, thread_count(threads), |item| {
         let mut progress = |_| {
             bar.show_if_due();
             !is_interrupted()
         };
-        let results = if is_interrupted() { None } else { work(item, &mut progress) };
+        let result = if is_interrupted() { None } else { work(item, &mut progress) };
         bar.increment();
-        results
+        result
     });
     bar.clear();
     results.into_iter().collect::<Option<_>>().ok_or(RunError::Interrupted)
@@ -150,7 +152,8 @@ pub(super) fn with_silent_panics<T>(work: impl FnOnce() -> T) -> T {
 pub(super) struct CountProgress {
     started: Instant,
     bar: ProgressBar,
-    /// Sets the draw target only once, so that the threads do not contend for the bar's lock.
+    /// Ensures that the draw target is set only once, so that the threads do not contend for the
+    /// bar's lock.
     reveal: Once,
 }
 
@@ -193,6 +196,8 @@ pub(super) fn listen_for_interrupts() -> Result<(), Failure> {
     Ok(install_interrupt_handler()?)
 }
 
+/// Like [`listen_for_interrupts`], but returns the library's error type. Only the first call has an
+/// effect.
 fn install_interrupt_handler() -> Result<(), RunError> {
     static INSTALLED: Once = Once::new();
     let mut result = Ok(());
@@ -229,15 +234,15 @@ impl TimeProgress {
                 .with_style(style.expect("the template is valid"));
         }
         let fraction_done = now.as_secs_f64() / self.length.as_secs_f64();
-        // With very many servers, time zero alone can outlast the delay, so `fraction_done` may
-        // still be 0.
+        // With very many servers, processing the events at time zero can take longer than
+        // `PROGRESS_DELAY`. Then `fraction_done` is still 0, and there is no estimate.
         let remaining = Duration::try_from_secs_f64(
             elapsed.as_secs_f64() * (1.0 - fraction_done) / fraction_done,
         );
         let remaining = remaining
             .map_or(String::new(), |remaining| format!(", {} left", HumanDuration(remaining)));
-        let [now_text, length] = [now, self.length].map(|at| format::span(at.as_secs_f64()));
-        self.bar.set_message(format!("{now_text} of {length}{remaining}"));
+        let [now_text, length_text] = [now, self.length].map(|at| format::span(at.as_secs_f64()));
+        self.bar.set_message(format!("{now_text} of {length_text}{remaining}"));
         self.bar.set_position(now.as_nanos());
     }
 

@@ -31,8 +31,9 @@ pub(super) fn with_program_name(text: &str) -> Cow<'_, str> {
     }))
 }
 
-/// Prints a text of moderate length. ANSI styles are kept only on a terminal and without
-/// `NO_COLOR`. A broken pipe is ignored, so that the command still finishes its remaining work.
+/// Prints `text`, adapting suggested commands to the program's name. For large output, use
+/// [`stream`]. ANSI styles are kept only on a terminal and without `NO_COLOR`. A broken pipe is
+/// ignored, so that the command still finishes its remaining work.
 pub(super) fn print(text: &str) -> Result<(), Failure> {
     let mut out = anstream::stdout().lock();
     let printed = out.write_all(with_program_name(text).as_bytes()).and_then(|()| out.flush());

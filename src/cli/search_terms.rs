@@ -23,7 +23,7 @@ impl SearchTerms {
         description: impl Fn(&T) -> String,
     ) -> Result<Vec<T>, Failure> {
         let words: Vec<_> = self.words.iter().map(|word| word.to_lowercase()).collect();
-        let mut names = Vec::new();
+        let mut name_segments = Vec::new();
         let mut matches = Vec::new();
         for entry in entries {
             let name = name(&entry);
@@ -31,19 +31,19 @@ impl SearchTerms {
             if words.iter().all(|word| text.contains(word)) {
                 matches.push(entry);
             }
-            names.extend(name.split(['.', ' ']).map(str::to_owned));
+            name_segments.extend(name.split(['.', ' ']).map(str::to_owned));
         }
         if !matches.is_empty() {
             return Ok(matches);
         }
         let is_unknown =
-            |word: &&String| !names.iter().any(|name| name.to_lowercase().contains(*word));
-        let word = words.iter().find(is_unknown).unwrap_or(&words[0]);
+            |word: &&String| !name_segments.iter().any(|name| name.to_lowercase().contains(*word));
+        let suspect_word = words.iter().find(is_unknown).unwrap_or(&words[0]);
         let fallback_hint = || "leave out the search words to list everything".to_owned();
         let message = format!(
             "nothing matches `{}`; {}",
             self.words.join(" "),
-            hint(word, &names, fallback_hint)
+            hint(suspect_word, &name_segments, fallback_hint)
         );
         Err(Failure::new(Exit::Usage, message))
     }

@@ -9,7 +9,8 @@ pub(super) fn summarize(rows: &[(&'static str, u32)]) -> String {
     descriptions.collect::<Vec<_>>().join(", ")
 }
 
-/// Describes a record type. `s` is the plural suffix.
+/// Describes a record type. Upper-case types come from the log itself, and lower-case ones are
+/// assigned by the log reader. `s` is the plural suffix.
 fn describe(kind: &str, s: &str) -> String {
     let record = |explanation: &str| format!("{kind} record{s} ({explanation})");
     match kind {

@@ -1,4 +1,5 @@
-//! Decides how output spells the patent's policy: `seed` if the user wrote that, and otherwise
+//! Decides how output names the patent's policy, which has two names: `patent` and `seed`
+//! (unrelated to the random seed). Output uses `seed` if the user wrote that, and otherwise
 //! `patent`. The command line takes precedence over scenario files.
 
 use std::path::Path;
@@ -11,6 +12,7 @@ use crate::report::format::set_use_patent_name;
 use crate::scenario::equivalence::{POLICY_KEYS, for_each_policy};
 use crate::study_store::manifest::StudyManifest;
 
+/// Whether the command line mentions the patent's policy, and so fixes the spelling.
 static IS_SET_BY_OPTIONS: AtomicBool = AtomicBool::new(false);
 
 /// Adopts the spelling used in a command's options.
@@ -21,17 +23,17 @@ pub(super) fn adopt_from_options(options: &ArgMatches) {
         let raw = is_given.then(|| options.get_raw(id)).flatten();
         raw.into_iter().flatten().filter_map(|value| value.to_str())
     };
-    let set = values("set").filter_map(|option| option.split_once('='));
-    let set = set.filter(|(path, _)| path.trim() == "rules");
-    let set = set.map(|(_, name)| name.trim().trim_matches(['"', '\'']));
+    let overrides = values("set").filter_map(|option| option.split_once('='));
+    let policy_overrides = overrides.filter(|(path, _)| path.trim() == "rules");
+    let override_policies = policy_overrides.map(|(_, name)| name.trim().trim_matches(['"', '\'']));
     let uses_patent_spelling =
-        uses_patent_spelling(POLICY_KEYS.into_iter().flat_map(values).chain(set));
+        uses_patent_spelling(POLICY_KEYS.into_iter().flat_map(values).chain(override_policies));
     IS_SET_BY_OPTIONS.store(uses_patent_spelling.is_some(), Ordering::Relaxed);
     set_use_patent_name(uses_patent_spelling.unwrap_or(true));
 }
 
-/// Adopts the spelling used in a scenario's text. With several scenarios, `seed` wins if any of
-/// them uses it.
+/// Adopts the spelling of the first mention of the patent's policy in a scenario's text. With
+/// several scenarios, `seed` wins if it is the first mention in any of them.
 pub(super) fn adopt_from_scenario(text: &str) {
     let Ok(mut table) = text.parse::<Table>() else { return };
     let mut names = Vec::new();
@@ -40,15 +42,16 @@ pub(super) fn adopt_from_scenario(text: &str) {
 }
 
 /// Adopts the spelling used by the command that started the study, or else by its scenario.
-pub(super) fn adopt_from_study(origin: &StudyManifest, folder: &Path) {
-    if let Some(policies) = origin.rules_option() {
+pub(super) fn adopt_from_study(manifest: &StudyManifest, folder: &Path) {
+    if let Some(policies) = manifest.rules_option() {
         adopt_from_names(policies.split(','));
-    } else if let Some(copy) = origin.scenario_copy(folder) {
+    } else if let Some(copy) = manifest.scenario_copy(folder) {
         adopt_from_scenario(&copy);
     }
 }
 
-/// Switches to `seed` if `names` use that spelling, unless the command line has already chosen one.
+/// Switches to `seed` if the first mention of the patent's policy in `names` is spelled that way,
+/// unless the command line has already chosen a spelling.
 fn adopt_from_names<'n>(names: impl Iterator<Item = &'n str>) {
     if uses_patent_spelling(names) == Some(false) && !IS_SET_BY_OPTIONS.load(Ordering::Relaxed) {
         set_use_patent_name(false);

@@ -58,17 +58,18 @@ fn build_page(name: &str, loaded: &LoadedScenario, options: PageInput) -> Result
     if systems::added().iter().any(|entry| loaded.scenario.rules == entry.name()) {
         return Err(format!("the page cannot run your custom policy {}", loaded.scenario.rules));
     }
-    let (text, rows) = self_contained_text(loaded);
+    let (text, log_row_count) = self_contained_text(loaded);
     let input = PageInput { name: name.to_owned(), text, ..options };
-    let site = serde_json::to_string(&input).expect("strings serialize to JSON");
-    // Open the scenario as the page would, to report any problem now instead of in the browser.
+    let input_json = serde_json::to_string(&input).expect("strings serialize to JSON");
+    // Open the scenario as the page would, to report any problem now instead of in the browser. The
+    // request is `input_json` with a `do` field inserted after its opening brace.
     let response =
-        WhatIfSession::default().handle_request(&format!("{{\"do\":\"open\",{}", &site[1..]));
+        WhatIfSession::default().handle_request(&format!("{{\"do\":\"open\",{}", &input_json[1..]));
     let response: serde_json::Value =
         serde_json::from_str(&response).expect("the response is valid JSON");
     if let Some(problem) = response["problem"].as_str() {
         return Err(problem.to_owned());
     }
     let title = response["title"].as_str().unwrap_or(name);
-    Ok(what_if::page(&site, title, rows, &STANDARD.encode(WASM_MODULE)))
+    Ok(what_if::page(&input_json, title, log_row_count, &STANDARD.encode(WASM_MODULE)))
 }

@@ -15,7 +15,7 @@ struct Example {
     /// The path under `scenarios/`, without the extension.
     name: &'static str,
     text: &'static str,
-    /// The message sequence that `faxsim test` expects.
+    /// The contents of the `.letters` file: the message sequence that `faxsim test` expects.
     letters: Option<&'static str>,
     /// The names and contents of the logs that the scenario reads.
     logs: &'static [(&'static str, &'static str)],
@@ -36,6 +36,7 @@ macro_rules! example {
     };
 }
 
+/// The built-in examples. Those under `seed/` reproduce cases from the patent.
 const EXAMPLES: &[Example] = &[
     example!("office-1993"),
     example!("hospital-2026"),
@@ -104,8 +105,8 @@ pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
     let logs = example.logs.iter().map(|(name, text)| (path.with_file_name(name), *text));
     // An earlier copy of the example may have written the same logs.
     files.extend(logs.filter(|(path, text)| !fs::read(path).is_ok_and(|it| it == text.as_bytes())));
-    for (written, (path, text)) in files.iter().enumerate() {
-        let outcome = if written > 0 && path.exists() {
+    for (written_count, (path, text)) in files.iter().enumerate() {
+        let outcome = if written_count > 0 && path.exists() {
             let path = path.display();
             let message =
                 format_args!("the example needs {path}, which already exists; use another folder");
@@ -114,7 +115,7 @@ pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
             write_new(path, text)
         };
         outcome.inspect_err(|_| {
-            for (path, _) in &files[..written] {
+            for (path, _) in &files[..written_count] {
                 let _ = fs::remove_file(path);
             }
         })?;
@@ -130,11 +131,11 @@ fn find(requested: &str) -> Result<&'static Example, Failure> {
     let name = name.strip_suffix(".toml").unwrap_or(name);
     EXAMPLES.iter().find(|example| example.name == name).ok_or_else(|| {
         let names: Vec<_> = EXAMPLES.iter().map(|example| example.name).collect();
-        let list = || "`faxsim new --list-examples` lists them".to_owned();
-        let is_similar = |it: &&&str| it.contains(name.rsplit('/').next().unwrap_or(name));
-        let hint = match names.iter().filter(is_similar).collect::<Vec<_>>()[..] {
+        let fallback_hint = || "`faxsim new --list-examples` lists them".to_owned();
+        let contains_base_name = |it: &&&str| it.contains(name.rsplit('/').next().unwrap_or(name));
+        let hint = match names.iter().filter(contains_base_name).collect::<Vec<_>>()[..] {
             [candidate] => format!("did you mean `{candidate}`?"),
-            _ => hint(name, &names, list),
+            _ => hint(name, &names, fallback_hint),
         };
         Failure::new(Exit::Usage, format_args!("there is no example `{requested}`; {hint}"))
     })

@@ -43,7 +43,8 @@ pub(super) struct FromLogArguments {
 
 /// A scenario fitted to a call log.
 pub(super) struct FittedScenario {
-    log: SiteLog,
+    site_log: SiteLog,
+    /// The scenario as TOML.
     pub(super) text: String,
 }
 
@@ -53,16 +54,16 @@ impl FromLogArguments {
         if self.logs.is_empty() {
             return Ok(None);
         }
-        let log = SiteLog::open(&self.logs, &self.log_options()?)?;
-        let mut skipped = log.log.skipped_rows();
-        // Other calls are not skipped: the scenario models them as background traffic.
+        let site_log = SiteLog::open(&self.logs, &self.log_options()?)?;
+        let mut skipped = site_log.log.skipped_rows();
+        // Do not report non-fax calls as skipped: the scenario models them as background traffic.
         skipped.retain(|(kind, _)| *kind != OTHER_CALLS);
         if !skipped.is_empty() {
-            let rows = skipped_rows::summarize(&skipped);
-            let _ = writeln!(io::stderr(), "note: skipped in the log: {rows}");
+            let summary = skipped_rows::summarize(&skipped);
+            let _ = writeln!(io::stderr(), "note: skipped in the log: {summary}");
         }
-        let text = log.fit_scenario(self.keep_names);
-        Ok(Some(FittedScenario { log, text }))
+        let text = site_log.fit_scenario(self.keep_names);
+        Ok(Some(FittedScenario { site_log, text }))
     }
 
     fn log_options(&self) -> Result<ReadOptions, Failure> {
@@ -85,6 +86,6 @@ impl FromLogArguments {
 impl FittedScenario {
     /// Formats a summary of the log and a comparison of the scenario with it.
     pub(super) fn format_report(&self) -> Result<String, Failure> {
-        Ok(validation::summarize_log(&self.log) + &validation::compare(&self.log)?)
+        Ok(validation::summarize_log(&self.site_log) + &validation::compare(&self.site_log)?)
     }
 }

@@ -16,8 +16,9 @@ const EXAMPLE: &str = include_str!("../../../examples/own-protocol.rs");
 /// The name of the policy in [`EXAMPLE`].
 const EXAMPLE_POLICY: &str = "ring";
 
-/// Default sources for the faxsim dependency, in order of preference: the repository named at build
-/// time or in the package manifest, and the folder of this build.
+/// Default sources for the faxsim dependency, in order of preference. The first is the repository,
+/// named by `FAXSIM_REPOSITORY` at build time or else by the package manifest. The second is the
+/// folder that this program was built from.
 const SOURCES: [&str; 2] = [
     match option_env!("FAXSIM_REPOSITORY") {
         Some(repository) => repository,
@@ -64,9 +65,9 @@ impl ProtocolArguments {
             let path = folder.join(file);
             fs::write(&path, text).map_err(|error| Failure::writing(&path, error))
         };
-        let source = folder.join("src");
-        let written = fs::create_dir(&source)
-            .map_err(|error| Failure::writing(&source, error))
+        let src_dir = folder.join("src");
+        let written = fs::create_dir(&src_dir)
+            .map_err(|error| Failure::writing(&src_dir, error))
             .and_then(|()| write("Cargo.toml", &manifest))
             .and_then(|()| write("src/main.rs", &main_source(name)))
             .and_then(|()| write("office.toml", template()));
@@ -122,7 +123,7 @@ fn check_name(name: &str) -> Result<(), Failure> {
             "`{name}` is not a valid protocol name; use lower-case letters, digits and hyphens, such as my-ring"
         )));
     }
-    if systems::BUILT_IN_POLICIES.iter().any(|system| system.name == name) {
+    if systems::BUILT_IN_POLICIES.iter().any(|policy| policy.name == name) {
         return Err(usage(format!(
             "`{name}` is the name of a built-in policy; choose another name"
         )));

@@ -33,9 +33,9 @@ const HOURLY_PROFILE: [(u8, u64); 13] = [
     (18, 2),
     (19, 1),
 ];
-/// The pages per day that one line handles under [`HOURLY_PROFILE`], by the rule of thumb of one
-/// line for each page per minute in the busy hour (R. Wildes, Rightsizing your fax server,
-/// Dialogic, 2018).
+/// The pages per day that one line handles, by the rule of thumb of one line for each page per
+/// minute in the busy hour (R. Wildes, Rightsizing your fax server, Dialogic, 2018). That is 60
+/// pages in the busy hour, which has 13 % of the day's traffic in [`HOURLY_PROFILE`].
 const DAILY_PAGES_PER_LINE: f64 = 60.0 / 0.13;
 const MAX_LINES_PER_SERVER: u32 = 10_000;
 /// The default mean number of pages per fax.
@@ -104,13 +104,15 @@ fn rule_of_thumb_lines(faxes: u64, pages: f64) -> u32 {
 /// A site's parameters, with all defaults filled in.
 pub(super) struct SiteParameters {
     servers: u32,
+    /// The total over all servers.
     lines: u32,
     /// The channels of the servers' shared trunk, if there is one.
     channels: Option<u32>,
     /// Outgoing faxes per day.
-    faxes: u64,
+    sent: u64,
     /// Incoming faxes per day.
     received: u64,
+    /// Mean pages per fax.
     pages: f64,
     /// The names of the parameters that the user did not specify.
     assumed: Vec<&'static str>,
@@ -124,17 +126,17 @@ impl SiteArguments {
         if lacks_counts && pages.is_none() {
             return Ok(None);
         }
-        let given = [
+        let given_flags = [
             ("servers", servers.is_some()),
             ("lines", lines.or(channels).is_some()),
             ("faxes", faxes.or(received).is_some()),
             ("pages", pages.is_some()),
         ];
-        let assumed = given.into_iter().filter(|(_, is_given)| !is_given);
+        let assumed = given_flags.into_iter().filter(|(_, is_given)| !is_given);
         let servers = servers.unwrap_or(1);
         let pages = pages.unwrap_or(DEFAULT_PAGES);
-        let given = faxes.or(received).map(|_| faxes.unwrap_or(0) + received.unwrap_or(0));
-        let lines = lines.unwrap_or_else(|| match (channels, given) {
+        let total_faxes = faxes.or(received).map(|_| faxes.unwrap_or(0) + received.unwrap_or(0));
+        let lines = lines.unwrap_or_else(|| match (channels, total_faxes) {
             // Each server can use all channels.
             (Some(channels), _) => channels * servers,
             (None, Some(faxes)) => rule_of_thumb_lines(faxes, pages).max(servers),
@@ -152,51 +154,51 @@ impl SiteArguments {
             ));
         }
         let concurrent_calls = channels.map_or(lines, |channels| channels.min(lines));
-        let faxes = match given {
+        let sent = match total_faxes {
             Some(_) => faxes.unwrap_or(0),
             None => (f64::from(concurrent_calls) * DAILY_PAGES_PER_LINE / pages) as u64,
         };
         let received = received.unwrap_or(0);
         let assumed = assumed.map(|(name, _)| name).collect();
-        Ok(Some(SiteParameters { servers, lines, channels, faxes, received, pages, assumed }))
+        Ok(Some(SiteParameters { servers, lines, channels, sent, received, pages, assumed }))
     }
 }
 
 impl SiteParameters {
     /// Describes the site in one line.
     fn title(&self) -> String {
-        let Self { servers, lines, channels, faxes, received, .. } = self;
+        let Self { servers, lines, channels, sent: faxes, received, .. } = self;
         let pluralize = |number: u64, singular: &str, plural: &str| match number {
             1 => format!("1 {singular}"),
             _ => format!("{number} {plural}"),
         };
-        let servers = pluralize((*servers).into(), "fax server", "fax servers");
-        let lines = match channels {
+        let servers_text = pluralize((*servers).into(), "fax server", "fax servers");
+        let capacity_text = match channels {
             Some(channels) => {
                 format!("on {}", pluralize((*channels).into(), "channel", "channels"))
             }
             None => format!("with {}", pluralize((*lines).into(), "line", "lines")),
         };
-        let faxes = match (faxes, received) {
+        let volume_text = match (faxes, received) {
             (faxes, 0) => pluralize(*faxes, "fax", "faxes"),
             (0, received) => format!("{} received", pluralize(*received, "fax", "faxes")),
             (faxes, received) => {
                 format!("{} sent and {received} received", pluralize(*faxes, "fax", "faxes"))
             }
         };
-        format!("{servers} {lines}, {faxes} a day")
+        format!("{servers_text} {capacity_text}, {volume_text} a day")
     }
 
     /// Generates the text of the scenario file.
     pub(super) fn to_toml(&self) -> String {
-        let mut draft = ScenarioWriter::default();
+        let mut writer = ScenarioWriter::default();
         let mut comment = format!("{}.", self.title());
         if !self.assumed.is_empty() {
             let _ = write!(comment, " Assumed because not specified: {}.", self.assumed.join(", "));
         }
         comment += "\n`faxsim explain` prints every key with its value and source.";
-        draft.comment(&comment);
-        draft
+        writer.comment(&comment);
+        writer
             .key("title", self.title())
             .key_with_note(
                 "rules",
@@ -211,25 +213,25 @@ impl SiteParameters {
                 "call setup: 5 s until ringing, plus one ring; about 14 s with analogue modems",
             );
         if self.servers > 1 {
-            draft.key_with_note(
+            writer.key_with_note(
                 "failover",
                 true,
                 "clients and incoming calls fail over to another server",
             );
-            draft.table(&["settings", "hardened"]).key_with_note(
+            writer.table(&["settings", "hardened"]).key_with_note(
                 "ask-in-turn",
                 true,
                 "queued faxes take turns asking peers for a line, instead of each polling",
             );
         }
-        self.write_servers(&mut draft);
+        self.write_servers(&mut writer);
         if let Some(channels) = self.channels {
-            draft
+            writer
                 .comment("All servers share one trunk to the PSTN.")
                 .table(&["trunks", TRUNK_NAME])
                 .key_with_note("channels", channels, "SIP trunk channels or ISDN B channels");
         }
-        draft
+        writer
             .comment("All remote fax machines, as one group.")
             .table(&["facsimiles", "remote"])
             .key_with_note("lines", 10_000, "enough that calls never compete for a remote line")
@@ -237,7 +239,7 @@ impl SiteParameters {
             .key("ecm", true)
             .key("coding", "MMR")
             .key_with_note("busy", 0.05, "probability that the far end is busy (assumed)");
-        draft
+        writer
             .table(&["documents", "letter"])
             .key_with_note(
                 "pages",
@@ -247,62 +249,65 @@ impl SiteParameters {
             .key("resolution", "fine");
         if self.pages > 1.0 {
             let geometric = Table::from_iter([("geometric".to_owned(), toml_number(self.pages))]);
-            draft.key_with_note(
+            writer.key_with_note(
                 "count",
                 geometric,
                 "mean page count; each page is drawn from the list",
             );
         } else {
-            draft.key_with_note("count", 1, "one page, drawn from the list");
+            writer.key_with_note("count", 1, "one page, drawn from the list");
         }
         let mut comment = "The daily traffic profile is an assumption: two peaks, with 13 % of the day's faxes in the busy hour."
             .to_owned();
         if self.received == 0 {
             comment += " Incoming faxes also occupy lines. To add them, copy this table and set from = \"remote\".";
         }
-        let traffic = [("sent", None, self.faxes), ("received", Some("remote"), self.received)];
+        // Each entry is (name, calling fax machines if the traffic is incoming, faxes per day).
+        let traffic = [("sent", None, self.sent), ("received", Some("remote"), self.received)];
         for (name, from, faxes) in traffic.into_iter().filter(|(.., faxes)| *faxes > 0) {
             if !comment.is_empty() {
-                draft.comment(&std::mem::take(&mut comment));
+                writer.comment(&std::mem::take(&mut comment));
             }
-            draft.array_table("traffic").key("name", name);
+            writer.array_table("traffic").key("name", name);
             if let Some(from) = from {
-                draft.key_with_note(
+                writer.key_with_note(
                     "from",
                     from,
                     "callers retry up to 3 times after a busy signal",
                 );
             }
-            draft.key("stages", arrival_stages(faxes)).key("every", "day");
+            writer.key("stages", arrival_stages(faxes)).key("every", "day");
         }
-        let first =
+        let first_server =
             if self.servers > 1 { format!("{SERVER_NAME}1") } else { SERVER_NAME.to_owned() };
-        draft
+        writer
             .comment(&format!(
                 "To simulate a server failure in the busy hour, run with --set {FAULT_NAME}.active=true."
             ))
             .array_table("faults")
             .key("name", FAULT_NAME)
             .key("active", false)
-            .key("part", first)
+            .key("part", first_server)
             .key("at", "10:30")
             .key("repair-after", "4 h");
-        draft.finish()
+        writer.finish()
     }
 
     /// Formats the commands to try next on the scenario file at `path`.
     pub(super) fn next_steps(&self, path: &Path) -> String {
         let file = format::path_argument(path);
         let intro = format!("{file}: {}\n\nSimulate a day:\n  faxsim run {file}\n", self.title());
+        // `faxsim plan` needs no `--choose` if it sizes a trunk, or servers with equal numbers of
+        // lines.
         if self.channels.is_some() || self.lines.is_multiple_of(self.servers) {
             let resource = if self.channels.is_some() { "channels" } else { "lines" };
             return format!(
                 "{intro}Find out how many {resource} are needed:\n  faxsim plan {file} --report answer\n"
             );
         }
-        let estimate = rule_of_thumb_lines(self.faxes + self.received, self.pages);
+        let estimate = rule_of_thumb_lines(self.sent + self.received, self.pages);
         let max_lines = (2 * estimate / self.servers).max(self.lines / self.servers);
-        let targets = [(self.received, INCOMING_TARGET), (self.faxes, OUTGOING_TARGET)];
+        let targets = [(self.received, INCOMING_TARGET), (self.sent, OUTGOING_TARGET)];
         let targets = targets.iter().filter(|(faxes, _)| *faxes > 0);
         let targets =
             targets.fold(String::new(), |args, (_, it)| args + "--target \"" + it + "\" ");
@@ -315,7 +320,7 @@ impl SiteParameters {
 
     /// Writes the servers as one group of identical servers, with an override for each one that has
     /// an extra line.
-    fn write_servers(&self, draft: &mut ScenarioWriter) {
+    fn write_servers(&self, writer: &mut ScenarioWriter) {
         let Self { servers, lines, .. } = *self;
         let (lines_per_server, remainder) = (lines / servers, lines % servers);
         if servers > 1 {
@@ -323,29 +328,29 @@ impl SiteParameters {
                 "{servers} servers, {SERVER_NAME}1 to {SERVER_NAME}{servers}, each with its own clients."
             );
             if remainder > 0 {
-                let first = if remainder == 1 {
+                let subject = if remainder == 1 {
                     "the first has".to_owned()
                 } else {
                     format!("the first {remainder} have")
                 };
                 let _ = write!(
                     comment,
-                    " {lines} lines do not divide evenly, so {first} one extra line, set separately below. \
+                    " {lines} lines do not divide evenly, so {subject} one extra line, set separately below. \
                      Remove each override to make all servers equal."
                 );
             }
-            draft.comment(&comment);
+            writer.comment(&comment);
         }
-        draft.table(&["servers", SERVER_NAME]);
+        writer.table(&["servers", SERVER_NAME]);
         if servers > 1 {
-            draft.key("count", servers);
+            writer.key("count", servers);
         }
         let lines_note = match (self.channels, servers) {
             (Some(_), _) => "concurrent calls, up to the trunk's channels",
             (None, 1) => "PSTN lines",
             (None, _) => "PSTN lines per server",
         };
-        draft
+        writer
             .key_with_note("lines", lines_per_server, lines_note)
             .key_with_note("storage", "20 GiB", "spool for faxes in progress (assumed)")
             .key_with_note(
@@ -354,7 +359,7 @@ impl SiteParameters {
                 "rendering and encoding speed, in bitmap data (assumed)",
             );
         for server in 1..=remainder {
-            draft
+            writer
                 .table(&["servers", &format!("{SERVER_NAME}{server}")])
                 .key("lines", lines_per_server + 1);
         }
@@ -363,7 +368,7 @@ impl SiteParameters {
 
 /// Returns the hourly arrival rates for a day with a total of `faxes`.
 fn arrival_stages(faxes: u64) -> Vec<Value> {
-    let end = HOURLY_PROFILE[HOURLY_PROFILE.len() - 1].0 + 1;
+    let closing_hour = HOURLY_PROFILE[HOURLY_PROFILE.len() - 1].0 + 1;
     let stage = |(hour, percent): (u8, u64)| {
         let (whole, hundredths) = (faxes * percent / 100, faxes * percent % 100);
         let rate = format!("{whole}.{hundredths:02}");
@@ -373,7 +378,7 @@ fn arrival_stages(faxes: u64) -> Vec<Value> {
             keys.map(|(key, value)| (key.to_owned(), Value::from(value))).into_iter().collect(),
         )
     };
-    HOURLY_PROFILE.into_iter().chain(once((end, 0))).map(stage).collect()
+    HOURLY_PROFILE.into_iter().chain(once((closing_hour, 0))).map(stage).collect()
 }
 
 /// Converts `number` to a TOML value, as an integer if it has no fractional part.

@@ -16,42 +16,42 @@ use crate::units::Time;
 
 /// The number of runs of the model.
 const RUNS: u64 = 10;
-/// At this level, a correct model differs significantly in one comparison out of a hundred.
+/// The confidence level of the comparisons. At this level, a correct model differs significantly
+/// from the log in one comparison out of a hundred.
 const CONFIDENCE_LEVEL: f64 = 0.99;
 
 /// Summarizes the contents of a log and lists the information that it lacks.
 pub(super) fn summarize_log(site: &SiteLog) -> String {
-    let (log, known) = (&site.log, site.recorded_details());
+    let (log, capabilities) = (&site.log, site.recorded_details());
     let overall = site.summary();
-    let busy = log.calls.iter().filter(|call| call.outcome == CallOutcome::Busy).count();
-    let count = |number: usize, singular: &str, plural: &str| {
+    let busy_calls = log.calls.iter().filter(|call| call.outcome == CallOutcome::Busy).count();
+    let pluralize = |number: usize, singular: &str, plural: &str| {
         format!("{number} {}", if number == 1 { singular } else { plural })
     };
     let mut text = format!(
         "Read {} ({}): {}",
         log.formats.join(", "),
         log.fields.join(", "),
-        count(overall.total_faxes() as usize, "fax", "faxes")
+        pluralize(overall.total_faxes() as usize, "fax", "faxes")
     );
-    if known.has_failures {
-        let _ = write!(text, ", {} to a busy number", count(busy, "call", "calls"));
+    if capabilities.has_failures {
+        let _ = write!(text, ", {} to a busy number", pluralize(busy_calls, "call", "calls"));
     }
     let failed = site.failed_reception_count();
     if failed > 0 {
-        let calls = count(failed, "incoming call", "incoming calls");
+        let calls = pluralize(failed, "incoming call", "incoming calls");
         let _ = write!(text, ", {calls} that failed before the first page");
     }
     if !log.other_calls.is_empty() {
-        let calls = count(log.other_calls.len(), "other call", "other calls");
+        let calls = pluralize(log.other_calls.len(), "other call", "other calls");
         let _ = write!(text, ", {calls} on the same trunk");
     }
     text.push('\n');
     if log.fax_numbers.len() > 1 {
-        let listed = log
-            .fax_numbers
-            .iter()
-            .take(3)
-            .map(|(number, calls)| format!("{number} ({})", count(*calls, "call", "calls")));
+        let listed =
+            log.fax_numbers.iter().take(3).map(|(number, calls)| {
+                format!("{number} ({})", pluralize(*calls, "call", "calls"))
+            });
         let _ = writeln!(
             text,
             "Your fax numbers: {}{}. If some of these are voice numbers, list only the fax numbers with --fax-numbers.",
@@ -63,18 +63,18 @@ pub(super) fn summarize_log(site: &SiteLog) -> String {
             },
         );
     }
-    if known.is_utc {
+    if capabilities.is_utc {
         text += "The log's times are in UTC. For local time, add an option such as --time-zone Europe/Berlin.\n";
     }
-    let missing = [
-        (known.has_failures, "busy calls and delivery times (it has only answered calls)"),
-        (known.has_pages, "page counts (call durations are used instead)"),
-        (known.has_durations, "call durations (estimated from page counts)"),
-        (known.has_submissions, "queueing time before the first attempt"),
+    let details = [
+        (capabilities.has_failures, "busy calls and delivery times (it has only answered calls)"),
+        (capabilities.has_pages, "page counts (call durations are used instead)"),
+        (capabilities.has_durations, "call durations (estimated from page counts)"),
+        (capabilities.has_submissions, "queueing time before the first attempt"),
         (false, "incoming calls blocked because all lines were busy"),
     ];
     let missing =
-        missing.into_iter().filter(|(is_known, _)| !is_known).map(|(_, description)| description);
+        details.into_iter().filter(|(is_known, _)| !is_known).map(|(_, description)| description);
     let _ = write!(text, "Not in the log: {}\n\n", missing.collect::<Vec<_>>().join("; "));
     text
 }
@@ -88,9 +88,9 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
     let runs = simulate(training, validation)?;
     let overall = site.summary();
     let observed = validation.summary();
-    let seconds = |part: &SiteLog| part.start_and_length().1.as_secs_f64();
-    let fit_variance_ratio = seconds(validation) / seconds(training);
-    let known = site.recorded_details();
+    let seconds = |period: &SiteLog| period.start_and_length().1.as_secs_f64();
+    let period_ratio = seconds(validation) / seconds(training);
+    let capabilities = site.recorded_details();
     let build_row = |label: &str,
                      value: fn(&SiteSummary) -> f64,
                      format_value: fn(f64) -> String,
@@ -99,55 +99,57 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
         let Some(mean) = interval::mean(&sample, CONFIDENCE_LEVEL) else {
             return vec![label.to_owned(), format_value(value(&overall))];
         };
-        // Widen the mean's confidence interval to a prediction interval. Relative to the
-        // variance of one run, the validation period adds 1, the mean of the runs `1 / count`,
-        // and the fit to a finite training period `fit_variance_ratio`.
+        // Widen the mean's confidence interval to a prediction interval. The difference between log
+        // and model has three sources of variance. In units of one run's variance, the observed
+        // validation period contributes 1, the mean of the runs `1 / count`, and the fit to a
+        // finite training period `period_ratio`.
         let count = sample.len() as f64;
         let half_width = mean.interval.map_or(0.0, |it| (it.high - it.low) / 2.0) * count.sqrt();
-        let half_width = half_width * (1.0 + 1.0 / count + fit_variance_ratio).sqrt();
-        let (log, model) = (value(&observed), mean.value);
-        let verdict = if log.is_nan() || !has_verdict {
+        let half_width = half_width * (1.0 + 1.0 / count + period_ratio).sqrt();
+        let (logged, simulated) = (value(&observed), mean.value);
+        let verdict = if logged.is_nan() || !has_verdict {
             String::new()
-        } else if (log - model).abs() <= half_width.max(1e-9) {
+        } else if (logged - simulated).abs() <= half_width.max(1e-9) {
             "no significant difference".to_owned()
-        } else if log == 0.0 {
+        } else if logged == 0.0 {
             "differs".to_owned()
         } else {
-            let percent = (model / log - 1.0) * 100.0;
+            let percent = (simulated / logged - 1.0) * 100.0;
             format!("differs by {percent:+.*} %", usize::from(percent.abs() < 1.0))
         };
         let mut row = vec![label.to_owned(), format_value(value(&overall))];
         if split.is_some() {
-            row.push(format_value(log));
+            row.push(format_value(logged));
         }
-        row.extend([format_value(model), verdict]);
+        row.extend([format_value(simulated), verdict]);
         row
     };
     let row = |label: &str, value: fn(&SiteSummary) -> f64, format_value: fn(f64) -> String| {
         build_row(label, value, format_value, true)
     };
-    let all_busy = match site.total_lines {
+    let all_busy_label = match site.total_lines {
         1 => "time with the line busy".to_owned(),
         lines => format!("time with all {lines} lines busy"),
     };
-    let minutes = |value: f64| format::span(value * 60.0);
+    let format_minutes = |value: f64| format::span(value * 60.0);
     let mut rows = vec![
         row("faxes", SiteSummary::total_faxes, format::count),
         row("sent", |it| it.sent, format::count),
         row("received", |it| it.received, format::count),
     ];
-    if known.has_pages {
+    if capabilities.has_pages {
         rows.push(row("pages", |it| it.pages, format::count));
     }
     rows.extend([
         row("line minutes", |it| it.line_minutes, format::count),
         row("faxes in the busy hour", |it| it.busy_hour_faxes, format::count),
-        // These depend on rare events and vary too much for a significance test.
+        // The next two rows get no verdict: they depend on rare events and vary too much for a
+        // significance test.
         build_row("peak concurrent calls", |it| it.peak_calls, format::count, false),
-        build_row(&all_busy, |it| it.all_busy_minutes, minutes, false),
+        build_row(&all_busy_label, |it| it.all_busy_minutes, format_minutes, false),
     ]);
-    if known.has_failures && overall.sent > 0.0 {
-        let since = if known.has_submissions { "submission" } else { "first attempt" };
+    if capabilities.has_failures && overall.sent > 0.0 {
+        let since = if capabilities.has_submissions { "submission" } else { "first attempt" };
         rows.extend([
             row("far-end busy", |it| it.busy_fraction, format::percentage),
             row("delivered within 5 min", |it| it.on_time_fraction, format::percentage),
@@ -160,15 +162,16 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
         ]);
     }
     let days = (seconds(validation) / 86_400.0).ceil();
-    let last =
+    let holdout_heading =
         format!("last {}", if days > 1.0 { format!("{days} days") } else { "day".to_owned() });
     let mut header = vec!["", "log"];
     if split.is_some() {
-        header.push(&last);
+        header.push(&holdout_heading);
     }
     header.extend(["model", ""]);
-    let count = header.len();
-    let table = tables::render_table(header, |column| column > 0 && column + 1 < count, rows, None);
+    let column_count = header.len();
+    let table =
+        tables::render_table(header, |column| column > 0 && column + 1 < column_count, rows, None);
     let note = if split.is_some() {
         "For this comparison, the model was fitted to the earlier days only."
     } else {
@@ -194,40 +197,46 @@ fn simulate(training: &SiteLog, validation: &SiteLog) -> Result<Vec<SiteSummary>
         scenario.seed = seed;
         let mut recorder = CallRecorder::new(validation);
         Simulation::new(&scenario, &mut recorder as &mut dyn Observer).run(progress)?;
-        let run = validation.with_simulated_calls(recorder.calls.into_iter());
-        Some(run.map_or_else(SiteSummary::default, |run| run.summary()))
+        let simulated_log = validation.with_simulated_calls(recorder.calls.into_iter());
+        Some(simulated_log.map_or_else(SiteSummary::default, |log| log.summary()))
     })
 }
 
 /// Records the calls of a run with only the details that the log has.
 struct CallRecorder<'r> {
     site: &'r SiteLog,
-    known: LogCapabilities,
-    /// The submission time of each job.
+    capabilities: LogCapabilities,
+    /// The submission time of each job, by job number.
     submitted: HashMap<u32, Time>,
     calls: Vec<ObservedCall>,
 }
 
 impl<'r> CallRecorder<'r> {
     fn new(site: &'r SiteLog) -> Self {
-        Self { site, known: site.recorded_details(), submitted: HashMap::new(), calls: Vec::new() }
+        Self {
+            site,
+            capabilities: site.recorded_details(),
+            submitted: HashMap::new(),
+            calls: Vec::new(),
+        }
     }
 }
 
 impl Observer for CallRecorder<'_> {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         match event {
-            TraceEvent::Offered { job, .. } if self.known.has_submissions => {
+            TraceEvent::Offered { job, .. } if self.capabilities.has_submissions => {
                 self.submitted.insert(job.0, now);
             }
             TraceEvent::CallOver(call) => {
                 let is_outgoing = call.direction == simulation::Direction::Outgoing;
-                let has_setup = if is_outgoing {
-                    self.known.includes_dialling
+                let includes_call_setup = if is_outgoing {
+                    self.capabilities.includes_dialling
                 } else {
-                    self.known.includes_ringing
+                    self.capabilities.includes_ringing
                 };
-                let Some(start) = (if has_setup { Some(call.dialled) } else { call.answered })
+                let Some(start) =
+                    (if includes_call_setup { Some(call.dialled) } else { call.answered })
                 else {
                     return;
                 };
@@ -236,7 +245,7 @@ impl Observer for CallRecorder<'_> {
                 self.calls.push(ObservedCall {
                     start: date(start),
                     submitted: self.submitted.get(&call.job.0).map(|at| date(*at)),
-                    duration: self.known.has_durations.then(|| now.since(start)),
+                    duration: self.capabilities.has_durations.then(|| now.since(start)),
                     direction: if is_outgoing { Direction::Outgoing } else { Direction::Incoming },
                     outcome: match call.end {
                         CallEnd::Complete => CallOutcome::Completed,

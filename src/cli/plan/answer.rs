@@ -1,5 +1,6 @@
-//! `faxsim plan` without a plain search: reports whether the scenario's lines or channels are
-//! sufficient, as a summary and optionally as a page.
+//! The capacity assessment of `faxsim plan`: reports whether the scenario's lines or channels are
+//! sufficient, as a summary and optionally as a page. A `--choose` without a report, further
+//! situations or costs is handled by `search` instead.
 
 use super::{Plan, parse_target, usage};
 use crate::cli::exit::{Exit, Failure};
@@ -20,6 +21,8 @@ use crate::what_if::PageInput;
 const DEFAULT_REPLICATIONS: u32 = 200;
 
 impl Plan {
+    /// Sizes the lines or channels for each situation (the baseline, an outage, or another `--also`
+    /// condition) and prints the answer. `axis` is the range of `--choose`, if given.
     pub(super) fn assess_capacity(
         &self,
         loaded: &LoadedScenario,
@@ -38,6 +41,7 @@ impl Plan {
         let request = self.build_request(loaded, targets, axis)?;
         let answer =
             plan_capacity(&request, &mut |status, runs, work| self.run_batch(status, runs, work))?;
+        // The first situation is the baseline.
         if answer.situations[0].expected_faxes <= 0.0 {
             return Err(Failure::new(
                 Exit::Vacuous,
@@ -93,8 +97,8 @@ impl Plan {
         let mut situations = vec![(SituationKind::Baseline, targets.clone())];
         for text in &self.also {
             let invalid = |message: String| usage(format_args!("--also \"{text}\": {message}"));
-            let (kind, situation_targets) = situations::parse(text, scenario).map_err(invalid)?;
-            let claims: Vec<_> = situation_targets
+            let (kind, target_texts) = situations::parse(text, scenario).map_err(invalid)?;
+            let claims: Vec<_> = target_texts
                 .into_iter()
                 .map(|target| parse_target(target, loaded))
                 .collect::<Result<_, _>>()?;
@@ -114,14 +118,9 @@ impl Plan {
         let max_runs = self.replications.unwrap_or(DEFAULT_REPLICATIONS);
         let request =
             CapacityRequest::new(source, &self.set, scenario, resource, situations, max_runs);
-        let (curves, prices) = (self.report.is_some(), self.prices.parse(axis)?);
-        let numbers = axis.map(candidate_counts).transpose()?.unwrap_or_default();
-        Ok(CapacityRequest {
-            candidates: numbers,
-            prices,
-            wants_curves: curves,
-            ..request.map_err(usage)?
-        })
+        let (wants_curves, prices) = (self.report.is_some(), self.prices.parse(axis)?);
+        let candidates = axis.map(candidate_counts).transpose()?.unwrap_or_default();
+        Ok(CapacityRequest { candidates, prices, wants_curves, ..request.map_err(usage)? })
     }
 }
 
@@ -138,22 +137,23 @@ fn candidate_counts(axis: &Axis) -> Result<Vec<u32>, Failure> {
     Ok(numbers)
 }
 
-/// Succeeds if the required capacity is known for every situation with traffic, like a search that
-/// finds its minimum.
+/// Succeeds if the required capacity was found for every situation that has traffic. As with a
+/// `--choose` search, it does not matter whether the current capacity is sufficient.
 fn check_conclusive(answer: &CapacityPlan) -> Result<(), Failure> {
+    // `present` is the assessment at the current capacity.
     let evaluated =
         answer.situations.iter().filter(|situation| !situation.at_current_capacity.is_vacuous());
-    let mut unknown = evaluated
+    let mut unresolved = evaluated
         .map(|situation| &situation.needed)
         .filter(|needed| needed.min_sufficient.is_none());
     let noun = answer.resource;
-    if let Some(needed) = unknown.clone().find(|needed| needed.is_out_of_reach()) {
+    if let Some(needed) = unresolved.clone().find(|needed| needed.is_out_of_reach()) {
         let per_server = if answer.servers > 1 { " per server" } else { "" };
         let message =
             format_args!("a target is missed even with {} {noun}{per_server}", needed.max_tried);
         return Err(Failure::new(Exit::CheckFailed, message));
     }
-    if unknown.next().is_some() {
+    if unresolved.next().is_some() {
         let message = format_args!(
             "too few runs to determine how many {noun} are needed; increase --replications"
         );

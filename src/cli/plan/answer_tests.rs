@@ -1,5 +1,5 @@
-//! Tests the rules that select the sentences of a capacity report, each with runs that must produce
-//! the sentence and runs that must not.
+//! Tests the logic that selects the sentences of a capacity report. Most tests use both a scenario
+//! that must produce a sentence and one that must not.
 
 use crate::experiment::capacity::CapacityRequest;
 use crate::experiment::capacity::tests::{answer_for, build_request, inbound_scenario, solve};
@@ -13,13 +13,14 @@ use crate::report::origin::Command;
 use crate::report::page::capacity::{ScenarioSource, html};
 use crate::units::Span;
 
-const BUSY_TARGET: [&str; 1] = ["calls.busy <= 2 %"];
+const BUSY_SIGNAL_TARGET: [&str; 1] = ["calls.busy <= 2 %"];
 
+/// Returns the headline for the scenario `text`, given values of `--target` and `--also`.
 fn headline_for(text: &str, targets: &[&str], also: &[&str]) -> String {
     headline(&answer_for(text, targets, also)).join(" ")
 }
 
-/// Returns the notes of all situations.
+/// Returns the notes of all situations: the baseline and each `--also` condition.
 fn all_notes(answer: &CapacityPlan) -> Vec<String> {
     answer.situations.iter().flat_map(|situation| details::notes(answer, situation)).collect()
 }
@@ -33,7 +34,7 @@ fn three_callers(lines: u32) -> String {
 
 #[test]
 fn headline_states_whether_lines_suffice() {
-    let headline_with = |lines| headline_for(&three_callers(lines), &BUSY_TARGET, &[]);
+    let headline_with = |lines| headline_for(&three_callers(lines), &BUSY_SIGNAL_TARGET, &[]);
     assert_eq!(headline_with(4), "4 lines are enough.");
     assert_eq!(headline_with(3), "3 lines are just enough.");
     assert_eq!(headline_with(2), "2 lines are too few: 3 are needed.");
@@ -65,23 +66,29 @@ fn a_borderline_result_is_inconclusive_with_its_margin() {
 }
 
 #[test]
-fn missed_situations_come_first() {
+fn situations_that_miss_targets_come_first() {
     let ample = inbound_scenario(40, "180 /h", "redials = 0");
     assert_eq!(
-        headline_for(&ample, &BUSY_TARGET, &["40 % more"]),
+        headline_for(&ample, &BUSY_SIGNAL_TARGET, &["40 % more"]),
         "40 lines are enough, even with 40 % more faxes."
     );
-    let more =
-        headline_for(&inbound_scenario(20, "180 /h", "redials = 0"), &BUSY_TARGET, &["300 % more"]);
+    let more = headline_for(
+        &inbound_scenario(20, "180 /h", "redials = 0"),
+        &BUSY_SIGNAL_TARGET,
+        &["300 % more"],
+    );
     assert!(more.starts_with("With 300 % more faxes, 20 lines are too few: "), "{more}");
     assert!(more.ends_with(" are needed. In the baseline, 20 lines are enough."), "{more}");
-    let fewer =
-        headline_for(&inbound_scenario(8, "180 /h", "redials = 0"), &BUSY_TARGET, &["90 % fewer"]);
+    let fewer = headline_for(
+        &inbound_scenario(8, "180 /h", "redials = 0"),
+        &BUSY_SIGNAL_TARGET,
+        &["90 % fewer"],
+    );
     assert!(fewer.ends_with(" are needed. With 90 % fewer faxes, 8 lines are enough."), "{fewer}");
 }
 
 #[test]
-fn an_outage_without_traffic_is_not_met() {
+fn an_outage_without_traffic_cannot_be_evaluated() {
     let message = headline_for(&three_callers(4), &[], &["server down at 00:30"]);
     assert!(
         message.contains("there is no traffic, so the targets cannot be evaluated."),
@@ -90,7 +97,7 @@ fn an_outage_without_traffic_is_not_met() {
 }
 
 #[test]
-fn default_targets_hold_in_the_outages_of_the_file() {
+fn default_targets_also_apply_during_scheduled_outages() {
     let fault =
         "redials = 0\n[[faults]]\npart = \"fax\"\nat = \"30 min\"\nrepair-after = \"10 min\"";
     let message = headline_for(&inbound_scenario(20, "60 /h", fault), &[], &[]);
@@ -108,9 +115,9 @@ fn required_lines_are_compared_with_existing_lines() {
         let answer = answer_for(&three_callers(lines), targets, &[]);
         describe_needed(&answer, &answer.situations[0])
     };
-    assert_eq!(needed(4, &BUSY_TARGET), ["3 needed", "1 to spare"]);
-    assert_eq!(needed(3, &BUSY_TARGET), ["3 needed", "none to spare"]);
-    assert_eq!(needed(2, &BUSY_TARGET), ["3 needed", "add 1"]);
+    assert_eq!(needed(4, &BUSY_SIGNAL_TARGET), ["3 needed", "1 to spare"]);
+    assert_eq!(needed(3, &BUSY_SIGNAL_TARGET), ["3 needed", "none to spare"]);
+    assert_eq!(needed(2, &BUSY_SIGNAL_TARGET), ["3 needed", "add 1"]);
     let unreachable_target = ["incoming.within(1 min) >= 95 %"];
     assert_eq!(needed(4, &unreachable_target), ["needs another change first", ""]);
 }
@@ -133,7 +140,7 @@ fn with_fast_imaging(text: &str) -> String {
 }
 
 #[test]
-fn the_main_wait_is_named() {
+fn the_main_cause_of_waiting_is_named() {
     let main_wait_for = |text: &str| {
         let answer = answer_for(text, &[], &[]);
         describe_main_wait(&answer.situations[0])
@@ -163,13 +170,13 @@ fn the_main_wait_is_named() {
 
 #[test]
 fn peak_time_is_reported_only_for_varying_traffic() {
-    let busiest = |arrivals: &str| {
+    let peak_hours_for = |arrivals: &str| {
         describe_peak_hours(&answer_for(&outgoing_scenario(20, 0.0, arrivals), &[], &[]))
     };
     let day = "stages = [{ at = \"00:00\", rate = \"10 /h\" }, { at = \"01:00\", rate = \"60 /h\" }, \
                { at = \"02:00\", rate = \"5 /h\" }]";
-    assert_eq!(busiest(day).as_deref(), Some("Traffic peaks from 01:00 to 02:00"));
-    assert_eq!(busiest(CONSTANT_RATE), None, "the arrival rate is constant");
+    assert_eq!(peak_hours_for(day).as_deref(), Some("Traffic peaks from 01:00 to 02:00"));
+    assert_eq!(peak_hours_for(CONSTANT_RATE), None, "the arrival rate is constant");
 }
 
 #[test]
@@ -189,20 +196,24 @@ fn outage_notes_report_lost_and_delayed_faxes() {
 
 #[test]
 fn formula_is_shown_only_where_it_applies() {
-    let formula = |text: &str| describe_formula(&answer_for(text, &BUSY_TARGET, &[])).unwrap();
+    let formula =
+        |text: &str| describe_formula(&answer_for(text, &BUSY_SIGNAL_TARGET, &[])).unwrap();
     let expected = "180 calls of 3 min 00 s in one hour are 9.0 erlangs. For this traffic, Erlang B gives 15 lines.";
     let [heading, text] = formula(&inbound_scenario(20, "180 /h", "redials = 0"));
     assert!(heading.ends_with(" agrees") && text == expected, "{heading}: {text}");
     let [_, text] = formula(&inbound_scenario(20, "180 /h", "redials = 9"));
     assert!(text.starts_with(expected), "{text}");
     // No formula applies to three simultaneous callers.
-    assert_eq!(details::describe_formula(&answer_for(&three_callers(4), &BUSY_TARGET, &[])), None);
-    let mailing = answer_for(
+    assert_eq!(
+        details::describe_formula(&answer_for(&three_callers(4), &BUSY_SIGNAL_TARGET, &[])),
+        None
+    );
+    let broadcast = answer_for(
         &outgoing_scenario(4, 0.0, "at = \"1 min\"\nbatch = 60"),
         &["outgoing.within(1 h) >= 100 %"],
         &[],
     );
-    let [heading, text] = details::describe_formula(&mailing).unwrap();
+    let [heading, text] = details::describe_formula(&broadcast).unwrap();
     let expected = "60 calls of 3 min 00 s take 3 hours in total. Finishing within 1 hour requires 2 lines per server.";
     assert_eq!((&*heading, &*text), ("A simple calculation agrees", expected));
 }
@@ -213,21 +224,25 @@ fn notes_report_failures_that_more_lines_cannot_prevent() {
     let in_time = "outgoing.within(10 min) >= 95 %";
     let expiring =
         outgoing_scenario(1, 0.0, &format!("{CONSTANT_RATE}\nexpires-after = \"20 min\""));
-    let [expired] = &notes_for(&expiring, in_time)[..] else { panic!("expected exactly one note") };
+    let [expiry_note] = &notes_for(&expiring, in_time)[..] else {
+        panic!("expected exactly one note")
+    };
     assert!(
-        expired.starts_with("About ")
-            && expired.ends_with("the time limit expired (`expires-after`)."),
-        "{expired}"
+        expiry_note.starts_with("About ")
+            && expiry_note.ends_with("the time limit expired (`expires-after`)."),
+        "{expiry_note}"
     );
-    let large = outgoing_scenario(9, 0.0, CONSTANT_RATE)
+    let small_disk = outgoing_scenario(9, 0.0, CONSTANT_RATE)
         .replace("count = 2", "count = 2\nlow-water = \"10 KiB\"\nstorage = \"30 KiB\"");
-    let [large] = &notes_for(&large, in_time)[..] else { panic!("expected exactly one note") };
-    assert!(large.ends_with("too large for the disk (`storage`)."), "{large}");
-    let long =
+    let [too_large_note] = &notes_for(&small_disk, in_time)[..] else {
+        panic!("expected exactly one note")
+    };
+    assert!(too_large_note.ends_with("too large for the disk (`storage`)."), "{too_large_note}");
+    let long_call_notes =
         notes_for(&outgoing_scenario(20, 0.0, CONSTANT_RATE), "outgoing.within(2 min) >= 95 %");
     let expected =
         "A call takes 3 min 00 s on average: no number of lines delivers a fax within 2 minutes.";
-    assert_eq!(long, [expected]);
+    assert_eq!(long_call_notes, [expected]);
     assert_eq!(notes_for(&outgoing_scenario(20, 0.0, CONSTANT_RATE), in_time), [""; 0]);
 }
 
@@ -243,8 +258,8 @@ fn notes_report_callers_who_redial_or_give_up() {
         "{redial_notes}"
     );
     assert_eq!(notes_for("redials = 0", &[]), "");
-    let down = notes_for("redials = 0", &["server down at 00:30"]);
-    assert!(down.contains(" callers give up"), "{down}");
+    let outage_notes = notes_for("redials = 0", &["server down at 00:30"]);
+    assert!(outage_notes.contains(" callers give up"), "{outage_notes}");
 }
 
 #[test]
@@ -255,10 +270,11 @@ fn page_reports_sampling_error_of_borderline_results() {
         let source = ScenarioSource { title: "", name: "office.toml", text };
         html(&answer, &source, &Command::new(["plan".to_owned()], None), &[])
     };
-    let clear = page(&three_callers(4), "calls.busy <= 2 %");
+    let conclusive = page(&three_callers(4), "calls.busy <= 2 %");
     assert!(
-        clear.contains("<h2>Calls that get a busy signal</h2>") && !clear.contains("inconclusive"),
-        "{clear}"
+        conclusive.contains("<h2>Calls that get a busy signal</h2>")
+            && !conclusive.contains("inconclusive"),
+        "{conclusive}"
     );
     let borderline = page(&inbound_scenario(15, "180 /h", "redials = 0"), "calls.busy <= 1.6 %");
     assert!(borderline.contains(": the sampling error is ± "), "{borderline}");
@@ -266,7 +282,8 @@ fn page_reports_sampling_error_of_borderline_results() {
 
 #[test]
 fn headroom_spans_last_met_and_first_missed_value() {
-    let answer = answer_for(&three_callers(4), &BUSY_TARGET, &[]);
+    let answer = answer_for(&three_callers(4), &BUSY_SIGNAL_TARGET, &[]);
+    // `met_at` and `missed_at` are multiples of the current value.
     let describe = |met_at, missed_at| {
         describe_headroom(
             &answer,
@@ -288,7 +305,7 @@ fn headroom_spans_last_met_and_first_missed_value() {
     );
 }
 
-/// Ten callers arrive together every hour, and each line serves one of them.
+/// Ten callers arrive almost together in each one-hour run, and each line serves one of them.
 #[test]
 fn headline_names_the_cheapest_number_of_lines() {
     let text = |redials: &str| {
@@ -296,23 +313,29 @@ fn headline_names_the_cheapest_number_of_lines() {
         let simultaneous = format!("at = [{seconds}]");
         inbound_scenario(4, "1 /h", redials).replace("rate = \"1 /h\"", &simultaneous)
     };
-    let cost = |line: f64, redials: &str| {
-        let prices =
-            Some(Prices { per_line: line, period: Span::from_secs(36_000), per_lost_fax: 1.0 });
+    let answer_at_price = |line_price: f64, redials: &str| {
+        let prices = Some(Prices {
+            per_line: line_price,
+            period: Span::from_secs(36_000),
+            per_lost_fax: 1.0,
+        });
         solve(&CapacityRequest {
             prices,
             ..build_request(&text(redials), &["calls.busy <= 90 %"], &[])
         })
     };
-    // In ten hours, each line saves ten faxes from being lost.
-    let worth_it = cost(9.0, "redials = 0");
+    // In the price period of ten hours, each line saves ten faxes worth 1 each. It therefore pays
+    // off at a price of 9, but not at 11.
+    let worth_it = answer_at_price(9.0, "redials = 0");
     assert_eq!(headline(&worth_it)[0], "10 lines cost least.");
-    let by_count = &worth_it.costs.as_ref().unwrap().by_capacity;
-    let [four, ten] =
-        [8, 10].map(|number| by_count.iter().find(|cost| cost.capacity == number).unwrap());
-    assert_eq!((four.capacity_cost, four.lost_faxes, four.loss_cost), (72.0, 20.0, 20.0));
+    let by_capacity = &worth_it.costs.as_ref().unwrap().by_capacity;
+    let [eight, ten] =
+        [8, 10].map(|number| by_capacity.iter().find(|cost| cost.capacity == number).unwrap());
+    assert_eq!((eight.capacity_cost, eight.lost_faxes, eight.loss_cost), (72.0, 20.0, 20.0));
     assert_eq!((ten.capacity_cost, ten.lost_faxes, ten.loss_cost), (90.0, 0.0, 0.0));
-    assert_eq!(headline(&cost(11.0, "redials = 0"))[0], "1 line costs least.");
+    assert_eq!(headline(&answer_at_price(11.0, "redials = 0"))[0], "1 line costs least.");
     assert_eq!(costs::redial_note(worth_it.costs.as_ref().unwrap()), None);
-    assert!(costs::redial_note(cost(9.0, "redials = 1").costs.as_ref().unwrap()).is_some());
+    assert!(
+        costs::redial_note(answer_at_price(9.0, "redials = 1").costs.as_ref().unwrap()).is_some()
+    );
 }

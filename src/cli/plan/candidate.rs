@@ -14,9 +14,10 @@ use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
 /// The metrics that give the fraction of faxes taken over by another server.
 pub(super) const TAKEOVER_METRICS: [&str; 2] = ["offered", "takeovers"];
 
-/// One of the variations in which a value must meet the targets.
+/// One variation of the study in which a candidate value must meet the targets. There is one for
+/// each server that may fail, or a single one without a failure.
 #[derive(Clone, Debug)]
-pub(super) struct FailureCase {
+pub(super) struct CandidateCase {
     pub(super) variation: u32,
     /// The server that fails in this variation, if any.
     pub(super) failed_server: Option<String>,
@@ -24,18 +25,20 @@ pub(super) struct FailureCase {
 
 /// The runs of one candidate value.
 pub(super) struct CandidateRuns<'a> {
-    cases: &'a [FailureCase],
+    cases: &'a [CandidateCase],
     criteria: &'a Criteria,
-    /// Each run holds the values of the probes, followed by those of [`TAKEOVER_METRICS`].
+    /// Each run holds the values of the probes (the metrics that `criteria` needs), followed by
+    /// those of [`TAKEOVER_METRICS`].
     test: sampling::SequentialTest<'a, Vec<Option<f64>>>,
 }
 
 impl<'a> CandidateRuns<'a> {
-    /// Runs all `cases` until the value is decided or its replications are used up.
+    /// Runs all `cases` until it is clear whether the candidate meets the targets, or until the
+    /// replication limit is reached.
     pub(super) fn evaluate(
         runner: &mut StudyRunner<'_>,
         search: &Search,
-        cases: &'a [FailureCase],
+        cases: &'a [CandidateCase],
         criteria: &'a Criteria,
     ) -> Result<Self, Failure> {
         let names = criteria
@@ -55,6 +58,7 @@ impl<'a> CandidateRuns<'a> {
             let units: Vec<_> = runs.iter().map(unit).collect();
             runner.run_units(&units)?;
             let values = |unit| {
+                // The study has one policy and no batches, so the outcome has a single row.
                 let outcome = runner.journal.outcome(unit)?.swap_remove(0);
                 Ok::<_, Failure>(indices.iter().map(|&index| outcome[index?]).collect())
             };
@@ -71,13 +75,15 @@ impl<'a> CandidateRuns<'a> {
     /// Returns the fraction of offered faxes that another server took over.
     pub(super) fn takeover_fraction(&self) -> f64 {
         let runs = || (0..self.cases.len()).flat_map(|case| self.test.runs(case));
-        let sum =
-            |at: usize| runs().filter_map(|run| run[self.criteria.probes.len() + at]).sum::<f64>();
+        let sum = |metric_index: usize| {
+            runs().filter_map(|run| run[self.criteria.probes.len() + metric_index]).sum::<f64>()
+        };
         let [offered, taken_over] = [0, 1].map(sum);
         taken_over / offered.max(1.0)
     }
 
-    /// Returns the result for each target in its worst case and time window.
+    /// Returns the result for each target in its worst case and time window. `value` is the
+    /// candidate value, as text.
     pub(super) fn worst_results(&self, value: &str) -> Vec<SizingTrial> {
         let worst_result = |(target, claim): (usize, &MetricClaim)| {
             let (case, check) = self.test.worst_for_target(target)?;

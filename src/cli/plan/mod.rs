@@ -95,8 +95,8 @@ pub(super) struct Plan {
 const DEFAULT_SEARCH_REPLICATIONS: u32 = 1_000;
 
 impl Plan {
-    /// Returns whether only the minimum of `--choose` is requested, without a report, situations or
-    /// costs.
+    /// Returns whether only the smallest sufficient value of `--choose` is requested, without
+    /// `--report`, `--also` or costs.
     fn is_plain_search(&self) -> bool {
         self.choose.is_some()
             && self.report.is_none()
@@ -109,10 +109,10 @@ impl Plan {
         let overrides = Overrides { seed: None, set: self.set.clone() };
         let loaded = load(&self.file, &overrides)?;
         let targets = self.parse_targets(&loaded)?;
-        let axis = |choose: &String| {
+        let parse_axis = |choose: &String| {
             Axis::parse(choose).map_err(|message| usage(format!("--choose {choose}: {message}")))
         };
-        let axis = self.choose.as_ref().map(axis).transpose()?;
+        let axis = self.choose.as_ref().map(parse_axis).transpose()?;
         match axis {
             Some(axis) if self.is_plain_search() => self.search(&loaded, &targets, &axis),
             axis => self.assess_capacity(&loaded, &targets, axis.as_ref()),
@@ -148,10 +148,10 @@ impl Plan {
         runner::run_parallel(runs, self.study.jobs, &format!("runs ({status})"), work)
     }
 
-    /// Returns the command line that defines the question, without the options for storage and
-    /// output.
+    /// Returns the command line with only the options that define what is computed, omitting those
+    /// for storage and output.
     fn command_line(&self) -> Command {
-        let survive = self.survive_server.map(|duration| {
+        let survive_arg = self.survive_server.map(|duration| {
             let duration = duration.map_or_else(String::new, |duration| format!("={duration}"));
             format!("--survive-server{duration}")
         });
@@ -160,7 +160,7 @@ impl Plan {
             .chain(option_args("--target", &self.targets))
             .chain(option_args("--choose", &self.choose))
             .chain(option_args("--also", &self.also))
-            .chain(survive)
+            .chain(survive_arg)
             .chain(self.prices.to_args())
             .chain(option_args("--set", &self.set))
             .chain(option_args("--vary", &self.sliders.vary))

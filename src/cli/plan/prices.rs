@@ -38,7 +38,7 @@ impl PriceOptions {
     /// Validates the prices, if any were given. `axis` is the range of `--choose`, which must then
     /// have several values.
     pub(super) fn parse(&self, axis: Option<&Axis>) -> Result<Option<Prices>, Failure> {
-        let (Some(text), Some(fax)) = (&self.line_cost, self.lost_fax_cost) else {
+        let (Some(text), Some(per_lost_fax)) = (&self.line_cost, self.lost_fax_cost) else {
             return Ok(None);
         };
         if let Some(axis) = axis.filter(|axis| axis.values.len() < 2) {
@@ -47,22 +47,22 @@ impl PriceOptions {
                 axis.path
             )));
         }
-        if !(fax.is_finite() && fax > 0.0) {
+        if !(per_lost_fax.is_finite() && per_lost_fax > 0.0) {
             return Err(usage("--lost-fax-cost: the cost must be a number greater than 0"));
         }
-        let (line, time) = parse_price(text)
+        let (per_line, period) = parse_price(text)
             .ok_or_else(|| usage(format_args!("--line-cost \"{text}\": {PRICE_HINT}")))?;
-        Ok(Some(Prices { per_line: line, period: time, per_lost_fax: fax }))
+        Ok(Some(Prices { per_line, period, per_lost_fax }))
     }
 }
 
 /// Parses a price and the period that it pays for, such as "25 per 22 h".
 fn parse_price(text: &str) -> Option<(f64, Span)> {
-    let (price, time) = text.split_once(" per ").or_else(|| text.split_once('/'))?;
+    let (price, period) = text.split_once(" per ").or_else(|| text.split_once('/'))?;
     let price =
         price.trim().parse::<f64>().ok().filter(|price| price.is_finite() && *price > 0.0)?;
-    let time = time.trim().parse::<Span>().ok().filter(|time| *time > Span::ZERO)?;
-    Some((price, time))
+    let period = period.trim().parse::<Span>().ok().filter(|period| *period > Span::ZERO)?;
+    Some((price, period))
 }
 
 #[cfg(test)]

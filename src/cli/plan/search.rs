@@ -3,9 +3,9 @@
 
 use std::fmt::Write as _;
 
-use super::candidate::{self, CandidateRuns, FailureCase};
+use super::candidate::{self, CandidateCase, CandidateRuns};
 use super::{DEFAULT_SEARCH_REPLICATIONS, Plan, theory, usage};
-use crate::cli::busy_signals::CompanionMetrics;
+use crate::cli::busy_signals::BusySignalMetrics;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::screen;
 use crate::cli::study::{StudyDir, StudyRunner, to_failure};
@@ -26,17 +26,18 @@ use crate::scenario::{
 use crate::study_store::manifest::StudyManifest;
 use crate::units::{Span, Time};
 
-/// The limit on runs for the explanatory notes that accompany the result.
+/// The maximum number of runs for an assessment that only feeds the explanatory notes.
 const EXPLANATION_RUNS: u32 = 10;
 
 /// The study of all candidate values.
 struct SearchStudy {
     design: Design,
-    /// The variations of each value: one, or one for each server that may fail.
-    cases: Vec<Vec<FailureCase>>,
+    /// For each candidate value, its variations: one, or one for each server that may fail.
+    cases: Vec<Vec<CandidateCase>>,
 }
 
-/// For one value: each situation, its assessment, and any bottleneck other than the value itself.
+/// The assessments of one candidate value. Each entry has a situation (the baseline or an outage),
+/// its assessment, and any bottleneck other than the resource being sized.
 type Assessments = Vec<(SituationKind, Assessment, Option<Bottleneck>)>;
 
 impl Plan {
@@ -56,10 +57,11 @@ impl Plan {
         let SearchStudy { mut design, cases } =
             self.build_study(loaded, axis, outage.as_ref(), &required_metrics(&criteria))?;
         design.measure_in_windows(&criteria.probes, window);
-        let companions = CompanionMetrics::new(claims.iter().map(|it| &*it.measure), scenario);
-        design.request_extra_metrics(companions.metrics());
+        let busy_signal_metrics =
+            BusySignalMetrics::new(claims.iter().map(|it| &*it.measure), scenario);
+        design.request_extra_metrics(busy_signal_metrics.metrics());
         let replications = self.replications.unwrap_or(DEFAULT_SEARCH_REPLICATIONS);
-        let origin = StudyManifest::new(
+        let manifest = StudyManifest::new(
             &self.file,
             loaded,
             &design.plan,
@@ -67,7 +69,7 @@ impl Plan {
             None,
             &self.command_line(),
         );
-        let study_dir = self.study.open_dir(None, origin, loaded)?;
+        let study_dir = self.study.open_dir(None, manifest, loaded)?;
         let mut runner = StudyRunner::new(&design, &study_dir, None, self.study.jobs)?;
         let max_cases = cases.iter().map(Vec::len).max().unwrap_or(0);
         let mut search = Search::new(axis.values.len(), replications)
@@ -75,27 +77,28 @@ impl Plan {
         let mut tried = Vec::new();
         // The verdict and takeover fraction of the first value tried, which is the largest.
         let mut largest = None;
-        while let Some(value) = search.next() {
+        while let Some(index) = search.next() {
             runner.status = describe_progress(&search, axis);
-            let trial = CandidateRuns::evaluate(&mut runner, &search, &cases[value], &criteria)?;
-            search.record(value, trial.verdict());
-            tried.extend(trial.worst_results(unquote(&axis.values[value])));
-            largest.get_or_insert((trial.verdict(), trial.takeover_fraction()));
+            let candidate_runs =
+                CandidateRuns::evaluate(&mut runner, &search, &cases[index], &criteria)?;
+            search.record(index, candidate_runs.verdict());
+            tried.extend(candidate_runs.worst_results(unquote(&axis.values[index])));
+            largest.get_or_insert((candidate_runs.verdict(), candidate_runs.takeover_fraction()));
         }
-        let Some((largest, takeover_fraction)) =
+        let Some((largest_verdict, takeover_fraction)) =
             largest.filter(|_| tried.iter().any(|it| it.mean.is_some()))
         else {
             let message = format_args!("no run produced a value for {}", claims[0].measure);
             return Err(Failure::new(Exit::Vacuous, message));
         };
-        let value_text = |value: usize| unquote(&axis.values[value]).to_owned();
-        let answer = search.answer();
+        let value_text = |index: usize| unquote(&axis.values[index]).to_owned();
+        let answer_index = search.answer();
         let sizing = Sizing {
             target: join_targets(claims),
             unit: if let [claim] = &claims[..] { claim.unit } else { "1" },
             tried,
-            answer: answer.map(value_text),
-            undecided: answer
+            answer: answer_index.map(value_text),
+            undecided: answer_index
                 .map_or_else(Vec::new, |_| search.undecided().map(value_text).collect()),
             misses: search.undecided().start.checked_sub(1).map(value_text),
             path: axis.path.clone(),
@@ -115,18 +118,18 @@ impl Plan {
                 &self.assess(loaded, targets, axis, None, replications)?,
             )
         } else {
-            let reported = answer.unwrap_or(axis.values.len() - 1);
-            let setting = format!("{} = {}", axis.path, value_text(reported));
-            let calls = format_busy_calls(
-                &companions,
+            let reported_index = answer_index.unwrap_or(axis.values.len() - 1);
+            let setting = format!("{} = {}", axis.path, value_text(reported_index));
+            let busy_calls_note = format_busy_calls(
+                &busy_signal_metrics,
                 (&study_dir, &design),
                 claims,
-                (&setting, &cases[reported]),
+                (&setting, &cases[reported_index]),
             );
             let (warnings, notes) = self.explain(loaded, targets, axis, &search)?;
-            sizing::text_with_notes(&sizing, &warnings, &(notes + &calls))
+            sizing::text_with_notes(&sizing, &warnings, &(notes + &busy_calls_note))
         })?;
-        match (answer, largest) {
+        match (answer_index, largest_verdict) {
             (Some(_), _) => Ok(()),
             (None, TargetVerdict::No) => {
                 Err(Failure::new(Exit::CheckFailed, "the largest value does not meet the target"))
@@ -138,9 +141,13 @@ impl Plan {
         }
     }
 
-    /// Returns warnings and explanatory notes. The notes describe the effect of an outage at the
-    /// chosen value (or, if none suffices, the largest value and its bottleneck), and the faxes
-    /// that fail at the largest insufficient value.
+    /// Returns `(warnings, notes)`. The warnings name failures that the targets do not measure. The
+    /// notes describe:
+    ///
+    /// - the effect of an outage at the smallest sufficient value, or at the largest value if none
+    ///   suffices;
+    /// - the bottleneck, if no value suffices;
+    /// - the faxes that fail at the largest insufficient value.
     fn explain(
         &self,
         loaded: &LoadedScenario,
@@ -152,52 +159,53 @@ impl Plan {
             start: loaded.scenario.start.since_monday(),
             end: loaded.scenario.measured_window().until,
         };
-        let assess = |value: usize| {
-            self.assess(loaded, targets, axis, Some(&axis.values[value]), EXPLANATION_RUNS)
+        let assess = |index: usize| {
+            self.assess(loaded, targets, axis, Some(&axis.values[index]), EXPLANATION_RUNS)
         };
-        let reported = search.answer().unwrap_or(axis.values.len() - 1);
-        let (mut warnings, mut text) = (String::new(), String::new());
-        let mut heading = None;
-        let mut add_notes = |value: usize, sentences: &[String]| {
+        let reported_index = search.answer().unwrap_or(axis.values.len() - 1);
+        let (mut warnings, mut notes) = (String::new(), String::new());
+        let mut last_heading_index = None;
+        let mut add_notes = |index: usize, sentences: &[String]| {
             for sentence in sentences {
-                if heading.replace(value) != Some(value) {
+                if last_heading_index.replace(index) != Some(index) {
                     let _ =
-                        writeln!(text, "With {} = {}:", axis.path, unquote(&axis.values[value]));
+                        writeln!(notes, "With {} = {}:", axis.path, unquote(&axis.values[index]));
                 }
-                let _ = writeln!(text, "  {sentence}");
+                let _ = writeln!(notes, "  {sentence}");
             }
         };
-        let mut assessments = assess(reported)?;
+        let mut assessments = assess(reported_index)?;
         for (kind, assessment, _) in &assessments {
             for warning in verdict::blind_spot_warnings(clock, kind, assessment) {
                 let _ = writeln!(warnings, "{warning}");
             }
             if kind.outage().is_some() && !assessment.is_vacuous() {
-                add_notes(reported, &details::outage_notes(clock, kind, assessment));
+                add_notes(reported_index, &details::outage_notes(clock, kind, assessment));
             }
         }
-        let limit = assessments
+        let bottleneck = assessments
             .iter()
-            .find_map(|(.., limit)| limit.as_ref())
+            .find_map(|(.., bottleneck)| bottleneck.as_ref())
             .filter(|_| search.answer().is_none());
         add_notes(
-            reported,
+            reported_index,
             &Vec::from_iter(
-                limit.map(|it| format::capitalise(&verdict::describe_bottleneck(it)) + "."),
+                bottleneck.map(|it| format::capitalise(&verdict::describe_bottleneck(it)) + "."),
             ),
         );
-        if let Some(missed) = search
+        // The index just before the undecided range is the largest one known to be insufficient.
+        if let Some(insufficient_index) = search
             .undecided()
             .start
             .checked_sub(1)
-            .or(search.answer().is_none().then_some(reported))
+            .or(search.answer().is_none().then_some(reported_index))
         {
-            if missed != reported {
-                assessments = assess(missed)?;
+            if insufficient_index != reported_index {
+                assessments = assess(insufficient_index)?;
             }
-            add_notes(missed, &details::unsent_fax_notes(&assessments[0].1));
+            add_notes(insufficient_index, &details::unsent_fax_notes(&assessments[0].1));
         }
-        Ok((warnings, text))
+        Ok((warnings, notes))
     }
 
     /// Assesses the baseline and any outage at `value`, or at the scenario's own value.
@@ -209,8 +217,8 @@ impl Plan {
         value: Option<&str>,
         max_runs: u32,
     ) -> Result<Assessments, Failure> {
-        let chosen = value.map(|value| format!("{}={value}", axis.path));
-        let set = self.set.iter().cloned().chain(chosen).collect();
+        let value_override = value.map(|value| format!("{}={value}", axis.path));
+        let set = self.set.iter().cloned().chain(value_override).collect();
         let scenario = load(&self.file, &Overrides { seed: None, set })?.scenario;
         let name = self.file.display().to_string();
         let resource =
@@ -220,16 +228,17 @@ impl Plan {
         });
         let kinds = std::iter::once(SituationKind::Baseline)
             .chain(outage.into_iter().flatten().map(SituationKind::Outage));
-        let assess = |kind: SituationKind| {
+        let assess_kind = |kind: SituationKind| {
             let situation =
                 Situation::new(kind.clone(), scenario.clone(), targets, resource.clone())
                     .map_err(usage)?;
-            let (assessment, limit) = assess(&situation, max_runs, &mut |status, runs, work| {
-                self.run_batch(status, runs, work)
-            })?;
-            Ok((kind, assessment, limit))
+            let (assessment, bottleneck) =
+                assess(&situation, max_runs, &mut |status, runs, work| {
+                    self.run_batch(status, runs, work)
+                })?;
+            Ok((kind, assessment, bottleneck))
         };
-        kinds.map(assess).collect()
+        kinds.map(assess_kind).collect()
     }
 
     fn build_study(
@@ -240,22 +249,25 @@ impl Plan {
         metrics: &[String],
     ) -> Result<SearchStudy, Failure> {
         let varied = std::slice::from_ref(axis);
-        let values = variations(varied, Combine::Cartesian, &[], &self.set).map_err(usage)?;
-        let count = values.len();
+        let candidate_variations =
+            variations(varied, Combine::Cartesian, &[], &self.set).map_err(usage)?;
+        let count = candidate_variations.len();
         let metrics: Vec<_> = metrics.iter().map(String::as_str).collect();
         let name = self.file.display().to_string();
         let source = Source { name: &name, text: loaded.text() };
         let policies = [loaded.scenario.rules];
-        let design = Design::new(source, values, &policies, 0, &metrics).map_err(to_failure)?;
+        let design = Design::new(source, candidate_variations, &policies, 0, &metrics)
+            .map_err(to_failure)?;
         let Some(ServerOutage { after, lasts: duration, .. }) = outage else {
-            let case =
-                |variation| vec![FailureCase { variation: variation as u32, failed_server: None }];
+            let case = |variation| {
+                vec![CandidateCase { variation: variation as u32, failed_server: None }]
+            };
             return Ok(SearchStudy { design, cases: (0..count).map(case).collect() });
         };
         let (design, outages) = design.with_outages(Time::ZERO + *after, *duration);
         let mut cases = vec![Vec::new(); count];
         for (variation, outage) in (0..).zip(outages) {
-            cases[outage.of].push(FailureCase { variation, failed_server: Some(outage.server) });
+            cases[outage.of].push(CandidateCase { variation, failed_server: Some(outage.server) });
         }
         if cases.iter().any(Vec::is_empty) {
             return Err(usage(
@@ -266,24 +278,25 @@ impl Plan {
     }
 }
 
-/// Formats the busy-signal rates at `value`, for targets that count only the callers who give up.
+/// Formats the busy-signal rates at one candidate value, for targets that count only the callers
+/// who give up. `setting` names the value, as in "fax.lines = 6".
 fn format_busy_calls(
-    companions: &CompanionMetrics,
+    busy_signal_metrics: &BusySignalMetrics,
     (study_dir, design): (&StudyDir, &Design),
     claims: &[MetricClaim],
-    (value, cases): (&str, &[FailureCase]),
+    (setting, cases): (&str, &[CandidateCase]),
 ) -> String {
-    let lines = companions.totals(study_dir, &design.plan).into_iter().filter_map(|(calls, totals)| {
+    let lines = busy_signal_metrics.totals(study_dir, &design.plan).into_iter().filter_map(|(metric_names, totals)| {
         let is_reported =
             |variation: usize| cases.iter().any(|case| case.variation as usize == variation);
         let totals = totals.into_iter().filter(|([variation, _], _)| is_reported(*variation));
         let (_, worst) =
             totals.max_by(|(_, a), (_, b)| a.busy_fraction().total_cmp(&b.busy_fraction()))?;
-        let claim = claims.iter().find(|claim| claim.measure == calls.blocked_faxes)?;
-        let target = MetricClaim { measure: calls.busy_fraction.clone(), ..claim.clone() };
+        let claim = claims.iter().find(|claim| claim.measure == metric_names.blocked_faxes)?;
+        let target = MetricClaim { measure: metric_names.busy_fraction.clone(), ..claim.clone() };
         let description = worst.describe();
         Some(format!(
-            "Callers redial: with {value}, {description}. To limit busy signals, use --target \"{target}\".\n"
+            "Callers redial: with {setting}, {description}. To limit busy signals, use --target \"{target}\".\n"
         ))
     });
     lines.collect()
@@ -291,14 +304,14 @@ fn format_busy_calls(
 
 /// Describes the progress of a search, such as "fax.lines = 6 is enough, 4 is not".
 fn describe_progress(search: &Search, axis: &Axis) -> String {
-    let value = |at: usize| unquote(&axis.values[at]);
+    let value = |index: usize| unquote(&axis.values[index]);
     let too_small = search.undecided().start.checked_sub(1).map(value);
     match (search.best_so_far().map(value), too_small) {
         (None, None) => String::new(),
         (None, Some(too_small)) => format!("{} = {too_small} is not enough", axis.path),
-        (Some(enough), None) => format!("{} = {enough} is enough", axis.path),
-        (Some(enough), Some(too_small)) => {
-            format!("{} = {enough} is enough, {too_small} is not", axis.path)
+        (Some(sufficient), None) => format!("{} = {sufficient} is enough", axis.path),
+        (Some(sufficient), Some(too_small)) => {
+            format!("{} = {sufficient} is enough, {too_small} is not", axis.path)
         }
     }
 }
@@ -315,8 +328,8 @@ fn server_outage(scenario: &Scenario, duration: Option<Span>) -> ServerOutage {
     ServerOutage::new(scenario.start.after(at).to_string(), at.since(Time::ZERO), duration)
 }
 
-/// Returns the metrics to record over the whole run: those of the targets, the takeover counts, and
-/// the probes of the criteria.
+/// Returns the metrics to record over the whole run, without duplicates: the targets' metrics, the
+/// takeover counts, the counts of offered faxes, and any other metric that the criteria need.
 fn required_metrics(criteria: &Criteria) -> Vec<String> {
     let mut names: Vec<String> = Vec::new();
     let targets = criteria.claims.iter().map(|claim| claim.measure.clone());

@@ -1,4 +1,5 @@
-//! Replays the journals of `faxsim live`, comparing them step by step with the simulated servers.
+//! Replays the journals of `faxsim live`, comparing them step by step with the simulated servers. A
+//! journal lists the inputs that one live server handled, with their times and random draws.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -38,23 +39,25 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     }
     let scenario = load(&path, &Overrides::default())?.scenario;
     let mut journals = JournalChecker::read(&scenario, folder)?;
-    let trial = runner::with_silent_panics(|| trial::run_full_length(&scenario));
-    let end = end_time(&scenario, &trial);
+    let checked_run = runner::with_silent_panics(|| trial::run_full_length(&scenario));
+    let end = end_time(&scenario, &checked_run);
     let mut run = Simulation::new(&scenario, &mut journals as &mut dyn Observer);
     while run.advance(end) {}
     drop(run);
-    let steps = journals.steps;
+    let steps_compared = journals.steps_compared;
     let divergence = journals.into_divergence(&scenario);
-    // Nothing is known about the live run after a divergence.
-    let trial = match &divergence {
-        Some((at, _)) => TrialResult { end: *at, broken: None, ..trial },
-        None => trial,
+    // Nothing is known about the live run after a divergence, so end the result there and discard
+    // any violation that the simulation found.
+    let checked_run = match &divergence {
+        Some((at, _)) => TrialResult { end: *at, broken: None, ..checked_run },
+        None => checked_run,
     };
     match replay.format {
         None if divergence.is_some() => {}
         None => {
-            let step_count = pluralise(steps as u64, "step", "steps");
-            let verdict = if trial.broken.is_none() { " No invariant is violated." } else { "" };
+            let step_count = pluralise(steps_compared as u64, "step", "steps");
+            let verdict =
+                if checked_run.broken.is_none() { " No invariant is violated." } else { "" };
             screen::print(&format!(
                 "The journals have {step_count} and match the simulation.{verdict}\n"
             ))?;
@@ -66,19 +69,19 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
         Some(ReplayFormat::Animation) => {
             trace::animate(&ScenarioRun::new(&scenario, &ConsoleDriver), replay.job.map(JobId))?;
         }
-        Some(ReplayFormat::Chart(format)) => {
-            replay.print_trace(&CheckedRun::new(&scenario, &trial), format)?;
+        Some(ReplayFormat::Trace(format)) => {
+            replay.print_trace(&CheckedRun::new(&scenario, &checked_run), format)?;
         }
     }
     if let Some((_, divergence)) = divergence {
         return Err(Failure::new(Exit::CheckFailed, divergence));
     }
-    match trial.broken {
+    match checked_run.broken {
         None => Ok(()),
-        Some(verdict) => {
-            let (after, violation) =
-                (format::instant(trial.end), super::describe_violation(&verdict));
-            let message = format_args!("an invariant is violated after {after}: {violation}");
+        Some(violation) => {
+            let (elapsed, description) =
+                (format::instant(checked_run.end), super::describe_violation(&violation));
+            let message = format_args!("an invariant is violated after {elapsed}: {description}");
             Err(Failure::new(Exit::CheckFailed, message))
         }
     }
@@ -88,9 +91,9 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
 struct JournalChecker {
     /// The entries of each server that have not been compared yet.
     remaining: BTreeMap<ServerId, std::vec::IntoIter<JournalEntry>>,
-    steps: usize,
-    /// The server and time of the first mismatch, with the journal's entry, or `None` if the
-    /// journal ended early.
+    steps_compared: usize,
+    /// The server and time of the first mismatch, and the mismatching journal entry. The entry is
+    /// `None` if the journal ended early.
     first_mismatch: Option<(ServerId, Time, Option<JournalEntry>)>,
 }
 
@@ -100,30 +103,30 @@ impl JournalChecker {
         for server in (0..scenario.sites().len()).map(ServerId::from) {
             let path =
                 folder.join(SERVERS_FOLDER).join(scenario.server_name(server)).join(JOURNAL_FILE);
-            let steps = read_journal(&path).map_err(|reason| {
+            let entries = read_journal(&path).map_err(|reason| {
                 Failure::new(Exit::Usage, format_args!("{}: {reason}", path.display()))
             })?;
-            remaining.insert(server, steps.into_iter());
+            remaining.insert(server, entries.into_iter());
         }
-        Ok(Self { remaining, steps: 0, first_mismatch: None })
+        Ok(Self { remaining, steps_compared: 0, first_mismatch: None })
     }
 
     /// Returns the time and description of the first divergence between a journal and the
     /// simulation, if any. Leftover entries count as a divergence.
     fn into_divergence(self, scenario: &Scenario) -> Option<(Time, String)> {
-        let leftover = self.remaining.into_iter().find_map(|(server, mut steps)| {
-            steps.next().map(|entry| (server, Time::from_nanos(entry.at), Some(entry)))
+        let leftover = self.remaining.into_iter().find_map(|(server, mut entries)| {
+            entries.next().map(|entry| (server, Time::from_nanos(entry.at), Some(entry)))
         });
         let (server, at, entry) = self.first_mismatch.or(leftover)?;
-        let (name, after) = (scenario.server_name(server), format::instant(at));
+        let (name, elapsed) = (scenario.server_name(server), format::instant(at));
         let message = match entry {
             None => {
                 format!(
-                    "the journal of {name} ends before {after}: the live run was interrupted there"
+                    "the journal of {name} ends before {elapsed}: the live run was interrupted there"
                 )
             }
             Some(entry) => format!(
-                "the journal of {name} diverges from the simulation after {after}, at {:?}: a step is missing, \
+                "the journal of {name} diverges from the simulation after {elapsed}, at {:?}: a step is missing, \
                  or another version of faxsim wrote the journal",
                 entry.input
             ),
@@ -132,8 +135,8 @@ impl JournalChecker {
     }
 }
 
-/// Returns whether a journal's input matches the simulated one. Older journals have a round number
-/// in an owner's result and in its acknowledgement, where the simulation has 0; that difference is
+/// Returns whether a journal's input matches the simulated one. In some `Result` and `Acknowledged`
+/// messages, older journals have a round number where the simulation has 0. That difference is
 /// ignored.
 fn is_same_input(mut stored: Input, simulated: Input) -> bool {
     if stored == simulated {
@@ -161,7 +164,7 @@ impl Observer for JournalChecker {
     }
 
     fn step(&mut self, now: Time, step: &Step<'_>) {
-        self.steps += 1;
+        self.steps_compared += 1;
         let entry = self.remaining.get_mut(&step.server).and_then(Iterator::next);
         let is_same = entry.as_ref().is_some_and(|it| {
             it.at == now.as_nanos()

@@ -55,7 +55,7 @@ pub(super) struct Replay {
 /// The values of `--format`: those shared with `faxsim trace`, plus an action log and an animation.
 #[derive(Clone, Copy, Debug)]
 enum ReplayFormat {
-    Chart(trace::TraceFormat),
+    Trace(trace::TraceFormat),
     Log,
     Animation,
 }
@@ -63,12 +63,12 @@ enum ReplayFormat {
 impl ValueEnum for ReplayFormat {
     fn value_variants<'a>() -> &'a [Self] {
         &[
-            Self::Chart(trace::TraceFormat::Text),
-            Self::Chart(trace::TraceFormat::Story),
-            Self::Chart(trace::TraceFormat::Letters),
-            Self::Chart(trace::TraceFormat::Json),
-            Self::Chart(trace::TraceFormat::Svg),
-            Self::Chart(trace::TraceFormat::Mermaid),
+            Self::Trace(trace::TraceFormat::Text),
+            Self::Trace(trace::TraceFormat::Story),
+            Self::Trace(trace::TraceFormat::Letters),
+            Self::Trace(trace::TraceFormat::Json),
+            Self::Trace(trace::TraceFormat::Svg),
+            Self::Trace(trace::TraceFormat::Mermaid),
             Self::Log,
             Self::Animation,
         ]
@@ -76,7 +76,7 @@ impl ValueEnum for ReplayFormat {
 
     fn to_possible_value(&self) -> Option<clap::builder::PossibleValue> {
         match self {
-            Self::Chart(format) => format.to_possible_value(),
+            Self::Trace(format) => format.to_possible_value(),
             Self::Log => Some(
                 clap::builder::PossibleValue::new("log")
                     .help("An action log of the replay, including any random actions"),
@@ -107,8 +107,8 @@ impl Replay {
         let tail = self.tail.map(|seed| RandomTail { seed, steps: self.steps });
         let title = self.log.file_stem().unwrap_or_default().to_string_lossy();
         let scenario = source::naming_scenario(&title, &start.setting);
-        let mut entries = ReplayRecorder::new(&scenario);
-        let outcome = replay(&start, &lines, tail, &mut entries);
+        let mut recorder = ReplayRecorder::new(&scenario);
+        let outcome = replay(&start, &lines, tail, &mut recorder);
         for skipped in &outcome.skipped {
             warn_skipped(&log, &lines, skipped);
         }
@@ -119,17 +119,18 @@ impl Replay {
                 let message = "an animation needs times, and a log of `check` has only steps; choose another format";
                 return Err(Failure::new(Exit::Usage, message));
             }
-            Some(ReplayFormat::Chart(format)) => {
+            Some(ReplayFormat::Trace(format)) => {
                 let violation_text =
                     outcome.broken.as_ref().map(|(_, violation)| describe_violation(violation));
-                let played = RecordedReplay::new(&scenario, entries.into_entries(), violation_text);
-                self.print_trace(&played, format)?;
+                let recorded =
+                    RecordedReplay::new(&scenario, recorder.into_entries(), violation_text);
+                self.print_trace(&recorded, format)?;
             }
         }
         match &outcome.broken {
             None => check_nothing_skipped(outcome.skipped.is_empty()),
-            Some((phase, violation)) => {
-                let location = match phase {
+            Some((point, violation)) => {
+                let location = match point {
                     ViolationPoint::Line(line) => format!("at {}", describe_line(&log, *line)),
                     ViolationPoint::Tail => {
                         let last = outcome.taken.last().map(ToString::to_string);
@@ -170,15 +171,15 @@ fn describe_violation(violation: &Violation) -> String {
     invariants::format_violation(violation.law, &violation.what)
 }
 
-/// Fails as vacuous unless the replay `is_complete`: a log without violations proves little if some
-/// of its actions were skipped.
-fn check_nothing_skipped(is_complete: bool) -> Result<(), Failure> {
+/// Fails with the exit status `Vacuous` if any action was skipped, because the absence of
+/// violations then proves little.
+fn check_nothing_skipped(nothing_skipped: bool) -> Result<(), Failure> {
     let message = "no invariant is violated, but part of the log was skipped; correct those lines";
-    if is_complete { Ok(()) } else { Err(Failure::new(Exit::Vacuous, message)) }
+    if nothing_skipped { Ok(()) } else { Err(Failure::new(Exit::Vacuous, message)) }
 }
 
 /// Replays the log `text`. Returns its sequence chart (`None` if too large) and the lines of its
-/// story.
+/// story, which describes the events in sentences.
 pub(super) fn chart_and_story(
     name: &str,
     text: &str,
@@ -187,14 +188,14 @@ pub(super) fn chart_and_story(
     let (start, lines) = parse_log(&log)?;
     let title = name.strip_suffix(".log").unwrap_or(name);
     let scenario = source::naming_scenario(title, &start.setting);
-    let mut entries = ReplayRecorder::new(&scenario);
-    let outcome = replay(&start, &lines, None, &mut entries);
+    let mut recorder = ReplayRecorder::new(&scenario);
+    let outcome = replay(&start, &lines, None, &mut recorder);
     let violation_text =
         outcome.broken.as_ref().map(|(_, violation)| describe_violation(violation));
-    let played = RecordedReplay::new(&scenario, entries.into_entries(), violation_text);
+    let recorded = RecordedReplay::new(&scenario, recorder.into_entries(), violation_text);
     Ok((
-        chart_image::draw_svg(&played, None)?.into_complete_text(),
-        story::lines(&played, None, None)?,
+        chart_image::draw_svg(&recorded, None)?.into_complete_text(),
+        story::lines(&recorded, None, None)?,
     ))
 }
 
@@ -207,8 +208,8 @@ fn parse_log(log: &ActionLog) -> Result<(LogStart, Vec<ActionLine>), ScenarioErr
 }
 
 /// Formats a reference to a log line, such as "line 12, `stop s0`".
-fn describe_line(log: &ActionLog, line: usize) -> String {
-    let LogLine { number, text, .. } = &log.lines()[line];
+fn describe_line(log: &ActionLog, index: usize) -> String {
+    let LogLine { number, text, .. } = &log.lines()[index];
     format!("line {number}, `{text}`")
 }
 
@@ -233,8 +234,8 @@ fn format_action_count(count: usize) -> String {
 }
 
 fn format_summary(log: &ActionLog, outcome: &ReplayResult) -> String {
-    let ReplayResult { taken, of_log: from_log, skipped, calm: recovery, broken } = outcome;
-    let mut text = format!("{} replayed", format_action_count(*from_log));
+    let ReplayResult { taken, of_log: log_action_count, skipped, calm: recovery, broken } = outcome;
+    let mut text = format!("{} replayed", format_action_count(*log_action_count));
     match skipped.len() {
         0 => text.push_str(", none skipped\n"),
         count => {
@@ -244,8 +245,12 @@ fn format_summary(log: &ActionLog, outcome: &ReplayResult) -> String {
             }
         }
     }
-    if taken.len() > *from_log {
-        let _ = writeln!(text, "{} added at random", format_action_count(taken.len() - from_log));
+    if taken.len() > *log_action_count {
+        let _ = writeln!(
+            text,
+            "{} added at random",
+            format_action_count(taken.len() - log_action_count)
+        );
     }
     if matches!(broken, None | Some((ViolationPoint::WayToRest | ViolationPoint::Rest, _))) {
         let _ = writeln!(
@@ -267,19 +272,19 @@ fn format_log(
     start: &LogStart,
     outcome: &ReplayResult,
 ) -> String {
-    let ReplayResult { taken, of_log: from_log, skipped, calm: recovery, broken } = outcome;
+    let ReplayResult { taken, of_log: log_action_count, skipped, calm: recovery, broken } = outcome;
     let mut text = start.to_string();
     let mut skipped = skipped.iter().peekable();
-    for number in 0..=taken.len() {
-        while let Some(entry) = skipped.next_if(|skipped| skipped.after == number) {
-            let reason = skip_reason(&lines[entry.line], entry);
-            let note = format_args!("Skipped: {}: {reason}", describe_line(log, entry.line));
+    for index in 0..=taken.len() {
+        while let Some(skipped_line) = skipped.next_if(|skipped| skipped.after == index) {
+            let reason = skip_reason(&lines[skipped_line.line], skipped_line);
+            let note = format_args!("Skipped: {}: {reason}", describe_line(log, skipped_line.line));
             text.push_str(&log::format_comment(note));
         }
-        if number == *from_log && taken.len() > *from_log {
+        if index == *log_action_count && taken.len() > *log_action_count {
             text.push_str(&log::format_comment("Random actions:"));
         }
-        if let Some(line) = taken.get(number) {
+        if let Some(line) = taken.get(index) {
             let _ = writeln!(text, "{line}");
         }
     }

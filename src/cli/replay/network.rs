@@ -25,14 +25,14 @@ pub(super) fn replay(
     log: &ActionLog,
     header: NetworkHeader,
 ) -> Result<(), Failure> {
-    let NetworkHeader { scenario, set, seed, length } = header;
+    let NetworkHeader { scenario: scenario_path, set, seed, length } = header;
     let overrides = Overrides { seed: None, set: set.clone() };
-    let file = find_scenario(&scenario, &replay.log).ok_or_else(|| {
+    let file = find_scenario(&scenario_path, &replay.log).ok_or_else(|| {
         let message = "scenario not found in the current folder, the log's folder or any folder above the log; \
                        correct the path, or run the command from where the path is valid";
         log.problem_of_key("scenario", message)
     })?;
-    let network = BaseNetwork::new(&scenario, &load(&file, &overrides)?);
+    let network = BaseNetwork::new(&scenario_path, &load(&file, &overrides)?);
     let parse_action = |line: &LogLine| {
         let problem = |message| log.problem_of_line(line, 0..line.text.len(), message);
         PlanAction::parse(&line.text).map_err(problem)
@@ -41,8 +41,8 @@ pub(super) fn replay(
     let mut plan = FuzzPlan { seed, length, actions };
     let mut skipped = Vec::new();
     if network.apply_plan(&plan).is_err() {
-        // The actions do not form a valid scenario together. Keep each one that is valid with those
-        // before it.
+        // The actions do not form a valid scenario together. Add them one at a time, and skip each
+        // one that makes the scenario invalid.
         for (line, action) in log.lines().iter().zip(std::mem::take(&mut plan.actions)) {
             plan.actions.push(action);
             if let Err(problem) = network.apply_plan(&plan) {
@@ -54,31 +54,32 @@ pub(super) fn replay(
             }
         }
     }
-    let from_log = plan.actions.len();
+    let log_action_count = plan.actions.len();
     if let Some(seed) = replay.tail {
         generator::append_random_actions(&network, &mut plan, seed, replay.steps)?;
     }
     let loaded = network.apply_plan(&plan)?;
-    let trial = trial::run_scenario(&loaded);
+    let checked_run = trial::run_scenario(&loaded);
     match replay.format {
-        None => screen::print(&format_summary(&plan, from_log, &skipped, &trial))?,
+        None => screen::print(&format_summary(&plan, log_action_count, &skipped, &checked_run))?,
         Some(ReplayFormat::Log) => {
-            let violation = trial.broken.as_ref().map_or(String::new(), format_comment);
-            screen::print(&(violation + &plan.log(&scenario, &set)))?;
+            let violation_comment =
+                checked_run.broken.as_ref().map_or(String::new(), format_comment);
+            screen::print(&(violation_comment + &plan.log(&scenario_path, &set)))?;
         }
         Some(ReplayFormat::Animation) => {
             trace::animate(&ScenarioRun::new(&loaded, &ConsoleDriver), replay.job.map(JobId))?;
         }
-        Some(ReplayFormat::Chart(format)) => {
-            replay.print_trace(&CheckedRun::new(&loaded, &trial), format)?;
+        Some(ReplayFormat::Trace(format)) => {
+            replay.print_trace(&CheckedRun::new(&loaded, &checked_run), format)?;
         }
     }
-    match &trial.broken {
+    match &checked_run.broken {
         None => super::check_nothing_skipped(skipped.is_empty()),
         Some(violation) => {
-            let after = format::span(trial.end.as_secs_f64());
+            let elapsed = format::span(checked_run.end.as_secs_f64());
             let message = format_args!(
-                "an invariant is violated after {after}: {}",
+                "an invariant is violated after {elapsed}: {}",
                 super::describe_violation(violation)
             );
             Err(Failure::new(Exit::CheckFailed, message))
@@ -96,11 +97,11 @@ fn find_scenario(scenario: &str, log: &Path) -> Option<PathBuf> {
 
 fn format_summary(
     plan: &FuzzPlan,
-    from_log: usize,
+    log_action_count: usize,
     skipped: &[String],
-    trial: &TrialResult,
+    checked_run: &TrialResult,
 ) -> String {
-    let mut text = format!("{} replayed", super::format_action_count(from_log));
+    let mut text = format!("{} replayed", super::format_action_count(log_action_count));
     if skipped.is_empty() {
         text.push_str(", none skipped\n");
     } else {
@@ -109,19 +110,20 @@ fn format_summary(
             let _ = writeln!(text, "  {description}");
         }
     }
-    if plan.actions.len() > from_log {
+    if plan.actions.len() > log_action_count {
         let _ = writeln!(
             text,
             "{} added at random",
-            super::format_action_count(plan.actions.len() - from_log)
+            super::format_action_count(plan.actions.len() - log_action_count)
         );
     }
     let disturbances =
         plan.actions.iter().filter(|action| action.kind == PlanActionKind::Disturbance);
-    for (action, _) in disturbances.zip(&trial.disturbed).filter(|&(_, &count)| count == 0) {
+    // `disturbed` holds the number of messages that each disturbance affected.
+    for (action, _) in disturbances.zip(&checked_run.disturbed).filter(|&(_, &count)| count == 0) {
         let _ = writeln!(text, "had no effect: {action}");
     }
-    if trial.broken.is_none() {
+    if checked_run.broken.is_none() {
         text.push_str("The system is idle. No invariant is violated.\n");
     }
     text

@@ -92,17 +92,17 @@ impl Run {
         let scenario = &loaded.scenario;
         let mut command = self.scenario.command_line("run", loaded);
         command.words.extend(option_args("--vary", &self.sliders.vary));
-        let folder = StagedFolder::claim(path, self.force, &command)?;
+        let folder = StagedFolder::new(path, self.force, &command)?;
         let error_slot = ErrorSlot::default();
-        let jobs = JobCsvWriter::new(&folder, scenario, &error_slot)?;
+        let job_writer = JobCsvWriter::new(&folder, scenario, &error_slot)?;
         let timeline_recorder = self.report.as_ref().map(|_| TimelineRecorder::new(scenario));
         let mut observers =
-            (jobs, (CallLogWriter::new(&folder, scenario, &error_slot)?, timeline_recorder));
+            (job_writer, (CallLogWriter::new(&folder, scenario, &error_slot)?, timeline_recorder));
         let (results, series) =
             runner::run_with_time_series(scenario, &mut observers, &error_slot)?;
-        let (jobs, (calls, timeline_recorder)) = observers;
-        jobs.finish()?;
-        calls.finish()?;
+        let (job_writer, (call_writer, timeline_recorder)) = observers;
+        job_writer.finish()?;
+        call_writer.finish()?;
         let mut files: Vec<String> = RESULT_FILES.map(str::to_owned).into();
         let record = &results.record;
         check_not_vacuous(record)?;

@@ -40,17 +40,18 @@ fn note_overloaded_lans(scenario: &Scenario) {
 /// Up to this many servers can all monitor each other without a note about the cost.
 const MAX_FULL_MESH_SERVERS: usize = 500;
 
-/// Suggests `neighbours` if many servers all monitor each other.
+/// Suggests the scenario key `neighbours`, which limits each server's peers, if many servers all
+/// monitor each other.
 fn note_monitoring_cost(scenario: &Scenario) {
-    let servers = scenario.servers.len();
+    let server_count = scenario.servers.len();
     let policy = scenario.rules_of(scenario.rules);
     let monitors_peers = policy.is_some_and(|policy| policy.assumptions().watches_peers);
     let has_peer_limit = scenario.neighbours.is_some()
         || scenario.servers.iter().any(|server| server.peers.is_some());
-    if servers > MAX_FULL_MESH_SERVERS && monitors_peers && !has_peer_limit {
+    if server_count > MAX_FULL_MESH_SERVERS && monitors_peers && !has_peer_limit {
         let _ = writeln!(
             io::stderr(),
-            "note: each of the {servers} servers monitors all the others; with `neighbours = 8` each monitors eight, and the run \
+            "note: each of the {server_count} servers monitors all the others; with `neighbours = 8` each monitors eight, and the run \
              takes less time and memory"
         );
     }
@@ -76,19 +77,20 @@ fn note_skipped_input(scenario: &Scenario) {
     }
     for traffic in &scenario.traffic {
         let Arrivals::Log(replay) = &traffic.arrivals else { continue };
-        let (scheduled, late) =
+        let (row_count, late_count) =
             (replay.rows.len(), replay.rows.iter().filter(|row| row.at > end).count());
-        if traffic.active && (1..scheduled).contains(&late) {
+        // If all rows are late, the note above has already named this traffic.
+        if traffic.active && (1..row_count).contains(&late_count) {
             let _ = writeln!(
                 io::stderr(),
-                "note: {}: the run ends before {late} of the {scheduled} faxes in its log; remove `length` to replay them all",
+                "note: {}: the run ends before {late_count} of the {row_count} faxes in its log; remove `length` to replay them all",
                 traffic.name
             );
         }
         if replay.left_out.is_empty() {
             continue;
         }
-        let rows = skipped_rows::summarize(&replay.left_out);
-        let _ = writeln!(io::stderr(), "note: {}: skipped in its log: {rows}", traffic.name);
+        let summary = skipped_rows::summarize(&replay.left_out);
+        let _ = writeln!(io::stderr(), "note: {}: skipped in its log: {summary}", traffic.name);
     }
 }

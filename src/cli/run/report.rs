@@ -41,13 +41,13 @@ pub(super) fn write(
     let run_data = RunData { record, course: &series };
     let figures = run::figures(run_data);
     folder.write(run::DELIVERY_CDF_FILE, &|out| run::write_delivery_cdf_csv(timeline, out))?;
-    let expected = evaluate_expectations(scenario, results);
+    let expectation_results = evaluate_expectations(scenario, results);
     let report = RunReport {
         run: run_data,
         results,
         run_timeline: timeline,
         figures: &figures,
-        expectations: &expected,
+        expectations: &expectation_results,
     };
     let charts = report.charts();
     let mut files: Vec<String> =
@@ -91,16 +91,16 @@ fn evaluate_expectations(scenario: &Scenario, results: &Results) -> Vec<Expectat
     let values = results.values();
     let evaluated = claims.map(|claim| {
         let value = expect::find_metric_value(claim, &values);
-        let judgement = expect::evaluate(claim, false, &[(results.record.seed, value)]);
+        let evaluation = expect::evaluate(claim, false, &[(results.record.seed, value)]);
         let format_value =
             |it| format::value_against_limit(it, claim.unit, claim.limit, &claim.limit_text);
         let mut observed = value.map_or_else(|| "no value".to_owned(), format_value);
-        if let Some(calls) = CallMetricNames::for_blocked_metric(&claim.measure, scenario) {
-            observed += &calls
+        if let Some(call_metrics) = CallMetricNames::for_blocked_metric(&claim.measure, scenario) {
+            observed += &call_metrics
                 .counts_in_run(&values)
-                .map_or_else(String::new, |counts| calls.claim_suffix(&counts));
+                .map_or_else(String::new, |counts| call_metrics.claim_suffix(&counts));
         }
-        ExpectationResult { claim: claim.to_string(), seen: observed, verdict: judgement.verdict }
+        ExpectationResult { claim: claim.to_string(), seen: observed, verdict: evaluation.verdict }
     });
     evaluated.collect()
 }

@@ -1,4 +1,5 @@
-//! Produces the stories of a few selected jobs by repeating the run.
+//! Produces the stories of a few selected jobs by repeating the run. A story describes a job's
+//! events in sentences.
 
 use std::cell::RefCell;
 
@@ -57,7 +58,8 @@ pub(super) fn fill_in(
     Ok(())
 }
 
-/// Forwards each event to the narrator of its job, and events without a job to all narrators.
+/// Forwards each event to the narrator of its job, which turns it into sentences. Events that are
+/// not attributed to a job go to all narrators.
 struct JobDispatcher<'s, F> {
     narrators: Vec<(JobId, Narrator<'s, F>)>,
 }

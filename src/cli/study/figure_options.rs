@@ -6,7 +6,7 @@ use super::figure_format::FigureFormat;
 use crate::cli::exit::{Exit, Failure};
 use crate::report::figure::Size;
 
-/// In points.
+/// The default font size, in points.
 const DEFAULT_FONT_SIZE: f64 = 8.0;
 
 /// Options for the size and format of a report's figures.
@@ -45,11 +45,13 @@ impl FigureArguments {
     }
 }
 
+/// Parses a length without its unit: millimetres for a figure, or points for a font.
 fn parse_length(text: &str) -> Result<f64, String> {
     let length = text.trim().parse().ok().filter(|length| (1.0..=10_000.0).contains(length));
     length.ok_or_else(|| "write a number from 1 to 10000".to_owned())
 }
 
+/// Parses `WIDTHxHEIGHT` into `[width, height]`, in millimetres.
 fn parse_size(text: &str) -> Result<[f64; 2], String> {
     let text = text.trim().trim_end_matches("mm");
     let dimensions = text.split_once('x').map(|(width, height)| [width, height].map(parse_length));

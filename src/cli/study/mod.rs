@@ -1,5 +1,8 @@
 //! Executes a study: manages its folder, tracks which replications are finished, and runs the rest.
 //! Shared by the commands that make many runs.
+//!
+//! The folder holds a manifest (`study.json`), which defines the study, and journals, to which
+//! finished runs are appended. A work unit is one replication of one variation.
 
 mod figure_format;
 pub(super) mod figure_options;
@@ -49,26 +52,27 @@ impl StudyArguments {
     pub(super) fn open_dir(
         &self,
         report: Option<&Path>,
-        origin: StudyManifest,
+        manifest: StudyManifest,
         scenario: &LoadedScenario,
     ) -> Result<StudyDir, Failure> {
-        StudyDir::new(report.or(self.out.as_deref()), origin, scenario, self.force)
+        StudyDir::new(report.or(self.out.as_deref()), manifest, scenario, self.force)
     }
 }
 
 /// The directory that stores a study's runs.
 pub(super) enum StudyDir {
     /// A folder that the user named, the metric names to assume for journals that do not list their
-    /// own, and any origin that is yet to be written.
-    Persistent(PathBuf, Vec<String>, Option<Box<PendingOrigin>>),
+    /// own, and any manifest that is yet to be written.
+    Persistent(PathBuf, Vec<String>, Option<Box<PendingManifest>>),
     Temporary(TempDir),
 }
 
-/// The new origin of a study that has runs from another model revision. It is written late, because
-/// the command may still be rejected and must then leave the old origin in place.
-pub(super) struct PendingOrigin {
-    origin: StudyManifest,
-    scenario: String,
+/// The updated manifest of a study that has runs from another model revision. Writing it is
+/// deferred, because the command may still be rejected and must then leave the old manifest in
+/// place.
+pub(super) struct PendingManifest {
+    manifest: StudyManifest,
+    scenario_text: String,
 }
 
 impl StudyDir {
@@ -90,19 +94,22 @@ impl StudyDir {
         }
     }
 
-    /// Writes the pending origin, if any. Call this once the command can no longer be rejected.
-    pub(super) fn write_pending_origin(&self) -> Result<(), Failure> {
+    /// Writes the pending manifest, if any. Call this once the command can no longer be rejected.
+    pub(super) fn write_pending_manifest(&self) -> Result<(), Failure> {
         match self {
             Self::Persistent(folder, _, Some(pending)) => {
-                Ok(pending.origin.write(folder, &pending.scenario)?)
+                Ok(pending.manifest.write(folder, &pending.scenario_text)?)
             }
             _ => Ok(()),
         }
     }
 
+    /// Opens `folder`, or a temporary directory if it is `None`. A compatible study in the folder
+    /// is resumed. With `force`, a study that is incompatible or has runs from another model
+    /// revision is replaced.
     fn new(
         folder: Option<&Path>,
-        mut origin: StudyManifest,
+        mut manifest: StudyManifest,
         scenario: &LoadedScenario,
         force: bool,
     ) -> Result<Self, Failure> {
@@ -127,12 +134,12 @@ impl StudyDir {
         let mut may_be_rejected = false;
         if let Some(existing) = &existing {
             let has_other_revision = || {
-                let heads = read_headers(folder, &existing.default_journal_metrics())?;
-                Ok::<_, Failure>(heads.iter().any(|head| head.revision != REVISION))
+                let headers = read_headers(folder, &existing.default_journal_metrics())?;
+                Ok::<_, Failure>(headers.iter().any(|header| header.revision != REVISION))
             };
-            match origin.clone().resume_from(existing, folder, scenario)? {
+            match manifest.clone().resume_from(existing, folder, scenario)? {
                 Ok(_) if force && has_other_revision()? => remove_study_files(folder)?,
-                Ok(merged) => (origin, may_be_rejected) = (merged, has_other_revision()?),
+                Ok(merged) => (manifest, may_be_rejected) = (merged, has_other_revision()?),
                 Err(_) if force => remove_study_files(folder)?,
                 Err(difference) => {
                     let message = format_args!(
@@ -144,22 +151,22 @@ impl StudyDir {
             }
         }
         // A finished study can be displayed even from a read-only folder.
-        let is_frozen = existing.is_some() && is_read_only(folder);
-        let (assumed_metrics, mut pending) = (origin.default_journal_metrics(), None);
-        if existing.as_ref() != Some(&origin) && !is_frozen {
+        let is_read_only_study = existing.is_some() && is_read_only(folder);
+        let (assumed_metrics, mut pending) = (manifest.default_journal_metrics(), None);
+        if existing.as_ref() != Some(&manifest) && !is_read_only_study {
             if may_be_rejected {
-                let scenario = scenario.text().to_owned();
-                pending = Some(Box::new(PendingOrigin { origin, scenario }));
+                let scenario_text = scenario.text().to_owned();
+                pending = Some(Box::new(PendingManifest { manifest, scenario_text }));
             } else {
-                origin.write(folder, scenario.text())?;
+                manifest.write(folder, scenario.text())?;
             }
         }
         Ok(Self::Persistent(folder.to_owned(), assumed_metrics, pending))
     }
 }
 
-/// Returns the units that bring each variation from `completed` to `target` replications, ordered
-/// by replication.
+/// Returns the work units that bring each variation from `completed` to `target` replications,
+/// ordered by replication. Both slices are indexed by variation.
 pub(super) fn units_between(completed: &[u32], target: &[u32]) -> Vec<WorkUnit> {
     let last_replication = target.iter().copied().max().unwrap_or(0);
     let mut units = Vec::new();
@@ -212,7 +219,7 @@ impl<'a> StudyRunner<'a> {
         let folder = dir.path();
         self.journal = Journal::open(folder, &design.plan, assumed_metrics, metrics, self.shard)?;
         check_revisions(&mut self.journal, folder, true, Some(design), jobs)?;
-        dir.write_pending_origin()
+        dir.write_pending_manifest()
     }
 
     /// Runs replications until `stopping` is satisfied. Returns the findings and the number of
@@ -249,26 +256,27 @@ impl<'a> StudyRunner<'a> {
 
     /// Runs the `units` that are not yet in the journal.
     pub(super) fn run_units(&mut self, units: &[WorkUnit]) -> Result<(), Failure> {
-        let todo = |journal: &Journal| -> Vec<_> {
+        let missing_units = |journal: &Journal| -> Vec<_> {
             units.iter().copied().filter(|unit| !journal.contains(*unit)).collect()
         };
-        if todo(&self.journal).is_empty() {
+        if missing_units(&self.journal).is_empty() {
             return Ok(());
         }
         if !self.journal.is_writable() {
             self.open_journal()?;
         }
-        let todo = todo(&self.journal);
+        let missing = missing_units(&self.journal);
         let Self { design, journal, jobs, resume_folder, status, .. } = self;
         let status_suffix = if status.is_empty() { String::new() } else { format!(" ({status})") };
-        let bar = CountProgress::new(todo.len(), &format!("replications{status_suffix}"));
+        let bar = CountProgress::new(missing.len(), &format!("replications{status_suffix}"));
         let mut write_error = None;
-        let mut finished = units.len() - todo.len();
+        let mut finished = units.len() - missing.len();
         let should_continue = || {
             bar.show_if_due();
             !runner::is_interrupted()
         };
-        // Check before each run too, because a short run may never call `should_continue`.
+        // `work` also calls `should_continue` before each run, because a short run may never call
+        // it.
         let metrics = journal.metrics_to_write().to_vec();
         let work = |unit: &WorkUnit| {
             if should_continue() {
@@ -277,8 +285,8 @@ impl<'a> StudyRunner<'a> {
                 None
             }
         };
-        let is_done =
-            workers::run_parallel(&todo, runner::thread_count(*jobs), work, |unit, outcome| {
+        let all_finished =
+            workers::run_parallel(&missing, runner::thread_count(*jobs), work, |unit, outcome| {
                 let written = journal.append(*unit, &outcome);
                 bar.increment();
                 finished += 1;
@@ -287,7 +295,7 @@ impl<'a> StudyRunner<'a> {
         bar.clear();
         match write_error {
             Some(error) => Err(error.into()),
-            None if is_done => Ok(()),
+            None if all_finished => Ok(()),
             None => {
                 let resume_hint = match resume_folder {
                     Some(folder) => format!(
@@ -305,8 +313,11 @@ impl<'a> StudyRunner<'a> {
     }
 }
 
-/// Checks that all runs in a journal come from one model revision, showing a progress bar for any
-/// that are repeated to compare them. Without a `design`, no run can be repeated.
+/// Checks that all runs in a journal come from one model revision. If `is_adding`, new runs are
+/// about to be appended, so it must be the current revision.
+///
+/// If a journal file does not record its revision, some of its runs are repeated for comparison,
+/// with a progress bar. Without a `design`, no run can be repeated.
 pub(super) fn check_revisions(
     journal: &mut Journal,
     folder: &Path,

@@ -1,5 +1,5 @@
-//! Writes the results of a study into its folder, with the notes and figure formats of the command
-//! line.
+//! Writes the results of a study into its folder. Adds to `study_store::results` what only the
+//! command line needs: notes on standard error and figure formats other than SVG.
 
 use std::io::{self, Write as _};
 use std::path::Path;
@@ -30,15 +30,16 @@ pub(in crate::cli) fn write_tables(
     Ok(())
 }
 
-/// Writes the report, and each figure in the requested format next to its SVG.
+/// Writes the report, and each figure in the requested format next to its SVG. `runs` holds the
+/// journal of finished runs and the number of replications of each variation.
 pub(in crate::cli) fn write_report(
     folder: &Path,
     findings: (&StudyPlan, &[Finding]),
     runs: (&mut Journal, &[u32]),
-    source: &StudyProvenance,
+    provenance: &StudyProvenance,
     FigureOptions { size, format }: FigureOptions,
 ) -> Result<(), Failure> {
-    results::write_report(folder, findings, runs, source, size, &|path, svg| {
+    results::write_report(folder, findings, runs, provenance, size, &|path, svg| {
         if let Some(format) = format {
             let converted = format.convert(svg)?;
             write_atomically(&path.with_extension(format.extension()), |out| {

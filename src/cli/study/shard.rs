@@ -11,17 +11,18 @@ pub(in crate::cli) fn parse(text: &str) -> Result<Shard, String> {
 }
 
 fn parse_with_env(text: &str, env_var: &dyn Fn(&str) -> Option<String>) -> Result<Shard, String> {
-    let number = |name: &str| -> Result<u32, String> {
+    let env_number = |name: &str| -> Result<u32, String> {
         let text = env_var(name).ok_or_else(|| format!("{name} is not set; {USAGE_HINT}"))?;
         text.parse().map_err(|_| format!("{name} is `{text}`, not a number; {USAGE_HINT}"))
     };
     let (number, count) = match text.split_once('/') {
         None if text == "slurm" => {
-            let count = number("SLURM_ARRAY_TASK_COUNT")?;
-            let first = number("SLURM_ARRAY_TASK_MIN")?;
-            let last = number("SLURM_ARRAY_TASK_MAX")?;
-            let offset = number("SLURM_ARRAY_TASK_ID")?.saturating_sub(first);
-            // `SLURM_ARRAY_TASK_STEP` is 1 where the tasks are given as a list.
+            let count = env_number("SLURM_ARRAY_TASK_COUNT")?;
+            let first = env_number("SLURM_ARRAY_TASK_MIN")?;
+            let last = env_number("SLURM_ARRAY_TASK_MAX")?;
+            let offset = env_number("SLURM_ARRAY_TASK_ID")?.saturating_sub(first);
+            // Derive the step from the range of IDs. `SLURM_ARRAY_TASK_STEP` cannot be used,
+            // because it is 1 whenever the tasks are given as a list.
             let (id_range, gaps) = (last.saturating_sub(first), count.saturating_sub(1).max(1));
             let step = (id_range / gaps).max(1);
             if id_range % gaps != 0 || offset % step != 0 {
@@ -34,7 +35,7 @@ fn parse_with_env(text: &str, env_var: &dyn Fn(&str) -> Option<String>) -> Resul
             (offset / step, count)
         }
         Some(("kubernetes", count)) => {
-            (number("JOB_COMPLETION_INDEX")?, count.parse().map_err(|_| USAGE_HINT)?)
+            (env_number("JOB_COMPLETION_INDEX")?, count.parse().map_err(|_| USAGE_HINT)?)
         }
         Some((number, count)) => {
             (number.parse().map_err(|_| USAGE_HINT)?, count.parse().map_err(|_| USAGE_HINT)?)
@@ -68,9 +69,9 @@ mod tests {
             let values = [task, tasks[0], tasks[tasks.len() - 1], tasks.len() as u32];
             let values = values.map(|number| number.to_string());
             let names = ["ID", "MIN", "MAX", "COUNT"].map(|it| format!("SLURM_ARRAY_TASK_{it}"));
-            let values: Vec<_> =
-                names.iter().zip(&values).map(|(it, values)| (&**it, &**values)).collect();
-            parse("slurm", &values)
+            let variables: Vec<_> =
+                names.iter().zip(&values).map(|(name, value)| (&**name, &**value)).collect();
+            parse("slurm", &variables)
         };
         for tasks in [&[0, 1, 2][..], &[1, 3, 5, 7], &[4], &[10, 20]] {
             for (shard, task) in (0..).zip(tasks) {
@@ -78,8 +79,8 @@ mod tests {
             }
         }
         for (tasks, task) in [(&[0, 1, 5], 1), (&[1, 2, 7], 2)] {
-            let values = slurm(tasks, task).unwrap_err();
-            assert!(values.ends_with("submit it with --array=0-2"), "{values}");
+            let message = slurm(tasks, task).unwrap_err();
+            assert!(message.ends_with("submit it with --array=0-2"), "{message}");
         }
         assert_eq!(parse("kubernetes/8", &[("JOB_COMPLETION_INDEX", "2")]), Ok((2, 8)));
     }

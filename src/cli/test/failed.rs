@@ -1,5 +1,5 @@
-//! Keeps the names of the checks that did not pass last time in a file in the current folder, for
-//! `--rerun-failed`.
+//! Remembers which checks did not pass last time, for `--rerun-failed`. Their names are kept in a
+//! file in the current folder.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -21,8 +21,8 @@ pub(super) fn read_names() -> Result<BTreeSet<String>, Failure> {
     }
 }
 
-/// Records which of `checks` did not pass. Entries for other checks are kept, unless they belong to
-/// one of the same scenario files and are missing from `existing_names`.
+/// Records which of `checks` did not pass. Entries for checks that did not run are kept, unless the
+/// check no longer exists: its scenario file was tested, but its name is not in `existing_names`.
 pub(super) fn update(
     checks: &[CheckRecord],
     existing_names: &BTreeSet<String>,

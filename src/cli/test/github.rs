@@ -15,7 +15,7 @@ pub(super) fn annotations(checks: &[CheckRecord]) -> String {
     github::annotations(&with_relative_paths(checks))
 }
 
-/// Appends the results to the job summary, if `GITHUB_STEP_SUMMARY` is set.
+/// Appends the results to the summary of the GitHub Actions job, if `GITHUB_STEP_SUMMARY` is set.
 pub(super) fn append_summary(checks: &[CheckRecord], totals: &str) -> Result<(), Failure> {
     let Some(path) = env::var_os("GITHUB_STEP_SUMMARY").filter(|path| !path.is_empty()) else {
         return Ok(());

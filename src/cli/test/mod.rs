@@ -87,17 +87,17 @@ impl Test {
         if let Some(path) = &self.junit {
             check_junit_path(path)?;
         }
-        let (subjects, names) = self.select_subjects()?;
-        if subjects.is_empty() {
+        let (suites, all_check_names) = self.select_suites()?;
+        if suites.is_empty() {
             return Err(self.no_checks_failure());
         }
         if self.list {
-            return screen::print(&format_names(&subjects));
+            return screen::print(&format_names(&suites));
         }
-        let command = self.command_line(&subjects);
+        let command = self.command_line(&suites);
         let report = self.report.start(&command)?;
-        let (mut checks, times, faxes) =
-            test_runner::run_checks(&ConsoleDriver, &subjects, self.bless)?;
+        let (mut checks, durations, culprit_faxes) =
+            test_runner::run_checks(&ConsoleDriver, &suites, self.bless)?;
         for check in &mut checks {
             check.report = screen::with_program_name(&check.report).into_owned();
         }
@@ -107,14 +107,14 @@ impl Test {
         // Report an error in writing the job summary, but let the checks decide the exit code.
         let _ = github::append_summary(&checks, &format_totals(&checks)).map_err(Failure::report);
         if let Some(path) = &self.junit {
-            write_junit(path, &checks, &times)?;
+            write_junit(path, &checks, &durations)?;
         }
         if !is_env_set("CI") {
             // Report an error in saving the failed names, but let the checks decide the exit code.
-            let _ = failed::update(&checks, &names).map_err(Failure::report);
+            let _ = failed::update(&checks, &all_check_names).map_err(Failure::report);
         }
         if let Some(report) = report {
-            write_report(report, &checks, &faxes, &subjects)?;
+            write_report(report, &checks, &culprit_faxes, &suites)?;
             self.report.open_if_requested()?;
         }
         match exit_status(&checks) {
@@ -123,29 +123,29 @@ impl Test {
         }
     }
 
-    /// Returns the scenarios with their selected checks, and the names of all their checks,
-    /// selected or not.
-    fn select_subjects(&self) -> Result<(Vec<TestSuite>, BTreeSet<String>), Failure> {
+    /// Returns a suite for each scenario, holding its selected checks. Also returns the names of
+    /// all checks, selected or not.
+    fn select_suites(&self) -> Result<(Vec<TestSuite>, BTreeSet<String>), Failure> {
         let failed = if self.rerun_failed { Some(failed::read_names()?) } else { None };
         let discovered = test_runner::find_scenarios(&self.paths)?;
-        let mut subjects: Vec<_> = discovered
+        let mut suites: Vec<_> = discovered
             .iter()
             .map(|discovered| {
                 TestSuite::new(&ConsoleDriver, discovered, self.bless, self.full, &self.set)
             })
             .collect();
         let names =
-            test_runner::filter_checks(&mut subjects, self.filter.as_deref(), failed.as_ref());
-        Ok((subjects, names))
+            test_runner::filter_checks(&mut suites, self.filter.as_deref(), failed.as_ref());
+        Ok((suites, names))
     }
 
-    /// Returns the command line, with a hash of all its input files.
-    fn command_line(&self, subjects: &[TestSuite]) -> Command {
+    /// Returns the command line, with a hash of the scenario files and their golden records.
+    fn command_line(&self, suites: &[TestSuite]) -> Command {
         let mut hash = blake3::Hasher::new();
-        for TestSuite { path, .. } in subjects {
+        for TestSuite { path, .. } in suites {
             hash.update(&fs::read(path).unwrap_or_default());
-            for record in [GOLDEN_EXTENSION, STORY_EXTENSION, LETTERS_EXTENSION] {
-                hash.update(&fs::read(path.with_extension(record)).unwrap_or_default());
+            for extension in [GOLDEN_EXTENSION, STORY_EXTENSION, LETTERS_EXTENSION] {
+                hash.update(&fs::read(path.with_extension(extension)).unwrap_or_default());
             }
         }
         let flags =
@@ -218,8 +218,8 @@ fn is_env_set(variable: &str) -> bool {
 }
 
 /// Formats the names of all checks, one on each line.
-fn format_names(subjects: &[TestSuite]) -> String {
-    subjects.iter().flat_map(TestSuite::names).map(|name| name + "\n").collect()
+fn format_names(suites: &[TestSuite]) -> String {
+    suites.iter().flat_map(TestSuite::names).map(|name| name + "\n").collect()
 }
 
 /// Formats one line for each check, then the details of those that did not pass, then the totals.
@@ -230,8 +230,8 @@ fn format_results(checks: &[CheckRecord]) -> String {
     let mut lines: Vec<_> = checks.iter().map(line).collect();
     for check in checks.iter().filter(|check| check.verdict != CheckVerdict::Passed) {
         let CheckRecord { file, line, name, verdict, report, .. } = check;
-        let line = line.map_or(String::new(), |line| format!(":{line}"));
-        lines.push(format!("\n{} {file}{line}: {name}", verdict.word()));
+        let line_suffix = line.map_or(String::new(), |line_suffix| format!(":{line_suffix}"));
+        lines.push(format!("\n{} {file}{line_suffix}: {name}", verdict.word()));
         lines.extend(report.lines().map(|line| format!("  {line}")));
     }
     lines.push(format!("\n{}\n", format_totals(checks)));
@@ -253,15 +253,17 @@ fn format_totals(checks: &[CheckRecord]) -> String {
     counts.map(|(count, word)| format!("{count} {word}")).collect::<Vec<_>>().join(", ")
 }
 
+/// Writes the HTML report. `culprit_faxes` holds, for each check, the fax that explains its
+/// failure, if there is one.
 fn write_report(
     mut report: ReportWriter<'_>,
     checks: &[CheckRecord],
-    faxes: &[Option<CulpritFax>],
-    subjects: &[TestSuite],
+    culprit_faxes: &[Option<CulpritFax>],
+    suites: &[TestSuite],
 ) -> Result<(), Failure> {
     report.add(page::CHECKS_FILE, &|out| page::csv(checks, out))?;
     report.add(page::EXACT_VALUES_FILE, &|out| page::write_exact_values_csv(checks, out))?;
-    let charts = test_runner::failure_charts(&ConsoleDriver, checks, faxes, subjects)?;
+    let charts = test_runner::failure_charts(&ConsoleDriver, checks, culprit_faxes, suites)?;
     for chart in &charts {
         report.add_text(&chart.file, &chart.svg)?;
     }
@@ -284,9 +286,9 @@ fn check_junit_path(path: &Path) -> Result<(), Failure> {
     Err(Failure::new(Exit::Usage, message))
 }
 
-fn write_junit(path: &Path, checks: &[CheckRecord], times: &[Duration]) -> Result<(), Failure> {
+fn write_junit(path: &Path, checks: &[CheckRecord], durations: &[Duration]) -> Result<(), Failure> {
     let xml =
-        junit::xml_with_times(checks, times).map_err(|error| Failure::writing(path, error))?;
+        junit::xml_with_times(checks, durations).map_err(|error| Failure::writing(path, error))?;
     path.parent()
         .map_or(Ok(()), fs::create_dir_all)
         .and_then(|()| fs::write(path, xml))

@@ -118,13 +118,13 @@ impl Trace {
         let loaded = self.scenario.load()?;
         let run = ScenarioRun::new(&loaded.scenario, &ConsoleDriver);
         let job = self.job.map(JobId);
-        let count = match (self.report.folder(), self.format) {
+        let items_shown = match (self.report.folder(), self.format) {
             (Some(_), _) => self.write_report(&loaded)?,
             (None, RunFormat::Common(format)) => print_trace(&run, job, format)?,
             (None, RunFormat::Chrome) => chrome::write(&run, job, &mut screen::stream())?,
             (None, RunFormat::Animation) => animate(&run, job)?,
         };
-        if count == 0 {
+        if items_shown == 0 {
             Err(self.empty_trace_failure(&run)?)
         } else {
             self.report.open_if_requested()
@@ -151,7 +151,8 @@ impl Trace {
     }
 }
 
-/// Runs `source` and prints its trace in `format`. Returns the number of rows shown.
+/// Runs `source` and prints its trace in `format`. Returns the number of rows in the trace,
+/// including any that a chart omits.
 pub(super) fn print_trace<P: TraceSource>(
     source: &P,
     job: Option<JobId>,
@@ -170,7 +171,8 @@ pub(super) fn print_trace<P: TraceSource>(
     })
 }
 
-/// Prints the run as an animated SVG, unless nothing moves in it. Returns the number of moves.
+/// Prints the run as an animated SVG, unless nothing moves in it. Returns the number of animated
+/// movements.
 pub(super) fn animate(run: &ScenarioRun<'_>, job: Option<JobId>) -> Result<u64, Failure> {
     let Some(AnimatedSvg { transfer_count: moves, svg }) = animation::animate(run, job)? else {
         return Ok(0);
@@ -181,22 +183,22 @@ pub(super) fn animate(run: &ScenarioRun<'_>, job: Option<JobId>) -> Result<u64, 
 fn print_chart<P: TraceSource>(
     source: &P,
     job: Option<JobId>,
-    draw: RenderFn,
+    render: RenderFn,
 ) -> Result<u64, Failure> {
-    let ChartImage { total_rows: count, text } = chart_image::draw_with(source, job, draw)?;
-    if count > 0 {
+    let ChartImage { total_rows, text } = chart_image::draw_with(source, job, render)?;
+    if total_rows > 0 {
         screen::print(&text)?;
-        warn_if_truncated::<P>(count);
+        warn_if_truncated::<P>(total_rows);
     }
-    Ok(count)
+    Ok(total_rows)
 }
 
-/// Prints a note to standard error if a chart cannot show all `count` rows.
-fn warn_if_truncated<P: TraceSource>(count: u64) {
-    if count > MAX_IMAGE_ROWS {
+/// Prints a note to standard error if a chart cannot show all of its `total_rows`.
+fn warn_if_truncated<P: TraceSource>(total_rows: u64) {
+    if total_rows > MAX_IMAGE_ROWS {
         let _ = writeln!(
             io::stderr(),
-            "note: the chart shows the first {MAX_IMAGE_ROWS} of {count} rows; choose one job with --job, or {}",
+            "note: the chart shows the first {MAX_IMAGE_ROWS} of {total_rows} rows; choose one job with --job, or {}",
             P::FEWER_ROWS_HINT
         );
     }

@@ -1,6 +1,6 @@
-//! `faxsim trace --report`: writes a page with a run's sequence chart and story, both also as
-//! separate files, and the messages as CSV. If `NAME.letters` exists next to `NAME.toml`, the page
-//! also charts that expected sequence.
+//! `faxsim trace --report`: writes a page with a run's sequence chart and story (its events in
+//! sentences), both also as separate files, and the messages as CSV. If `NAME.letters` exists next
+//! to `NAME.toml`, the page also charts the expected message sequence in that file.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -28,7 +28,7 @@ struct LettersFile {
     /// The file name.
     file: String,
     text: String,
-    letters: Vec<ExpectedMessage>,
+    messages: Vec<ExpectedMessage>,
 }
 
 impl Trace {
@@ -44,11 +44,11 @@ impl Trace {
         }
         let Some(mut report) = self.report.start(&command)? else { return Ok(0) };
         let (run, job) = (ScenarioRun::new(scenario, &ConsoleDriver), self.job.map(JobId));
-        let ChartImage { total_rows: count, text: chart } = draw_svg(&run, job)?;
-        if count == 0 {
+        let ChartImage { total_rows, text: chart } = draw_svg(&run, job)?;
+        if total_rows == 0 {
             return Ok(0);
         }
-        warn_if_truncated::<ScenarioRun<'_>>(count);
+        warn_if_truncated::<ScenarioRun<'_>>(total_rows);
         let messages = collect_messages(&run, job)?;
         let story = story::lines(&run, job, None)?;
         let mut headline = headline(&run, job)?;
@@ -56,13 +56,13 @@ impl Trace {
             let actual =
                 messages.iter().map(|(_, departure)| letters::format_line(scenario, departure));
             let actual: Vec<_> = actual.collect();
-            let pieces = letters::parse_segments(&expected.text).unwrap_or_default();
-            let is_match = letters::find_missing_segment(&pieces, &actual).is_none();
+            let segments = letters::parse_segments(&expected.text).unwrap_or_default();
+            let is_match = letters::find_missing_segment(&segments, &actual).is_none();
             if !is_match {
-                headline = mismatch_headline(&expected.file, &pieces, &actual);
+                headline = mismatch_headline(&expected.file, &segments, &actual);
             }
             ExpectedChart {
-                chart: expected_sequence_svg(scenario, &expected.letters),
+                chart: expected_sequence_svg(scenario, &expected.messages),
                 same: is_match,
                 file: expected.file,
             }
@@ -85,7 +85,7 @@ impl Trace {
         report.finish(&[], |provenance| {
             sequence::html_with_headline(&sequence, &headline, provenance)
         })?;
-        Ok(count)
+        Ok(total_rows)
     }
 
     /// Reads the scenario's `.letters` file, if there is one. Returns `None` with `--job`, because
@@ -101,7 +101,7 @@ impl Trace {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(invalid(&error)),
         };
-        let letters = parse(&text).map_err(|message| invalid(&message))?;
-        Ok(Some(LettersFile { file: file_name(&path), text, letters }))
+        let messages = parse(&text).map_err(|message| invalid(&message))?;
+        Ok(Some(LettersFile { file: file_name(&path), text, messages }))
     }
 }
