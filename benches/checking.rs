@@ -11,6 +11,7 @@ use faxsim::verify::check::{Limits, Reductions, System, check, timeless};
 
 fn bench_model_checker(criterion: &mut Criterion<CpuTime>) {
     let rules = timeless(Rules::Hardened(HardenedSettings::default()).into());
+    // `losses` is the budget for lost or duplicated messages, broken transfers and failed calls.
     for (servers, losses) in [(2, 1), (3, 0), (3, 1)] {
         let system = System {
             rules,

@@ -1,5 +1,6 @@
-//! Benchmarks the engine: the event queue under the hold model and with timer resets, an M/M/10
-//! queue built on it, the samplers and the digest. Results are in README.md.
+//! Benchmarks the simulation engine: the event queue under the hold model and with timer resets, an
+//! M/M/10 queue built on it, the random samplers and the digest (the running hash of a run).
+//! Results are in README.md.
 
 mod cpu_time;
 mod mm10;
@@ -19,8 +20,8 @@ type Event = [u32; 4];
 
 /// Delays sampled in advance, so that the benchmark measures the queue and not the sampler.
 struct DelayPool {
-    spans: Vec<Span>,
-    next: usize,
+    delays: Vec<Span>,
+    position: usize,
 }
 
 impl DelayPool {
@@ -30,15 +31,15 @@ impl DelayPool {
     fn new() -> Self {
         let mut stream = RandomStreams::new(1, 0).stream("delays");
         let distribution = Distribution::Exponential { mean: 1.0 };
-        let spans = (0..Self::COUNT)
+        let delays = (0..Self::COUNT)
             .map(|_| Span::from_secs_f64(distribution.sample(&mut stream)))
             .collect();
-        Self { spans, next: 0 }
+        Self { delays, position: 0 }
     }
 
     fn next_delay(&mut self) -> Span {
-        self.next = (self.next + 1) % Self::COUNT;
-        self.spans[self.next]
+        self.position = (self.position + 1) % Self::COUNT;
+        self.delays[self.position]
     }
 }
 
@@ -56,6 +57,7 @@ fn bench_hold(criterion: &mut Criterion<CpuTime>) {
             let (now, event) = queue.pop_until(Time::MAX).expect("the queue is never empty");
             queue.push(now + delays.next_delay(), black_box(event));
         };
+        // Warm up, so that the event times reach their steady-state distribution.
         (0..3 * pending).for_each(|_| step());
         group.bench_function(format!("{pending} pending"), |bencher| {
             bencher.iter(&mut step);
@@ -64,7 +66,8 @@ fn bench_hold(criterion: &mut Criterion<CpuTime>) {
     group.finish();
 }
 
-/// Like [`bench_hold`], but each event has its own timer, which it cancels and restarts.
+/// Like [`bench_hold`], but each event also has a timeout, which is cancelled and restarted
+/// whenever the event is popped. An event's payload is the index of its timeout in `timers`.
 fn bench_timer_reset(criterion: &mut Criterion<CpuTime>) {
     let mut group = criterion.benchmark_group("hold, and a timer set anew");
     for pending in [100_u32, 10_000] {
@@ -91,13 +94,14 @@ fn bench_timer_reset(criterion: &mut Criterion<CpuTime>) {
     group.finish();
 }
 
-/// Runs the M/M/10 model for `events` events. Returns the final queue length and time.
+/// Runs the M/M/10 model for `events` events on the event queue `A`. Returns the number of calls
+/// still waiting and the time of the last event.
 fn run_mm10<A: FutureEventList>(events: u64) -> (u32, Time) {
     black_box(Mm10Model::<A>::new().run(events))
 }
 
-/// Baseline: the PHOLD model as a hand-written loop. Each event arrives at one of 1,000 nodes and
-/// moves to a random node after a delay.
+/// Baseline: PHOLD, the standard synthetic workload for simulators, as a hand-written loop. Each
+/// event arrives at one of 1,000 nodes and moves to a random node after a delay.
 fn bench_phold_baseline(criterion: &mut Criterion<CpuTime>) {
     let mut stream = RandomStreams::new(1, 0).stream("hold");
     let distribution = Distribution::Exponential { mean: 1.0 };

@@ -1,6 +1,6 @@
-//! Cross-checks the exhaustive search against `stateright`, which has its own search, threads and
-//! fingerprints. Both must report the same number of states and transitions, and the same maximum
-//! depth.
+//! Cross-checks faxsim's model checker against the `stateright` crate, which has its own search,
+//! threads and fingerprints. Both must report the same number of states and transitions, and the
+//! same maximum depth.
 
 use std::num::NonZeroUsize;
 
@@ -23,6 +23,7 @@ impl StaterightModel {
 
 impl Model for StaterightModel {
     type State = State;
+    /// An index into the list of the state's successors.
     type Action = usize;
 
     fn init_states(&self) -> Vec<State> {
@@ -30,6 +31,7 @@ impl Model for StaterightModel {
     }
 
     fn actions(&self, state: &State, actions: &mut Vec<usize>) {
+        // A state that violates a safety invariant is not expanded.
         if invariants::check_safety(&state.world).is_ok() {
             actions.extend(0..self.successors(state).len());
         }
@@ -52,11 +54,12 @@ fn stateright_reports_the_same_counts() {
     let patent = Rules::from(protocol::Rules::Seed(PatentSettings::default()));
     let shared_queue = timeless(Rules::SharedQueue(SharedQueueSettings::default()));
     let no_symmetry = Reductions { exchange: false, ..Reductions::ALL };
-    let no_symmetry_or_idle = Reductions { idle: false, ..no_symmetry };
+    // The `idle` reduction immediately delivers messages that have no effect.
+    let no_symmetry_or_noop_delivery = Reductions { idle: false, ..no_symmetry };
     for (reductions, rules, faults, losses) in [
         (Reductions::ALL, hardened, 0, 1),
         (Reductions::NONE, hardened, 0, 1),
-        (no_symmetry_or_idle, hardened, 1, 0),
+        (no_symmetry_or_noop_delivery, hardened, 1, 0),
         (Reductions::ALL, hardened, 1, 0),
         (Reductions::ALL, patent, 1, 0),
         (Reductions::NONE, patent, 1, 0),

@@ -40,6 +40,8 @@ impl Protocol for Server {
     }
 
     fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
+        // The spooler handles every input except the end of a handover's transfer. Its `step`
+        // returns a fax that found no idle line.
         if let Input::TransferEnded { job, whole: is_complete, .. } = input {
             if is_complete || settings.ignore_transfer_errors {
                 self.spooler.let_go(job, out);
@@ -71,6 +73,8 @@ fn main() {
             faxes: 1,
             services: false, // no deferred or internal faxes
             room: 2,         // disk capacity in pages
+            // At most one failure of a server or component, and one lost or duplicated message,
+            // broken transfer or failed call.
             faults: 1,
             losses: 1,
             reductions: Reductions::ALL,
@@ -79,6 +83,7 @@ fn main() {
         let report = check(&system, &limits, |_| true);
 
         println!("{settings}: searched {} states", report.states);
+        // `broken` holds the shortest counterexample for each violated invariant.
         match report.broken.first() {
             Some(counterexample) => println!("{counterexample}\n"),
             None if report.is_exhausted => println!("No invariant is violated."),

@@ -1,8 +1,10 @@
-//! Runs a scenario, prints each takeover as it happens, and then prints a few metrics. Without a
-//! path, it uses the template that `faxsim new` writes.
+//! Runs a scenario, prints each takeover (one server taking over a fax from another) as it happens,
+//! and then prints a few metrics. Without a path, it uses the template that `faxsim new` writes.
 //!
-//!     cargo run --example observe-run
-//!     cargo run --example observe-run -- scenarios/office-1993.toml
+//! ```text
+//! cargo run --example observe-run
+//! cargo run --example observe-run -- scenarios/office-1993.toml
+//! ```
 
 use std::env;
 use std::path::Path;
@@ -45,7 +47,7 @@ fn main() -> ExitCode {
     };
     match loaded {
         Ok(loaded) => {
-            observe(&loaded.scenario);
+            run_and_print(&loaded.scenario);
             ExitCode::SUCCESS
         }
         Err(error) => {
@@ -55,7 +57,7 @@ fn main() -> ExitCode {
     }
 }
 
-fn observe(scenario: &Scenario) {
+fn run_and_print(scenario: &Scenario) {
     let mut printer = TakeoverPrinter { scenario };
     let run = simulation::run(scenario, &mut printer, &mut |_| true).expect("not cancelled");
     for metric in run.results(scenario).values() {

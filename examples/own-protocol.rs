@@ -29,7 +29,9 @@ fn main() -> ExitCode {
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
 struct Settings {
+    /// The interval at which the next server is asked again to take over a queued fax.
     ask_again: Span,
+    /// The maximum queue length at which a server still takes over a fax.
     queue: u32,
 }
 
@@ -42,44 +44,49 @@ impl Default for Settings {
 /// The complete state of a server. It survives a restart.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Server {
-    next: Option<ServerId>,
-    faxes: FaxSpooler,
+    next_server: Option<ServerId>,
+    spooler: FaxSpooler,
 }
 
-/// The protocol's own messages: "Can you take this fax?" and "Yes."
-const QUESTION: char = '?';
-const YES: char = '!';
+/// The protocol's own messages, each identified by one character: "Can you take this fax?" and
+/// "Yes."
+const TAKEOVER_REQUEST: char = '?';
+const ACCEPTANCE: char = '!';
 
 impl Protocol for Server {
     type Settings = Settings;
 
     fn nodes(_: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
         let server = |ServerSetup { id, peers, retries, .. }: &ServerSetup| Self {
-            next: peers.iter().find(|&peer| peer > id).or(peers.first()).copied(),
-            faxes: FaxSpooler::new(*retries),
+            next_server: peers.iter().find(|&peer| peer > id).or(peers.first()).copied(),
+            spooler: FaxSpooler::new(*retries),
         };
         layout.servers.iter().map(server).collect()
     }
 
     fn view(&self) -> NodeView {
-        self.faxes.view()
+        self.spooler.view()
     }
 
     fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
         match input {
-            Input::Received { from, message: Message::Own { letter: QUESTION, job, .. } } => {
+            Input::Received {
+                from,
+                message: Message::Own { letter: TAKEOVER_REQUEST, job, .. },
+            } => {
                 if self.view().waiting_for_line <= settings.queue as usize {
-                    out.put(lan_message(from, YES, job));
+                    out.put(lan_message(from, ACCEPTANCE, job));
                 }
             }
             Input::Received {
                 from: Node::Server(next),
-                message: Message::Own { letter: YES, job, .. },
-            } => self.faxes.hand_over(job, next, out),
-            Input::TransferEnded { job, .. } => self.faxes.let_go(job, out),
+                message: Message::Own { letter: ACCEPTANCE, job, .. },
+            } => self.spooler.hand_over(job, next, out),
+            Input::TransferEnded { job, .. } => self.spooler.let_go(job, out),
             Input::Elapsed(Timer::Answers(job)) => self.ask_next(job, settings, out),
             _ => {
-                if let Some(job) = self.faxes.step(input, out) {
+                // The spooler handles all other inputs. It returns a fax that found no idle line.
+                if let Some(job) = self.spooler.step(input, out) {
                     self.ask_next(job, settings, out);
                 }
             }
@@ -91,11 +98,11 @@ impl Server {
     /// Asks the next server to take over a fax that is queued for a line. A fax is handed over only
     /// once.
     fn ask_next(&self, job: JobId, settings: &Settings, out: &mut impl Outbox) {
-        if let Some(next) = self.next
-            && self.faxes.waits_for_line(job)
-            && self.faxes.delegator(job).is_none()
+        if let Some(next) = self.next_server
+            && self.spooler.waits_for_line(job)
+            && self.spooler.delegator(job).is_none()
         {
-            out.put(lan_message(Node::Server(next), QUESTION, job));
+            out.put(lan_message(Node::Server(next), TAKEOVER_REQUEST, job));
             out.put(Output::Arm { timer: Timer::Answers(job), span: settings.ask_again });
         }
     }

@@ -50,29 +50,30 @@ impl FutureEventList for HeapQueue {
     }
 }
 
+/// The queueing model, generic over its event queue. Its distributions are in seconds.
 pub(crate) struct Mm10Model<A> {
-    queue: A,
+    event_queue: A,
     arrival_stream: RandomStream,
     holding_stream: RandomStream,
     interarrival_time: Distribution,
     holding_time: Distribution,
     free_lines: u32,
-    waiting: u32,
+    waiting_calls: u32,
 }
 
 impl<A: FutureEventList> Mm10Model<A> {
     pub(crate) fn new() -> Self {
         let streams = RandomStreams::new(1993, 0);
-        let mut queue = A::default();
-        queue.schedule(Time::ZERO, CallEvent::Arrival);
+        let mut event_queue = A::default();
+        event_queue.schedule(Time::ZERO, CallEvent::Arrival);
         Self {
-            queue,
+            event_queue,
             arrival_stream: streams.stream("arrivals"),
             holding_stream: streams.stream("holding"),
             interarrival_time: Distribution::Exponential { mean: 12.5 },
             holding_time: Distribution::Exponential { mean: 100.0 },
             free_lines: 10,
-            waiting: 0,
+            waiting_calls: 0,
         }
     }
 
@@ -81,31 +82,31 @@ impl<A: FutureEventList> Mm10Model<A> {
     pub(crate) fn run(&mut self, events: u64) -> (u32, Time) {
         let mut last_time = Time::ZERO;
         for _ in 0..events {
-            let (now, event) = self.queue.pop_next();
+            let (now, event) = self.event_queue.pop_next();
             last_time = now;
             match event {
                 CallEvent::Arrival => {
                     let gap = self.interarrival_time.sample(&mut self.arrival_stream);
-                    self.queue.schedule(now + Span::from_secs_f64(gap), CallEvent::Arrival);
+                    self.event_queue.schedule(now + Span::from_secs_f64(gap), CallEvent::Arrival);
                     if self.free_lines > 0 {
                         self.free_lines -= 1;
                         self.start_call(now);
                     } else {
-                        self.waiting += 1;
+                        self.waiting_calls += 1;
                     }
                 }
-                CallEvent::Departure if self.waiting > 0 => {
-                    self.waiting -= 1;
+                CallEvent::Departure if self.waiting_calls > 0 => {
+                    self.waiting_calls -= 1;
                     self.start_call(now);
                 }
                 CallEvent::Departure => self.free_lines += 1,
             }
         }
-        (self.waiting, last_time)
+        (self.waiting_calls, last_time)
     }
 
     fn start_call(&mut self, now: Time) {
         let holding_time = self.holding_time.sample(&mut self.holding_stream);
-        self.queue.schedule(now + Span::from_secs_f64(holding_time), CallEvent::Departure);
+        self.event_queue.schedule(now + Span::from_secs_f64(holding_time), CallEvent::Departure);
     }
 }
