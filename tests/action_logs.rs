@@ -24,8 +24,9 @@ use faxsim::verify::world::{Action, Budget, CrashPoint, JobSpec, Setting, World}
 fn parse_log(text: &str) -> (LogStart, Vec<ActionLine>) {
     let log = ActionLog::parse("a.log", text).expect("the log is valid");
     let start = LogStart::read(&log).expect("the header is valid");
-    let line = |line| ActionLine::read(&log, line, &start.setting).expect("the action is valid");
-    let lines = log.lines().iter().map(line).collect();
+    let parse_line =
+        |line| ActionLine::read(&log, line, &start.setting).expect("the action is valid");
+    let lines = log.lines().iter().map(parse_line).collect();
     (start, lines)
 }
 
@@ -34,6 +35,8 @@ fn replay_log(text: &str) -> ReplayResult {
     replay(&start, &lines, None, &mut ())
 }
 
+/// Returns the patent's policy, whose variant is named `Seed`, with the given peer selection
+/// strategy.
 fn patent(choose: SelectionStrategy) -> Rules {
     protocol::Rules::Seed(PatentSettings { choose, ..PatentSettings::default() }).into()
 }
@@ -52,8 +55,8 @@ fn shared_queue() -> Rules {
 fn repair_works_on_a_server_with_many_lines() {
     let header =
         "rules = \"hardened\"\nservers = 1\nlines = 1000\nroom = 1\njobs = [\"none\"]\n---\n";
-    let outcome = replay_log(&format!("{header}fail s0 Unit\nrepair s0 Unit\n"));
-    assert_eq!((outcome.of_log, outcome.broken), (2, None));
+    let result = replay_log(&format!("{header}fail s0 Unit\nrepair s0 Unit\n"));
+    assert_eq!((result.of_log, result.broken), (2, None));
 }
 
 #[test]
@@ -63,9 +66,11 @@ fn multiline_comment_has_a_marker_on_each_line() {
 
 #[test]
 fn search_counterexamples_replay_to_the_same_violation() {
-    let mut violated = Vec::new();
+    let mut violated_invariants = Vec::new();
     let mut mid_step_crashes = 0;
-    for (rules, within_steps, faults, losses, states) in [
+    // Columns: policy, whether servers can crash in the middle of a step, fault budget, loss budget
+    // and state limit.
+    for (rules, crashes_mid_step, faults, losses, max_states) in [
         (protocol::Rules::Conventional.into(), false, 1, 1, 200_000),
         (protocol::Rules::Conventional.into(), true, 1, 0, 200_000),
         (patent(SelectionStrategy::FirstOffer), false, 0, 1, 200_000),
@@ -75,11 +80,19 @@ fn search_counterexamples_replay_to_the_same_violation() {
         (shared_queue(), false, 0, 1, 200_000),
     ] {
         let (servers, faxes, reductions) = (2, 1, Reductions::ALL);
-        let (services, space) = (false, faxes);
-        let system =
-            System { rules, servers, faxes, services, room: space, faults, losses, reductions };
-        let limits = Limits { states, threads: NonZeroUsize::MIN };
-        let report = if within_steps {
+        let (services, disk_pages) = (false, faxes);
+        let system = System {
+            rules,
+            servers,
+            faxes,
+            services,
+            room: disk_pages,
+            faults,
+            losses,
+            reductions,
+        };
+        let limits = Limits { states: max_states, threads: NonZeroUsize::MIN };
+        let report = if crashes_mid_step {
             check_within_steps(&system, &limits, |_| true)
         } else {
             check(&system, &limits, |_| true)
@@ -88,24 +101,24 @@ fn search_counterexamples_replay_to_the_same_violation() {
         for counterexample in report.broken {
             let text = counterexample.log();
             mid_step_crashes += u32::from(text.contains("\nstop s0 before output 1\n"));
-            let outcome = replay_log(&text);
-            let (location, violation) = outcome.broken.expect("the replay violates an invariant");
+            let result = replay_log(&text);
+            let (location, violation) = result.broken.expect("the replay violates an invariant");
             assert_eq!(violation.law, counterexample.violation.law, "{text}");
             // A search detects a liveness violation as the absence of a path to quiescence, so its
             // details differ from the replay's.
             if !matches!(location, ViolationPoint::Rest) {
                 assert_eq!(violation, counterexample.violation, "{text}");
             }
-            assert_eq!(outcome.skipped, [], "{text}");
-            let actions: usize =
+            assert_eq!(result.skipped, [], "{text}");
+            let action_count: usize =
                 counterexample.steps.iter().map(|step| step.actions().count()).sum();
-            assert_eq!(outcome.of_log, actions, "{text}");
-            violated.push(violation.law);
+            assert_eq!(result.of_log, action_count, "{text}");
+            violated_invariants.push(violation.law);
         }
     }
-    violated.sort_unstable();
-    violated.dedup();
-    assert!(violated.len() >= 3, "{violated:?}");
+    violated_invariants.sort_unstable();
+    violated_invariants.dedup();
+    assert!(violated_invariants.len() >= 3, "{violated_invariants:?}");
     assert!(mid_step_crashes >= 2, "{mid_step_crashes}");
 }
 
@@ -143,7 +156,8 @@ fn crash_before_journaling_loses_the_input() {
 fn fax_with_lost_acceptance_completes_exactly_once() {
     let failover = "submit job 1 to s0\nstop s0 before output 1\narrive job 1\nsubmit job 1 to s1\narrive job 1\n\
         diagnose s1 look at {Line, Unit, Imaging} for job 1\ncode s1 job 1\nrestart s0\n";
-    // A duplicate of the claim arrives when the server that sent it has become the helper.
+    // A claim asks the peers which of them is working on the fax. Here a duplicate of it arrives
+    // after the fax has been handed over to the server that sent it.
     let duplicate_claim = "double s0 > s1 u (claim) of job 1 round 1, once s0's\n\
         deliver s0 > s1 u (claim) of job 1 round 1, once s0's\n\
         deliver s1 > s0 z (adopted) of job 1 by s1, takeover 2\nfail s1 Unit\n\
@@ -152,8 +166,8 @@ fn fax_with_lost_acceptance_completes_exactly_once() {
         deliver s0 > s1 p (FAX communication control usable) of job 1 round 1\n\
         begin s1 > s0 job 1 round 1 to Help\ncarry s1 > s0 job 1 round 1 to Help\n\
         deliver s0 > s1 u (claim) of job 1 round 1, once s0's\n";
-    // The disk fails while the claim is in flight to the mirror, which has started working on the
-    // fax when the claim arrives.
+    // The disk fails while the claim is in flight to the mirror, the peer with the second copy. By
+    // the time the claim arrives, the mirror has started working on the fax.
     let disk_failure = "submit job 1 to s0\narrive job 1\nbegin s0 > s1 job 1 round 1 to Mirror\n\
         carry s0 > s1 job 1 round 1 to Mirror\nstop s0 before output 4\n\
         deliver s1 > s0 d (image data reception complete) of job 1 round 1\nrestart s0\n\
@@ -166,12 +180,13 @@ fn fax_with_lost_acceptance_completes_exactly_once() {
             "rules = \"hardened\"\nsettings.hardened.copies = {copies}\nservers = 2\nroom = 2\ndials = 2\n\
              jobs = [\"1 page from t0\"]\ntidied = true\n---\n"
         );
-        let outcome = replay_log(&(header + actions));
-        assert_eq!((outcome.skipped, outcome.broken), (Vec::new(), None), "{actions}");
+        let result = replay_log(&(header + actions));
+        assert_eq!((result.skipped, result.broken), (Vec::new(), None), "{actions}");
     }
 }
 
-/// Searches omit no-op messages, so their logs must replay without them.
+/// Searches drop no-op messages instead of logging their delivery, so their logs must replay
+/// correctly without those deliveries.
 #[test]
 fn safety_violations_of_mutants_replay_identically() {
     let mut log_count = 0;
@@ -181,10 +196,10 @@ fn safety_violations_of_mutants_replay_identically() {
             report.broken.iter().filter(|it| it.violation.law != "every job comes to an end")
         {
             let text = counterexample.log();
-            let outcome = replay_log(&text);
-            let (_, violation) = outcome.broken.expect("the replay violates an invariant");
+            let result = replay_log(&text);
+            let (_, violation) = result.broken.expect("the replay violates an invariant");
             assert_eq!(violation, counterexample.violation, "{mutant}: {text}");
-            assert_eq!(outcome.skipped, [], "{mutant}: {text}");
+            assert_eq!(result.skipped, [], "{mutant}: {text}");
             log_count += 1;
         }
     }
@@ -192,24 +207,24 @@ fn safety_violations_of_mutants_replay_identically() {
 }
 
 /// The owner of a job learns late that a peer has taken it over, and that peer's disk has failed in
-/// the meantime. The replica that the owner has made since has no owner, so it does not count as
-/// restoring the lost copy.
+/// the meantime. The former owner has made a replica since, but no running server owns the job, so
+/// the replica does not count as restoring the lost copy.
 #[test]
 fn ownerless_replica_does_not_restore_a_lost_copy() {
-    let outcome = replay_log(include_str!("fixtures/late-word.log"));
-    assert_eq!(outcome.skipped, []);
-    assert_eq!(outcome.broken, None);
-    assert_eq!(outcome.of_log, 32);
+    let result = replay_log(include_str!("fixtures/late-word.log"));
+    assert_eq!(result.skipped, []);
+    assert_eq!(result.broken, None);
+    assert_eq!(result.of_log, 32);
 }
 
 /// Returns a setting with three servers and one job of each kind.
 fn setting(rules: Rules) -> Setting {
-    let handling = JobOptions { priority: 3, deferred: true, expires: true };
+    let options = JobOptions { priority: 3, deferred: true, expires: true };
     let terminal = TerminalId;
     let jobs = vec![
         JobSpec::Outgoing(terminal(0), 2, JobOptions::PLAIN),
         JobSpec::Incoming(terminal(0), 2),
-        JobSpec::Internal(terminal(1), 1, handling),
+        JobSpec::Internal(terminal(1), 1, options),
         JobSpec::Nothing,
     ];
     let budget = Budget { losses: 4, doubles: 4, stops: 2, deaths: 1, failures: 3, storages: 1 };
@@ -224,7 +239,7 @@ fn random_walk(start: &LogStart, seed: u64) -> ReplayResult {
 #[test]
 fn random_walks_replay_identically() {
     let gossip = SelectionStrategy::Gossip(Span::from_secs(30));
-    let (mut with_choices, mut ambiguous, mut violations, mut lines) = (0, 0, 0, 0);
+    let (mut with_choices, mut ambiguous, mut violations, mut line_count) = (0, 0, 0, 0);
     for rules in [
         patent(SelectionStrategy::Random),
         patent(gossip),
@@ -235,13 +250,13 @@ fn random_walks_replay_identically() {
         shared_queue(),
     ] {
         for seed in 0..40 {
-            let tidied = seed % 2 == 0;
-            let start = LogStart { setting: setting(rules), tidied };
+            let uses_reductions = seed % 2 == 0;
+            let start = LogStart { setting: setting(rules), tidied: uses_reductions };
             let original = random_walk(&start, seed);
             let text = original.taken.iter().fold(start.to_string(), |text, line| {
                 with_choices += usize::from(line.to_string().contains("(by chance: "));
                 ambiguous += usize::from(line.which.is_some());
-                lines += 1;
+                line_count += 1;
                 format!("{text}{line}\n")
             });
             assert_eq!(parse_log(&text).0, start, "{text}");
@@ -249,15 +264,15 @@ fn random_walks_replay_identically() {
             assert_eq!(repeated.skipped, [], "{text}");
             assert!(repeated.taken == original.taken, "{text}");
             let violation_of =
-                |outcome: &ReplayResult| outcome.broken.clone().map(|(_, violation)| violation);
+                |result: &ReplayResult| result.broken.clone().map(|(_, violation)| violation);
             assert_eq!(violation_of(&repeated), violation_of(&original), "{text}");
             violations += u32::from(repeated.broken.is_some());
         }
     }
     println!(
-        "{lines} lines, {with_choices} with choices, {ambiguous} of several, {violations} break a law"
+        "{line_count} lines, {with_choices} with choices, {ambiguous} of several, {violations} break a law"
     );
-    assert!(lines > 10_000 && with_choices > 20 && ambiguous > 20 && violations > 2);
+    assert!(line_count > 10_000 && with_choices > 20 && ambiguous > 20 && violations > 2);
 }
 
 #[test]
@@ -271,20 +286,22 @@ fn random_tail_is_determined_by_its_seed() {
 
 #[test]
 fn failing_walk_prints_a_log_that_reproduces_the_violation() {
-    let choice = |walk: u32, step: u32| (walk * 1_000 + step).wrapping_mul(2_654_435_761);
+    // A multiplicative hash serves as the source of pseudo-random choices.
+    let choice =
+        |walk_number: u32, step: u32| (walk_number * 1_000 + step).wrapping_mul(2_654_435_761);
     let setting = setting(patent(SelectionStrategy::FirstOffer));
-    let failure = (0..100).find_map(|walk| {
-        let choices: Vec<u32> = (0..150).map(|step| choice(walk, step)).collect();
+    let failure = (0..100).find_map(|walk_number| {
+        let choices: Vec<u32> = (0..150).map(|step| choice(walk_number, step)).collect();
         walk::random_walk(&setting, &ActionWeights::OCCASIONAL_FAULTS, &choices)
     });
     let failure = failure.expect("a walk violates an invariant");
     for failure in [failure.clone(), walk::shorten(failure)] {
         let text = failure.to_string();
-        let outcome = replay_log(&text);
-        let (_, violation) = outcome.broken.expect("the replay violates an invariant");
+        let result = replay_log(&text);
+        let (_, violation) = result.broken.expect("the replay violates an invariant");
         assert_eq!(violation, failure.violation, "{text}");
-        assert_eq!((outcome.of_log, outcome.skipped.len()), (failure.log.len(), 0), "{text}");
-        assert_eq!(outcome.calm, failure.calm, "{text}");
+        assert_eq!((result.of_log, result.skipped.len()), (failure.log.len(), 0), "{text}");
+        assert_eq!(result.calm, failure.calm, "{text}");
     }
 }
 
@@ -292,17 +309,17 @@ fn failing_walk_prints_a_log_that_reproduces_the_violation() {
 fn impossible_actions_are_skipped() {
     let start = LogStart { setting: setting(patent(SelectionStrategy::FirstOffer)), tidied: false };
     let log = format!("{start}submit job 1 to s0\npage job 2\narrive job 2\narrive job 1\n");
-    let outcome = replay_log(&log);
-    let skipped: Vec<_> = outcome
+    let result = replay_log(&log);
+    let skipped: Vec<_> = result
         .skipped
         .iter()
         .map(|skipped| (skipped.line, skipped.after, skipped.near.as_deref()))
         .collect();
     assert_eq!(skipped, [(1, 1, None), (2, 1, Some("arrive job 1"))]);
-    assert_eq!((outcome.of_log, outcome.taken.len()), (2, 2));
+    assert_eq!((result.of_log, result.taken.len()), (2, 2));
     let log = format!("{start}submit job 1 to s0 (2 of 2)\nsubmit job 1 to s0 (by chance: [1])\n");
-    let outcome = replay_log(&log);
-    let suggestion = |index: usize| outcome.skipped[index].near.as_deref();
+    let result = replay_log(&log);
+    let suggestion = |index: usize| result.skipped[index].near.as_deref();
     assert_eq!([suggestion(0), suggestion(1)], [Some("submit job 1 to s0"); 2]);
 }
 

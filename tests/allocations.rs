@@ -6,7 +6,7 @@ use allocation_counter::measure;
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation;
 
-/// A `conventional` server with ten lines and steady traffic of short faxes in both directions.
+/// A single server with ten lines and steady traffic of short faxes in both directions.
 const STEADY_TRAFFIC: &str = r#"
 rules = "conventional"
 length = "1 h"
@@ -68,8 +68,8 @@ fn events_do_not_allocate_after_warm_up() {
     assert!(allocations * 100 < events, "{allocations} allocations for {events} events");
 }
 
-/// Simulates the first second of a run with `servers` servers. Returns the number of allocations,
-/// the total bytes and the peak bytes.
+/// Simulates the first second of a run with `servers` servers, under the policy that the scenario
+/// lines `policy_toml` select. Returns `[allocations, total bytes, peak bytes]`.
 fn startup_allocations(policy_toml: &str, servers: u32) -> [u64; 3] {
     let text = format!(
         "{policy_toml}\nlength = \"1 s\"\nservers.s.count = {servers}\nterminals.pc.count = {servers}\n[[traffic]]\nat = \"0 s\"\n"
@@ -88,6 +88,7 @@ fn startup_allocations_grow_linearly_with_server_count() {
     for policy_toml in ["rules = \"conventional\"", "rules = \"hardened\"\nneighbours = 8"] {
         let (small, large) =
             (startup_allocations(policy_toml, 100), startup_allocations(policy_toml, 1_000));
+        // Ten times the servers may cost at most 15 times as much.
         let is_bounded = small.iter().zip(&large).all(|(small, large)| *large <= 15 * small);
         assert!(is_bounded, "{policy_toml}: {small:?} and {large:?}");
     }
@@ -98,9 +99,11 @@ fn startup_allocations_grow_quadratically_with_full_mesh_monitoring() {
     for policy_toml in ["rules = \"hardened\"", "rules = \"ranked\""] {
         let (small, large) =
             (startup_allocations(policy_toml, 60), startup_allocations(policy_toml, 180));
+        // Three times the servers make nine times the pairs, and may cost at most 12 times as much.
         let is_bounded = small.iter().zip(&large).all(|(small, large)| *large <= 12 * small);
         assert!(is_bounded, "{policy_toml}: {small:?} and {large:?}");
-        // At most 300 bytes per pair, which is 300 MB for 1,000 servers.
+        // The peak is below 300 bytes per ordered pair of servers, which is 300 MB for 1,000
+        // servers.
         assert!(large[2] < 180 * 180 * 300, "{policy_toml}: {large:?}");
     }
 }

@@ -42,15 +42,16 @@ const HOST_PAGE: &str = "<!doctype html><body><script>addEventListener('message'
     document.body.append(said); });</script>";
 
 /// Renders `pages` at every width in [`WIDTHS`] and returns their layout problems and console
-/// messages.
+/// messages. The script `browser/looks.js`, which is injected into each page, finds the problems
+/// and posts them to the host page.
 fn layout_problems(browser: &str, pages: &[PathBuf], dark: bool) -> Vec<String> {
     let folder = TempDir::new().unwrap();
     let script = format!("<script>{}</script></head>", include_str!("browser/looks.js"));
     let mut host_html = HOST_PAGE.to_owned();
     for (index, page) in pages.iter().enumerate() {
         let name = format!("{index}.html");
-        let page = fs::read_to_string(page).unwrap().replacen("</head>", &script, 1);
-        fs::write(folder.path().join(&name), page).unwrap();
+        let html = fs::read_to_string(page).unwrap().replacen("</head>", &script, 1);
+        fs::write(folder.path().join(&name), html).unwrap();
         host_html.extend(WIDTHS.map(|width| {
             format!(
                 "<iframe src=\"{name}\" name=\"{index}\" style=\"border:0\" height=\"1000\" \
@@ -60,22 +61,22 @@ fn layout_problems(browser: &str, pages: &[PathBuf], dark: bool) -> Vec<String> 
     }
     let host_page = folder.path().join("frames.html");
     fs::write(&host_page, host_html).unwrap();
-    let (dom, errors) = render_page(browser, &host_page, dark, 5);
+    let (dom, console_messages) = render_page(browser, &host_page, dark, 5);
     let reports = dom.split("<pre class=\"said\">").skip(1);
     let (mut rendered, mut problems) = (BTreeSet::new(), Vec::new());
     for report in reports.filter_map(|rest| rest.split("</pre>").next()) {
         // A report has the page index, the width and the dark-mode flag, then one line per problem.
         let mut lines = report.lines();
-        let page: usize = lines.next().unwrap().parse().unwrap();
+        let page_index: usize = lines.next().unwrap().parse().unwrap();
         let width = lines.next().unwrap().parse().unwrap();
-        rendered.insert((page, width));
+        rendered.insert((page_index, width));
         assert_eq!(lines.next(), Some(dark.to_string().as_str()), "wrong colour scheme");
-        let page = pages[page].display();
-        problems.extend(lines.map(|line| format!("{page}, {width} px: {line}")));
+        let page_path = pages[page_index].display();
+        problems.extend(lines.map(|line| format!("{page_path}, {width} px: {line}")));
     }
-    let expected = (0..pages.len()).flat_map(|page| WIDTHS.map(|width| (page, width)));
+    let expected = (0..pages.len()).flat_map(|page_index| WIDTHS.map(|width| (page_index, width)));
     assert_eq!(rendered, expected.collect(), "not all of {pages:?} were rendered: {dom}");
-    problems.extend(errors);
+    problems.extend(console_messages);
     problems
 }
 
@@ -103,9 +104,10 @@ fn render_page(browser: &str, page: &Path, dark: bool, seconds: u32) -> (String,
         command.arg("--blink-settings=preferredColorScheme=0");
     }
     let output = command.arg(format!("file://{}", page.display())).output().unwrap();
-    let errors = String::from_utf8_lossy(&output.stderr).into_owned();
-    let errors = errors.lines().filter(|line| line.contains(":CONSOLE")).map(str::to_owned);
-    (String::from_utf8(output.stdout).unwrap(), errors.collect())
+    let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+    let console_messages =
+        stderr.lines().filter(|line| line.contains(":CONSOLE")).map(str::to_owned);
+    (String::from_utf8(output.stdout).unwrap(), console_messages.collect())
 }
 
 /// Prints `page` to PDF and returns the number of sheets.
@@ -117,11 +119,12 @@ fn count_printed_sheets(browser: &str, page: &Path) -> usize {
     command.arg(format!("--print-to-pdf={}", pdf.display()));
     command.arg(format!("file://{}", page.display())).output().unwrap();
     let text = String::from_utf8_lossy(&fs::read(pdf).unwrap()).into_owned();
+    // The first pattern also matches `/Type /Pages`, which marks a group of sheets.
     text.matches("/Type /Page").count() - text.matches("/Type /Pages").count()
 }
 
 /// Returns the links in `page` that are broken or external.
-fn dead_links(page: &Path) -> Vec<String> {
+fn broken_or_external_links(page: &Path) -> Vec<String> {
     let text = fs::read_to_string(page).unwrap();
     let links: BTreeSet<_> = ["href=\"", "src=\""]
         .into_iter()
@@ -135,9 +138,11 @@ fn dead_links(page: &Path) -> Vec<String> {
     links.into_iter().filter(|link| !resolves(link)).map(str::to_owned).collect()
 }
 
+/// Asserts that `pages` have no broken or external links, and no layout problems in light or dark
+/// mode.
 fn check_pages(browser: &str, pages: &[PathBuf]) {
     for page in pages {
-        assert_eq!(dead_links(page), [""; 0], "{}", page.display());
+        assert_eq!(broken_or_external_links(page), [""; 0], "{}", page.display());
     }
     for dark in [false, true] {
         let problems = layout_problems(browser, pages, dark);
@@ -160,7 +165,7 @@ fn find_pages(folder: &Path) -> Vec<PathBuf> {
     pages
 }
 
-/// Asserts that no page under `folder` has layout problems or dead links.
+/// Asserts that no page under `folder` has layout problems, or links that are broken or external.
 pub(super) fn assert_readable(folder: &Path) {
     let pages = find_pages(folder);
     assert!(!pages.is_empty(), "{} has no page", folder.display());
@@ -169,7 +174,7 @@ pub(super) fn assert_readable(folder: &Path) {
     }
 }
 
-/// Asserts that `page` has no layout problems or dead links.
+/// Asserts that `page` has no layout problems, and no links that are broken or external.
 pub(super) fn assert_page_is_readable(page: &Path) {
     if let Some(browser) = find_browser() {
         check_pages(browser, &[page.to_owned()]);
@@ -231,18 +236,19 @@ const EXTREME_COMMANDS: [(&str, &str, &[&str]); 13] = [
 fn reports_of_extreme_runs_are_readable() {
     let Some(browser) = find_browser() else { return };
     let folder = TempDir::new().unwrap();
-    let pages =
-        EXTREME_COMMANDS.into_iter().enumerate().map(|(index, (subcommand, scenario, options))| {
+    let pages = EXTREME_COMMANDS.into_iter().enumerate().map(
+        |(index, (subcommand, first_argument, options))| {
             let report = folder.path().join(format!("report-{index}"));
             let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
-            command.args([subcommand, scenario]).args(options).arg("--report").arg(&report);
+            command.args([subcommand, first_argument]).args(options).arg("--report").arg(&report);
             let output = command.output().unwrap();
             // Exit code 1 is a violated invariant, and 5 an inconclusive result.
             let code = output.status.code();
             let stderr = String::from_utf8_lossy(&output.stderr);
             assert!(matches!(code, Some(0 | 1 | 5)), "{subcommand} {options:?}: {stderr}");
             report.join("index.html")
-        });
+        },
+    );
     check_pages(browser, &pages.collect::<Vec<_>>());
 }
 
@@ -254,6 +260,7 @@ fn report_of_golden_mismatch_is_readable() {
     let patent_scenarios = Path::new("scenarios/seed");
     let scenario = folder.path().join("office.toml");
     fs::copy(patent_scenarios.join("embodiment-5.toml"), &scenario).unwrap();
+    // The golden record of a different scenario cannot match.
     let other_golden = "tests/golden/scenarios/seed/embodiment-3.golden";
     fs::copy(other_golden, scenario.with_extension("golden")).unwrap();
     let report = folder.path().join("report");
@@ -284,14 +291,14 @@ fn layout_check_detects_each_kind_of_problem() {
     let Some(browser) = find_browser() else { return };
     let folder = TempDir::new().unwrap();
     let page = folder.path().join("bad.html");
-    let text = "<!doctype html><html><head></head><body><svg width=\"200\" height=\"60\"><title>Bad</title>\
+    let html = "<!doctype html><html><head></head><body><svg width=\"200\" height=\"60\"><title>Bad</title>\
                 <text x=\"10\" y=\"20\">one</text><text x=\"12\" y=\"22\">two</text>\
                 <text x=\"180\" y=\"50\">sticks out</text></svg>\
                 <svg width=\"50\" height=\"50\"><text x=\"1\" y=\"30\">mute</text></svg>\
                 <div style=\"width:3000px\">wide</div><img src=\"ELSEWHERE\">\
                 <script>console.error('said'); throw Error('thrown');</script></body></html>";
     let external_url = serve_missing_image();
-    fs::write(&page, text.replace("ELSEWHERE", &external_url)).unwrap();
+    fs::write(&page, html.replace("ELSEWHERE", &external_url)).unwrap();
     let problems = layout_problems(browser, std::slice::from_ref(&page), false).join("\n");
     let expected = [
         "Bad: one lies on two",
@@ -305,5 +312,5 @@ fn layout_check_detects_each_kind_of_problem() {
     for message in expected {
         assert!(problems.contains(message), "{message}: {problems}");
     }
-    assert_eq!(dead_links(&page), [external_url]);
+    assert_eq!(broken_or_external_links(&page), [external_url]);
 }

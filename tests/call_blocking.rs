@@ -1,5 +1,9 @@
-//! Call blocking metrics (the fraction of calls that get a busy signal). Small cases are counted by
-//! hand, and a large one is compared with queueing theory.
+//! Call blocking metrics. Small cases are counted by hand, and a large one is compared with
+//! queueing theory.
+//!
+//! `calls.busy` is the fraction of calls that get a busy signal from the site's own lines or
+//! trunks, and `calls.engaged` is the fraction that find the far end busy. `blocked` and `refused`
+//! count faxes instead of calls.
 
 use faxsim::record::Results;
 use faxsim::scenario::{self, Overrides};
@@ -22,8 +26,8 @@ fn metric_values<const N: usize>(results: &Results, names: [&str; N]) -> [Option
     })
 }
 
-/// One call holds the only line for ten minutes. A second caller dials a minute later, and retries
-/// four and eight minutes after that.
+/// One call holds the only line for ten minutes. A second caller dials one minute into that call,
+/// and retries twice, at intervals of four minutes.
 const TWO_CALLERS: &str = r#"
 rules = "conventional"
 length = "4 h"
@@ -64,8 +68,9 @@ fn blocking_probability_is_undefined_without_calls() {
     );
 }
 
-/// Two servers in one hunt group, behind a trunk with a single channel.
-const TRUNK: &str = r#"
+/// Additions to [`TWO_CALLERS`]: a hunt group of all its servers, behind a trunk with a single
+/// channel. The tests make two servers with `fax.count=2`.
+const HUNT_GROUP_AND_TRUNK: &str = r#"
 [lans.lan]
 [hunt-groups.main]
 servers = ["fax"]
@@ -81,7 +86,7 @@ channels = 1
 fn hunt_group_call_counts_for_each_server_and_the_trunk() {
     let names =
         ["fax1.calls.busy", "fax2.calls.busy", "sip.calls.busy", "calls.busy", "calls.made"];
-    let site = format!("{TWO_CALLERS}{TRUNK}");
+    let site = format!("{TWO_CALLERS}{HUNT_GROUP_AND_TRUNK}");
     let two_servers = "fax.count=2";
     let trunk_full = run(&site, &[two_servers, "fax.lines=5"]);
     assert_eq!(metric_values(&trunk_full, names), [0.75, 0.75, 0.75, 0.75, 4.0].map(Some));
@@ -94,9 +99,10 @@ fn hunt_group_call_counts_for_each_server_and_the_trunk() {
 #[test]
 fn unanswered_calls_do_not_count_as_busy() {
     let names = ["calls.made", "calls.busy", "refused"];
+    // The hunt group has only `fax1`, which is down when the calls arrive. There is no trunk.
     let site = format!(
         "{TWO_CALLERS}{}[[faults]]\npart = \"fax1\"\nat = \"1 h\"\n",
-        TRUNK
+        HUNT_GROUP_AND_TRUNK
             .replace("[trunks.sip]\nchannels = 1\n", "")
             .replace("servers = [\"fax\"]", "servers = [\"fax1\"]")
     );
@@ -151,7 +157,8 @@ fn busy_hour_is_determined_per_site_server_and_flow() {
     let results = run(TWO_PEAKS, &[]);
     assert_eq!(metric_values(&results, names), [two_thirds, two_thirds, two_thirds, 0.5].map(Some));
     assert_eq!(metric_values(&results, ["calls.busy"]), [Some(0.6)]);
-    // Two hours are equally busy.
+    // Two hours have three calls each, so the site and the server report the fraction over both
+    // hours.
     let equal_peaks = TWO_PEAKS.replace("\"181 min\"", "\"181 min\", \"200 min\"");
     let results = run(&equal_peaks, &[]);
     assert_eq!(metric_values(&results, names), [0.5, 0.5, two_thirds, third].map(Some));

@@ -14,27 +14,27 @@ struct SettlementLog(Vec<(Settlement, Time, LatencyBreakdown)>);
 impl Observer for SettlementLog {
     fn see(&mut self, _: Time, _: &TraceEvent) {}
 
-    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
+    fn reckon(&mut self, now: Time, settlement: &Settlement, breakdown: &LatencyBreakdown) {
         assert_eq!(
             breakdown.spent.total(),
-            now.since(job.arrived),
+            now.since(settlement.arrived),
             "the breakdown adds up to the total latency"
         );
-        self.0.push((*job, now, *breakdown));
+        self.0.push((*settlement, now, *breakdown));
     }
 }
 
 impl SettlementLog {
-    /// Returns the delivery time of each fax in seconds, in job order, or `None` for a fax that was
-    /// not delivered.
+    /// Returns the time at which each fax was delivered, in seconds from the start of the run, or
+    /// `None` for a fax that was not delivered. The faxes are in job order.
     fn delivery_times(&self) -> Vec<Option<u64>> {
         let mut settlements: Vec<_> = self.0.iter().collect();
-        settlements.sort_by_key(|(job, ..)| job.job);
+        settlements.sort_by_key(|(settlement, ..)| settlement.job);
         let to_seconds = |at: Time| at.as_nanos() / 1_000_000_000;
-        let is_delivered = |job: &Settlement| job.outcome == Some(Outcome::Delivered);
+        let is_delivered = |settlement: &Settlement| settlement.outcome == Some(Outcome::Delivered);
         settlements
             .into_iter()
-            .map(|(job, at, _)| is_delivered(job).then(|| to_seconds(*at)))
+            .map(|(settlement, at, _)| is_delivered(settlement).then(|| to_seconds(*at)))
             .collect()
     }
 }
@@ -72,8 +72,8 @@ count = 20
 [[traffic]]
 rate = "20 /h"
 "#;
-    // The probability that 20 pages get through with at most two failures, from the negative
-    // binomial distribution.
+    // A fax is abandoned at its third dropped call. This is the probability that 20 pages get
+    // through with at most two drops, from the negative binomial distribution.
     let expected = 0.905;
     for policy in ["rules=conventional", "rules=seed", "rules=hardened"] {
         let jobs = outgoing_jobs(LONG_DOCUMENTS, &[policy]);
@@ -106,6 +106,7 @@ repair-after = "1 s"
     // When the line fails, two of four pages are through (10 of 20 min). The other two take 10 min
     // in the next call.
     let (_, settlements) = simulate(DROPPED_CALL, &["servers.a.imaging-rate=\"1000 Gbit/s\""]);
+    // The server waits 1 min before it redials.
     assert_eq!(settlements.delivery_times(), [Some((13 + 1 + 10) * 60)]);
 }
 
@@ -153,6 +154,8 @@ repair-after = "1 s"
             let (job, ..) = &settlements.0[0];
             job.stored.expect("the fax is stored").as_nanos() / 60_000_000_000
         };
+        // The second call starts at minute 7. It takes 10 min for both pages, or 5 min for the last
+        // one.
         assert_eq!(
             (minute_stored(&[]), minute_stored(&["facsimiles.fax.resumes=true"])),
             (17, 12),
@@ -201,8 +204,9 @@ fn no_channel_stays_idle_while_faxes_are_waiting() {
     assert_eq!(
         last_delivery,
         Some(5 * 60 + 3 * 600),
-        "three rounds of four after the first server stops"
+        "server b sends its twelve faxes, four at a time, after server a crashes"
     );
+    // `causes[0]` covers outgoing faxes.
     assert!(results.run.causes[0].mean(Cause::Channel) > Some(60.0));
 }
 
@@ -210,6 +214,7 @@ fn no_channel_stays_idle_while_faxes_are_waiting() {
 fn servers_share_one_queue_for_the_channels_of_a_trunk() {
     let base_overrides =
         ["traffic.first.interval=\"40 s\"", "traffic.first.at-most=5", "trunks.sip.channels=1"];
+    // Returns the traffic source and submission time of each fax, in order of delivery.
     let delivery_order = |overrides: &[&str]| {
         let (_, settlements) = simulate(SHARED_TRUNK, &[&base_overrides, overrides].concat());
         let mut finished: Vec<_> =
@@ -220,11 +225,12 @@ fn servers_share_one_queue_for_the_channels_of_a_trunk() {
     let fifo_order = delivery_order(&[]);
     assert!(fifo_order.iter().map(|(_, arrived)| arrived).is_sorted(), "{fifo_order:?}");
     let priority_order = delivery_order(&["traffic.first.priority=1"]);
+    // Skip the first fax, which finds the channel free whatever its priority.
     let flows: Vec<_> = priority_order.iter().skip(1).map(|(flow, _)| *flow).collect();
     assert!(flows.is_sorted(), "all urgent faxes come first: {priority_order:?}");
 }
 
-/// Three channels for twelve lines.
+/// A trunk with three channels for a server with twelve lines.
 const UNDERSIZED_TRUNK: &str = r#"
 length = "100 h"
 rules = "conventional"
@@ -286,9 +292,10 @@ repair-after = "2 h"
     let without_spare =
         TRUNK_OUTAGE.replace("[trunks.spare]\nchannels = 1\nservers = [\"fax\"]\n", "");
     let (results, _) = simulate(&without_spare, &[]);
+    // `causes[0]` covers outgoing faxes, and its `ends` counts the failures by reason.
     let causes = &results.run.causes[0];
-    // Faxes submitted in the first 64 of the 120 min use up their 12 attempts, 5 min apart, before
-    // the trunk is repaired.
+    // A fax is abandoned after 12 attempts, 5 min apart. Faxes submitted in the first 64 of the
+    // outage's 120 min therefore fail before the trunk is repaired.
     assert!(
         (85..=130).contains(&results.record.outgoing.abandoned),
         "{:?}",
@@ -337,6 +344,7 @@ expires-after = "1 h"
     let heavy_outgoing = "traffic.out.rate=\"600 /h\"";
     assert!(blocking(&[heavy_outgoing]) > 0.5);
     assert_near(blocking(&[heavy_outgoing, "trunks.sip.incoming-only=10"]), 0.0431);
+    // Only six channels are left for incoming calls.
     assert_near(blocking(&["trunks.sip.outgoing-only=4"]), 0.2649);
     // 4 erlangs of voice calls bring the total to 10 erlangs.
     assert_near(blocking(&["trunks.sip.other-traffic=\"4 erlang\""]), 0.2146);
@@ -364,12 +372,17 @@ hangs = true
 "#;
     let (results, _) = simulate(HUNG_MODEM, &[]);
     let jobs = results.record.incoming;
-    let unanswered =
+    // `causes[1]` covers incoming faxes, and its `ends` counts the failures by reason.
+    let unanswered_fraction =
         results.run.causes[1].ends[&FailureReason::CallerUnanswered] as f64 / jobs.offered as f64;
-    // The first line rings for 64 s per call. Calls that arrive in the meantime are answered on the
-    // next line.
+    // A call that reaches the hung first line rings there for 64 s, unanswered. Calls that arrive
+    // in the meantime are answered on the next line. So the unanswered fraction is one minus the
+    // Erlang B blocking probability of that single line.
     let expected = 1.0 - (30.0 * 64.0 / 3_600.0) / (1.0 + 30.0 * 64.0 / 3_600.0);
-    assert!((unanswered - expected).abs() < 0.02, "got {unanswered}, expected {expected}");
+    assert!(
+        (unanswered_fraction - expected).abs() < 0.02,
+        "got {unanswered_fraction}, expected {expected}"
+    );
 }
 
 #[test]
@@ -464,18 +477,19 @@ at = ["Fri 10:00", "Fri 18:00", "Sat 11:00", "Mon 06:50", "Mon 07:00", "Mon 07:1
 hours = "Mon-Fri 17:00-08:30, Sat, Sun"
 expires-after = "3 h"
 "#;
-    let hour =
+    // Converts a clock time, `days` after Friday, to seconds from the start of the run.
+    let run_seconds_at =
         |days: u64, hour: u64, minute: u64| Some(((days * 24 + hour - 9) * 60 + minute) * 60);
     for policy in ["rules=conventional", "rules=seed", "rules=hardened"] {
         // The last fax is still waiting for a line when the window closes. Its three-hour expiry
         // timer pauses until the evening.
         let expected = [
-            hour(0, 18, 0),
-            hour(0, 19, 0),
-            hour(1, 12, 0),
-            hour(3, 7, 50),
-            hour(3, 8, 50),
-            hour(3, 18, 0),
+            run_seconds_at(0, 18, 0),
+            run_seconds_at(0, 19, 0),
+            run_seconds_at(1, 12, 0),
+            run_seconds_at(3, 7, 50),
+            run_seconds_at(3, 8, 50),
+            run_seconds_at(3, 18, 0),
         ];
         assert_eq!(simulate(TOLL_CALLS, &[policy]).1.delivery_times(), expected, "{policy}");
     }
@@ -501,12 +515,15 @@ at = "1 min"
 priority = 1
 "#;
     for policy in ["rules=conventional", "rules=seed", "rules=hardened"] {
-        let urgent = *simulate(NEWSLETTER, &[policy])
+        let urgent_delivery_time = *simulate(NEWSLETTER, &[policy])
             .1
             .delivery_times()
             .last()
             .expect("the faxes were settled");
-        assert!(urgent.is_some_and(|at| at < 5 * 60), "{policy}: {urgent:?}");
+        assert!(
+            urgent_delivery_time.is_some_and(|at| at < 5 * 60),
+            "{policy}: {urgent_delivery_time:?}"
+        );
     }
 }
 
@@ -526,8 +543,9 @@ batch = 1000
 "#;
     // Returns the largest cause of delay other than the call itself, and the number of failed faxes
     // by reason.
-    let bottleneck = |overrides: &[&str]| {
+    let bottleneck_and_failures = |overrides: &[&str]| {
         let (results, _) = simulate(FLYERS, overrides);
+        // `causes[0]` covers outgoing faxes.
         let causes = &results.run.causes[0];
         let mean = |cause| causes.mean(cause).unwrap();
         let waiting_causes = Cause::ALL.iter().copied().filter(|&cause| cause != Cause::Call);
@@ -535,17 +553,18 @@ batch = 1000
     };
     let no_failures = std::collections::BTreeMap::new();
     assert_eq!(
-        bottleneck(&["servers.fax.storage=\"10 GiB\""]),
+        bottleneck_and_failures(&["servers.fax.storage=\"10 GiB\""]),
         (Some(Cause::Coding), no_failures.clone())
     );
-    let fast = [
+    let fast_server = [
         "servers.fax.imaging-rate=\"1 Gbit/s\"",
         "servers.fax.storage=\"10 GiB\"",
         "lans.lan.ideal=true",
     ];
-    assert_eq!(bottleneck(&fast), (Some(Cause::Line), no_failures));
-    let failures = bottleneck(
-        &[&fast[..], &["servers.fax.lines=1", "traffic.1.expires-after=\"10 min\""]].concat(),
+    assert_eq!(bottleneck_and_failures(&fast_server), (Some(Cause::Line), no_failures));
+    let failures = bottleneck_and_failures(
+        &[&fast_server[..], &["servers.fax.lines=1", "traffic.1.expires-after=\"10 min\""]]
+            .concat(),
     )
     .1;
     assert_eq!(failures.keys().collect::<Vec<_>>(), [&FailureReason::Expired]);

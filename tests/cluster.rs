@@ -79,8 +79,10 @@ impl SlurmCluster {
                 pids.push(path.file_name().unwrap().to_string_lossy().into_owned());
                 // Kill the task's parent too, or it would report the task's exit to the controller.
                 let stat = fs::read_to_string(path.join("stat")).unwrap_or_default();
-                let parent = stat.rsplit(')').next().and_then(|rest| rest.split(' ').nth(2));
-                pids.extend(parent.map(str::to_owned));
+                // After the command name in parentheses, `stat` lists the state and then the
+                // parent's PID.
+                let parent_pid = stat.rsplit(')').next().and_then(|rest| rest.split(' ').nth(2));
+                pids.extend(parent_pid.map(str::to_owned));
             }
         }
         assert!(pids.len() > 2, "a task was running on the node");
@@ -124,12 +126,13 @@ fn node_failure_does_not_change_study_results() {
     let cluster = SlurmCluster::start();
     fs::copy("scenarios/office-1993.toml", cluster.path("office.toml")).unwrap();
     let script = Path::new("docs/compare.slurm").canonicalize().unwrap();
-    let mut submit = vec!["--parsable", "--array=0-3", "--cpus-per-task=1"];
-    submit.extend([script.to_str().unwrap(), "office.toml", "study"]);
-    submit.extend(STUDY_ARGS);
-    let job = cluster.run_ok("sbatch", &submit).trim().to_owned();
+    let mut sbatch_args = vec!["--parsable", "--array=0-3", "--cpus-per-task=1"];
+    sbatch_args.extend([script.to_str().unwrap(), "office.toml", "study"]);
+    sbatch_args.extend(STUDY_ARGS);
+    let job = cluster.run_ok("sbatch", &sbatch_args).trim().to_owned();
 
-    // Wait until the task on the second node has written to its journal.
+    // Wait until the task on the second node has written to its journal, the file in which it
+    // records each finished run.
     let task_on_second_node = || {
         let tasks = cluster.run_ok("squeue", &["--noheader", "--array", "--format=%K %N"]);
         let task = tasks.lines().find_map(|line| line.trim().strip_suffix(" n2"));
@@ -142,6 +145,7 @@ fn node_failure_does_not_change_study_results() {
         !task.is_empty() && fs::read_to_string(journal).is_ok_and(|text| text.contains('\n'))
     });
     cluster.kill_node("n2");
+    // Exit code 5 means that the study is incomplete.
     let incomplete_merge = cluster.run(env!("CARGO_BIN_EXE_faxsim"), &["merge", "study"]);
     assert_eq!(
         incomplete_merge.status.code(),
@@ -152,19 +156,19 @@ fn node_failure_does_not_change_study_results() {
 
     // Slurm detects the failure and requeues the task with a two-minute delay, which the test
     // skips.
-    let task = format!("{job}_{task}");
+    let array_task_id = format!("{job}_{task}");
     wait_until("the loss of the node", || {
-        let query = ["--noheader", "--array", "--format=%T", "--jobs", &task];
+        let query = ["--noheader", "--array", "--format=%T", "--jobs", &array_task_id];
         cluster.run_ok("squeue", &query).trim() == "PENDING"
     });
-    cluster.run_ok("scontrol", &["update", &format!("jobid={task}"), "starttime=now"]);
+    cluster.run_ok("scontrol", &["update", &format!("jobid={array_task_id}"), "starttime=now"]);
     wait_until("the study", || cluster.run_ok("squeue", &["--noheader"]).trim().is_empty());
 
     let merged = cluster.run_ok(env!("CARGO_BIN_EXE_faxsim"), &["merge", "study"]);
-    let mut local = vec!["compare", "office.toml", "--out", "alone"];
-    local.extend(STUDY_ARGS);
-    let local = cluster.run_ok(env!("CARGO_BIN_EXE_faxsim"), &local);
-    assert_eq!(merged, super::cli::strip_run_count(&local));
+    let mut local_args = vec!["compare", "office.toml", "--out", "alone"];
+    local_args.extend(STUDY_ARGS);
+    let local_output = cluster.run_ok(env!("CARGO_BIN_EXE_faxsim"), &local_args);
+    assert_eq!(merged, super::cli::strip_run_count(&local_output));
     for file in ["runs.csv", "summary.csv", "summary.json", "study.json"] {
         let [local_bytes, cluster_bytes] =
             ["alone", "study"].map(|folder| fs::read(cluster.path(folder).join(file)).unwrap());

@@ -10,6 +10,7 @@ use tempfile::TempDir;
 
 use super::examples;
 
+/// The commit hash of each release, which also names its folder under `tests/stored`.
 const RELEASES: [&str; 3] = ["bd33768", "ce3e518", "46c1795"];
 
 /// A temporary copy of one release's files, so that no command can change the originals.
@@ -86,8 +87,8 @@ fn releases() -> impl Iterator<Item = ReleaseFiles> {
 fn released_scenarios_still_run() {
     for files in releases() {
         files.faxsim("run new.toml", 0);
-        // `explain` wrote out every default of its release, so this also shows that no default has
-        // changed.
+        // `explained.toml` is `site.toml` as printed by the release's `faxsim explain`, with every
+        // default written out. Equal results therefore show that no default has changed.
         files.faxsim("run site.toml --out short", 0);
         files.faxsim("run explained.toml --out explained", 0);
         assert_eq!(files.read("explained/jobs.csv"), files.read("short/jobs.csv"));
@@ -99,8 +100,9 @@ fn released_golden_files_pass_and_still_detect_changes() {
     for files in releases() {
         let passed = files.faxsim("test site.toml", 0);
         assert!(passed.contains("3 passed"), "{}: {passed}", files.release);
-        let no_takeover = files.read("site.toml").replacen("lines = 1", "lines = 2", 1);
-        fs::write(files.path("site.toml"), no_takeover).expect("the file can be written");
+        // A second line changes the course of the run, so all three checks must fail.
+        let with_second_line = files.read("site.toml").replacen("lines = 1", "lines = 2", 1);
+        fs::write(files.path("site.toml"), with_second_line).expect("the file can be written");
         let failed = files.faxsim("test site.toml", 1);
         assert_eq!(failed.lines().filter(|line| line.starts_with("FAIL  ")).count(), 3, "{failed}");
     }
@@ -112,14 +114,15 @@ fn result_tables_keep_their_columns_and_metrics() {
         files.faxsim("run site.toml --out now", 0);
         for table in ["jobs.csv", "metrics.csv", "servers.csv", "takeovers.csv"] {
             let [old, new] = ["run", "now"].map(|it| files.read(&format!("{it}/{table}")));
-            let [old, new] = [&old, &new]
+            let [old_columns, new_columns] = [&old, &new]
                 .map(|it| it.lines().next().expect("the table has a header").split(','));
             // The old columns keep their order, though new ones may appear between them.
-            let mut new = new;
-            for column in old {
-                assert!(new.any(|it| it == column), "{}, {table}: {column}", files.release);
+            let mut new_columns = new_columns;
+            for column in old_columns {
+                assert!(new_columns.any(|it| it == column), "{}, {table}: {column}", files.release);
             }
         }
+        // `metric` panics if one of the release's metrics no longer exists.
         for row in files.read("run/metrics.csv").lines().skip(1) {
             files.metric("now", row.split(',').next().expect("the row starts with a metric name"));
         }
@@ -127,7 +130,7 @@ fn result_tables_keep_their_columns_and_metrics() {
 }
 
 #[test]
-fn job_logs_are_replayed() {
+fn xferfaxlogs_are_replayed() {
     for files in releases() {
         let site = files.read("site.toml");
         let (network, _) = site.split_once("[[traffic]]").expect("traffic");
@@ -151,8 +154,8 @@ fn studies_are_merged_to_the_same_results() {
     }
 }
 
-/// A study that records no revision is verified and extended. A study from another revision is left
-/// unchanged.
+/// A study that records no model revision is verified and then extended with more runs. A study
+/// that records one is from an earlier revision, so the command refuses to extend it.
 #[test]
 fn studies_are_extended_unless_their_revision_differs() {
     let extend_command = "compare site.toml --rules conventional,hardened --metric delivered --replications 3 --out study";
@@ -175,6 +178,7 @@ fn action_logs_replay_completely_and_end_in_a_violation() {
     }
 }
 
+/// A journal is the log of steps that a server writes under `faxsim live`.
 #[test]
 fn live_journals_are_replayed() {
     let commits: [(_, &[&str]); 2] =
@@ -182,9 +186,9 @@ fn live_journals_are_replayed() {
     for (commit, servers) in commits {
         let files = ReleaseFiles::new(commit);
         let journal = |server| files.read(&format!("live/servers/{server}/journal"));
-        let steps: usize = servers.iter().map(|server| journal(server).lines().count()).sum();
+        let step_count: usize = servers.iter().map(|server| journal(server).lines().count()).sum();
         let replayed = files.faxsim("replay live", 0);
-        assert!(replayed.contains(&format!(" {steps} steps")), "{replayed}");
+        assert!(replayed.contains(&format!(" {step_count} steps")), "{replayed}");
     }
 }
 

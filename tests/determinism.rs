@@ -1,5 +1,5 @@
 //! A run is a pure function of its scenario and seed: repeated runs write byte-identical files, and
-//! every build reproduces the committed golden records.
+//! every build reproduces the committed golden records (the stored results of each scenario).
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -42,7 +42,7 @@ fn differing_files(
         .collect()
 }
 
-fn assert_same_bytes(scenario: &str) {
+fn assert_repeated_runs_write_same_bytes(scenario: &str) {
     for options in [&[][..], &["--seed", "7"][..]] {
         let (first, second) = (output_files(scenario, options), output_files(scenario, options));
         assert!(first.len() > 1, "there are results to compare");
@@ -53,12 +53,12 @@ fn assert_same_bytes(scenario: &str) {
 
 #[test]
 fn office_output_is_byte_identical_across_runs() {
-    assert_same_bytes("office-1993.toml");
+    assert_repeated_runs_write_same_bytes("office-1993.toml");
 }
 
 #[test]
 fn patent_scenario_output_is_byte_identical_across_runs() {
-    assert_same_bytes("seed/claim-4.toml");
+    assert_repeated_runs_write_same_bytes("seed/claim-4.toml");
 }
 
 #[test]
@@ -109,6 +109,7 @@ fn check_scenarios(folder: &Path, extra_args: &[&str]) {
         scenarios.len(),
         "every scenario has a golden record"
     );
+    // The scenarios in these folders also have a golden story: the event log in sentences.
     let has_story = |path: &&PathBuf| {
         ["hardened", "systems", "services"].iter().any(|folder| path.starts_with(folder))
     };
@@ -118,8 +119,8 @@ fn check_scenarios(folder: &Path, extra_args: &[&str]) {
         let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
         let command = command.arg("test").args(paths).args(extra_args).current_dir(folder);
         if !extra_args.contains(&"--bless") {
-            // Under CI, `faxsim test` does not record failures in the folder, which here may be the
-            // source tree.
+            // Set `CI`, so that `faxsim test` writes no record of failures into the folder, which
+            // may be the source tree.
             command
                 .env("CI", "true")
                 .env_remove("GITHUB_ACTIONS")
@@ -130,18 +131,18 @@ fn check_scenarios(folder: &Path, extra_args: &[&str]) {
         assert!(output.status.success(), "{text}{}", String::from_utf8_lossy(&output.stderr));
         text
     };
-    let (reference, others): (Vec<_>, Vec<_>) =
+    let (reference_scenarios, others): (Vec<_>, Vec<_>) =
         scenarios.iter().cloned().partition(|path| path.starts_with("reference"));
     let mut text = run_tests(others, extra_args);
-    if !reference.is_empty() {
-        text += &run_tests(reference, &[extra_args, &["--filter", "golden"]].concat());
+    if !reference_scenarios.is_empty() {
+        text += &run_tests(reference_scenarios, &[extra_args, &["--filter", "golden"]].concat());
     }
     let golden_count = text.lines().filter(|line| line.contains(": golden: ")).count();
     assert_eq!(golden_count, scenarios.len(), "{text}");
 }
 
 #[test]
-fn test_scenarios_match_expectations_and_golden_records() {
+fn scenarios_under_tests_match_expectations_and_golden_records() {
     check_scenarios(&root().join("tests/scenarios"), &[]);
 }
 

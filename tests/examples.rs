@@ -1,5 +1,5 @@
-//! Locates the package's example programs, built with the same profile as the tests, and runs those
-//! that the crate's front page names.
+//! Locates the package's example programs, built with the same profile as the tests, and runs the
+//! examples that the crate-level documentation names.
 
 use std::env;
 use std::path::PathBuf;
@@ -21,12 +21,14 @@ static EXAMPLES_DIR: LazyLock<PathBuf> = LazyLock::new(|| {
     profile_dir.join("examples")
 });
 
+/// Returns the path of the binary of the example `name`.
 pub(crate) fn path(name: &str) -> PathBuf {
     EXAMPLES_DIR.join(name)
 }
 
 #[test]
 fn front_page_examples_run() {
+    // The example, its arguments, and text that its output must contain.
     let cases: [(&str, &[&str], &str); 6] = [
         ("load-scenario", &[], "server server1: lines 2"),
         ("load-scenario", &["scenarios/office-1993.toml", "length=2 h"], "length 2 h"),

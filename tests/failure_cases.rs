@@ -11,24 +11,26 @@ use faxsim::experiment::{Effort, Row, Sample, Source, Variation, study};
 use faxsim::scenario::{self, Overrides, Scenario};
 use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
 
-const PATH: &str = "scenarios/study/holes.toml";
+const SCENARIO_PATH: &str = "scenarios/study/holes.toml";
 
 /// The expected effect of a failure case.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Impact {
-    /// The patent's protocol loses, duplicates or strands jobs.
+    /// The patent's protocol loses or duplicates jobs, or leaves them stuck.
     HarmsPatent,
-    /// A disk or server is lost permanently, so `hardened` with one copy may lose jobs too.
+    /// The patent's protocol fails in the same ways. In addition, a disk or server is lost
+    /// permanently, so `hardened` with one copy may lose jobs too.
     DestroysOnlyCopy,
-    /// The patent's protocol survives.
+    /// The patent's protocol loses and duplicates no job, and leaves none stuck.
     Harmless,
 }
 
 use super::doc_figures;
 use Impact::{DestroysOnlyCopy, Harmless, HarmsPatent};
 
-/// The failure cases. Each name is the prefix of the faults, traffic and drains that belong to the
-/// case.
+/// The failure cases. Each name is the name prefix of the scenario's faults, traffic and drains
+/// that belong to the case. In these names, `asker` is the server that asks for help, and `helper`
+/// is the peer that takes over its fax.
 const FAILURE_CASES: [(&str, Impact); 17] = [
     ("helper-stops", HarmsPatent),
     ("helper-gone", DestroysOnlyCopy),
@@ -67,7 +69,8 @@ const METRICS: [&str; 7] =
 struct CaseResults {
     case: &'static str,
     impact: Impact,
-    /// Indexed by policy: the patent's protocol, `hardened`, and `hardened` with two copies.
+    /// The study's rows, indexed by policy: 0 is the patent's protocol, 1 is `hardened`, and 2 is
+    /// `hardened` with two copies. The `policy` parameters of the methods are these indices.
     rows: [Row; 3],
 }
 
@@ -97,7 +100,7 @@ impl CaseResults {
     }
 
     /// Returns the total number of lost, duplicated and stuck jobs.
-    fn harmed_jobs(&self, policy: usize) -> f64 {
+    fn lost_duplicated_or_stuck(&self, policy: usize) -> f64 {
         [LOST, DUPLICATED, STUCK].iter().map(|&metric| self.total(policy, metric)).sum()
     }
 }
@@ -116,16 +119,23 @@ fn belongs_to_case(case: &str, entry: &str) -> bool {
     entry.strip_prefix(case).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
 }
 
+/// Runs every failure case under each policy, after a baseline case named `nothing`, which has no
+/// faults.
 fn measure() -> Vec<CaseResults> {
-    let text = fs::read_to_string(PATH).unwrap_or_else(|error| panic!("{PATH}: {error}"));
-    let loaded = scenario::parse(PATH, &text, &Overrides::default())
+    let text = fs::read_to_string(SCENARIO_PATH)
+        .unwrap_or_else(|error| panic!("{SCENARIO_PATH}: {error}"));
+    let loaded = scenario::parse(SCENARIO_PATH, &text, &Overrides::default())
         .unwrap_or_else(|error| panic!("{error}"));
     let cases: Vec<_> = [("nothing", Harmless)].into_iter().chain(FAILURE_CASES).collect();
     let inactive = inactive_names(&loaded.scenario);
     let entries_of =
         |case: &'static str| inactive.iter().filter(move |entry| belongs_to_case(case, entry));
-    let count: usize = cases.iter().map(|(case, _)| entries_of(case).count()).sum();
-    assert_eq!(count, inactive.len(), "every inactive entry belongs to exactly one case");
+    let assigned_entries: usize = cases.iter().map(|(case, _)| entries_of(case).count()).sum();
+    assert_eq!(
+        assigned_entries,
+        inactive.len(),
+        "every inactive entry belongs to exactly one case"
+    );
     let variations = |extra_options: &[&str]| {
         let variation = |&(case, _): &(&'static str, Impact)| {
             let activations = entries_of(case).map(|entry| format!("{entry}.active=true"));
@@ -139,29 +149,35 @@ fn measure() -> Vec<CaseResults> {
         replications: NonZeroU32::new(REPLICATIONS).expect("the replication count is not zero"),
         threads: thread::available_parallelism().unwrap_or(NonZeroUsize::MIN),
     };
-    let rows = |policies: &[&str], extra_options: &[&str]| {
-        let source = Source { name: PATH, text: &text };
+    let run_study = |policies: &[&str], extra_options: &[&str]| {
+        let source = Source { name: SCENARIO_PATH, text: &text };
         study(source, &variations(extra_options), policies, &METRICS, effort)
             .unwrap_or_else(|error| panic!("{error}"))
             .into_iter()
     };
-    let mut one_copy = rows(&["seed", "hardened"], &[]);
-    let mut two_copies = rows(&["hardened"], &["settings.hardened.copies=2"]);
-    let mut next = || one_copy.next().expect("there is a row per case and policy");
+    let mut one_copy = run_study(&["seed", "hardened"], &[]);
+    let mut two_copies = run_study(&["hardened"], &["settings.hardened.copies=2"]);
+    let mut next_one_copy_row = || one_copy.next().expect("there is a row per case and policy");
     let results = cases.into_iter().map(|(case, impact)| CaseResults {
         case,
         impact,
-        rows: [next(), next(), two_copies.next().expect("there is a row per case and policy")],
+        rows: [
+            next_one_copy_row(),
+            next_one_copy_row(),
+            two_copies.next().expect("there is a row per case and policy"),
+        ],
     });
     results.collect()
 }
 
+/// Formats a Markdown table with one row per case. `metrics` holds the index into [`METRICS`] and
+/// the heading of each column, and the columns are repeated for each policy.
 fn format_table(results: &[CaseResults], metrics: &[(usize, &str)]) -> String {
     let mut header = String::from("| failure case |");
     for policy in ["patent", "hardened", "two copies"] {
         for (index, (_, heading)) in metrics.iter().enumerate() {
-            let policy = if index == 0 { format!("{policy}: ") } else { String::new() };
-            let _ = write!(header, " {policy}{heading} |");
+            let prefix = if index == 0 { format!("{policy}: ") } else { String::new() };
+            let _ = write!(header, " {prefix}{heading} |");
         }
     }
     let mut text = format!("{header}\n|---|{}\n", "---:|".repeat(3 * metrics.len()));
@@ -176,13 +192,13 @@ fn format_table(results: &[CaseResults], metrics: &[(usize, &str)]) -> String {
 
 #[test]
 #[ignore = "takes half a minute"]
-fn published_gaps_of_the_patent_lose_faxes_except_under_hardened() {
+fn published_cost_of_failure_cases_that_the_patent_leaves_open() {
     let results = measure();
-    let harm_table =
+    let safety_table =
         format_table(&results, &[(LOST, "lost"), (DUPLICATED, "duplicates"), (STUCK, "stuck")]);
-    let price_table = format_table(&results, &[(REFUSED, "rejected"), (LATE, "late")]);
-    doc_figures::check_section("reports/policies.md", "holes", &harm_table);
-    doc_figures::check_section("reports/policies.md", "price", &price_table);
+    let service_table = format_table(&results, &[(REFUSED, "rejected"), (LATE, "late")]);
+    doc_figures::check_section("reports/policies.md", "holes", &safety_table);
+    doc_figures::check_section("reports/policies.md", "price", &service_table);
     let mut failures = Vec::new();
     let mut require = |holds: bool, case: &str, expectation: &str| {
         if !holds {
@@ -192,9 +208,15 @@ fn published_gaps_of_the_patent_lose_faxes_except_under_hardened() {
     for result in &results {
         let case = result.case;
         match result.impact {
-            Harmless => require(result.harmed_jobs(0) == 0.0, case, "`seed` harms no fax"),
+            Harmless => {
+                require(result.lost_duplicated_or_stuck(0) == 0.0, case, "`seed` harms no fax")
+            }
             HarmsPatent | DestroysOnlyCopy => {
-                require(result.harmed_jobs(0) > 0.0, case, "`seed` harms at least one fax");
+                require(
+                    result.lost_duplicated_or_stuck(0) > 0.0,
+                    case,
+                    "`seed` harms at least one fax",
+                );
             }
         }
         if result.impact != DestroysOnlyCopy {
@@ -206,10 +228,15 @@ fn published_gaps_of_the_patent_lose_faxes_except_under_hardened() {
         }
         require(result.total(2, LOST) == 0.0, case, "with two copies nothing is lost");
         for (policy, copies) in [(1, "one copy"), (2, "two copies")] {
+            // A fax is in doubt if no server can tell whether its recipient got it.
             let counts = result.values(policy, DUPLICATED).zip(result.values(policy, IN_DOUBT));
-            let all_in_doubt =
+            let duplicates_were_in_doubt =
                 counts.into_iter().all(|(duplicated, in_doubt)| duplicated <= in_doubt);
-            require(all_in_doubt, case, &format!("{copies}: only faxes in doubt are duplicated"));
+            require(
+                duplicates_were_in_doubt,
+                case,
+                &format!("{copies}: only faxes in doubt are duplicated"),
+            );
             // Replicas can fill the only servers that have working lines.
             let may_get_stuck = copies == "two copies" && case == "half-lines";
             let none_stuck = result.total(policy, STUCK) == 0.0;

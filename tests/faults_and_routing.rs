@@ -7,8 +7,8 @@ use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Departure, Observer, TraceEvent};
 use faxsim::units::{Span, Time};
 
-/// Two servers on a LAN, one terminal and one facsimile. Each test activates traffic and appends
-/// its own faults.
+/// Two servers on a LAN, one terminal (a client PC) and one facsimile (a remote fax machine). Each
+/// test activates traffic and appends its own faults.
 const NETWORK: &str = r#"
 length = "1 h"
 
@@ -70,8 +70,9 @@ impl EventLog {
         matching.map(|(at, _)| at.since(Time::ZERO)).collect()
     }
 
-    /// Returns the times at which a terminal or facsimile started sending a document to `server`.
-    fn documents_to(&self, server: u32) -> Vec<Span> {
+    /// Returns the times at which a terminal or facsimile started sending a document to the server
+    /// with index `server`: 0 for server 14, and 1 for server 15.
+    fn document_times_to(&self, server: u32) -> Vec<Span> {
         self.times(|event| match event {
             TraceEvent::Departure(Departure { from, to: Node::Server(to), message, .. }) => {
                 to.0 == server
@@ -88,6 +89,7 @@ impl EventLog {
     }
 }
 
+/// Runs [`NETWORK`] with the TOML `sections` appended and the `--set` options in `set`.
 fn run(sections: &[&str], set: &[&str]) -> (Record, EventLog) {
     let text = format!("{NETWORK}{}", sections.concat());
     let set = set.iter().map(|&option| option.to_owned()).collect();
@@ -99,6 +101,7 @@ fn run(sections: &[&str], set: &[&str]) -> (Record, EventLog) {
     (finished.expect("the run is not cancelled").record(scenario), log)
 }
 
+/// A permanent failure of server 14's fax unit, without which it can neither make nor answer calls.
 const UNIT_FAULT: &str = "[[faults]]\nname = \"unit\"\npart = \"server14.unit\"\nat = \"0 s\"\n";
 const CRASH: &str = "[[faults]]\nname = \"stop\"\npart = \"server14\"\nat = \"0 s\"\n";
 const DRAIN: &str =
@@ -140,12 +143,12 @@ fn line_stuck_off_hook_is_free_after_repair() {
     let (record, log) = run(&[hook_fault], &set);
     assert_eq!(record.incoming.delivered, 2);
     assert_eq!(record.servers[0].not_answered, 2);
-    let second_arrival = log.documents_to(0)[1];
-    assert!((minutes(21)..minutes(22)).contains(&second_arrival), "{second_arrival}");
+    let second_fax_start = log.document_times_to(0)[1];
+    assert!((minutes(21)..minutes(22)).contains(&second_fax_start), "{second_fax_start}");
 }
 
 #[test]
-fn slow_imaging_counts_as_a_failed_part() {
+fn slowed_imaging_causes_a_takeover_until_repaired() {
     let slow = "[[faults]]\npart = \"server14.imaging\"\nat = \"0 s\"\nslows-to = 0.1\n\
                 repair-after = \"20 min\"\n";
     let (record, _) = run(&[slow], &["sent.active=true"]);
@@ -158,30 +161,31 @@ fn slow_imaging_counts_as_a_failed_part() {
 fn slowed_imaging_finishes_the_work_in_progress() {
     let slow = "[[faults]]\nname = \"slow\"\npart = \"server14.imaging\"\nat = \"600700 ms\"\n\
                 slows-to = 0.1\n";
-    let encoded_at = |active: &str| {
+    let first_send_seconds = |active: &str| {
         let (record, log) = run(&[slow], &["sent.active=true", active]);
         assert_eq!((record.outgoing, record.takeovers.len()), (ONE_DELIVERED, 0));
-        let encoded_at = log.times(|event| match event {
+        let send_times = log.times(|event| match event {
             TraceEvent::Departure(departure) => {
                 matches!(departure.message, Message::CodedData { .. })
             }
             _ => false,
         });
-        encoded_at[0].as_secs_f64()
+        send_times[0].as_secs_f64()
     };
-    let (slow, fast) = (encoded_at("slow.active=true"), encoded_at("slow.active=false"));
-    assert!((2.0..9.0).contains(&(slow - fast)), "{slow} s instead of {fast} s");
+    let (slowed, normal) =
+        (first_send_seconds("slow.active=true"), first_send_seconds("slow.active=false"));
+    assert!((2.0..9.0).contains(&(slowed - normal)), "{slowed} s instead of {normal} s");
 }
 
 #[test]
 fn random_fault_time_lies_within_its_window() {
     let fault = "[[faults]]\npart = \"server14.unit\"\nbetween = [\"10 min\", \"50 min\"]\n";
     let first_unanswered = |seed: u64| {
-        let set = format!("seed={seed}");
-        let set = ["received.active=true", "received.redials=0", "received.at=0 s", &set];
-        let calls: Vec<_> = (0..60).map(|minute| format!("'{minute} min'")).collect();
-        let calls = format!("received.at=[{}]", calls.join(","));
-        let set: Vec<_> = set.into_iter().chain([calls.as_str()]).collect();
+        let seed_option = format!("seed={seed}");
+        let set = ["received.active=true", "received.redials=0", "received.at=0 s", &seed_option];
+        let call_times: Vec<_> = (0..60).map(|minute| format!("'{minute} min'")).collect();
+        let call_times_option = format!("received.at=[{}]", call_times.join(","));
+        let set: Vec<_> = set.into_iter().chain([call_times_option.as_str()]).collect();
         let (_, log) = run(&[fault], &set);
         log.times(|event| matches!(event, TraceEvent::NotAnswered { .. }))[0]
     };
@@ -207,17 +211,21 @@ fn first_available_server_of_a_hunt_group_answers() {
         let set = [policy, "received.active=true", "pc52.number=ward"];
         let (record, log) = run(&[], &set);
         assert_eq!(record.incoming, ONE_DELIVERED);
-        assert_eq!((log.documents_to(0).len(), log.documents_to(1).len()), (1, 0));
+        assert_eq!((log.document_times_to(0).len(), log.document_times_to(1).len()), (1, 0));
         for fault in [UNIT_FAULT, CRASH] {
             let (record, log) = run(&[fault], &set);
             assert_eq!((record.incoming, record.servers[0].not_answered), (ONE_DELIVERED, 0));
-            assert_eq!((log.documents_to(0).len(), log.documents_to(1).len()), (0, 1));
+            assert_eq!((log.document_times_to(0).len(), log.document_times_to(1).len()), (0, 1));
         }
     }
     let set = ["received.active=true", "pc52.number=ward", "server14.lines=1"];
     let (record, log) = run(&[], &[&set[..], &["received.at=['10 min', '601 s']"]].concat());
     assert_eq!(record.incoming.delivered, 2);
-    assert_eq!((log.documents_to(0).len(), log.documents_to(1).len()), (1, 1), "one line each");
+    assert_eq!(
+        (log.document_times_to(0).len(), log.document_times_to(1).len()),
+        (1, 1),
+        "one line each"
+    );
 }
 
 #[test]
@@ -225,7 +233,7 @@ fn retries_rotate_through_alternative_numbers() {
     let set = ["received.active=true", "received.other-numbers=['server15']"];
     let (record, log) = run(&[UNIT_FAULT], &set);
     assert_eq!((record.incoming, record.servers[0].not_answered), (ONE_DELIVERED, 1));
-    let at = log.documents_to(1)[0];
+    let at = log.document_times_to(1)[0];
     assert!((minutes(13)..minutes(14)).contains(&at), "{at}");
     let (record, _) =
         run(&[UNIT_FAULT, &UNIT_FAULT.replace("14", "15").replace("\"unit\"", "\"two\"")], &set);
@@ -240,9 +248,9 @@ fn drained_server_stops_when_empty_and_accepts_no_jobs() {
     let (record, log) = run(&[DRAIN], &set);
     assert_eq!(log.drain_stop_times(), [minutes(5) + Span::from_secs(1)]);
     assert_eq!((record.incoming, record.outgoing), (ONE_DELIVERED, ONE_DELIVERED));
-    assert_eq!(log.documents_to(1).len(), 1, "the call goes to the other server");
-    let submitted = log.documents_to(0)[0];
-    assert_eq!(submitted, minutes(25), "the terminal waits for its only server");
+    assert_eq!(log.document_times_to(1).len(), 1, "the call goes to the other server");
+    let submitted_at = log.document_times_to(0)[0];
+    assert_eq!(submitted_at, minutes(25), "the terminal waits for its only server");
 }
 
 #[test]
@@ -250,8 +258,8 @@ fn draining_server_stays_up_while_it_has_work() {
     let set = ["received.active=true", "pc52.read-after=10 min", "drain.at=11 min"];
     let (record, log) = run(&[DRAIN], &set);
     assert_eq!(record.incoming, ONE_DELIVERED);
-    let stopped = log.drain_stop_times()[0];
-    assert!((minutes(20)..minutes(22)).contains(&stopped), "{stopped}");
+    let stopped_at = log.drain_stop_times()[0];
+    assert!((minutes(20)..minutes(22)).contains(&stopped_at), "{stopped_at}");
     let (record, log) = run(&[DRAIN], &[&set[..], &["drain.for=5 min"]].concat());
     assert_eq!(
         (record.incoming, log.drain_stop_times().len()),
@@ -275,15 +283,15 @@ const FAILOVER_OPTIONS: [&str; 3] =
 
 #[test]
 fn terminal_submits_to_its_first_available_server() {
-    let submitted = |sections: &[&str], set: &[&str]| {
+    let submissions_per_server = |sections: &[&str], set: &[&str]| {
         let (_, log) = run(sections, &[&FAILOVER_OPTIONS[..], set].concat());
-        [0, 1].map(|server| log.documents_to(server).len())
+        [0, 1].map(|server| log.document_times_to(server).len())
     };
-    assert_eq!(submitted(&[], &[]), [1, 0]);
-    assert_eq!(submitted(&[CRASH], &[]), [0, 1]);
-    assert_eq!(submitted(&[DRAIN], &[]), [0, 1]);
+    assert_eq!(submissions_per_server(&[], &[]), [1, 0]);
+    assert_eq!(submissions_per_server(&[CRASH], &[]), [0, 1]);
+    assert_eq!(submissions_per_server(&[DRAIN], &[]), [0, 1]);
     assert_eq!(
-        submitted(&[CRASH], &["rules=seed"]),
+        submissions_per_server(&[CRASH], &["rules=seed"]),
         [0, 0],
         "under this policy, a terminal uses only its first server"
     );
@@ -292,13 +300,13 @@ fn terminal_submits_to_its_first_available_server() {
 #[test]
 fn interrupted_submission_goes_to_the_next_server() {
     let (_, log) = run(&[CRASH], &[&FAILOVER_OPTIONS[..], &["stop.at=600200 ms"]].concat());
-    assert_eq!(log.documents_to(0), [minutes(10)]);
-    assert_eq!(log.documents_to(1), [minutes(10) + Span::from_millis(200)]);
+    assert_eq!(log.document_times_to(0), [minutes(10)]);
+    assert_eq!(log.document_times_to(1), [minutes(10) + Span::from_millis(200)]);
 }
 
 #[test]
 fn pending_submission_goes_to_the_first_server_to_restart() {
     let second_crash = "[[faults]]\npart = \"server15\"\nat = \"0 s\"\nrepair-after = \"20 min\"\n";
     let (_, log) = run(&[CRASH, second_crash], &FAILOVER_OPTIONS);
-    assert_eq!((log.documents_to(0).len(), log.documents_to(1)), (0, vec![minutes(20)]));
+    assert_eq!((log.document_times_to(0).len(), log.document_times_to(1)), (0, vec![minutes(20)]));
 }

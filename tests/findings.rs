@@ -34,13 +34,14 @@ fn published_findings_for_the_office() {
     showcase::publish(folder.path(), "reports/office-1993-study");
     browser::assert_printed_sheets(folder.path(), 2);
     let row_for = |policy, load, metric| find_row(&study, [load, policy, metric]);
-    let refused = |load| {
+    // Returns the faxes rejected by standalone servers, and how many fewer `hardened` rejects.
+    let format_rejections = |load| {
         let row = row_for("hardened", load, "refused");
         assert_eq!(row["difference"]["verdict"], "better", "{load}");
         [row_for("conventional", load, "refused"), &row["difference"]].map(format_estimate)
     };
-    let [standalone, saved] = refused("load=1.0");
-    let [standalone_2x, saved_2x] = refused("load=2.0");
+    let [rejected_standalone, saved] = format_rejections("load=1.0");
+    let [rejected_standalone_2x, saved_2x] = format_rejections("load=2.0");
     let delivery_p95 = row_for("hardened", "load=2.0", "outgoing.delivery_time.p95");
     assert_eq!(delivery_p95["difference"]["verdict"], "better");
     let ideal = row_for("ideal-pool", "load=2.0", "refused");
@@ -50,8 +51,8 @@ fn published_findings_for_the_office() {
         "the ideal pool is a lower bound"
     );
     let text = format!(
-        "In the example office, three standalone servers reject {standalone} faxes a day, and `hardened` rejects {saved} fewer. \
-         At twice the load they reject {standalone_2x}, and `hardened` {saved_2x} fewer. The 95th percentile of outgoing \
+        "In the example office, three standalone servers reject {rejected_standalone} faxes a day, and `hardened` rejects {saved} fewer. \
+         At twice the load they reject {rejected_standalone_2x}, and `hardened` {saved_2x} fewer. The 95th percentile of outgoing \
          delivery time is then {} s under `hardened`, and {} s longer standalone. Even `ideal-pool` rejects {} at that \
          load. (± is a 95 % confidence interval.)",
         format_estimate(delivery_p95),

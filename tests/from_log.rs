@@ -8,20 +8,23 @@ use std::process::Command;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::thread;
 
-/// A row of an xferfaxlog written by a run, with dates in January 2001.
+/// A row of an xferfaxlog (HylaFAX's call log) written by a run, with dates in January 2001.
 struct CallRow<'l> {
     /// Minutes since the start of the month.
     minute: f64,
     is_outgoing: bool,
     job: &'l str,
     pages: f64,
-    seconds: f64,
+    /// The duration of the call.
+    duration_seconds: f64,
     is_successful: bool,
 }
 
 fn parse_rows(text: &str) -> Vec<CallRow<'_>> {
     let number = |text: &str| text.parse::<f64>().unwrap_or_else(|_| panic!("{text}"));
     let parse_row = |line| {
+        // Columns: 0 date and time, 1 direction, 4 job ID, 10 pages, 11 duration, 13 failure
+        // reason.
         let fields: Vec<&str> = str::split(line, '\t').collect();
         let (date, time) = fields[0].split_once(' ').expect("a date and a time");
         assert!(date.starts_with("01/") && date.ends_with("/01"), "{date}");
@@ -33,7 +36,7 @@ fn parse_rows(text: &str) -> Vec<CallRow<'_>> {
             is_outgoing: fields[1] == "SEND",
             job: fields[4],
             pages: number(fields[10]),
-            seconds: parse_base_60(fields[11]),
+            duration_seconds: parse_base_60(fields[11]),
             is_successful: fields[13] == "\"\"",
         }
     };
@@ -47,9 +50,9 @@ fn summarize(rows: &[CallRow<'_>]) -> [(f64, f64); 4] {
     #[derive(Default)]
     struct FaxTotals {
         first_minute: f64,
-        delivered_at: Option<f64>,
+        delivered_at_second: Option<f64>,
         pages: f64,
-        minutes: f64,
+        line_minutes: f64,
     }
     let mut faxes: BTreeMap<&str, FaxTotals> = BTreeMap::new();
     for row in rows {
@@ -58,21 +61,27 @@ fn summarize(rows: &[CallRow<'_>]) -> [(f64, f64); 4] {
             .or_insert(FaxTotals { first_minute: f64::INFINITY, ..FaxTotals::default() });
         fax.first_minute = fax.first_minute.min(row.minute);
         fax.pages += row.pages;
-        fax.minutes += row.seconds / 60.0;
+        fax.line_minutes += row.duration_seconds / 60.0;
         if row.is_outgoing && row.is_successful {
-            fax.delivered_at = Some(row.minute * 60.0 + row.seconds);
+            fax.delivered_at_second = Some(row.minute * 60.0 + row.duration_seconds);
         }
     }
-    let sum = |value: fn(&FaxTotals) -> f64| {
+    let total_with_error = |value: fn(&FaxTotals) -> f64| {
         let sum: f64 = faxes.values().map(value).sum();
         let squares: f64 = faxes.values().map(|fax| value(fax) * value(fax)).sum();
         (sum, 1.96 * squares.sqrt() / sum)
     };
-    let times = faxes.values().filter_map(|fax| Some(fax.delivered_at? - fax.first_minute * 60.0));
-    let mut times: Vec<_> = times.collect();
-    times.sort_by(f64::total_cmp);
-    let p95 = times[(times.len() as f64 * 0.95).ceil() as usize - 1];
-    [sum(|_| 1.0), sum(|fax| fax.pages), sum(|fax| fax.minutes), (p95, 0.0)]
+    let delivery_times =
+        faxes.values().filter_map(|fax| Some(fax.delivered_at_second? - fax.first_minute * 60.0));
+    let mut delivery_times: Vec<_> = delivery_times.collect();
+    delivery_times.sort_by(f64::total_cmp);
+    let p95 = delivery_times[(delivery_times.len() as f64 * 0.95).ceil() as usize - 1];
+    [
+        total_with_error(|_| 1.0),
+        total_with_error(|fax| fax.pages),
+        total_with_error(|fax| fax.line_minutes),
+        (p95, 0.0),
+    ]
 }
 
 fn faxsim(dir: &Path, command_line: &str) -> String {
@@ -112,13 +121,16 @@ fn to_freeswitch_records(rows: &[&str]) -> String {
     };
     let format_call = |(index, line): (usize, &&str)| {
         let row = &self::parse_rows(line)[0];
-        let remote: String = row.job.chars().filter(char::is_ascii_digit).collect();
-        let remote = format!("77{:07}", remote.parse::<u32>().expect("a number"));
-        let (from, to) =
-            if row.is_outgoing { ("5550100", &*remote) } else { (&*remote, "5550100") };
+        let job_digits: String = row.job.chars().filter(char::is_ascii_digit).collect();
+        let remote_number = format!("77{:07}", job_digits.parse::<u32>().expect("a number"));
+        let (from, to) = if row.is_outgoing {
+            ("5550100", &*remote_number)
+        } else {
+            (&*remote_number, "5550100")
+        };
         // The log has only minutes, so spread the calls over the seconds of each minute.
         let start = row.minute * 60.0 + (index * 17 % 60) as f64;
-        let end = start + row.seconds;
+        let end = start + row.duration_seconds;
         let (answer, cause) = match (row.is_successful, line.contains("Busy")) {
             (true, _) => (format_date(start), "NORMAL_CLEARING"),
             (false, true) => (String::new(), "USER_BUSY"),
@@ -128,17 +140,18 @@ fn to_freeswitch_records(rows: &[&str]) -> String {
             "\"\",\"{from}\",\"{to}\",\"public\",\"{}\",\"{answer}\",\"{}\",\"{}\",\"{}\",\"{cause}\",\"\",\"\",\"\"\n",
             format_date(start),
             format_date(end),
-            row.seconds,
-            if row.is_successful { row.seconds } else { 0.0 },
+            row.duration_seconds,
+            if row.is_successful { row.duration_seconds } else { 0.0 },
         )
     };
     rows.iter().enumerate().map(format_call).collect()
 }
 
-/// Fits a model to the first `training_days` of a scenario's log. Asserts that the mean of `runs`
-/// runs of the model is close to the `test_days` that follow.
+/// Runs the built-in scenario `name`, which plays the real site, and fits a model to the first
+/// `training_days` of its log. Asserts that the mean of `runs` runs of the model is close to the
+/// log of the `test_days` that follow.
 fn assert_model_predicts_site(name: &str, training_days: u32, test_days: u32, runs: u32) {
-    assert_model_predicts_site_from(
+    assert_model_predicts_site_with_format(
         name,
         (training_days, test_days),
         runs,
@@ -148,8 +161,9 @@ fn assert_model_predicts_site(name: &str, training_days: u32, test_days: u32, ru
 }
 
 /// Like [`assert_model_predicts_site`], but `format_log` converts the training rows to the format
-/// that the model is fitted from.
-fn assert_model_predicts_site_from(
+/// that the model is fitted from. The predicted number of pages is checked only if that format
+/// `has_page_counts`.
+fn assert_model_predicts_site_with_format(
     name: &str,
     (training_days, test_days): (u32, u32),
     runs: u32,
@@ -199,19 +213,23 @@ fn assert_model_predicts_site_from(
             .flat_map(|worker| worker.join().expect("the worker does not panic"))
             .collect()
     });
+    // The allowed relative error of each value of `summarize`, unless its sampling error is larger.
     let tolerances = [0.03, 0.03, 0.03, 0.10];
     let labels = ["faxes", "pages", "line minutes", "95 % delivered within"];
     for (index, (label, tolerance)) in labels.into_iter().zip(tolerances).enumerate() {
-        let model = measured.iter().map(|run| run[index]).sum::<f64>() / f64::from(runs);
-        let (site, sampling_error) = expected[index];
-        let difference = model / site - 1.0;
-        println!("{name}: {label}: site {site:.1}, model {model:.1}, {:+.2} %", difference * 100.0);
+        let model_mean = measured.iter().map(|run| run[index]).sum::<f64>() / f64::from(runs);
+        let (site_value, sampling_error) = expected[index];
+        let relative_error = model_mean / site_value - 1.0;
+        println!(
+            "{name}: {label}: site {site_value:.1}, model {model_mean:.1}, {:+.2} %",
+            relative_error * 100.0
+        );
         if label == "pages" && !has_page_counts {
             continue;
         }
         assert!(
-            difference.abs() <= f64::max(tolerance, sampling_error),
-            "{name}: {label}: {site:.1} and {model:.1}"
+            relative_error.abs() <= f64::max(tolerance, sampling_error),
+            "{name}: {label}: {site_value:.1} and {model_mean:.1}"
         );
     }
 }
@@ -223,7 +241,13 @@ fn model_from_xferfaxlog_predicts_the_site() {
 
 #[test]
 fn model_from_call_records_predicts_the_site() {
-    assert_model_predicts_site_from("office-1993.toml", (2, 1), 5, to_freeswitch_records, false);
+    assert_model_predicts_site_with_format(
+        "office-1993.toml",
+        (2, 1),
+        5,
+        to_freeswitch_records,
+        false,
+    );
 }
 
 #[test]

@@ -1,6 +1,9 @@
 //! Tests of the fuzzer, which runs the full simulation with random traffic and faults. Runs depend
-//! only on their seeds, they find the jobs that the patent's protocol loses, and they find no
-//! violation in `hardened`. Counterexamples are shrunk and can be replayed.
+//! only on their seeds. They find the jobs that the patent's protocol (the policy named `seed`)
+//! loses, and they find no violation in `hardened`. Counterexamples are shrunk and can be replayed.
+//!
+//! A plan is the list of actions (settings, traffic and faults) of one run. A trial is one run of a
+//! plan, and a campaign is a series of trials with consecutive seeds.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -31,8 +34,8 @@ fn office_with(overrides: Vec<String>) -> BaseNetwork {
 
 fn run_campaign(network: &BaseNetwork, seed: u64, runs: u64, threads: usize) -> CampaignResult {
     let threads = NonZeroUsize::new(threads).expect("the thread count is not zero");
-    let effort = CampaignConfig { seed, runs, threads, only_first: false };
-    campaign::run(network, effort, &mut |_| true).expect("the plans are valid for the network")
+    let config = CampaignConfig { seed, runs, threads, only_first: false };
+    campaign::run(network, config, &mut |_| true).expect("the plans are valid for the network")
 }
 
 #[test]
@@ -59,15 +62,15 @@ fn consecutive_campaigns_equal_one_long_campaign() {
 #[test]
 #[ignore = "needs thousands of random runs"]
 fn hardened_has_no_violations_and_reaches_every_coverage_point() {
-    let outcome = run_campaign(&office("hardened"), 1, 1_000, 2);
-    assert_eq!(outcome.broken, []);
+    let result = run_campaign(&office("hardened"), 1, 1_000, 2);
+    assert_eq!(result.broken, []);
     let missing: Vec<_> =
-        outcome.marks.counts().filter(|(_, runs)| *runs == 0).map(|(name, _)| name).collect();
+        result.marks.counts().filter(|(_, runs)| *runs == 0).map(|(name, _)| name).collect();
     assert_eq!(missing, [""; 0]);
 }
 
-/// While no other server accepts new jobs, the terminal falls back to its home server, which has
-/// failed permanently.
+/// Workstation 54 submits a document while its home server has failed permanently and its other
+/// server is draining. The document must move to the other server once the drain ends.
 #[test]
 fn document_moves_to_a_server_after_its_drain_ends() {
     let lines = [
@@ -81,6 +84,7 @@ fn document_moves_to_a_server_after_its_drain_ends() {
     assert_eq!(find_violation(1, 2, &lines), None);
 }
 
+/// Returns the lines of a fuzz log that follow its header.
 fn action_lines(log: &str) -> Vec<&str> {
     log.lines().skip_while(|&line| line != "---").skip(1).collect()
 }
@@ -98,8 +102,9 @@ fn parse_plan(seed: u64, hours: u64, lines: &[&str]) -> FuzzPlan {
     FuzzPlan { seed, length: Span::from_secs(hours * 3_600), actions }
 }
 
-/// The second recipient's only server fails permanently, so the document never reaches the third
-/// recipient.
+/// A circulating document is passed from each recipient to the next. The second recipient's only
+/// server fails permanently, so the document never reaches the third recipient. That is not a
+/// violation.
 #[test]
 fn circulating_document_may_wait_for_an_earlier_recipient() {
     let circulation = r#"traffic at = "5 s", documents = "order", from = "ws54", to = ["pc53", "ws55", "fax57"], service = "circulation""#;
@@ -143,9 +148,9 @@ fn document_may_wait_for_a_peer_that_can_hold_its_replica() {
     assert_eq!(violation, None);
 }
 
-/// Two servers are left, and one is too small to hold a replica of the drawings, which their
-/// terminals keep resubmitting. Meanwhile the drawings occupy the space on the other server that a
-/// smaller document is waiting for.
+/// Two servers are left. One is too small to hold a replica of some large documents (drawings), so
+/// their terminals keep resubmitting them. Meanwhile the drawings occupy the space on the other
+/// server that a smaller document is waiting for.
 #[test]
 fn oversized_documents_do_not_block_others() {
     let lines = action_lines(include_str!("fixtures/kept-out.log"));
@@ -176,7 +181,7 @@ fn server_hangs_up_when_dropping_an_unaccepted_fax() {
 }
 
 /// A terminal misses the acceptance of its fax and fails over to another server. Both servers have
-/// the same mirror.
+/// the same mirror, the peer that holds their replicas.
 #[test]
 fn server_abandoned_by_its_client_displaces_no_replica() {
     let lines = action_lines(include_str!("fixtures/copy-displaced.log"));
@@ -193,7 +198,8 @@ fn owner_learns_from_terminal_that_the_fax_was_delivered() {
     assert_eq!(find_violation(937_049, 11, &successor_case), None);
 }
 
-/// A helper sends a dead server's document, and dies before the client is notified.
+/// A helper (a peer that has taken over a fax) sends a dead server's document, and dies before the
+/// client is notified.
 #[test]
 fn result_survives_the_death_of_its_helper() {
     let lines = action_lines(include_str!("fixtures/result-with-one.log"));
@@ -217,12 +223,10 @@ fn ideal_pool_has_no_violations() {
 #[test]
 fn every_policy_fuzzes_deterministically_without_panics() {
     for policy in scenario::rule_names() {
-        let outcome = run_campaign(&office(policy), 1, 10, 2);
+        let result = run_campaign(&office(policy), 1, 10, 2);
         let harness_invariants = ["nothing panics", DETERMINISM];
-        let failure = outcome
-            .broken
-            .iter()
-            .find(|(_, violation)| harness_invariants.contains(&violation.law));
+        let failure =
+            result.broken.iter().find(|(_, violation)| harness_invariants.contains(&violation.law));
         assert_eq!(failure, None, "{policy}");
     }
 }
@@ -235,8 +239,8 @@ fn job_lost_by_patent_protocol_is_found_shrunk_and_reproduced() {
     // quickly.
     let mut violations =
         (700..10_000).step_by(30).flat_map(|from| run_campaign(&network, from, 30, 2).broken);
-    let first = violations.find(|(_, violation)| violation.law == no_job_lost);
-    let (seed, _) = first.expect("the patent's protocol loses jobs");
+    let first_loss = violations.find(|(_, violation)| violation.law == no_job_lost);
+    let (seed, _) = first_loss.expect("the patent's protocol loses jobs");
     let counterexample =
         campaign::run_seed(&network, seed).expect("the plan is valid for the network");
     let (actions_before, events_before) =
@@ -303,14 +307,17 @@ fn every_kind_of_partition_is_generated() {
             it.kind == PlanActionKind::Disturbance && !it.keys.contains_key("messages")
         };
         let partitions: Vec<_> = actions.iter().filter(is_partition).collect();
-        let is_reverse = |left: &PlanAction, other: &PlanAction| {
-            let ends = [("from", "to"), ("to", "from"), ("at", "at"), ("for", "for")];
-            ends.iter().all(|&(end, opposite)| left.keys.get(end) == other.keys.get(opposite))
+        let is_reverse = |partition: &PlanAction, other: &PlanAction| {
+            let matching_keys = [("from", "to"), ("to", "from"), ("at", "at"), ("for", "for")];
+            matching_keys
+                .iter()
+                .all(|&(key, other_key)| partition.keys.get(key) == other.keys.get(other_key))
         };
         for partition in &partitions {
             let has_reverse = partitions.iter().any(|other| is_reverse(partition, other));
-            let ends = ["from", "to"].iter().filter(|end| partition.keys.contains_key(**end));
-            match (ends.count(), has_reverse) {
+            let matching_keys =
+                ["from", "to"].iter().filter(|end| partition.keys.contains_key(**end));
+            match (matching_keys.count(), has_reverse) {
                 (1, true) => isolated += 1,
                 (2, true) => two_way += 1,
                 (2, false) => one_way += 1,
@@ -322,7 +329,7 @@ fn every_kind_of_partition_is_generated() {
 }
 
 #[test]
-fn random_tail_is_scheduled_after_existing_actions() {
+fn appended_random_actions_come_after_existing_ones() {
     let network = office("hardened");
     let late_traffic =
         "traffic at = \"2 d\", documents = \"letter\", from = \"ws55\", to = \"pc52\"";
@@ -334,10 +341,10 @@ fn random_tail_is_scheduled_after_existing_actions() {
     assert_eq!(plan.actions.len(), 21);
     assert_eq!(trial::run_scenario(&scenario).broken, None);
     let time_of = |action: &PlanAction| action.keys["at"].as_str().map(str::to_owned);
-    let added =
+    let added_times =
         plan.actions[1..].iter().filter(|it| it.keys.contains_key("at")).filter_map(time_of);
     let seconds =
-        added.map(|time_of| time_of.trim_end_matches(" s").parse::<f64>().expect("seconds"));
+        added_times.map(|time| time.trim_end_matches(" s").parse::<f64>().expect("seconds"));
     assert!(seconds.fold(f64::MAX, f64::min) >= 2.0 * 86_400.0);
 }
 
@@ -382,19 +389,19 @@ fn published_violations_of_each_policy() {
             .expect("writing to a string cannot fail");
     }
     table.push_str("\n|---|---:|---:|---:|---:|---:|---:|---:|\n");
-    for system in faxsim::systems::BUILT_IN_POLICIES {
-        let outcome = run_campaign(&office(system.name), 1, 500, 2);
-        let policy = if system.name == "seed" { "patent" } else { system.name };
+    for built_in in faxsim::systems::BUILT_IN_POLICIES {
+        let result = run_campaign(&office(built_in.name), 1, 500, 2);
+        let policy = if built_in.name == "seed" { "patent" } else { built_in.name };
         write!(table, "| `{policy}` |").expect("writing to a string cannot fail");
         for invariant in TABLE_INVARIANTS {
             let count =
-                outcome.broken.iter().filter(|(_, violation)| violation.law == invariant).count();
+                result.broken.iter().filter(|(_, violation)| violation.law == invariant).count();
             write!(table, " {count} |").expect("writing to a string cannot fail");
         }
         table.push('\n');
         let unlisted =
-            outcome.broken.iter().find(|(_, violation)| !TABLE_INVARIANTS.contains(&violation.law));
-        assert_eq!(unlisted, None, "{}", system.name);
+            result.broken.iter().find(|(_, violation)| !TABLE_INVARIANTS.contains(&violation.law));
+        assert_eq!(unlisted, None, "{}", built_in.name);
     }
     doc_figures::check_section("reports/policies.md", "laws", &table);
 }
@@ -407,6 +414,7 @@ fn permanent_failures_stay_within_the_fault_model() {
         let plan = generator::plan(&network, seed);
         let faults: Vec<_> =
             plan.actions.iter().filter(|it| it.kind == PlanActionKind::Fault).collect();
+        // A death is a server failure that is never repaired.
         let deaths = faults.iter().filter(|it| !it.keys.contains_key("repair-after")).count();
         if deaths == 0 {
             continue;
@@ -419,11 +427,14 @@ fn permanent_failures_stay_within_the_fault_model() {
         let is_death = |fault: &&scenario::Fault| {
             matches!(fault.when, FaultSchedule::At { repair_after: None, .. })
         };
-        let times: Vec<_> =
+        let death_times: Vec<_> =
             scenario.faults.iter().filter(is_death).filter_map(|it| it.when.earliest()).collect();
         // A second server dies only when there has been time to restore all copies.
         let are_far_apart = |first, second: Time| second.since(first) >= Span::from_secs(2 * 3_600);
-        assert!(deaths == 1 || deaths == 2 && are_far_apart(times[0], times[1]), "{seed}");
+        assert!(
+            deaths == 1 || deaths == 2 && are_far_apart(death_times[0], death_times[1]),
+            "{seed}"
+        );
         let rules = scenario.rules_of(scenario.rules).expect("the policy exists");
         assert_eq!(rules.hardened().expect("the policy is `hardened`").copies, 2);
         assert!(scenario.terminals.iter().all(|it| it.servers.len() == scenario.servers.len()));

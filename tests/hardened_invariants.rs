@@ -1,8 +1,10 @@
-//! Property tests of the `hardened` protocol. Groups of real server nodes run without a clock
-//! through random faults, crashes, restarts, and lost, duplicated and reordered messages. The
-//! invariants are: no accepted job is lost, no client is notified twice, no duplicate delivery goes
-//! undetected, every wait has a timer, and once the faults are repaired every job completes and
-//! nothing leaks.
+//! Property tests of the `hardened` protocol. Each case is a random walk: a group of servers runs
+//! the real protocol code, without a clock, through random faults, crashes, restarts, and lost,
+//! duplicated and reordered messages. The invariants are: no accepted job is lost, no client is
+//! notified twice, no duplicate delivery goes undetected, every wait has a timer, and once the
+//! faults are repaired every job completes and nothing leaks. The last tests show that the same
+//! walks find violations in the patent's protocol and in every mutant (a deliberately injected
+//! bug).
 //!
 //! A failing case prints the shortest log found, one action per line, in the format that
 //! `faxsim replay` reads. The cases are the same in every run. Set the environment variable
@@ -65,6 +67,7 @@ fn delivery() -> impl Strategy<Value = Delivery> {
     prop::sample::select(vec![Delivery::AtLeastOnce, Delivery::AtMostOnce])
 }
 
+/// Generates the maximum number of faults of each kind in one walk.
 fn budget() -> impl Strategy<Value = Budget> {
     (0..12_u32, 0..6_u32, 0..4_u32, 0..2_u32, 0..5_u32, 0..2_u32).prop_map(
         |(losses, duplicates, crashes, deaths, failures, disk_failures)| Budget {
@@ -79,19 +82,22 @@ fn budget() -> impl Strategy<Value = Budget> {
 }
 
 fn offered_job(servers: u32) -> impl Strategy<Value = JobSpec> {
+    // 0 is outgoing, 1 is incoming and 2 is internal. Repetition sets the weights.
     let kind = prop::sample::select(vec![0, 0, 0, 1, 1, 1, 2]);
-    let handling = (0..3_u8, prop::bool::weighted(0.2), prop::bool::weighted(0.2))
+    let options = (0..3_u8, prop::bool::weighted(0.2), prop::bool::weighted(0.2))
         .prop_map(|(priority, deferred, expires)| JobOptions { priority, deferred, expires });
-    (0..servers, 1..4_u32, kind, handling).prop_map(|(terminal, pages, kind, handling)| {
+    (0..servers, 1..4_u32, kind, options).prop_map(|(terminal, pages, kind, options)| {
         let terminal = TerminalId(terminal);
         match kind {
-            0 => JobSpec::Outgoing(terminal, pages, handling),
+            0 => JobSpec::Outgoing(terminal, pages, options),
             1 => JobSpec::Incoming(terminal, pages),
-            _ => JobSpec::Internal(terminal, pages, handling),
+            _ => JobSpec::Internal(terminal, pages, options),
         }
     })
 }
 
+/// Generates the parameters of a walk: the servers' lines and disk space, the jobs, and the fault
+/// budget.
 fn setting(rules: Rules, servers: u32) -> impl Strategy<Value = Setting> {
     let jobs = prop::collection::vec(offered_job(servers), 1..5);
     (1..3_u32, 3..13_u32, 1..3_u32, jobs, budget()).prop_map(
@@ -115,6 +121,7 @@ fn action_weights() -> impl Strategy<Value = ActionWeights> {
     ])
 }
 
+/// Generates the random numbers that select a walk's actions, one per step.
 fn choices() -> impl Strategy<Value = Vec<u32>> {
     prop::collection::vec(any::<u32>(), 30..150)
 }

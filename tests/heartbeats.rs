@@ -19,8 +19,9 @@ fn simulate(scenario: &Scenario) -> Record {
     run.record(scenario)
 }
 
-/// Runs `plan` with batched heartbeats, and again with individual ones. Adding a disturbance, even
-/// one after the end of the run, turns batching off.
+/// Runs `plan` with batched heartbeats, and again with individual ones. The second run adds a
+/// disturbance (a period of message faults) after the end of the run, because any disturbance turns
+/// batching off.
 fn run_batched_and_unbatched(network: &BaseNetwork, mut plan: FuzzPlan) -> [Record; 2] {
     let batched = simulate(&network.apply_plan(&plan).expect("the plan yields a valid scenario"));
     let late_disturbance = "disturbance at = \"100 d\", for = \"1 s\"";
@@ -48,8 +49,8 @@ at = "62 s"
 
 #[test]
 fn batching_preserves_the_order_of_simultaneous_failure_detections() {
-    let unbatched = "[[disturbances]]\nat = \"100 d\"\nfor = \"1 s\"\neffect = \"lost\"\n";
-    let [batched, unbatched] = ["", unbatched].map(|extra_toml| {
+    let late_disturbance = "[[disturbances]]\nat = \"100 d\"\nfor = \"1 s\"\neffect = \"lost\"\n";
+    let [batched, unbatched] = ["", late_disturbance].map(|extra_toml| {
         let folder = tempfile::tempdir().expect("a temporary folder can be created");
         let file = folder.path().join("two.toml");
         fs::write(&file, format!("{TWO_CRASHES}{extra_toml}")).expect("the file can be written");
@@ -66,25 +67,26 @@ fn batching_heartbeats_changes_no_metric() {
     let set = vec!["rules=hardened".to_owned()];
     let loaded = scenario::parse("holes.toml", FAULT_SCENARIO, &Overrides { seed: None, set });
     let network = BaseNetwork::new("holes.toml", &loaded.expect("the scenario is valid"));
-    let mut events = [0; 2];
-    // Seed 26 has diagnoses that outlast the heartbeat interval. In 33, servers start while a
-    // bridge is down, and in 41 a clock runs fast while a bridge is down. In 1 and 2, jobs are
-    // replicated and a server dies.
+    // The total events of the batched runs, and of the unbatched runs.
+    let mut event_totals = [0; 2];
+    // With seed 26, a server's self-check (diagnosis) outlasts the heartbeat interval. With 33,
+    // servers start while a bridge is down, and with 41 a clock runs fast while a bridge is down.
+    // With 1 and 2, jobs are replicated and a server dies.
     for seed in [26, 33, 41, 1, 2] {
         let mut plan = generator::plan(&network, seed);
         plan.length = Span::from_secs(2 * 3_600);
         plan.actions.retain(|action| action.kind != PlanActionKind::Disturbance);
         let [mut batched, unbatched] = run_batched_and_unbatched(&network, plan);
-        events = [events[0] + batched.events, events[1] + unbatched.events];
-        // Only the digest component that covers event times may differ.
+        event_totals = [event_totals[0] + batched.events, event_totals[1] + unbatched.events];
+        // Only the event count and `digest[2]`, the hash of the event times, may differ.
         (batched.events, batched.digest[2]) = (unbatched.events, unbatched.digest[2]);
         assert_eq!(batched, unbatched, "{seed}");
     }
-    assert!(events[0] * 10 < events[1] * 9, "{events:?}");
+    assert!(event_totals[0] * 10 < event_totals[1] * 9, "{event_totals:?}");
 }
 
-/// An observer that counts heartbeats. With `in_order`, it needs each one at its exact time, so
-/// that none can be skipped.
+/// An observer that counts heartbeats. With `in_order`, it asks to see each heartbeat at its exact
+/// time, so the simulator cannot skip over idle periods.
 struct HeartbeatCounter {
     in_order: bool,
     heartbeats: u64,
@@ -119,24 +121,25 @@ fn skipping_idle_periods_does_not_change_the_record() {
     for seed in 1..=3 {
         let set = ["rules=hardened", "length=3 d", "warm-up=7 h"].map(str::to_owned).to_vec();
         let overrides = Overrides { seed: Some(seed), set };
-        let loaded = scenario::parse(file, &format!("{text}{fault}"), &overrides)
+        let scenario = scenario::parse(file, &format!("{text}{fault}"), &overrides)
             .expect("the scenario is valid")
             .scenario;
         let [(skipped_record, skipping), (full_record, ordered)] = [false, true].map(|in_order| {
             let mut counter = HeartbeatCounter::new(in_order);
-            let run = simulation::run(&loaded, &mut counter, &mut |_| true);
-            (run.expect("the run is not cancelled").record(&loaded), counter)
+            let run = simulation::run(&scenario, &mut counter, &mut |_| true);
+            (run.expect("the run is not cancelled").record(&scenario), counter)
         });
         // The observer has no effect on the record, not even on the event count or the digest.
         assert_eq!(skipped_record, full_record, "{seed}");
         assert_eq!(skipping.heartbeats, ordered.heartbeats);
         assert!(ordered.heartbeats > 100_000);
-        let times = [skipping, ordered].map(|counter| counter.times.len());
-        assert!(times[0] * 2 < times[1], "{times:?}");
+        let distinct_times = [skipping, ordered].map(|counter| counter.times.len());
+        assert!(distinct_times[0] * 2 < distinct_times[1], "{distinct_times:?}");
     }
 }
 
-/// Each of 100 servers monitors the other 99.
+/// Each of 100 servers sends a heartbeat to the other 99, but the number of events stays far below
+/// the number of pairs.
 #[test]
 fn startup_needs_no_event_per_pair_of_servers() {
     let text = "length = \"1 s\"\nrules = \"hardened\"\nservers.s.count = 100\n[[traffic]]\nat = \"0 s\"\n";
@@ -152,15 +155,17 @@ fn batching_status_broadcasts_changes_no_metric() {
     let set = vec!["rules=ranked".to_owned()];
     let loaded = scenario::parse("holes.toml", FAULT_SCENARIO, &Overrides { seed: None, set });
     let network = BaseNetwork::new("holes.toml", &loaded.expect("the scenario is valid"));
-    let mut events = [0; 2];
+    // The total events of the batched runs, and of the unbatched runs.
+    let mut event_totals = [0; 2];
     for seed in 1..=5 {
         let mut plan = generator::plan(&network, seed);
         plan.length = Span::from_secs(600);
         plan.actions.retain(|action| action.kind != PlanActionKind::Disturbance);
         let [mut batched, unbatched] = run_batched_and_unbatched(&network, plan);
-        events = [events[0] + batched.events, events[1] + unbatched.events];
+        event_totals = [event_totals[0] + batched.events, event_totals[1] + unbatched.events];
+        // Only the event count and `digest[2]`, the hash of the event times, may differ.
         (batched.events, batched.digest[2]) = (unbatched.events, unbatched.digest[2]);
         assert_eq!(batched, unbatched, "{seed}");
     }
-    assert!(events[0] < events[1], "{events:?}");
+    assert!(event_totals[0] < event_totals[1], "{event_totals:?}");
 }

@@ -1,4 +1,5 @@
-//! Tests of `faxsim keys`, `metrics` and `facts`: keyword search, and the tables that
+//! Tests of the listing commands `faxsim keys` (scenario keys), `metrics` and `facts` (the values
+//! by which a custom policy can rank peers). Covers their keyword search, and the tables that
 //! `reports/regenerate` writes into `docs/reference.md`.
 
 use std::fmt::Write as _;
@@ -34,12 +35,14 @@ fn published_reference_lists_every_key_and_metric() {
     let as_code = |text: &str| if text.is_empty() { String::new() } else { format!("`{text}`") };
     let escape = |text: &str| text.replace('|', "\\|").replace('<', "\\<");
     let mut text = String::new();
+    // The columns are: TOML table, key, default, type of value, and meaning.
     let keys = list_rows(&["keys"]);
-    for keys in keys.chunk_by(|left, right| left[0] == right[0]) {
-        let table = if keys[0][0].is_empty() { "Top level" } else { &as_code(&keys[0][0]) };
+    for table_keys in keys.chunk_by(|left, right| left[0] == right[0]) {
+        let table =
+            if table_keys[0][0].is_empty() { "Top level" } else { &as_code(&table_keys[0][0]) };
         write!(text, "\n### {table}\n\n| key | default | value | meaning |\n|---|---|---|---|\n")
             .unwrap();
-        for key in keys {
+        for key in table_keys {
             let default = if key[2] == "required" { "required" } else { &as_code(&key[2]) };
             let (value, meaning) = (escape(&key[3]), escape(&key[4]));
             writeln!(text, "| `{}` | {default} | {value} | {meaning} |", key[1]).unwrap();

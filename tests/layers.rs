@@ -114,7 +114,8 @@ const LAYERS: [(&str, &[&str]); 26] = [
     ("main", &["cli"]),
 ];
 
-/// Names that would make a server's logic depend on more than its inputs.
+/// Names that would let the protocol code depend on more than its inputs: on clocks, hash order,
+/// floating-point arithmetic or randomness.
 const FORBIDDEN_IN_PROTOCOL: [&str; 9] = [
     "std::time",
     "Instant",
@@ -130,7 +131,7 @@ const FORBIDDEN_IN_PROTOCOL: [&str; 9] = [
 /// A source file, without its comments.
 struct SourceFile {
     /// The path relative to the project root.
-    name: String,
+    path: String,
     /// The top-level module that contains the file.
     module: String,
     /// The module nesting depth: 1 for a top-level module.
@@ -165,7 +166,12 @@ fn read_sources() -> Vec<SourceFile> {
             module_path.iter().map(|part| part.to_str().expect("the path is UTF-8")).collect();
         let depth = modules.len() - usize::from(modules.last() == Some(&"mod"));
         let text = fs::read_to_string(path).expect("a source file is text");
-        SourceFile { name, module: modules[0].to_owned(), depth, text: without_comments(&text) }
+        SourceFile {
+            path: name,
+            module: modules[0].to_owned(),
+            depth,
+            text: without_comments(&text),
+        }
     };
     let sources: Vec<_> = files.iter().map(read).collect();
     assert!(sources.len() > LAYERS.len(), "the sources are found");
@@ -187,13 +193,13 @@ fn first_segments(rest: &str) -> Vec<&str> {
     let rest = rest.trim_start();
     let Some(list) = rest.strip_prefix('{') else { return vec![leading_identifier(rest)] };
     let (mut segments, mut brace_depth, mut at_item_start) = (Vec::new(), 1, true);
-    for (at, ch) in list.char_indices() {
+    for (offset, ch) in list.char_indices() {
         match ch {
             '{' => brace_depth += 1,
             '}' => brace_depth -= 1,
             ',' if brace_depth == 1 => at_item_start = true,
             _ if at_item_start && !ch.is_whitespace() => {
-                segments.push(leading_identifier(&list[at..]));
+                segments.push(leading_identifier(&list[offset..]));
                 at_item_start = false;
             }
             _ => {}
@@ -210,13 +216,13 @@ fn first_segments(rest: &str) -> Vec<&str> {
 fn find_module_uses(text: &str, depth: usize) -> Vec<(usize, String)> {
     let mut uses = Vec::new();
     for root in ["crate::", "faxsim::", &"super::".repeat(depth)] {
-        for (at, _) in text.match_indices(root) {
-            let before = text[..at].chars().next_back().unwrap_or(' ');
-            if before.is_alphanumeric() || before == '_' {
+        for (offset, _) in text.match_indices(root) {
+            let previous_char = text[..offset].chars().next_back().unwrap_or(' ');
+            if previous_char.is_alphanumeric() || previous_char == '_' {
                 continue;
             }
-            let line = text[..at].matches('\n').count() + 1;
-            let segments = first_segments(&text[at + root.len()..]);
+            let line = text[..offset].matches('\n').count() + 1;
+            let segments = first_segments(&text[offset + root.len()..]);
             uses.extend(segments.into_iter().map(|dependency| (line, dependency.to_owned())));
         }
     }
@@ -271,7 +277,7 @@ fn modules_use_only_allowed_dependencies() {
             let is_module = LAYERS.iter().any(|(module, _)| *module == dependency);
             let is_allowed = dependency == UTILITIES || allowed.contains(&dependency.as_str());
             if is_module && dependency != source.module && !is_allowed {
-                let SourceFile { name, module, .. } = &source;
+                let SourceFile { path: name, module, .. } = &source;
                 violations.push(format!(
                     "{name}:{line}: uses {dependency}; {module} may use {allowed:?}"
                 ));
@@ -281,7 +287,8 @@ fn modules_use_only_allowed_dependencies() {
     assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
-/// `compat` holds the former names of public items. Modules re-export them, and nothing uses them.
+/// `compat` holds the former names of public items. Other modules may re-export those names, but
+/// must not use them.
 #[test]
 fn compat_is_only_re_exported() {
     let is_re_export = |line: &str| {
@@ -290,7 +297,7 @@ fn compat_is_only_re_exported() {
         module.is_some_and(|module| leading_identifier(module) == module)
     };
     let (mut re_exports, mut violations) = (0, Vec::new());
-    for SourceFile { name, module, text, .. } in read_sources() {
+    for SourceFile { path: name, module, text, .. } in read_sources() {
         for (index, line) in text.lines().map(str::trim).enumerate() {
             let mut identifiers = line.split(|ch: char| !ch.is_alphanumeric() && ch != '_');
             let is_declaration = module == "lib" && line == "mod compat;";
@@ -313,14 +320,14 @@ fn compat_is_only_re_exported() {
 #[test]
 fn protocol_uses_no_clock_randomness_floats_or_hash_order() {
     let mut violations = Vec::new();
-    for SourceFile { name, text, .. } in
+    for SourceFile { path: name, text, .. } in
         read_sources().iter().filter(|source| source.module == "protocol")
     {
         for (index, line) in text.lines().enumerate() {
             for forbidden in FORBIDDEN_IN_PROTOCOL {
                 let starts_word = |at: usize| {
-                    let before = line[..at].chars().next_back().unwrap_or(' ');
-                    !before.is_alphanumeric() && before != '_'
+                    let previous_char = line[..at].chars().next_back().unwrap_or(' ');
+                    !previous_char.is_alphanumeric() && previous_char != '_'
                 };
                 let ends_word =
                     |at: usize| leading_identifier(&line[at..]).len() <= forbidden.len();

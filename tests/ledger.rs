@@ -1,11 +1,12 @@
-//! The job ledger: one small scenario for each way in which a job can end.
+//! Tests of the job ledger, which records how each job (one fax) ends. Small scenarios cover each
+//! possible outcome, the counting of duplicates and late results, and recovery from faults.
 
 use faxsim::record::{JobCounts, Record};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation;
 
-/// Two servers on a LAN, one terminal and one facsimile. Each test appends its own traffic and
-/// faults.
+/// Two servers on a LAN, one terminal (a client PC) and one facsimile (a remote fax machine). Each
+/// test appends its own traffic and faults.
 const NETWORK: &str = r#"
 length = "1 h"
 
@@ -47,6 +48,7 @@ documents = "letter"
 at = "10 s"
 "#;
 
+/// Runs [`NETWORK`] with the TOML `sections` appended and the `--set` options in `overrides`.
 fn run(sections: &[&str], overrides: &[&str]) -> Record {
     let text = format!("{NETWORK}{}", sections.concat());
     let overrides = overrides.iter().map(|&option| option.to_owned()).collect();
@@ -120,8 +122,8 @@ fn fax_survives_when_its_server_restarts() {
     assert_eq!(record.incoming, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
 }
 
-/// Server 14's line is busy at first, so server 15 sends on its behalf. Meanwhile server 14
-/// restarts, forgets the handover, finds its line free, and sends the fax too.
+/// Server 14's line is out of order at first, so server 15 sends on its behalf. Meanwhile the line
+/// is repaired, and server 14 restarts, forgets the handover, and sends the fax too.
 #[test]
 fn patent_protocol_sends_twice_after_a_restart() {
     let faults = r#"
@@ -165,9 +167,10 @@ fn slow_result_counts_as_late() {
     assert_eq!(run(&[OUTGOING_FAX], &[]).late, 0);
 }
 
-/// Server 15 never answers. By the time the request times out, server 14's fax unit works again.
+/// Server 14's fax unit has failed, so it asks server 15 for help. Server 15 is down and never
+/// answers. By the time the request times out, the fax unit works again.
 #[test]
-fn job_uses_line_freed_while_peers_were_asked() {
+fn job_uses_fax_unit_repaired_while_peers_were_asked() {
     let faults = r#"
 [[faults]]
 name = "stopped"
@@ -230,6 +233,7 @@ fn fully_confirmed_fax_survives_a_restart() {
     assert_eq!(record.servers[0].received, 1);
 }
 
+/// The fax is delivered, but the LAN fails before the client can be notified of the result.
 #[test]
 fn missing_result_counts_as_late() {
     let lan_fault = "[[faults]]\npart = \"lan11\"\nat = \"40 s\"\n";

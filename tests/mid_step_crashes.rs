@@ -1,4 +1,5 @@
-//! Servers that crash in the middle of a step, just before one of its outputs (`before-output`).
+//! Servers that crash in the middle of a step, which is the handling of one input. The fault key
+//! `before-output = N` crashes a server just before its Nth output of the run.
 
 use faxsim::record::Record;
 use faxsim::scenario::{self, Overrides};
@@ -58,19 +59,21 @@ fn run(faults: &str) -> (Record, usize) {
     (run.record(&scenario), restarts.0)
 }
 
+/// Returns a fault that crashes server `a` before each of `outputs`, a TOML number or array.
 fn crash_before(outputs: &str) -> String {
     format!("[[faults]]\npart = \"a\"\nbefore-output = {outputs}\nrepair-after = \"30 s\"")
 }
 
 #[test]
 fn hardened_loses_nothing_when_crashing_before_any_output() {
-    let mut outputs_with_duplicates = Vec::new();
+    let mut crash_points_with_duplicates = Vec::new();
     for output in 1.. {
         let (record, restarts) = run(&crash_before(&output.to_string()));
         assert_eq!(record.jobs().delivered, 2, "before output {output}");
         if record.doubled > 0 {
-            outputs_with_duplicates.push(output);
+            crash_points_with_duplicates.push(output);
         }
+        // The server did not crash, so `output` is beyond its last output.
         if restarts == 0 {
             assert!(output > 20, "the server has only {output} outputs");
             break;
@@ -78,10 +81,10 @@ fn hardened_loses_nothing_when_crashing_before_any_output() {
         assert_eq!(restarts, 1);
     }
     // If the last page is stored but the caller never gets the confirmation, the caller sends the
-    // document again.
+    // document again. Exactly two consecutive crash points have this effect.
     assert!(
-        matches!(outputs_with_duplicates[..], [first, second] if first + 1 == second),
-        "{outputs_with_duplicates:?}"
+        matches!(crash_points_with_duplicates[..], [first, second] if first + 1 == second),
+        "{crash_points_with_duplicates:?}"
     );
 }
 

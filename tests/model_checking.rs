@@ -1,5 +1,8 @@
 //! Tests of the model checker: its verdicts on small systems, and that its state-space reductions
 //! change no verdict. `searches.rs` covers the large systems.
+//!
+//! A `System` describes what to search: a policy, its servers and faxes, and the fault budgets. A
+//! `World` is one state of the servers and of the messages between them.
 
 use std::collections::HashSet;
 use std::num::NonZeroUsize;
@@ -32,6 +35,9 @@ fn shared_queue() -> Rules {
     timeless(Rules::SharedQueue(SharedQueueSettings::default()))
 }
 
+/// Returns a system with one fax and two pages of space (`room`) on each disk. `faults` limits the
+/// failures of servers and their components, and `losses` limits the lost or duplicated messages
+/// and the failed calls.
 fn system(rules: Rules, servers: u32, faults: u8, losses: u8) -> System {
     let reductions = Reductions::ALL;
     System { rules, servers, faxes: 1, services: false, room: 2, faults, losses, reductions }
@@ -48,6 +54,7 @@ fn search(system: &System, threads: usize) -> Report {
     check(system, &limits(4_000_000, threads), |_| true)
 }
 
+/// Returns the number of states, the number of transitions, and the depth.
 fn search_size(report: &Report) -> (u32, u64, u32) {
     (report.states, report.transitions, report.depth)
 }
@@ -74,9 +81,9 @@ pub(super) fn violated_invariants(report: &Report) -> Vec<&'static str> {
     violated
 }
 
-/// Searches each system and asserts that it violates no invariant. Each comes with an approximate
-/// state count: a search four times smaller has probably lost transitions, and one four times
-/// larger has probably lost a reduction.
+/// Searches each system and asserts that it violates no invariant and needs at most about 130 bytes
+/// per state. Each system comes with an approximate state count. A search four times smaller has
+/// probably lost transitions, and one four times larger has probably lost a reduction.
 fn assert_safe(search: fn(&System, usize) -> Report, cases: &[(System, u32)]) -> Vec<Report> {
     let reports = cases.iter().map(|(system, approx_states)| {
         let report = search(system, 2);
@@ -86,8 +93,8 @@ fn assert_safe(search: fn(&System, usize) -> Report, cases: &[(System, u32)]) ->
             (approx_states / 4..=approx_states * 4).contains(&report.states),
             "{system:?}: {report:?}"
         );
-        let initial_capacity = 50_000;
-        assert!(report.octets <= initial_capacity + 130 * report.states as usize, "{system:?}");
+        let initial_bytes = 50_000;
+        assert!(report.octets <= initial_bytes + 130 * report.states as usize, "{system:?}");
         report
     });
     reports.collect()
@@ -174,7 +181,8 @@ pub(super) const EVERY_JOB_COMPLETES: &str = "every job comes to an end";
 pub(super) const EVERY_WAIT_HAS_TIMER: &str = "every wait has a timer";
 pub(super) const ONLY_VALID_REQUESTS: &str = "servers ask only for what can be";
 
-/// The servers assume reliable sessions, and the queue forgets the faxes it has sent.
+/// The servers assume that no message is lost, so a loss leaves them waiting forever. The queue
+/// forgets the faxes it has sent, so a fault can cause a duplicate.
 #[test]
 fn shared_queue_hangs_on_message_loss_and_may_duplicate() {
     let violated_by = |system: System| violated_invariants(&search(&system, 2));
@@ -185,13 +193,14 @@ fn shared_queue_hangs_on_message_loss_and_may_duplicate() {
     assert_eq!(violated_by(system(shared_queue(), 1, 1, 0)), [NO_UNDETECTED_DUPLICATES]);
 }
 
-/// Covers two hazards. With space for only one page each, documents bound for the store and
-/// documents bound for the servers can block each other. And a server's line status report can
-/// overtake an earlier one.
+/// Covers two hazards. First, with one page of space on each disk, documents bound for the queue's
+/// disk and documents bound for the servers can block each other. Second, a server's line status
+/// report can overtake an earlier one.
 #[test]
 fn shared_queue_never_deadlocks() {
-    let faxes = |faxes, space| System { faxes, room: space, ..system(shared_queue(), 1, 0, 0) };
-    assert_safe(search, &[(faxes(2, 1), 12_000), (faxes(2, 3), 45_000)]);
+    let system_with =
+        |faxes, space| System { faxes, room: space, ..system(shared_queue(), 1, 0, 0) };
+    assert_safe(search, &[(system_with(2, 1), 12_000), (system_with(2, 3), 45_000)]);
 }
 
 #[test]
@@ -201,7 +210,7 @@ fn patent_protocol_violates_three_invariants() {
         violated_invariants(&report),
         [EVERY_JOB_COMPLETES, NO_UNDETECTED_DUPLICATES, ONLY_VALID_REQUESTS]
     );
-    // Replaying the counterexample as a walk violates the same invariant.
+    // Replaying the counterexample's actions outside the model checker violates the same invariant.
     let counterexample = report
         .broken
         .iter()
@@ -239,14 +248,14 @@ fn polling_terminal_finds_fax_received_just_before_crash() {
 /// If the queue never acknowledges a document, the server that forwarded it waits without a timer.
 #[test]
 fn missing_queue_acknowledgement_is_detected() {
-    let is_confirmation = |mail: &&Envelope| {
-        matches!(mail.parcel, Payload::Message(protocol::Message::ReceptionComplete { .. }))
+    let is_acknowledgement = |envelope: &&Envelope| {
+        matches!(envelope.parcel, Payload::Message(protocol::Message::ReceptionComplete { .. }))
     };
     let mut violated = HashSet::new();
     for_each_state(&system(shared_queue(), 2, 0, 0), |state, _| {
-        if let Some(&mail) = state.world.in_flight().iter().find(is_confirmation) {
+        if let Some(&envelope) = state.world.in_flight().iter().find(is_acknowledgement) {
             let mut world = state.world.clone();
-            world.apply(&Action::Lose(mail));
+            world.apply(&Action::Lose(envelope));
             violated.extend(invariants::check_safety(&world).err().map(|violation| violation.law));
         }
     });
@@ -265,8 +274,7 @@ fn truncated_search_reports_its_progress() {
 #[test]
 #[ignore = "takes half a minute"]
 fn reductions_change_no_verdict() {
-    let with_reductions =
-        |reductions, with_reductions: System| search(&System { reductions, ..with_reductions }, 2);
+    let search_with = |reductions, base: System| search(&System { reductions, ..base }, 2);
     let assert_same = |unreduced: Report, reduced: Report| {
         assert!(unreduced.is_exhausted && reduced.is_exhausted);
         assert_eq!(violations(&unreduced), violations(&reduced), "{reduced:?}");
@@ -275,25 +283,19 @@ fn reductions_change_no_verdict() {
     let conventional = protocol::Rules::Conventional.into();
     for (rules, faults, losses) in [(conventional, 1, 1), (patent(), 1, 1), (hardened(), 0, 1)] {
         let system = system(rules, 2, faults, losses);
-        assert_same(
-            with_reductions(Reductions::NONE, system),
-            with_reductions(Reductions::ALL, system),
-        );
+        assert_same(search_with(Reductions::NONE, system), search_with(Reductions::ALL, system));
     }
     for system in small_systems() {
         assert_same(
-            with_reductions(WITHOUT_NO_OP_DELIVERY, system),
-            with_reductions(Reductions::ALL, system),
+            search_with(WITHOUT_NO_OP_DELIVERY, system),
+            search_with(Reductions::ALL, system),
         );
-        assert_same(
-            with_reductions(WITH_DEAD_VARIABLES, system),
-            with_reductions(Reductions::ALL, system),
-        );
+        assert_same(search_with(WITH_DEAD_VARIABLES, system), search_with(Reductions::ALL, system));
     }
     // For each mutant, compare the first violated invariant and the length of its shortest
     // counterexample.
-    let first_violation = |reductions, with_reductions: System| {
-        let system = System { reductions, ..with_reductions };
+    let first_violation = |reductions, base: System| {
+        let system = System { reductions, ..base };
         let report = check(&system, &limits(300_000, 2), |it| it.broken == 0);
         violations(&report).first().copied()
     };
@@ -340,8 +342,8 @@ fn small_systems() -> [System; 5] {
     ]
 }
 
-/// A message classified as a no-op changes nothing when delivered, and is still classified as one
-/// after any step that leaves it in flight.
+/// A message classified as a no-op changes nothing when delivered. It also remains a no-op after
+/// any step that leaves it in flight.
 #[test]
 fn no_op_messages_change_nothing_and_remain_no_ops() {
     let mut no_op_count = 0_u64;
@@ -353,12 +355,16 @@ fn no_op_messages_change_nothing_and_remain_no_ops() {
             };
             let no_ops = no_op_messages(&state.world);
             no_op_count += no_ops.len() as u64;
-            for &mail in &no_ops {
+            for &envelope in &no_ops {
                 let mut after = state.world.clone();
-                after.apply(&Action::Deliver(mail));
-                assert_eq!(after.sites(), state.world.sites(), "{mail}");
-                assert_eq!(after.transfers(), state.world.transfers(), "{mail}");
-                assert_eq!(after.in_flight().len() + 1, state.world.in_flight().len(), "{mail}");
+                after.apply(&Action::Deliver(envelope));
+                assert_eq!(after.sites(), state.world.sites(), "{envelope}");
+                assert_eq!(after.transfers(), state.world.transfers(), "{envelope}");
+                assert_eq!(
+                    after.in_flight().len() + 1,
+                    state.world.in_flight().len(),
+                    "{envelope}"
+                );
             }
             for (step, _) in successors.iter().filter(|_| !no_ops.is_empty()) {
                 let mut after = state.world.clone();
@@ -368,8 +374,8 @@ fn no_op_messages_change_nothing_and_remain_no_ops() {
                 }
                 let remaining_no_ops = no_op_messages(&after);
                 let is_in_flight = |it: &&Envelope| after.in_flight().contains(it);
-                for mail in no_ops.iter().filter(is_in_flight) {
-                    assert!(remaining_no_ops.contains(mail), "{mail}, after {step}");
+                for envelope in no_ops.iter().filter(is_in_flight) {
+                    assert!(remaining_no_ops.contains(envelope), "{envelope}, after {step}");
                 }
             }
         });
@@ -378,8 +384,10 @@ fn no_op_messages_change_nothing_and_remain_no_ops() {
 }
 
 /// Clearing dead variables is sound: the reduced state has the same successors as the original,
-/// once those are reduced too. States in which the reduction ends a probe (a call to a peer that
-/// has since been heard from) are skipped, because they have fewer successors.
+/// once those are reduced too.
+///
+/// The reduction also ends a probe (a call that checks whether a peer is alive) if the peer has
+/// been heard from in the meantime. Such states lose successors, so they are skipped.
 #[test]
 fn clearing_dead_variables_preserves_successors() {
     let reduce = |state: &State| {
@@ -393,7 +401,7 @@ fn clearing_dead_variables_preserves_successors() {
     let (mut total, mut compared) = (0_u64, 0_u64);
     for system in small_systems() {
         let system = System { reductions: WITH_DEAD_VARIABLES, ..system };
-        for_each_state(&system, |state, next| {
+        for_each_state(&system, |state, successors| {
             let reduced = reduce(state);
             assert_eq!(
                 invariants::check_safety(&reduced.world),
@@ -402,10 +410,11 @@ fn clearing_dead_variables_preserves_successors() {
             assert_eq!(System::is_quiescent(&reduced), System::is_quiescent(state));
             if reduced.world != state.world
                 && probe_count(&reduced) == probe_count(state)
-                && !next.is_empty()
+                && !successors.is_empty()
             {
                 compared += 1;
-                let expected: Vec<State> = next.iter().map(|(_, next)| reduce(next)).collect();
+                let expected: Vec<State> =
+                    successors.iter().map(|(_, next)| reduce(next)).collect();
                 let actual: Vec<State> =
                     successors_of(&system, &reduced).iter().map(|(_, next)| reduce(next)).collect();
                 assert_eq!(expected, actual);
@@ -426,18 +435,19 @@ fn swapping_symmetric_servers_preserves_successors() {
         let world = state.world.with_servers_swapped().expect("two servers are symmetric");
         State { world, ..state.clone() }
     };
-    let mut exceptions = 0;
-    for_each_state(&system, |state, next| {
+    let mut id_dependent_states = 0;
+    for_each_state(&system, |state, successors| {
         assert_eq!(swap_servers(&swap_servers(state)), *state);
         if state.world.depends_on_names() {
-            exceptions += 1;
+            id_dependent_states += 1;
             return;
         }
-        let expected: HashSet<State> = next.iter().map(|(_, next)| swap_servers(next)).collect();
+        let expected: HashSet<State> =
+            successors.iter().map(|(_, next)| swap_servers(next)).collect();
         let actual = successors_of(&system, &swap_servers(state)).into_iter().map(|(_, next)| next);
         assert_eq!(expected, actual.collect());
     });
-    assert!((1..100).contains(&exceptions), "{exceptions}");
+    assert!((1..100).contains(&id_dependent_states), "{id_dependent_states}");
 }
 
 fn successors_of(system: &System, state: &State) -> Vec<(Step, State)> {

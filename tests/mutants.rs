@@ -1,6 +1,6 @@
-//! Mutation tests of `hardened`. The model checker finds each mutant in a small system that has no
-//! violation without it. A stored action log exposes each mutant, and golden records detect most of
-//! them.
+//! Mutation tests of `hardened`. A mutant is a deliberately injected bug. The model checker finds
+//! each mutant in a small system that has no violation without it. A stored action log exposes each
+//! mutant, and golden records (the stored results of scenarios) detect most of them.
 
 use std::fmt::Write;
 use std::fs;
@@ -65,23 +65,23 @@ fn replay(log: &Path) -> (Option<i32>, String) {
 #[test]
 fn stored_log_exposes_every_mutant_and_passes_without_it() {
     let folder = tempfile::tempdir().expect("a temporary folder can be created");
-    let copy = folder.path().join("without.log");
-    let mutant_setting =
+    let unmutated_path = folder.path().join("without.log");
+    let mutant_setting_pattern =
         Regex::new(r#", "settings.hardened.mutant=[^"]*"|settings.hardened.mutant = .*\n"#)
             .unwrap();
     for mutant in Mutant::ALL {
         let path = format!("tests/fixtures/mutants/{mutant}.log");
-        let (code, errors) = replay(Path::new(&path));
-        assert!(code == Some(1) && errors.contains("an invariant is violated"), "{path}: {errors}");
+        let (code, stderr) = replay(Path::new(&path));
+        assert!(code == Some(1) && stderr.contains("an invariant is violated"), "{path}: {stderr}");
 
         let log = fs::read_to_string(&path).expect("the log is readable");
-        let unmutated = mutant_setting.replace(&log, "");
+        let unmutated = mutant_setting_pattern.replace(&log, "");
         assert_ne!(unmutated, log, "{path} sets its mutant");
-        fs::write(&copy, &*unmutated).expect("the log can be written");
-        // Exit code 4 means that a step was skipped, here because only the mutant makes it
-        // possible.
-        let (code, errors) = replay(&copy);
-        assert!(matches!(code, Some(0 | 4)), "{path} without its mutant: {errors}");
+        fs::write(&unmutated_path, &*unmutated).expect("the log can be written");
+        // Exit code 4 means that an action of the log was skipped. That is expected if only the
+        // mutant makes the action possible.
+        let (code, stderr) = replay(&unmutated_path);
+        assert!(matches!(code, Some(0 | 4)), "{path} without its mutant: {stderr}");
     }
 }
 
@@ -101,18 +101,20 @@ fn with_mutant(scenario: &str, mutant: Mutant) -> String {
 fn published_mutants_detected_by_golden_records() {
     let folder = tempfile::tempdir().expect("a temporary folder can be created");
     let mut scenarios = Vec::new();
-    for kind in ["hardened", "services"] {
+    for subfolder in ["hardened", "services"] {
         for entry in
-            fs::read_dir(format!("tests/scenarios/{kind}")).expect("the folder is readable")
+            fs::read_dir(format!("tests/scenarios/{subfolder}")).expect("the folder is readable")
         {
             let path = entry.expect("the directory entry is readable").path();
-            let copy = folder.path().join(path.file_name().expect("the path has a file name"));
+            let copy_path = folder.path().join(path.file_name().expect("the path has a file name"));
             match path.extension().and_then(|extension| extension.to_str()) {
                 Some("toml") => {
-                    scenarios
-                        .push((copy, fs::read_to_string(&path).expect("the file is readable")));
+                    scenarios.push((
+                        copy_path,
+                        fs::read_to_string(&path).expect("the file is readable"),
+                    ));
                 }
-                Some("golden") => drop(fs::copy(&path, copy).expect("the file can be copied")),
+                Some("golden") => drop(fs::copy(&path, copy_path).expect("the file can be copied")),
                 _ => {}
             }
         }
@@ -122,12 +124,15 @@ fn published_mutants_detected_by_golden_records() {
         for (path, scenario) in &scenarios {
             fs::write(path, with_mutant(scenario, mutant)).expect("the scenario can be written");
         }
-        let mut test = Command::new(env!("CARGO_BIN_EXE_faxsim"));
-        let test = test.args(["test", "--filter", "golden"]).current_dir(folder.path());
-        let test =
-            test.env("CI", "true").env_remove("GITHUB_ACTIONS").env_remove("GITHUB_STEP_SUMMARY");
-        let output = test.output().expect("faxsim runs");
+        let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+        let command = command.args(["test", "--filter", "golden"]).current_dir(folder.path());
+        let command = command
+            .env("CI", "true")
+            .env_remove("GITHUB_ACTIONS")
+            .env_remove("GITHUB_STEP_SUMMARY");
+        let output = command.output().expect("faxsim runs");
         let stdout = String::from_utf8(output.stdout).expect("the output is UTF-8");
+        // The number of scenarios whose golden record detects the mutant.
         match stdout.lines().filter(|line| line.starts_with("FAIL  ")).count() {
             // The run panicked on an internal consistency check, so the mutant is detected without
             // a golden record.

@@ -1,4 +1,5 @@
-//! Checks that every command in the README and the docs works, and prints what they show.
+//! Checks the commands in the README and the docs: indented commands must run, and transcripts must
+//! match the actual output.
 //!
 //! A transcript is a `console` code block in which each line `$ faxsim …` is followed by its
 //! output. A line `...` matches any number of lines.
@@ -79,21 +80,22 @@ fn first_command_fits_one_screen_and_prints_report_path() {
     assert!(printed.lines().count() <= 30, "{printed}");
     let page = folder.path().join("index.html");
     assert!(page.is_file() && printed.contains(&page.display().to_string()), "{printed}");
-    assert!(folder.path().join(FIRST_PLOT).is_file());
+    assert!(folder.path().join(FIRST_CHART).is_file());
 }
 
-const FIRST_PLOT: &str = "01-refused-means.svg";
+/// The file name of a chart in the report of the README's first command.
+const FIRST_CHART: &str = "01-refused-means.svg";
 
 #[test]
 #[ignore = "compares a picture in the docs"]
 fn published_chart_of_the_first_command() {
     let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
     run_first_command(folder.path());
-    let chart = fs::read(folder.path().join(FIRST_PLOT)).expect("the report contains the chart");
+    let chart = fs::read(folder.path().join(FIRST_CHART)).expect("the report contains the chart");
     super::doc_figures::check_image("docs/comparison.svg", &chart);
 }
 
-/// Transcripts are excerpts, so blessing does not rewrite them: edit a stale one by hand.
+/// Transcripts are excerpts, so `FAXSIM_BLESS=1` does not rewrite them: edit a stale one by hand.
 #[test]
 #[ignore = "compares figures in the docs"]
 fn published_transcripts_match_actual_output() {
@@ -105,10 +107,10 @@ fn published_transcripts_match_actual_output() {
     pages.push("README.md".into());
     for page in pages {
         let text = fs::read_to_string(&page).expect("the page is readable");
-        for (line, command, output) in parse_transcripts(&text) {
+        for (line, command, expected_output) in parse_transcripts(&text) {
             let printed = output_of(&command);
-            let [expected, actual] =
-                [&output, &printed].map(|text| text.trim_end().lines().collect::<Vec<_>>());
+            let [expected, actual] = [&expected_output, &printed]
+                .map(|text| text.trim_end().lines().collect::<Vec<_>>());
             assert!(
                 matches_transcript(&expected, &actual),
                 "{}:{line}: the actual output is\n{printed}",
@@ -141,12 +143,12 @@ fn indented_commands(text: &str) -> Vec<String> {
     let mut is_continued = false;
     for line in text.lines() {
         if is_continued || line.starts_with("    faxsim ") {
-            let part = line.trim();
+            let fragment = line.trim();
             match commands.last_mut() {
-                Some(command) if is_continued => command.push_str(part.trim_end_matches('\\')),
-                _ => commands.push(part.trim_end_matches('\\').to_owned()),
+                Some(command) if is_continued => command.push_str(fragment.trim_end_matches('\\')),
+                _ => commands.push(fragment.trim_end_matches('\\').to_owned()),
             }
-            is_continued = part.ends_with('\\');
+            is_continued = fragment.ends_with('\\');
         }
     }
     commands
@@ -181,7 +183,7 @@ fn run_page_commands(page: &Path) {
     for command in commands.into_iter().filter(|it| !TESTED_ELSEWHERE.contains(&it.as_str())) {
         let command = SUBSTITUTIONS
             .iter()
-            .fold(command, |text, (it, replacement)| text.replace(it, replacement));
+            .fold(command, |text, (original, replacement)| text.replace(original, replacement));
         let script = format!("faxsim() {{ \"$0\" \"$@\"; }}\n{command}");
         let mut shell = Command::new("sh");
         shell.args(["-c", &script, env!("CARGO_BIN_EXE_faxsim")]).current_dir(folder.path());
@@ -206,8 +208,8 @@ fn every_documented_command_works() {
         pages.filter(|path| path.extension().is_some_and(|it| it == "md")).collect();
     let half = pages.len() / 2;
     std::thread::scope(|scope| {
-        for pages in [&pages[..half], &pages[half..]] {
-            scope.spawn(move || pages.iter().for_each(|page| run_page_commands(page)));
+        for pages_of_thread in [&pages[..half], &pages[half..]] {
+            scope.spawn(move || pages_of_thread.iter().for_each(|page| run_page_commands(page)));
         }
     });
 }

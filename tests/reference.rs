@@ -2,8 +2,8 @@
 //! `tests/scenarios/reference` agree with the theoretical values. This test also generates
 //! `reports/reference`.
 //!
-//! The labels O01 to O43 refer to a collection of reference values, each of which was computed in
-//! two ways. The following are omitted:
+//! The scenarios' file names start with the labels O01 to O43. These number a collection of
+//! reference values, each of which was computed in two ways. The following values have no check:
 //!
 //! - O05, the number of lines for a given blocking probability: that is a result of planning, not
 //!   of a run.
@@ -17,10 +17,11 @@
 //!   jobs in O35.
 //! - The blocking probability in O20 and O21, which is below 1e-44: no call is blocked.
 //!
-//! With very many servers (O25, O26), the mean time in the system is checked through Little's law,
-//! as the mean number of documents in the system, because short runs truncate the longest times.
-//! The probability that a server holds at least T documents is measured as the fraction of
-//! documents for which it asks its peers, since Poisson arrivals see time averages.
+//! With very many servers (O25, O26), short runs truncate the longest times in the system. The mean
+//! time is therefore checked through Little's law, as the mean number of documents in the system.
+//! The probability that a server holds at least its threshold of T documents is measured as the
+//! fraction of documents for which it asks its peers. The two are equal because Poisson arrivals
+//! see time averages.
 
 use std::process::Command;
 

@@ -1,5 +1,5 @@
-//! Runs the commands that generate the showcase in `reports/`, and checks the resulting pages in a
-//! browser.
+//! Runs the commands that generate the sample reports committed in `reports/`, and checks the
+//! resulting pages in a browser. In paths and options, `seed` stands for the patent's protocol.
 
 use std::fs;
 use std::path::PathBuf;
@@ -13,11 +13,13 @@ fn faxsim() -> Command {
     Command::cargo_bin("faxsim").expect("the faxsim binary is built")
 }
 
-/// Generates a report with `command`, which must exit with `code`, and publishes it to `committed`.
+/// Generates a report with `command`, which must exit with `exit_code`, and checks it. With
+/// `FAXSIM_BLESS=1`, also copies it to the folder `committed`. Returns the folder of the generated
+/// report.
 #[track_caller]
-fn publish(command: &[&str], code: i32, committed: &str) -> TempDir {
+fn generate_and_publish(command: &[&str], exit_code: i32, committed: &str) -> TempDir {
     let folder = TempDir::new().expect("a temporary folder can be created");
-    faxsim().args(command).arg("--report").arg(folder.path()).assert().code(code);
+    faxsim().args(command).arg("--report").arg(folder.path()).assert().code(exit_code);
     showcase::publish(folder.path(), committed);
     folder
 }
@@ -43,7 +45,7 @@ fn published_sequences_of_the_patent() {
     assert!(names.len() >= 8, "the patent's figures and claims have scenarios");
     for name in &names {
         let scenario = format!("scenarios/seed/{name}.toml");
-        publish(&["trace", &scenario], 0, &format!("reports/seed/{name}"));
+        generate_and_publish(&["trace", &scenario], 0, &format!("reports/seed/{name}"));
     }
     assert_eq!(
         file_stems("reports/seed", |_| true),
@@ -56,15 +58,16 @@ fn published_sequences_of_the_patent() {
 #[test]
 #[ignore = "compares a published report"]
 fn published_animation_of_a_takeover() {
-    let takeover = ["trace", "scenarios/seed/embodiment-4.toml", "--format", "animation"];
-    let result = faxsim().args(takeover).assert().success();
+    let args = ["trace", "scenarios/seed/embodiment-4.toml", "--format", "animation"];
+    let result = faxsim().args(args).assert().success();
     doc_figures::check_image("reports/takeover/embodiment-4.svg", &result.get_output().stdout);
 }
 
 #[test]
 #[ignore = "compares a published report"]
 fn published_day_at_the_office() {
-    let report = publish(&["run", "scenarios/office-1993.toml"], 0, "reports/office-1993");
+    let report =
+        generate_and_publish(&["run", "scenarios/office-1993.toml"], 0, "reports/office-1993");
     browser::assert_printed_sheets(report.path(), 1);
 }
 
@@ -94,27 +97,28 @@ fn published_capacity_plan_for_an_office() {
 #[test]
 #[ignore = "compares a published report"]
 fn published_study_of_neighbours() {
-    publish(&["compare", "scenarios/study/neighbours.toml"], 0, "reports/neighbours");
+    generate_and_publish(&["compare", "scenarios/study/neighbours.toml"], 0, "reports/neighbours");
 }
 
 #[test]
 #[ignore = "compares a published report"]
 fn published_random_runs_of_the_patent() {
     let command = ["fuzz", "scenarios/office-1993.toml", "--set", "rules=seed"];
-    publish(&command, 1, "reports/seed-random-runs");
+    generate_and_publish(&command, 1, "reports/seed-random-runs");
 }
 
 #[test]
 #[ignore = "compares a published report"]
 fn published_search_of_the_patent() {
-    publish(&["check", "--rules", "seed"], 1, "reports/seed-search");
+    generate_and_publish(&["check", "--rules", "seed"], 1, "reports/seed-search");
 }
 
-/// The full campaign: both the search and the fuzzer find every mutant.
+/// Runs `faxsim mutants` in full: both the model checker and the fuzzer must find every mutant (a
+/// deliberately injected bug).
 #[test]
 #[ignore = "needs up to 20,000 random runs for each mutant"]
 fn published_mutant_campaign() {
-    let report = publish(&["mutants"], 0, "reports/mutants");
+    let report = generate_and_publish(&["mutants"], 0, "reports/mutants");
     let table = fs::read_to_string(report.path().join("mutants.csv"))
         .expect("the report contains the table");
     for row in table.lines().skip(1) {

@@ -1,6 +1,7 @@
-//! Checks that the model revision is raised whenever results change. The current golden records are
-//! compared with those of the last release, which are summarized in `tests/stored/results.gz`.
-//! After a release, remove that file and run this test with `FAXSIM_BLESS=1`.
+//! Checks that the model revision, the version number of the simulator's behaviour, is raised
+//! whenever results change. The current golden records are compared with those of the last release,
+//! which are summarized in `tests/stored/results.gz`. After a release, remove that file and run
+//! this test with `FAXSIM_BLESS=1`.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -34,9 +35,10 @@ struct GoldenResult {
 impl GoldenResult {
     fn new(scenario: &Path, golden: &str) -> Self {
         let golden: Table = golden.parse().expect("the golden record is valid TOML");
-        let text = |name: &str| golden[name].as_str().expect("the value is a string").to_owned();
-        let digests = ["outcome", "messages"].map(|name| (name.to_owned(), text(name)));
-        let metrics = text("measures");
+        let string_field =
+            |name: &str| golden[name].as_str().expect("the value is a string").to_owned();
+        let digests = ["outcome", "messages"].map(|name| (name.to_owned(), string_field(name)));
+        let metrics = string_field("measures");
         let metrics =
             metrics.lines().map(|line| line.split_once(" = ").expect("the line is `name = value`"));
         let metrics = metrics.map(|(name, value)| (name.to_owned(), value.to_owned()));
@@ -72,13 +74,13 @@ fn golden_records(folder: &Path) -> Vec<PathBuf> {
 }
 
 fn current_results() -> ResultsByScenario {
-    let results = FOLDERS.into_iter().flat_map(|[scenarios, records]| {
-        golden_records(Path::new(records)).into_iter().map(move |path| {
+    let results = FOLDERS.into_iter().flat_map(|[scenario_dir, golden_dir]| {
+        golden_records(Path::new(golden_dir)).into_iter().map(move |path| {
             let relative = path
-                .strip_prefix(records)
+                .strip_prefix(golden_dir)
                 .expect("the path is inside the folder")
                 .with_extension("toml");
-            let scenario = Path::new(scenarios).join(relative);
+            let scenario = Path::new(scenario_dir).join(relative);
             let golden = fs::read_to_string(path).expect("the golden record is readable");
             (scenario.display().to_string(), GoldenResult::new(&scenario, &golden))
         })
@@ -125,15 +127,15 @@ fn revision_is_raised_when_results_change() {
     if is_missing && super::doc_figures::is_blessing() {
         write_released_results(&current);
     }
-    let (revision, released) = read_released_results();
+    let (released_revision, released) = read_released_results();
     let in_both = released.iter().filter_map(|(path, old)| Some((path, old, current.get(path)?)));
     let changed = in_both.filter_map(|(path, old, new)| Some((path, old.first_difference(new)?)));
     let changed: Vec<_> = changed.map(|(path, name)| format!("{path}: {name}")).collect();
     assert!(released.len() > 100, "the last release had its golden records");
     assert!(
-        changed.is_empty() || REVISION > revision,
+        changed.is_empty() || REVISION > released_revision,
         "results differ from those of the last release: raise REVISION in src/record/revision.rs to {}\n{}",
-        revision + 1,
+        released_revision + 1,
         changed.join("\n")
     );
 }
@@ -143,12 +145,13 @@ fn changed_value_is_detected_unless_the_scenario_changed_too() {
     let scenario = Path::new("scenarios/office-1993.toml");
     let golden = fs::read_to_string("tests/golden/scenarios/office-1993.golden").unwrap();
     let original = GoldenResult::new(scenario, &golden);
-    let extended = GoldenResult::new(
+    // A metric that only one of the records has is not a difference.
+    let with_new_metric = GoldenResult::new(
         scenario,
         &golden.replace("measures = \"\"\"\n", "measures = \"\"\"\nx = 1\n"),
     );
     assert_eq!(
-        (original.first_difference(&extended), extended.first_difference(&original)),
+        (original.first_difference(&with_new_metric), with_new_metric.first_difference(&original)),
         (None, None)
     );
     let changed = GoldenResult::new(scenario, &golden.replace("\nlost = ", "\nlost = 1"));

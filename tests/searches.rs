@@ -13,7 +13,8 @@ use super::model_checking::{
     unreached_kinds, violated_invariants,
 };
 
-/// The crate's private table of display names, so that the reports use the same ones.
+/// Includes the crate's private table of the invariants' display names, so that these tables use
+/// the same names as faxsim's own reports.
 #[expect(dead_code, reason = "only the names are needed")]
 #[path = "../src/report/invariants.rs"]
 pub(super) mod invariants;
@@ -21,6 +22,9 @@ pub(super) mod invariants;
 const PAGE: &str = "reports/searches.md";
 const NO_DUPLICATE_NOTIFICATIONS: &str = "nobody is told twice";
 
+/// Returns a system with one fax and two pages of space (`room`) on each disk. `faults` limits the
+/// failures of servers and their components, and `losses` limits the lost or duplicated messages
+/// and the failed calls.
 fn system(policy: &str, settings: &Value, servers: u32, faults: u8, losses: u8) -> System {
     let entry = entries().find(|entry| entry.name() == policy).expect(policy);
     let rules = entry.rules(settings).expect("valid settings").timeless();
@@ -37,9 +41,9 @@ fn limits(max_states: u32) -> Limits {
 
 /// Searches `system` exhaustively and asserts that it violates exactly the `expected` invariants,
 /// given in alphabetical order.
-fn search(system: &System, within_steps: bool, expected: &[&str]) -> Report {
+fn search(system: &System, mid_step_crashes: bool, expected: &[&str]) -> Report {
     let limits = limits(20_000_000);
-    let report = if within_steps {
+    let report = if mid_step_crashes {
         check_within_steps(system, &limits, |_| true)
     } else {
         check(system, &limits, |_| true)
@@ -79,6 +83,7 @@ fn format_system(system: &System) -> String {
     format!("{} | {} | {} | {}", system.servers, system.faults, system.losses, options.join(" "))
 }
 
+/// Formats the table cells for the states, transitions and depth of a search.
 fn format_size(report: &Report) -> String {
     format!(
         "{} | {} | {}",
@@ -98,9 +103,10 @@ fn format_table(last_column: &str, rows: &[String]) -> String {
 
 /// Searches a range of `hardened` systems, none of which may violate an invariant, and returns the
 /// table of results.
-fn hardened_table(within_steps: bool) -> String {
+fn hardened_table(mid_step_crashes: bool) -> String {
     let basic = |servers, faults, losses| system("hardened", &json!({}), servers, faults, losses);
-    let mirrored = |faults, losses| system("hardened", &json!({ "copies": 2 }), 2, faults, losses);
+    let two_copies =
+        |faults, losses| system("hardened", &json!({ "copies": 2 }), 2, faults, losses);
     let two_faxes = |faults, losses| System { faxes: 2, room: 3, ..basic(2, faults, losses) };
     let systems = [
         Some(basic(2, 1, 0)),
@@ -112,23 +118,24 @@ fn hardened_table(within_steps: bool) -> String {
         Some(basic(3, 1, 1)),
         Some(basic(3, 1, 2)),
         Some(basic(3, 2, 0)),
-        (!within_steps).then(|| basic(3, 2, 1)),
+        (!mid_step_crashes).then(|| basic(3, 2, 1)),
         Some(basic(4, 1, 1)),
-        Some(mirrored(1, 1)),
-        Some(mirrored(2, 0)),
-        Some(System { servers: 3, ..mirrored(1, 0) }),
-        (!within_steps).then(|| two_faxes(0, 1)),
+        Some(two_copies(1, 1)),
+        Some(two_copies(2, 0)),
+        Some(System { servers: 3, ..two_copies(1, 0) }),
+        (!mid_step_crashes).then(|| two_faxes(0, 1)),
         Some(two_faxes(1, 0)),
         Some(System { room: 1, ..basic(2, 1, 0) }),
         Some(System { services: true, ..basic(2, 1, 0) }),
     ];
     let systems: Vec<_> = systems.into_iter().flatten().collect();
-    let reports: Vec<_> = systems.iter().map(|system| search(system, within_steps, &[])).collect();
+    let reports: Vec<_> =
+        systems.iter().map(|system| search(system, mid_step_crashes, &[])).collect();
     assert_eq!(unreached_kinds(&reports, &systems[0].rules), [""; 0]);
     let rows = systems.iter().zip(&reports).map(|(system, report)| {
-        let bytes = (report.octets as f64 / f64::from(report.states)).round();
-        assert!(bytes <= 130.0, "{system:?}: {bytes} bytes per state");
-        format!("| {} | {} | {bytes} |\n", format_system(system), format_size(report))
+        let bytes_per_state = (report.octets as f64 / f64::from(report.states)).round();
+        assert!(bytes_per_state <= 130.0, "{system:?}: {bytes_per_state} bytes per state");
+        format!("| {} | {} | {bytes_per_state} |\n", format_system(system), format_size(report))
     });
     format_table("bytes per state", &rows.collect::<Vec<_>>())
 }
@@ -174,8 +181,8 @@ fn published_searches_of_the_shared_queue() {
     let mut rows = Vec::new();
     for (system, expected) in cases {
         let report = search(&system, false, expected);
-        let (system, violations) = (format_system(&system), format_violations(&[&report]));
-        rows.push(format!("| {system} | {} | {violations} |\n", format_size(&report)));
+        let (system_cells, violations) = (format_system(&system), format_violations(&[&report]));
+        rows.push(format!("| {system_cells} | {} | {violations} |\n", format_size(&report)));
     }
     doc_figures::check_section(
         PAGE,
@@ -200,6 +207,7 @@ fn published_searches_with_little_disk_space() {
         let one_server = search(&system_with(1, 3), false, &[]);
         let two_servers = search(
             &system_with(2, 2),
+            // `seed` is the patent's protocol.
             false,
             if policy == "seed" { &[ONLY_VALID_REQUESTS] } else { &[] },
         );

@@ -1,5 +1,6 @@
-//! Strategies for selecting a helper: any two policies distribute the same documents differently.
-//! Behaviour common to all policies is tested in `scenarios/reference`.
+//! Strategies for selecting a helper, the peer that takes over a fax. Any two policies distribute
+//! the same documents differently, and custom policies can reproduce the built-in strategies.
+//! Behaviour common to all policies is tested in `tests/scenarios/reference`.
 
 use std::collections::BTreeSet;
 
@@ -45,7 +46,8 @@ fn all_policies_differ_pairwise_in_one_scenario() {
         let loaded = scenario::parse("all-differ.toml", &text, &overrides);
         record_senders(&loaded.unwrap_or_else(|error| panic!("{error}")).scenario)
     };
-    // Skip the aliases: `seed` is `seed/first-offer`, and `hardened` is `hardened/most-free`.
+    // Skip the aliases: `seed` (the patent's protocol) is `seed/first-offer`, and `hardened` is
+    // `hardened/most-free`.
     let policies =
         scenario::rule_names().into_iter().filter(|name| !["seed", "hardened"].contains(name));
     let results: Vec<_> = policies.map(|policy| (senders_under(policy), policy)).collect();
@@ -61,7 +63,8 @@ fn all_policies_differ_pairwise_in_one_scenario() {
     assert!(identical_pairs.is_empty(), "{identical_pairs:?}");
 }
 
-/// Returns the digest of a run under `policy`, which covers every random draw.
+/// Returns the digest (a hash of the whole run, including its random draws) of the scenario `text`
+/// under `policy`.
 fn digest(text: &str, policy: &str) -> String {
     let overrides = Overrides { seed: None, set: vec![format!("rules={policy}")] };
     let loaded = scenario::parse("a.toml", text, &overrides);
@@ -70,8 +73,8 @@ fn digest(text: &str, policy: &str) -> String {
     run.digest.to_string()
 }
 
-/// The example scenario reimplements each built-in strategy that compares offers as a custom policy
-/// named `like-<strategy>`.
+/// Some built-in strategies compare the peers' offers. The example scenario reimplements each of
+/// them as a custom policy named `like-<strategy>`.
 #[test]
 fn custom_policies_reproduce_built_in_strategies() {
     let read = |path: &str| {
@@ -88,13 +91,13 @@ fn custom_policies_reproduce_built_in_strategies() {
         with_policies("scenarios/choices/who-helps.toml"),
         with_policies("tests/scenarios/choices/all-differ.toml").replace("\"4 h\"", "\"40 min\""),
     ];
-    let built_in = policies.lines().filter_map(|line| line.strip_prefix("[policies.like-"));
-    let built_in: Vec<_> = built_in.map(|line| line.trim_end_matches(']')).collect();
-    assert_eq!(built_in.len(), 7);
+    let strategies = policies.lines().filter_map(|line| line.strip_prefix("[policies.like-"));
+    let strategies: Vec<_> = strategies.map(|line| line.trim_end_matches(']')).collect();
+    assert_eq!(strategies.len(), 7);
     for (index, text) in scenarios.iter().enumerate() {
         let mut digests = BTreeSet::new();
         for protocol in ["seed", "hardened"] {
-            for strategy in &built_in {
+            for strategy in &strategies {
                 let expected = digest(text, &format!("{protocol}/{strategy}"));
                 let found = digest(text, &format!("{protocol}/like-{strategy}"));
                 assert_eq!(found, expected, "{protocol}/{strategy} in scenario {index}");
@@ -135,6 +138,6 @@ fn queue_length_policies_matter_only_with_remote_queueing() {
     assert_eq!(shortest.to_bits(), longest.to_bits(), "{shortest} and {longest} s");
     let [shortest, longest] = mean_waits("shortest-queue");
     assert!(shortest * 1.5 < longest, "{shortest} and {longest} s");
-    let built_in = ["home", "shortest-queue"].map(|it| mean_wait("hardened", it));
-    assert!(built_in[1] < built_in[0], "{built_in:?} s");
+    let built_in_waits = ["home", "shortest-queue"].map(|it| mean_wait("hardened", it));
+    assert!(built_in_waits[1] < built_in_waits[0], "{built_in_waits:?} s");
 }

@@ -8,6 +8,8 @@ use faxsim::simulation::{self, Departure, Observer, TraceEvent};
 use faxsim::systems;
 use faxsim::units::{Span, Time};
 
+/// A scenario in which the incoming fax is stored by a helper: a peer of the server that answered
+/// the call.
 const IMAGE_AT_HELPER: &str = include_str!("scenarios/services/display-at-helper.toml");
 
 fn load_scenario(text: &str, set: &[&str]) -> Scenario {
@@ -18,19 +20,21 @@ fn load_scenario(text: &str, set: &[&str]) -> Scenario {
 
 /// Records what a terminal observes about its only document.
 #[derive(Default)]
-struct ReaderLog {
+struct TerminalLog {
     /// When the terminal learned that the document had arrived.
     notified_at: Option<Time>,
     /// The time from the terminal's request until the image was displayed.
     display_time: Option<Span>,
     duplicates: u64,
+    /// When the servers accepted responsibility for the document.
     accepted_at: Option<Time>,
-    searches: Vec<Time>,
+    /// When the terminal polled a server for incoming faxes (message **S**).
+    polls: Vec<Time>,
     /// The time and sender of each arrival notification (**e**).
     notifications: Vec<(Time, Node)>,
 }
 
-impl Observer for ReaderLog {
+impl Observer for TerminalLog {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         match event {
             TraceEvent::Result(..) => self.notified_at = Some(now),
@@ -38,7 +42,7 @@ impl Observer for ReaderLog {
             TraceEvent::Doubled(_) => self.duplicates += 1,
             TraceEvent::Accepted { .. } => self.accepted_at = Some(now),
             TraceEvent::Departure(Departure { from, message, .. }) => match message.letter() {
-                'S' => self.searches.push(now),
+                'S' => self.polls.push(now),
                 'e' => self.notifications.push((now, *from)),
                 _ => {}
             },
@@ -47,18 +51,20 @@ impl Observer for ReaderLog {
     }
 }
 
-fn simulate(policy: &str, set: &[&str]) -> ReaderLog {
+/// Runs [`IMAGE_AT_HELPER`] under `policy` with the `--set` options in `set`.
+fn simulate(policy: &str, set: &[&str]) -> TerminalLog {
     simulate_text(IMAGE_AT_HELPER, policy, set)
 }
 
-fn simulate_text(text: &str, policy: &str, set: &[&str]) -> ReaderLog {
+/// Runs the scenario `text` in the same way, and asserts that the terminal gets no duplicate.
+fn simulate_text(text: &str, policy: &str, set: &[&str]) -> TerminalLog {
     let policy = format!("rules={policy}");
     let set: Vec<_> = [&policy[..]].iter().chain(set).copied().collect();
     let scenario = load_scenario(text, &set);
-    let mut reader = ReaderLog::default();
-    simulation::run(&scenario, &mut reader, &mut |_| true).expect("the run is not cancelled");
-    assert_eq!(reader.duplicates, 0, "{set:?}");
-    reader
+    let mut log = TerminalLog::default();
+    simulation::run(&scenario, &mut log, &mut |_| true).expect("the run is not cancelled");
+    assert_eq!(log.duplicates, 0, "{set:?}");
+    log
 }
 
 /// Enough disk space for the whole document, so that a conventional server can receive it too.
@@ -66,32 +72,34 @@ const ENOUGH_SPACE: &str = "server14.storage=256 KiB";
 
 #[test]
 fn display_is_served_faster_than_printer_under_every_policy() {
-    for system in systems::BUILT_IN_POLICIES {
+    for built_in in systems::BUILT_IN_POLICIES {
         for storage in ["server14.storage=64 KiB", ENOUGH_SPACE] {
-            // The other policies cannot move an incoming document to another server's disk.
-            if storage != ENOUGH_SPACE && !["seed", "hardened", "ideal-pool"].contains(&system.name)
+            // Only the policies listed here can move an incoming document to another server's disk,
+            // so the others need enough space.
+            if storage != ENOUGH_SPACE
+                && !["seed", "hardened", "ideal-pool"].contains(&built_in.name)
             {
                 continue;
             }
             let display_time = |resolution: &str| {
                 let set = [storage, &format!("pc52.resolution={resolution}")];
-                simulate(system.name, &set)
+                simulate(built_in.name, &set)
                     .display_time
-                    .unwrap_or_else(|| panic!("{} {set:?}", system.name))
+                    .unwrap_or_else(|| panic!("{} {set:?}", built_in.name))
             };
-            let [display, unscaled, printer] =
+            let [for_display, unscaled, for_printer] =
                 ["72 dpi", "203x98 dpi", "300 dpi"].map(display_time);
             // Image processing at 2 Mbit/s takes 5.1 s for five pages of 256,608 octets, and just
             // as long for the display's smaller bitmap. The printer's bitmap is 4.5 times as large.
-            let name = system.name;
-            assert!(display < unscaled, "{name}: {display} and {unscaled}");
+            let name = built_in.name;
+            assert!(for_display < unscaled, "{name}: {for_display} and {unscaled}");
             assert!(
-                display >= Span::from_millis(5_132) || name == "shared-queue",
-                "{name}: {display}"
+                for_display >= Span::from_millis(5_132) || name == "shared-queue",
+                "{name}: {for_display}"
             );
             assert!(
-                printer > unscaled * 4 && printer < unscaled * 5,
-                "{name}: {printer}, {unscaled}"
+                for_printer > unscaled * 4 && for_printer < unscaled * 5,
+                "{name}: {for_printer}, {unscaled}"
             );
         }
     }
@@ -108,35 +116,42 @@ fn custom_page_kind_is_scaled_by_document_resolution() {
             ["pc52.resolution=300 dpi"].iter().chain(extra_options).copied().collect();
         simulate_text(&custom, "seed", &set).display_time.expect("the document is displayed")
     };
-    let chart = simulate("seed", &["pc52.resolution=300 dpi"])
+    let itu_chart_time = simulate("seed", &["pc52.resolution=300 dpi"])
         .display_time
         .expect("the document is displayed");
-    assert_eq!(display_time(&[]), chart);
-    // At twice the scan resolution, each pixel is scaled up half as much.
-    let fine = display_time(&["letter.resolution=fine"]);
-    let twice = fine * 2;
-    assert!(twice > chart && twice < chart + Span::from_millis(20), "{fine} and {chart}");
+    assert_eq!(display_time(&[]), itu_chart_time);
+    // At twice the scan resolution, the image is scaled up half as much, so it is displayed in
+    // about half the time.
+    let fine_time = display_time(&["letter.resolution=fine"]);
+    let twice_fine_time = fine_time * 2;
+    assert!(
+        twice_fine_time > itu_chart_time
+            && twice_fine_time < itu_chart_time + Span::from_millis(20),
+        "{fine_time} and {itu_chart_time}"
+    );
 }
 
 #[test]
 fn polling_client_gets_its_document_once_under_every_policy() {
-    for system in systems::BUILT_IN_POLICIES {
-        let name = system.name;
+    for built_in in systems::BUILT_IN_POLICIES {
+        let name = built_in.name;
         let set = [ENOUGH_SPACE, "pc52.search-every=50 s", "length=19 min"];
-        let reader = simulate(name, &set);
-        assert!(reader.display_time.is_some(), "{name}");
-        let servers = if name == "shared-queue" { 2 } else { 1 };
-        assert_eq!(reader.searches.len(), 22 * servers, "{name}: a shared queue is polled too");
-        // Servers that notify their clients do so without waiting to be polled.
-        let without_polling =
+        let log = simulate(name, &set);
+        assert!(log.display_time.is_some(), "{name}");
+        let polled_nodes = if name == "shared-queue" { 2 } else { 1 };
+        assert_eq!(log.polls.len(), 22 * polled_nodes, "{name}: a shared queue is polled too");
+        // A conventional server reports the fax only in reply to the next poll. The other policies
+        // notify the client at the same time whether or not it polls.
+        let notified_without_polling =
             simulate(name, &set[..1]).notified_at.unwrap_or_else(|| panic!("{name}"));
-        let notified_at = reader.notified_at.unwrap_or_else(|| panic!("{name}"));
+        let notified_at = log.notified_at.unwrap_or_else(|| panic!("{name}"));
         if name == "conventional" {
-            let next = reader.searches.iter().find(|&&at| at > without_polling);
-            let delay = notified_at.since(*next.expect("the terminal polls after the arrival"));
+            let next_poll = log.polls.iter().find(|&&at| at > notified_without_polling);
+            let delay =
+                notified_at.since(*next_poll.expect("the terminal polls after the arrival"));
             assert!(delay < Span::from_millis(100), "{name}: notified {delay} after the poll");
         } else {
-            assert_eq!(notified_at, without_polling, "{name}");
+            assert_eq!(notified_at, notified_without_polling, "{name}");
         }
     }
 }
@@ -144,9 +159,9 @@ fn polling_client_gets_its_document_once_under_every_policy() {
 #[test]
 fn terminal_also_polls_the_server_that_has_its_number() {
     let set = [ENOUGH_SPACE, "pc52.number=server15", "pc52.search-every=1 min", "length=20 min"];
-    let reader = simulate("conventional", &set);
-    assert!(reader.display_time.is_some());
-    assert_eq!(reader.searches.len(), 2 * 20);
+    let log = simulate("conventional", &set);
+    assert!(log.display_time.is_some());
+    assert_eq!(log.polls.len(), 2 * 20);
 }
 
 #[test]
@@ -161,16 +176,16 @@ fn polling_ignores_replicas_helper_copies_and_incomplete_documents() {
     ];
     let copies = "settings.hardened.copies=2";
     let cases = [("seed", None), ("hardened", None), ("hardened", Some((ENOUGH_SPACE, copies)))];
-    for (policy, mirrored) in cases {
-        let extra_options = mirrored.into_iter().flat_map(|(storage, copies)| [storage, copies]);
-        let reader =
-            simulate(policy, &set.iter().copied().chain(extra_options).collect::<Vec<_>>());
-        let accepted_at = reader.accepted_at.expect("the document is accepted");
+    for (policy, replication_options) in cases {
+        let extra_options =
+            replication_options.into_iter().flat_map(|(storage, copies)| [storage, copies]);
+        let log = simulate(policy, &set.iter().copied().chain(extra_options).collect::<Vec<_>>());
+        let accepted_at = log.accepted_at.expect("the document is accepted");
         assert!(
-            reader.notifications.len() > 4,
+            log.notifications.len() > 4,
             "{policy}: notified immediately, and after each poll until displayed"
         );
-        for (at, sender) in reader.notifications {
+        for (at, sender) in log.notifications {
             assert!(
                 at > accepted_at && sender == Node::Server(ServerId(0)),
                 "{policy}: at {at:?} by {sender:?}"

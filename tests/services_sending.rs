@@ -13,7 +13,7 @@ const BROADCAST: &str = include_str!("../scenarios/services/broadcast.toml");
 const BOARD: &str = include_str!("../scenarios/services/board.toml");
 const CIRCULATION: &str = include_str!("../scenarios/services/circulation.toml");
 const DEFERRED: &str = include_str!("../scenarios/services/deferred.toml");
-const DROPPED: &str = include_str!("../scenarios/services/dropped.toml");
+const EXPIRING: &str = include_str!("../scenarios/services/dropped.toml");
 const PRIORITY: &str = include_str!("../scenarios/services/priority.toml");
 const RETRIES: &str = include_str!("../scenarios/services/retries.toml");
 
@@ -24,12 +24,14 @@ fn load_scenario(text: &str, policy: &str, set: &[&str]) -> Scenario {
     loaded.unwrap_or_else(|error| panic!("{error}")).scenario
 }
 
-/// Records when each document starts being sent to its facsimile, which are confirmed to a
-/// terminal, and how each ends.
+/// Records the progress of each job.
 #[derive(Default)]
 struct JobLog {
+    /// When a server started sending each job to a facsimile.
     started: Vec<(JobId, Time)>,
+    /// The jobs for which a read receipt (message **R**) was sent to a terminal.
     confirmed: Vec<JobId>,
+    /// How and when each job ended.
     ended: Vec<(JobId, Outcome, Time)>,
 }
 
@@ -72,14 +74,14 @@ fn seconds(seconds: u64) -> Time {
 
 #[test]
 fn broadcast_reaches_every_recipient() {
-    for system in systems::BUILT_IN_POLICIES {
-        let record = simulate(BROADCAST, system.name, &["length=30 min"]);
-        let reached = (record.outgoing.delivered, record.internal.delivered, record.doubled);
-        assert_eq!(reached, (3, 2, 0), "{}", system.name);
+    for built_in in systems::BUILT_IN_POLICIES {
+        let record = simulate(BROADCAST, built_in.name, &["length=30 min"]);
+        let counts = (record.outgoing.delivered, record.internal.delivered, record.doubled);
+        assert_eq!(counts, (3, 2, 0), "{}", built_in.name);
     }
 }
 
-/// The size of ITU charts 1 and 4 as bitmaps.
+/// The combined size of ITU test charts 1 and 4 as bitmaps.
 const BITMAP_OCTETS: u64 = 2 * 256_608;
 /// The disk space used by a document that shares another document's image.
 const HEADER_OCTETS: u64 = 128;
@@ -91,9 +93,13 @@ fn shared_image_is_stored_and_encoded_once() {
     let server = &record.servers[0];
     assert_eq!(server.storage_max.get(), BITMAP_OCTETS + 3 * HEADER_OCTETS);
     // The image is encoded once, and decoded once for PC 53.
-    let work = Span::from_secs_f64(2.0 * (BITMAP_OCTETS * 8) as f64 / 2e6);
-    let busy = Span::from_secs_f64(server.imaging_busy * 1_000.0);
-    assert!(busy.as_nanos().abs_diff(work.as_nanos()) < 1_000, "{busy} and {work}");
+    // The imaging rate is 2 Mbit/s, and `imaging_busy` is a fraction of the run's 1,000 s.
+    let expected_busy_time = Span::from_secs_f64(2.0 * (BITMAP_OCTETS * 8) as f64 / 2e6);
+    let busy_time = Span::from_secs_f64(server.imaging_busy * 1_000.0);
+    assert!(
+        busy_time.as_nanos().abs_diff(expected_busy_time.as_nanos()) < 1_000,
+        "{busy_time} and {expected_busy_time}"
+    );
 }
 
 #[test]
@@ -101,75 +107,75 @@ fn shared_image_is_kept_until_its_last_document_finishes() {
     // Vary which document finishes first.
     for read_after in ["1 s", "70 s", "3 min"] {
         let set = [&format!("pc53.read-after={read_after}")[..], "length=40 min"];
-        for system in systems::BUILT_IN_POLICIES {
-            let record = simulate(BROADCAST, system.name, &set);
-            assert_eq!(record.jobs().delivered, 5, "{} {read_after}", system.name);
-            assert_eq!(record.jobs().lost, 0, "{} {read_after}", system.name);
+        for built_in in systems::BUILT_IN_POLICIES {
+            let record = simulate(BROADCAST, built_in.name, &set);
+            assert_eq!(record.jobs().delivered, 5, "{} {read_after}", built_in.name);
+            assert_eq!(record.jobs().lost, 0, "{} {read_after}", built_in.name);
         }
     }
 }
 
 #[test]
 fn bulletin_board_posting_is_read_and_then_expires() {
-    for system in systems::BUILT_IN_POLICIES {
-        let log = observe(BOARD, system.name, &[]);
+    for built_in in systems::BUILT_IN_POLICIES {
+        let log = observe(BOARD, built_in.name, &[]);
         let outcomes = log.ended.iter().map(|&(_, outcome, _)| outcome).collect::<Vec<_>>();
         let expected = [Outcome::Delivered, Outcome::Delivered, Outcome::Abandoned];
-        assert_eq!(outcomes, expected, "{}", system.name);
-        assert_eq!(log.ended[2].2, seconds(610), "{}", system.name);
+        assert_eq!(outcomes, expected, "{}", built_in.name);
+        assert_eq!(log.ended[2].2, seconds(610), "{}", built_in.name);
     }
 }
 
 #[test]
-fn circular_visits_recipients_in_order_and_each_confirms() {
-    for system in systems::BUILT_IN_POLICIES {
-        let log = observe(CIRCULATION, system.name, &[]);
-        let numbers = |jobs: &[JobId]| jobs.iter().map(|job| job.0).collect::<Vec<_>>();
+fn circulating_document_visits_recipients_in_order_and_each_confirms() {
+    for built_in in systems::BUILT_IN_POLICIES {
+        let log = observe(CIRCULATION, built_in.name, &[]);
+        let job_numbers = |jobs: &[JobId]| jobs.iter().map(|job| job.0).collect::<Vec<_>>();
         let ended: Vec<_> = log.ended.iter().map(|&(job, ..)| job).collect();
-        assert_eq!(numbers(&ended), [1, 2, 3], "{}", system.name);
-        assert_eq!(numbers(&log.confirmed), [1, 2, 3], "{}", system.name);
+        assert_eq!(job_numbers(&ended), [1, 2, 3], "{}", built_in.name);
+        assert_eq!(job_numbers(&log.confirmed), [1, 2, 3], "{}", built_in.name);
         assert!(log.ended.iter().all(|&(_, outcome, _)| outcome == Outcome::Delivered));
     }
 }
 
 #[test]
 fn deferred_fax_is_sent_shortly_after_its_send_time() {
-    for system in systems::BUILT_IN_POLICIES {
+    for built_in in systems::BUILT_IN_POLICIES {
         for set in [&[][..], &["restart14.active=false"]] {
-            let [(_, at)] = observe(DEFERRED, system.name, set).started[..] else {
-                panic!("{}: expected exactly one call", system.name)
+            let [(_, at)] = observe(DEFERRED, built_in.name, set).started[..] else {
+                panic!("{}: expected exactly one call", built_in.name)
             };
             // Image processing and dialling start only at the send time.
-            assert!(at >= seconds(300) && at < seconds(320), "{}: {at:?}", system.name);
+            assert!(at >= seconds(300) && at < seconds(320), "{}: {at:?}", built_in.name);
         }
     }
 }
 
 #[test]
 fn expired_fax_is_abandoned_at_its_deadline() {
-    for system in systems::BUILT_IN_POLICIES {
-        let [(_, outcome, at)] = observe(DROPPED, system.name, &[]).ended[..] else {
-            panic!("{}: expected exactly one document", system.name)
+    for built_in in systems::BUILT_IN_POLICIES {
+        let [(_, outcome, at)] = observe(EXPIRING, built_in.name, &[]).ended[..] else {
+            panic!("{}: expected exactly one document", built_in.name)
         };
-        assert_eq!(outcome, Outcome::Abandoned, "{}", system.name);
-        assert!(at >= seconds(610) && at < seconds(611), "{}: {at:?}", system.name);
+        assert_eq!(outcome, Outcome::Abandoned, "{}", built_in.name);
+        assert!(at >= seconds(610) && at < seconds(611), "{}: {at:?}", built_in.name);
     }
 }
 
 #[test]
 fn urgent_fax_gets_the_next_free_line() {
-    for system in systems::BUILT_IN_POLICIES {
-        let started = observe(PRIORITY, system.name, &[]).started;
+    for built_in in systems::BUILT_IN_POLICIES {
+        let started = observe(PRIORITY, built_in.name, &[]).started;
         let order: Vec<_> = started.iter().map(|&(job, _)| job.0).collect();
-        assert_eq!(order, [1, 4, 2, 3], "{}", system.name);
+        assert_eq!(order, [1, 4, 2, 3], "{}", built_in.name);
     }
 }
 
 #[test]
 fn fax_is_abandoned_after_three_failed_attempts() {
-    for system in systems::BUILT_IN_POLICIES {
-        let record = simulate(RETRIES, system.name, &["length=20 min"]);
+    for built_in in systems::BUILT_IN_POLICIES {
+        let record = simulate(RETRIES, built_in.name, &["length=20 min"]);
         let jobs = record.jobs();
-        assert_eq!((jobs.delivered, jobs.abandoned), (1, 2), "{}", system.name);
+        assert_eq!((jobs.delivered, jobs.abandoned), (1, 2), "{}", built_in.name);
     }
 }

@@ -11,10 +11,13 @@ use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
 use faxsim::statistics::moments::Moments;
 use faxsim::statistics::significance::{PairedVerdict, difference};
 
-/// Two servers with full overflow between them. The total number of busy lines is the same
-/// stochastic process under every selection strategy, so the blocking probability is the same too.
+/// Two servers that take each other's calls when all of their own lines are busy. The total number
+/// of busy lines is the same stochastic process under every selection strategy, so the blocking
+/// probability is the same too.
 const OVERFLOW_PAIR: &str = include_str!("scenarios/reference/O15-takeover-2-4-lines.toml");
 
+/// Returns a study of [`OVERFLOW_PAIR`] with one variation, the `--set` options in `set`, and one
+/// metric.
 fn design(set: &[&str], policies: &[&str], metric: &str) -> Design {
     let set = set.iter().map(|&option| option.to_owned()).collect();
     let variations = vec![Variation { name: "all".to_owned(), set }];
@@ -23,11 +26,12 @@ fn design(set: &[&str], policies: &[&str], metric: &str) -> Design {
         .unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// Returns the metric's value for each of `seeds`.
-fn run_metric(design: &Design, seeds: std::ops::Range<u32>) -> Vec<f64> {
-    let seeds: Vec<_> = seeds.collect();
+/// Returns the value of the design's only metric under its first policy, for each of the
+/// `replications`.
+fn run_metric(design: &Design, replications: std::ops::Range<u32>) -> Vec<f64> {
+    let replications: Vec<_> = replications.collect();
     let threads = thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
-    in_order::map(&seeds, threads, |&replication| {
+    in_order::map(&replications, threads, |&replication| {
         let outcome = design.run(WorkUnit { variation: 0, replication }, &mut || true);
         outcome.expect("the run is not cancelled")[0][0].expect("the metric has a value")
     })
@@ -44,13 +48,13 @@ fn verdict(left: &[f64], right: &[f64]) -> PairedVerdict {
 fn false_positive_rate_is_five_percent() {
     const STUDIES: u32 = 1_000;
     const PAIRS: u32 = 8;
-    let short = ["length=25 min", "warm-up=5 min"];
+    let short_run = ["length=25 min", "warm-up=5 min"];
     let [random, listed_order] =
-        ["seed/random", "seed/listed-order"].map(|policies| design(&short, &[policies], "blocked"));
+        ["seed/random", "seed/listed-order"].map(|policy| design(&short_run, &[policy], "blocked"));
     let left = run_metric(&random, 1..STUDIES * PAIRS + 1);
     let right = run_metric(&listed_order, STUDIES * PAIRS + 1..2 * STUDIES * PAIRS + 1);
-    let pairs = left.chunks(PAIRS as usize).zip(right.chunks(PAIRS as usize));
-    let significant = pairs.filter(|(left, right)| {
+    let studies = left.chunks(PAIRS as usize).zip(right.chunks(PAIRS as usize));
+    let significant = studies.filter(|(left, right)| {
         matches!(verdict(left, right), PairedVerdict::More | PairedVerdict::Less)
     });
     let significant = significant.count();
@@ -61,10 +65,10 @@ fn false_positive_rate_is_five_percent() {
 #[test]
 fn two_percent_difference_is_detected() {
     let ample_lines = ["length=1500 min", "s0.lines=100", "s1.lines=100"];
-    let longer: Vec<_> =
+    let longer_calls: Vec<_> =
         ample_lines.into_iter().chain(["call.holding-time={ exponential = \"61.2 s\" }"]).collect();
-    let [baseline, longer] =
-        [&ample_lines[..], &longer].map(|set| design(set, &["conventional"], "in_system.mean"));
+    let [baseline, longer] = [&ample_lines[..], &longer_calls]
+        .map(|set| design(set, &["conventional"], "in_system.mean"));
     let baseline = run_metric(&baseline, 1..41);
     let longer = run_metric(&longer, 41..81);
     assert_eq!(verdict(&longer, &baseline), PairedVerdict::More);

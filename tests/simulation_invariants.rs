@@ -1,6 +1,6 @@
-//! Property tests of the simulator on small networks in which anything can fail. No run panics
-//! (each audits its disks, lines and ledger), every job is accounted for, and the same scenario and
-//! seed give the same run.
+//! Property tests of the simulator on small networks in which anything can fail. No run panics,
+//! although each run audits its disks, lines and job ledger. Every job is accounted for, and the
+//! same scenario and seed give the same run. Two further tests cover servers with long queues.
 
 use std::fmt::Write;
 
@@ -17,6 +17,8 @@ struct FaultSpec {
     is_slowdown: bool,
 }
 
+/// The things that can fail: the servers `s1` to `s3` and their components, the LANs `one` and
+/// `two`, the bridge between them, and the shared queue.
 const PARTS: [&str; 19] = [
     "s1.unit",
     "s1.line",
@@ -60,8 +62,10 @@ struct NetworkSpec {
     lines: [u32; 3],
     storage_kib: [u32; 3],
     low_water_kib: u32,
-    load: [u32; 2],
-    ecm: bool,
+    /// The background load on each of the two LANs, in percent.
+    lan_load_percent: [u32; 2],
+    /// Whether the facsimile `fax` supports error correction mode (ECM).
+    facsimile_ecm: bool,
     server_ecm: [bool; 3],
     outgoing_per_hour: u32,
     incoming_per_hour: u32,
@@ -87,6 +91,8 @@ const SERVICES: [&str; 6] = [
 fn network() -> impl Strategy<Value = NetworkSpec> {
     (
         (
+            // The policy, the number of copies and the delivery guarantee. Repetition sets the
+            // weights.
             prop::sample::select(vec![
                 ("conventional", 1, "at-least-once"),
                 ("seed", 1, "at-least-once"),
@@ -142,8 +148,8 @@ fn network() -> impl Strategy<Value = NetworkSpec> {
                 lines,
                 storage_kib,
                 low_water_kib,
-                load,
-                ecm,
+                lan_load_percent: load,
+                facsimile_ecm: ecm,
                 server_ecm,
                 outgoing_per_hour,
                 incoming_per_hour,
@@ -222,8 +228,8 @@ servers = ["s3", "s1", "s2"]
             self.when_congested,
             self.seed.is_multiple_of(2),
             self.when_congested,
-            self.ecm,
-            if self.ecm { "MMR" } else { "MR" },
+            self.facsimile_ecm,
+            if self.facsimile_ecm { "MMR" } else { "MR" },
             self.outgoing_per_hour,
             self.incoming_per_hour,
             if self.has_hunt_group { "other-numbers = [\"s2\", \"all\"]" } else { "" },
@@ -231,7 +237,7 @@ servers = ["s3", "s1", "s2"]
         for service in &self.services {
             writeln!(text, "[[traffic]]\n{service}\ndocuments = \"letter\"").unwrap();
         }
-        for (name, load) in ["one", "two"].into_iter().zip(self.load) {
+        for (name, load) in ["one", "two"].into_iter().zip(self.lan_load_percent) {
             writeln!(
                 text,
                 "[lans.{name}]\nother-traffic = [{{ at = \"20 min\", load = 0.{load:02} }}]"
@@ -266,10 +272,10 @@ servers = ["s3", "s1", "s2"]
                 writeln!(text, "slows-to = 0.1").unwrap();
             }
         }
-        for (server, at, span) in &self.drains {
+        for (server, at, duration) in &self.drains {
             writeln!(
                 text,
-                "[[drains]]\nserver = \"s{server}\"\nat = \"{at} s\"\nfor = \"{span} s\""
+                "[[drains]]\nserver = \"s{server}\"\nat = \"{at} s\"\nfor = \"{duration} s\""
             )
             .unwrap();
         }
@@ -277,7 +283,9 @@ servers = ["s3", "s1", "s2"]
     }
 }
 
-fn run(text: &str) -> (Ledger, String) {
+/// Runs the scenario `text`, asserts that its record and ledger agree, and returns the ledger and
+/// the run's digest.
+fn run_and_cross_check(text: &str) -> (Ledger, String) {
     let loaded = scenario::parse("network.toml", text, &Overrides::default())
         .unwrap_or_else(|error| panic!("{error}\n{text}"));
     let finished = simulation::run(&loaded.scenario, &mut (), &mut |_| true);
@@ -294,15 +302,19 @@ fn run(text: &str) -> (Ledger, String) {
 /// policies lose nothing unless a disk is lost.
 fn check_invariants(network: &NetworkSpec) -> Result<(), TestCaseError> {
     let text = network.to_toml();
-    let (ledger, digest) = run(&text);
+    let (ledger, digest) = run_and_cross_check(&text);
     let settled: u64 = ledger.settled.iter().sum();
     prop_assert_eq!(ledger.offered, settled + ledger.in_flight);
-    prop_assert_eq!(run(&text).1, digest, "the same scenario and seed give the same run");
+    prop_assert_eq!(
+        run_and_cross_check(&text).1,
+        digest,
+        "the same scenario and seed give the same run"
+    );
     let is_fault_tolerant =
         matches!(network.policy, "hardened" | "hardened/threshold" | "shared-queue" | "ideal-pool");
     if is_fault_tolerant && network.loses_no_storage() {
         let lost = ledger.settled[Outcome::Lost as usize];
-        prop_assert_eq!(lost, 0, "every storage is there in the end\n{}", text);
+        prop_assert_eq!(lost, 0, "no disk is lost, so no job may be lost\n{}", text);
     }
     Ok(())
 }
@@ -331,16 +343,17 @@ fn queued_faxes_generate_no_extra_events() {
             assert!(record.jobs().in_flight > 10 * hours, "{policy}: {:?}", record.jobs());
             record.events as f64 / record.jobs().offered as f64
         };
-        let (short, long) = (events_per_fax(10), events_per_fax(40));
+        let (short_run, long_run) = (events_per_fax(10), events_per_fax(40));
         assert!(
-            long < 1.05 * short,
-            "{policy}: {short} events per fax, and {long} in a long queue"
+            long_run < 1.05 * short_run,
+            "{policy}: {short_run} events per fax, and {long_run} in a long queue"
         );
     }
 }
 
-/// One of four servers gets all the faxes, more than it can send. With `ask-in-turn`, its queue
-/// keeps the other servers' lines busy.
+/// One of four servers gets all the faxes, more than it can send. With `ask-in-turn`, the next
+/// queued fax asks the peers for help as soon as one of them has been found or has sent a fax. This
+/// keeps the peers' lines busy.
 #[test]
 fn ask_in_turn_shortens_delivery_time() {
     let mean_delivery_time = |in_turn: bool| {

@@ -68,6 +68,7 @@ fn clients_and_callers_fail_over_when_a_server_is_down() {
     }
 }
 
+/// A fax is stranded if its client or caller finds its server down while another server is up.
 #[test]
 fn without_failover_faxes_are_counted_as_stranded() {
     let record = run(SERVER_DOWN, &["rules=conventional"]);
@@ -143,8 +144,8 @@ fn back_to_back_calls_do_not_overlap() {
     }
 }
 
-/// A batch of more documents than there are lines, all for one machine that takes one call at a
-/// time.
+/// A batch of more documents than there are lines, all for one machine (`shop`) that takes one call
+/// at a time. The traffic `others` goes to a different number.
 const TO_ONE_NUMBER: &str = r#"
 length = "6 h"
 
@@ -186,6 +187,7 @@ fn server_does_not_dial_a_number_it_is_already_calling() {
         // The batch is sent sequentially, in parallel with the call to the other number. No call
         // gets a busy signal, which would cost a 3 min retry interval.
         assert_eq!(record.servers[0].lines_busy_max, 2, "{policy}");
+        // 21 calls in a row, at up to 80 s each.
         assert!(record.delivery_time.outgoing.max < 21.0 * 80.0, "{policy}");
         // A number with several lines takes several calls.
         let record = run(TO_ONE_NUMBER, &[&policy, "shop.lines=3"]);
@@ -198,7 +200,7 @@ fn server_does_not_dial_a_number_it_is_already_calling() {
 }
 
 #[test]
-fn faxes_queued_for_a_number_expire_and_survive_faults() {
+fn faxes_queued_for_a_number_can_expire_and_survive_faults() {
     for system in systems::BUILT_IN_POLICIES {
         let policy = format!("rules={}", system.name);
         let record = run(TO_ONE_NUMBER, &[&policy, "offers.expires-after=5 min"]);
@@ -251,12 +253,13 @@ fn calls_drop_randomly_before_or_during_a_page() {
         run(TO_ONE_NUMBER, &[&set[..], extra_options].concat()).traffic[0].delivered
     };
     assert_eq!(delivered(&[]), 400);
-    // Each of the two pages succeeds with probability 0.8, so expect 256 documents, within 4
-    // standard deviations.
-    let (in_page, before_page) =
+    // Of the 400 documents, expect 256 to get through when each of the two pages succeeds with
+    // probability 0.8, and 200 when half the calls fail before a page. The ranges are 4 standard
+    // deviations wide on either side.
+    let (with_in_page_failures, with_pre_page_failures) =
         (delivered(&["shop.fails-in-page=0.2"]), delivered(&["shop.fails-before-page=0.5"]));
-    assert!((218..=294).contains(&in_page), "{in_page}");
-    assert!((160..=240).contains(&before_page), "{before_page}");
+    assert!((218..=294).contains(&with_in_page_failures), "{with_in_page_failures}");
+    assert!((160..=240).contains(&with_pre_page_failures), "{with_pre_page_failures}");
     assert_eq!(delivered(&["shop.fails-in-page=1"]) + delivered(&["shop.fails-before-page=1"]), 0);
 }
 
@@ -272,10 +275,10 @@ fn policies_see_the_same_calls_fail() {
         let record = run(&two_servers, &[&set[..], &[policy, lines, "s.storage=1 GiB"]].concat());
         (record.traffic[0].delivered, record.servers[1].sent > 0)
     };
-    let (standalone, helped) =
+    let (standalone, with_takeovers) =
         (run_under("rules=conventional", "s.lines=200"), run_under("rules=seed", "s.lines=20"));
-    assert_eq!((standalone.1, helped.1), (false, true));
-    assert_eq!(standalone.0, helped.0);
+    assert_eq!((standalone.1, with_takeovers.1), (false, true));
+    assert_eq!(standalone.0, with_takeovers.0);
 }
 
 /// Two servers with ample lines share a trunk. An M/M/3/3 system offered 3 erlangs blocks 34.6 % of
@@ -333,8 +336,8 @@ redials = 0
 fn shared_trunk_blocks_calls_as_erlang_b_predicts() {
     let record = run(SHARED_TRUNK, &[]);
     let trunk = &record.trunks[0];
-    let blocked = record.blocked as f64 / record.jobs().offered as f64;
-    assert!((blocked - 0.346).abs() < 0.015, "{blocked}");
+    let blocked_fraction = record.blocked as f64 / record.jobs().offered as f64;
+    assert!((blocked_fraction - 0.346).abs() < 0.015, "{blocked_fraction}");
     assert!((trunk.busy_mean - 3.0 * (1.0 - 0.346)).abs() < 0.06, "{trunk:?}");
     assert!((trunk.all_busy - 0.346).abs() < 0.015 && trunk.busy_max == 3, "{trunk:?}");
     assert_eq!(trunk.blocked, record.blocked, "the servers never run out of lines first");
@@ -358,10 +361,11 @@ fn documents_queue_for_a_channel_as_for_a_line() {
         );
         assert_eq!(record.trunks[0].busy_max, 3, "{policy}");
         if !policy.contains("queue") && !policy.contains("pool") {
-            let [first, second] = [0, 1].map(|server: usize| record.servers[server].sent as f64);
+            let [first_sent, second_sent] =
+                [0, 1].map(|server: usize| record.servers[server].sent as f64);
             assert!(
-                (0.7..1.4).contains(&(first / second)),
-                "{policy}: {first}, {second}: the servers take turns"
+                (0.7..1.4).contains(&(first_sent / second_sent)),
+                "{policy}: {first_sent}, {second_sent}: the servers take turns"
             );
         }
     }

@@ -49,8 +49,9 @@ fn four_standard_errors(proportion: f64, trials: u32) -> f64 {
 #[test]
 fn interval_coverage_for_skewed_delay_matches_reference() {
     const STUDIES: u32 = 4_000;
-    // Confidence level, replications and reference coverage, each computed independently from
-    // 400,000 studies. The exact mean is 2.12448934653.
+    // Each row holds a confidence level, a number of replications and the reference coverage. Each
+    // reference coverage was computed independently from 400,000 studies. The exact mean delay is
+    // 2.12448934653.
     let table = [
         (0.90, 5, 0.8360),
         (0.95, 5, 0.8876),
@@ -78,41 +79,42 @@ fn interval_coverage_for_skewed_delay_matches_reference() {
 /// Simulates an initially empty M/M/c/K queue with service rate 1, where c is `lines` and K is
 /// `capacity`. Returns the time-average number of jobs and the fraction of blocked arrivals, both
 /// measured from `from` to `until`.
-fn birth_death(
+fn simulate_mmck_queue(
     stream: &mut RandomStream,
     arrival_rate: f64,
     lines: u32,
     capacity: u32,
     [from, until]: [f64; 2],
 ) -> (f64, f64) {
-    let (mut now, mut jobs, mut integral) = (0.0, 0_u32, 0.0);
+    let (mut now, mut jobs_in_system, mut job_time_integral) = (0.0, 0_u32, 0.0);
     let (mut offered, mut blocked) = (0_u32, 0_u32);
     while now < until {
-        let rate = arrival_rate + f64::from(jobs.min(lines));
-        let next = now + exponential(stream, 1.0 / rate);
-        integral += f64::from(jobs) * (next.min(until) - now.max(from)).max(0.0);
+        let event_rate = arrival_rate + f64::from(jobs_in_system.min(lines));
+        let next = now + exponential(stream, 1.0 / event_rate);
+        job_time_integral += f64::from(jobs_in_system) * (next.min(until) - now.max(from)).max(0.0);
         now = next;
-        let is_arrival = stream.unit_open() * rate < arrival_rate;
+        let is_arrival = stream.unit_open() * event_rate < arrival_rate;
         if is_arrival {
             let in_window = now > from && now < until;
             offered += u32::from(in_window);
-            blocked += u32::from(in_window && jobs == capacity);
-            jobs += u32::from(jobs < capacity);
+            blocked += u32::from(in_window && jobs_in_system == capacity);
+            jobs_in_system += u32::from(jobs_in_system < capacity);
         } else {
-            jobs -= 1;
+            jobs_in_system -= 1;
         }
     }
-    (integral / (until - from), f64::from(blocked) / f64::from(offered))
+    (job_time_integral / (until - from), f64::from(blocked) / f64::from(offered))
 }
 
 #[test]
 fn intervals_for_a_loss_system_have_nominal_coverage() {
     const STUDIES: u32 = 200;
     let window = [20.0, 1_020.0];
-    let blocking = |stream: &mut RandomStream| birth_death(stream, 3.0, 5, 5, window).1;
-    let busy_lines = |stream: &mut RandomStream| birth_death(stream, 3.0, 5, 5, window).0;
+    let blocking = |stream: &mut RandomStream| simulate_mmck_queue(stream, 3.0, 5, 5, window).1;
+    let busy_lines = |stream: &mut RandomStream| simulate_mmck_queue(stream, 3.0, 5, 5, window).0;
     // In 4,000 independently computed studies, the coverage was 94.8 % and 95.5 %.
     let mut stream = RandomStreams::new(2, 0).stream("blocked");
+    // The true means follow from Erlang B for 3 erlangs offered to 5 lines.
     let observed = coverage(&mut stream, STUDIES, 20, 0.95, 0.110_054_347_826, blocking);
     assert!((observed - 0.948).abs() < four_standard_errors(0.948, STUDIES), "{observed}");
     let mut stream = RandomStreams::new(2, 0).stream("busy");
@@ -127,7 +129,7 @@ fn variance_of_time_averages_matches_theory() {
     for (load, length, expected) in [(0.5, 4_000.0, 24.0), (0.8, 20_000.0, 1_800.0)] {
         let mut stream = RandomStreams::new(3, 0).stream(&format!("load {load}"));
         let window = [200.0, 200.0 + length];
-        let runs = (0..RUNS).map(|_| birth_death(&mut stream, load, 1, u32::MAX, window).0);
+        let runs = (0..RUNS).map(|_| simulate_mmck_queue(&mut stream, load, 1, u32::MAX, window).0);
         let means: Moments = runs.collect();
         let observed = means.variance().expect("there are runs") * length;
         // The relative standard error of a sample variance is `sqrt(2 / n)`.
@@ -141,34 +143,33 @@ fn variance_of_time_averages_matches_theory() {
 fn detect_autocorrelation(coefficient: f64) -> (f64, f64) {
     const SERIES_COUNT: u32 = 1_000;
     let mut stream = RandomStreams::new(4, 0).stream(&format!("rows at {coefficient}"));
-    let (mut detected, mut sum) = (0, 0.0);
+    let (mut detected, mut correlation_sum) = (0, 0.0);
     for _ in 0..SERIES_COUNT {
-        let (mut autocorrelation, mut moments) =
-            (SuccessiveDifferences::default(), Moments::default());
+        let (mut differences, mut moments) = (SuccessiveDifferences::default(), Moments::default());
         let mut value = 0.0;
         for _ in 0..60 {
             value = coefficient * value + stream.unit_open() - 0.5;
-            autocorrelation.add(Some(value));
+            differences.add(Some(value));
             moments.add(value);
         }
-        let estimate = autocorrelation.correlation(&moments, 0.95, 1).unwrap();
+        let estimate = differences.correlation(&moments, 0.95, 1).unwrap();
         detected += u32::from(estimate.is_told);
-        sum += estimate.value;
+        correlation_sum += estimate.value;
     }
-    (f64::from(detected) / f64::from(SERIES_COUNT), sum / f64::from(SERIES_COUNT))
+    (f64::from(detected) / f64::from(SERIES_COUNT), correlation_sum / f64::from(SERIES_COUNT))
 }
 
 #[test]
 fn autocorrelation_test_has_nominal_false_positive_rate() {
-    let (detected, correlation) = detect_autocorrelation(0.0);
-    assert!((detected - 0.05).abs() < four_standard_errors(0.05, 1_000), "{detected}");
+    let (detection_rate, correlation) = detect_autocorrelation(0.0);
+    assert!((detection_rate - 0.05).abs() < four_standard_errors(0.05, 1_000), "{detection_rate}");
     assert!(correlation.abs() < 0.02, "{correlation}");
 }
 
 #[test]
 fn autocorrelated_series_are_detected() {
-    let (detected, correlation) = detect_autocorrelation(0.6);
-    assert!(detected > 0.98, "{detected}");
+    let (detection_rate, correlation) = detect_autocorrelation(0.6);
+    assert!(detection_rate > 0.98, "{detection_rate}");
     // The estimator is biased low for such short series.
     assert!((0.5..0.6).contains(&correlation), "{correlation}");
 }

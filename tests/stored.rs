@@ -1,5 +1,7 @@
 //! Files that users stored with the first release can still be read and give the same results: a
-//! scenario, its golden record, a study folder and an action log.
+//! scenario, its golden record, a study folder and an action log. A study's journal is the file
+//! that holds the results of its finished runs. Its revision is the version number of the
+//! simulator's behaviour.
 
 use std::fs;
 
@@ -52,7 +54,7 @@ fn study_resumes_from_its_folder() {
     assert_unchanged();
     faxsim(&["merge", "study"], &folder).success();
     assert_unchanged();
-    // A missing run is repeated.
+    // Remove the last run from the journal. The command must repeat that run.
     let journal = folder.path().join("study/journal-0-of-1.csv");
     let original = fs::read_to_string(&journal).expect("the journal is readable");
     let (all_but_last, _) =
@@ -67,17 +69,17 @@ fn finished_study_serves_recorded_metrics_without_rerunning() {
     let folder = copy_stored_files();
     let args =
         "compare clinic.toml --rules conventional,hardened --replications 3 --out study --metric";
-    let args = |metric| args.split_whitespace().chain([metric]).collect::<Vec<_>>();
+    let args_for = |metric| args.split_whitespace().chain([metric]).collect::<Vec<_>>();
     let journal = || {
         fs::read_to_string(folder.path().join("study/journal-0-of-1.csv"))
             .expect("the journal is readable")
     };
     let before = journal();
-    faxsim(&args("delivery_time.mean"), &folder).success();
-    let refused = faxsim(&args("lost"), &folder).code(2);
+    faxsim(&args_for("delivery_time.mean"), &folder).success();
+    let refused = faxsim(&args_for("lost"), &folder).code(2);
     let stderr = String::from_utf8_lossy(&refused.get_output().stderr).into_owned();
     assert!(stderr.contains("holds a study with different metrics;"), "{stderr}");
-    faxsim(&args("delivered"), &folder).success();
+    faxsim(&args_for("delivered"), &folder).success();
     assert_eq!(journal(), before, "no run is repeated");
 }
 
@@ -104,16 +106,17 @@ fn edit_study_file(folder: &TempDir, name: &str, edit: impl Fn(String) -> String
 
 #[test]
 fn study_of_another_revision_is_readable_but_not_extended() {
-    let revision = |folder: &TempDir| {
+    let revision_of = |folder: &TempDir| {
         let summary = fs::read_to_string(folder.path().join("study/summary.json")).expect("JSON");
         let summary: serde_json::Value = serde_json::from_str(&summary).expect("JSON");
         summary["revision"].as_u64().expect("the revision is a number")
     };
     let folder = copy_stored_files();
-    // Runs that record no revision, and that the current program does not reproduce.
+    // Change one result in a journal that records no revision. The current program cannot reproduce
+    // that result, so it attributes the runs to revision 1.
     edit_study_file(&folder, "journal-0-of-1.csv", |runs| runs.replace("1,1,81,", "1,1,82,"));
     faxsim(&study_args("3"), &folder).success();
-    assert_eq!(revision(&folder), 1);
+    assert_eq!(revision_of(&folder), 1);
     faxsim(&["merge", "study", "--report"], &folder).success();
     let page =
         fs::read_to_string(folder.path().join("study/index.html")).expect("the report is readable");
@@ -123,14 +126,14 @@ fn study_of_another_revision_is_readable_but_not_extended() {
     assert!(refused.contains("choose another folder, or start over with --force"), "{refused}");
     faxsim(&study_args("3"), &folder).success();
     faxsim(&[&study_args("4")[..], &["--force"]].concat(), &folder).success();
-    assert_eq!(revision(&folder), u64::from(REVISION));
+    assert_eq!(revision_of(&folder), u64::from(REVISION));
     // The same holds for runs that record a different revision.
-    let current_revision = format!("revision,{REVISION},");
+    let revision_header = format!("revision,{REVISION},");
     edit_study_file(&folder, "journal-0-of-1.csv", |runs| {
-        runs.replace(&current_revision, "revision,9999,")
+        runs.replace(&revision_header, "revision,9999,")
     });
     faxsim(&study_args("4"), &folder).success();
-    assert_eq!(revision(&folder), 9999);
+    assert_eq!(revision_of(&folder), 9999);
     let refused = stderr_of(&faxsim(&study_args("5"), &folder).code(2));
     assert!(refused.starts_with("error: study has runs of model revision 9999, "), "{refused}");
 }
@@ -143,34 +146,34 @@ fn shards_of_different_revisions_are_not_merged() {
         faxsim(&[&study_args("4")[..], &["--shard", shard]].concat(), &folder).success();
     }
     faxsim(&["merge", "study"], &folder).success();
-    let current_revision = format!("revision,{REVISION},");
-    // Convert a shard to the old format without a header. Merging verifies it by repeating some of
-    // its runs.
+    let revision_header = format!("revision,{REVISION},");
+    // Convert one shard's journal to the old format, which has no header and only the requested
+    // metrics. Merging verifies such a journal by repeating some of its runs.
     edit_study_file(&folder, "journal-0-of-2.csv", |runs| {
         let (header, runs) = runs.split_once('\n').expect("the journal has a header");
-        let names: Vec<_> = header.split(',').skip(3).collect();
-        let columns = ["delivered", "delivery_time.mean"];
-        let columns = columns.map(|it| {
-            names.iter().position(|name| *name == it).expect("the journal has the metric")
+        let metric_names: Vec<_> = header.split(',').skip(3).collect();
+        let requested_metrics = ["delivered", "delivery_time.mean"];
+        let columns = requested_metrics.map(|it| {
+            metric_names.iter().position(|name| *name == it).expect("the journal has the metric")
         });
-        let row = |row: &str| {
+        let convert_row = |row: &str| {
             let cells: Vec<_> = row.split(',').collect();
-            let per_policy = cells[2..].chunks(names.len());
+            let per_policy = cells[2..].chunks(metric_names.len());
             let values = per_policy.flat_map(|values| columns.map(|column| values[column]));
             [cells[0], cells[1]].into_iter().chain(values).collect::<Vec<_>>().join(",") + "\n"
         };
-        runs.lines().map(row).collect()
+        runs.lines().map(convert_row).collect()
     });
     faxsim(&["merge", "study"], &folder).success();
     edit_study_file(&folder, "journal-1-of-2.csv", |runs| {
-        runs.replace(&current_revision, "revision,9999,")
+        runs.replace(&revision_header, "revision,9999,")
     });
-    for merge in [&["merge", "study"][..], &study_args("4")] {
-        let refused = stderr_of(&faxsim(merge, &folder).code(2));
-        let files = format!(
+    for args in [&["merge", "study"][..], &study_args("4")] {
+        let refused = stderr_of(&faxsim(args, &folder).code(2));
+        let expected_message = format!(
             ": journal-0-of-2.csv has revision {REVISION}, journal-1-of-2.csv has revision 9999; "
         );
-        assert!(refused.contains(&files), "{refused}");
+        assert!(refused.contains(&expected_message), "{refused}");
     }
 }
 

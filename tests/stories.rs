@@ -1,13 +1,15 @@
-//! Golden stories (`faxsim trace --format story`) for variants of the example scenarios. One
-//! scenario under `scenarios/choices/` runs with each selection strategy. The service scenarios run
-//! with a document on another server, with a dead server, or with a full disk. `FAXSIM_BLESS=1`
-//! rewrites the golden files, except under CI.
+//! Golden stories for variants of the example scenarios. A story is the event log in sentences, as
+//! printed by `faxsim trace --format story`. One scenario under `scenarios/choices/` runs with each
+//! selection strategy. The scenarios under `scenarios/services/` run under other policies, with a
+//! document on another server, with a dead server, or with a full disk. `FAXSIM_BLESS=1` rewrites
+//! the golden files, except under CI.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
 
-/// Options that leave servers 14, 15 and 16 without spare disk space.
+/// Options that make the disks of servers 14, 15 and 16 count as full, by raising their low-water
+/// marks.
 const FULL_14: &str = "server14.low-water=\"20 MiB\"";
 const FULL_15: &str = "server15.low-water=\"20 MiB\"";
 const FULL_16: &str = "server16.low-water=\"20 MiB\"";
@@ -17,7 +19,8 @@ const FAILOVER_52: &str = "pc52.server=[\"server14\", \"server15\"]";
 const FAILOVER_53: &str = "pc53.server=[\"server14\", \"server15\"]";
 
 /// Variants of the scenarios under `scenarios/services/`: the scenario, the variant's name, and its
-/// `--set` options.
+/// `--set` options. In the names, `helper` is the peer that has taken over the document, `home` is
+/// a terminal's own server, and `seed` is the patent's protocol.
 const SERVICE_VARIANTS: &[(&str, &str, &[&str])] = &[
     ("board", "at-helper", &[FULL_14, FULL_16]),
     ("board", "at-helper-seed", &[FULL_14, FULL_16, "rules=seed"]),
@@ -109,8 +112,8 @@ fn trace_story(scenario: &Path, options: &[&str]) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
     command.arg("trace").arg(scenario).args(["--format", "story"]).args(options);
     let output = command.output().expect("faxsim runs");
-    let errors = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{}: {errors}", scenario.display());
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{}: {stderr}", scenario.display());
     String::from_utf8(output.stdout).expect("a story is UTF-8")
 }
 
@@ -118,23 +121,29 @@ fn trace_story(scenario: &Path, options: &[&str]) -> String {
 fn format_diff(golden: &str, actual: &str) -> String {
     let common_lines =
         golden.lines().zip(actual.lines()).take_while(|(golden, actual)| golden == actual).count();
-    let rest = |text: &str, marker: &str| {
+    let format_remainder = |text: &str, marker: &str| {
         let lines = text.lines().skip(common_lines).map(|line| format!("{marker} {line}\n"));
         lines.collect::<String>()
     };
-    format!("line {}\n{}{}", common_lines + 1, rest(golden, "-"), rest(actual, "+"))
+    format!(
+        "line {}\n{}{}",
+        common_lines + 1,
+        format_remainder(golden, "-"),
+        format_remainder(actual, "+")
+    )
 }
 
-/// Compares each named story with its golden file in `tests/golden/<folder>`.
+/// Compares each story, given as a name and a text, with its golden file in
+/// `tests/golden/<folder>`.
 fn assert_golden(folder: &str, stories: &[(String, String)]) {
-    let golden = root().join("tests/golden").join(folder);
+    let golden_dir = root().join("tests/golden").join(folder);
     let bless = env::var_os("FAXSIM_BLESS").is_some();
     assert!(!bless || env::var_os("CI").is_none(), "golden files must not be rewritten under CI");
     let mut mismatches = Vec::new();
     for (name, actual) in stories {
-        let path = golden.join(format!("{name}.story"));
+        let path = golden_dir.join(format!("{name}.story"));
         if bless {
-            fs::create_dir_all(&golden).expect("the golden folder can be created");
+            fs::create_dir_all(&golden_dir).expect("the golden folder can be created");
             fs::write(&path, actual).expect("a story is written");
         }
         match fs::read_to_string(&path) {
@@ -147,7 +156,7 @@ fn assert_golden(folder: &str, stories: &[(String, String)]) {
     let mut story_names: Vec<_> = stories.iter().map(|(name, _)| name.clone()).collect();
     story_names.sort();
     assert_eq!(
-        file_stems(&golden, "story"),
+        file_stems(&golden_dir, "story"),
         story_names,
         "there is exactly one golden file per story"
     );

@@ -10,6 +10,7 @@ use faxsim::experiment::{Effort, Row, Source, Variation, study};
 use faxsim::report::format;
 use faxsim::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 
+/// The policies to compare. `seed` is the patent's protocol.
 const POLICIES: [&str; 8] = [
     "conventional",
     "seed",
@@ -32,6 +33,7 @@ const COLUMNS: [(&str, &str, FormatFn); 7] = [
     ("late", "late", format::mean),
     ("takeovers", "takeovers", format::mean),
     ("outgoing.delivery_time.p50", "median outgoing delivery time", format::span),
+    // Jain's fairness index of the traffic that the servers carry.
     ("jain.carried", "fairness", format::index),
 ];
 
@@ -61,7 +63,7 @@ const OFFICE: StudyTable = StudyTable {
 };
 
 impl StudyTable {
-    fn run_study(&self, text: &str) -> Vec<Row> {
+    fn run_study(&self, scenario_text: &str) -> Vec<Row> {
         let variation = |&(name, set): &(&str, &[&str])| Variation {
             name: name.to_owned(),
             set: set.iter().map(|&option| option.to_owned()).collect(),
@@ -72,7 +74,7 @@ impl StudyTable {
                 .expect("the replication count is not zero"),
             threads: thread::available_parallelism().unwrap_or(NonZeroUsize::MIN),
         };
-        let source = Source { name: self.scenario, text };
+        let source = Source { name: self.scenario, text: scenario_text };
         let metrics = COLUMNS.map(|(metric, ..)| metric);
         let rows = study(source, &variations, &POLICIES, &metrics, effort);
         rows.unwrap_or_else(|error| panic!("{error}"))
@@ -81,10 +83,10 @@ impl StudyTable {
     fn to_markdown(&self) -> String {
         let path = format!("scenarios/{}.toml", self.scenario);
         let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
-        let mut out = String::new();
+        let mut markdown = String::new();
         let headings = COLUMNS.map(|(_, heading, _)| heading).join(" | ");
-        let _ = writeln!(out, "| variation | policy | {headings} |");
-        let _ = writeln!(out, "|---|---|{}", "---:|".repeat(COLUMNS.len()));
+        let _ = writeln!(markdown, "| variation | policy | {headings} |");
+        let _ = writeln!(markdown, "|---|---|{}", "---:|".repeat(COLUMNS.len()));
         for Row { variation, rules, samples } in self.run_study(&text) {
             let cells = samples.iter().zip(COLUMNS);
             let cells: Vec<_> = cells
@@ -93,9 +95,9 @@ impl StudyTable {
                 })
                 .collect();
             let policy = if rules == "seed" { "patent" } else { &*rules };
-            let _ = writeln!(out, "| {variation} | `{policy}` | {} |", cells.join(" | "));
+            let _ = writeln!(markdown, "| {variation} | `{policy}` | {} |", cells.join(" | "));
         }
-        out
+        markdown
     }
 }
 

@@ -1,6 +1,7 @@
-//! Compares whole policies with each other and with theory. The ideal pool is a bound for all
-//! others, blocks calls as Erlang B predicts, and loses nothing. A fault in the shared queue
-//! affects only the policy that uses it.
+//! Compares whole policies with each other and with theory. The ideal pool, in which an omniscient
+//! dispatcher assigns all faxes, gives a lower bound on the refused and late faxes of every other
+//! policy. It also blocks calls as Erlang B predicts, and loses nothing. A fault in the shared
+//! queue affects only the policy that uses it.
 
 use std::ops::RangeInclusive;
 
@@ -36,30 +37,33 @@ fn run_office(policy: &str, seed: u64, set: &[&str]) -> Record {
 }
 
 #[test]
-fn ideal_pool_bounds_every_other_policy() {
-    assert_ideal_pool_is_a_bound(1..=1);
+fn ideal_pool_has_fewest_refused_and_late_faxes() {
+    assert_ideal_pool_has_fewest_refused_and_late(1..=1);
 }
 
 #[test]
 #[ignore = "needs hundreds of runs"]
-fn ideal_pool_bounds_every_other_policy_with_more_seeds() {
-    assert_ideal_pool_is_a_bound(2..=8);
+fn ideal_pool_has_fewest_refused_and_late_faxes_with_more_seeds() {
+    assert_ideal_pool_has_fewest_refused_and_late(2..=8);
 }
 
-fn assert_ideal_pool_is_a_bound(seeds: RangeInclusive<u64>) {
+fn assert_ideal_pool_has_fewest_refused_and_late(seeds: RangeInclusive<u64>) {
     for set in VARIATIONS {
         for seed in seeds.clone() {
             let ideal = run_office("ideal-pool", seed, set);
-            let counts = |record: &Record| (record.jobs(), record.late);
-            let (bound, ideal_late) = counts(&ideal);
-            assert_eq!((bound.lost, ideal.doubled), (0, 0), "{set:?}, seed {seed}");
-            for system in
-                systems::BUILT_IN_POLICIES.iter().filter(|system| system.name != "ideal-pool")
+            let jobs_and_late_count = |record: &Record| (record.jobs(), record.late);
+            let (ideal_jobs, ideal_late_count) = jobs_and_late_count(&ideal);
+            assert_eq!((ideal_jobs.lost, ideal.doubled), (0, 0), "{set:?}, seed {seed}");
+            for built_in in
+                systems::BUILT_IN_POLICIES.iter().filter(|built_in| built_in.name != "ideal-pool")
             {
-                let (jobs, late) = counts(&run_office(system.name, seed, set));
-                let context = format!("{} {set:?}, seed {seed}: {jobs:?}", system.name);
-                assert!(bound.refused <= jobs.refused, "{context}, {bound:?}");
-                assert!(ideal_late <= late, "{context}, {ideal_late} and {late} late");
+                let (jobs, late_count) = jobs_and_late_count(&run_office(built_in.name, seed, set));
+                let context = format!("{} {set:?}, seed {seed}: {jobs:?}", built_in.name);
+                assert!(ideal_jobs.refused <= jobs.refused, "{context}, {ideal_jobs:?}");
+                assert!(
+                    ideal_late_count <= late_count,
+                    "{context}, {ideal_late_count} and {late_count} late"
+                );
             }
         }
     }
@@ -71,8 +75,8 @@ fn shared_queue_outage_delays_faxes_but_loses_none() {
         "{OFFICE}\n[[faults]]\nname = \"stop\"\npart = \"queue\"\nat = \"10:00\"\n\
          repair-after = \"1 h\"\n"
     );
-    let run = |text: &str| run(text, 1, &["rules=shared-queue"]);
-    let (baseline, outage) = (run(OFFICE), run(&with_outage));
+    let run_with_shared_queue = |text: &str| run(text, 1, &["rules=shared-queue"]);
+    let (baseline, outage) = (run_with_shared_queue(OFFICE), run_with_shared_queue(&with_outage));
     for record in [&baseline, &outage] {
         assert_eq!(record.outgoing.lost + record.incoming.lost, 0);
     }
@@ -119,15 +123,17 @@ documents = "letter"
 stages = [{ at = "0 s", rate = "20 /h" }, { at = "2 h", rate = "0 /h" }]
 "#;
 
-/// Guards against a deadlock in which the servers are full of documents for the queue's store, and
-/// the store is full of documents for the servers.
+/// Guards against a deadlock in which the servers' disks are full of documents for the shared
+/// queue, and the queue's disk is full of documents for the servers.
 #[test]
 fn every_policy_sends_everything_despite_small_disks() {
-    for (servers, store) in [("700 KiB", "700 KiB"), ("2 MiB", "700 KiB"), ("700 KiB", "2 MiB")] {
-        let disk_sizes = [("servers.s", servers), ("queues.queue", store)]
+    for (server_disk, queue_disk) in
+        [("700 KiB", "700 KiB"), ("2 MiB", "700 KiB"), ("700 KiB", "2 MiB")]
+    {
+        let disk_sizes = [("servers.s", server_disk), ("queues.queue", queue_disk)]
             .map(|(table, size)| format!("{table}.storage={size}"));
-        for system in systems::BUILT_IN_POLICIES {
-            let policy = format!("rules={}", system.name);
+        for built_in in systems::BUILT_IN_POLICIES {
+            let policy = format!("rules={}", built_in.name);
             let record = run(SMALL_DISKS, 1, &[&policy, &disk_sizes[0], &disk_sizes[1]]);
             let jobs = record.jobs();
             let sent = record.outgoing.delivered;
@@ -136,7 +142,7 @@ fn every_policy_sends_everything_despite_small_disks() {
                 (sent, jobs.in_flight),
                 (record.outgoing.offered, 0),
                 "{} {disk_sizes:?}",
-                system.name
+                built_in.name
             );
         }
     }
@@ -146,8 +152,10 @@ fn every_policy_sends_everything_despite_small_disks() {
 fn queue_faults_do_not_affect_policies_without_a_queue() {
     let faults = "\n[[faults]]\npart = \"queue\"\nat = \"10:00\"\n\
                   [[faults]]\npart = \"queue.storage\"\nat = \"11:00\"\n";
-    for system in systems::BUILT_IN_POLICIES.iter().filter(|system| system.name != "shared-queue") {
-        let policy = format!("rules={}", system.name);
+    for built_in in
+        systems::BUILT_IN_POLICIES.iter().filter(|built_in| built_in.name != "shared-queue")
+    {
+        let policy = format!("rules={}", built_in.name);
         // Every fault has its own random stream even if it has no effect, so ignore the digest of
         // random draws.
         let without_draw_digest = |record: Record| {
@@ -160,7 +168,7 @@ fn queue_faults_do_not_affect_policies_without_a_queue() {
             without_draw_digest(with_faults),
             without_draw_digest(baseline),
             "{}",
-            system.name
+            built_in.name
         );
     }
 }
@@ -212,11 +220,15 @@ redials = 0
 fn ideal_pool_blocking_matches_erlang_b() {
     let record = run(LOSS_SYSTEM, 1, &[]);
     let calls = record.incoming;
-    let carried: f64 = record.servers.iter().map(|server| server.lines_busy_mean).sum();
-    let blocked = calls.refused as f64 / calls.offered as f64;
-    let expected = erlang::loss(6, carried / (1.0 - blocked));
+    let carried_erlangs: f64 = record.servers.iter().map(|server| server.lines_busy_mean).sum();
+    let blocked_fraction = calls.refused as f64 / calls.offered as f64;
+    // The offered load is the carried load divided by the fraction of calls that get through.
+    let expected = erlang::loss(6, carried_erlangs / (1.0 - blocked_fraction));
     assert!(expected > 0.05, "blocking is high enough to compare: {expected}");
-    assert!((blocked - expected).abs() < 0.005, "{blocked} blocked, {expected} by the formula");
+    assert!(
+        (blocked_fraction - expected).abs() < 0.005,
+        "{blocked_fraction} blocked, {expected} by the formula"
+    );
 }
 
 /// Three ten-minute faxes compete for one line. A fourth is deferred.
@@ -238,14 +250,16 @@ send-at = "2 h"
 
 #[test]
 fn waiting_time_is_equal_in_shared_and_local_queues() {
-    let [server, queue] = ["conventional", "shared-queue"]
+    let [local_record, shared_record] = ["conventional", "shared-queue"]
         .map(|policy| run(ONE_LINE, 1, &[&format!("rules={policy}"), "acceptable-wait=10 min"]));
-    for record in [&server, &queue] {
+    for record in [&local_record, &shared_record] {
         assert_eq!((record.wait.count, record.waited, record.waited_too_long), (4, 2, 1));
+        // The second fax waits 9 min and the third 18 min: 27 min in all, in a run of 180 min.
         assert!((record.wait.mean - (9.0 + 18.0) * 60.0 / 4.0).abs() < 5.0, "{:?}", record.wait);
         assert!((record.waiting_mean - 27.0 / 180.0).abs() < 0.001, "{}", record.waiting_mean);
     }
     // A fax that is still queued when the run ends counts as having waited.
-    let short = run(ONE_LINE, 1, &["rules=shared-queue", "length=15 min", "acceptable-wait=5 min"]);
-    assert_eq!((short.wait.count, short.waited, short.waited_too_long), (2, 2, 2));
+    let short_run =
+        run(ONE_LINE, 1, &["rules=shared-queue", "length=15 min", "acceptable-wait=5 min"]);
+    assert_eq!((short_run.wait.count, short_run.waited, short_run.waited_too_long), (2, 2, 2));
 }

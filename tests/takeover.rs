@@ -1,5 +1,5 @@
-//! The effect on recipients and callers when their server crashes and another server takes over its
-//! faxes.
+//! The effect on recipients, callers and senders when their server crashes and another server takes
+//! over its faxes.
 
 use faxsim::record::Record;
 use faxsim::scenario::{self, Overrides};
@@ -64,8 +64,8 @@ fn run_network(network: &str, set: &[&str]) -> Record {
     run.expect("the run is not cancelled").record(scenario)
 }
 
-/// The terminal asks the restarted server 14, which had notified it of a fax that server 15 has
-/// since taken over.
+/// Server 14 notifies the terminal of a fax and then crashes, and server 15 takes the fax over. The
+/// terminal requests the fax from the restarted server 14, and must still get it exactly once.
 #[test]
 fn terminal_gets_the_fax_from_its_new_owner() {
     let record = run(&[]);
@@ -74,8 +74,8 @@ fn terminal_gets_the_fax_from_its_new_owner() {
     assert!(longest < 200.0, "{longest} s");
 }
 
-/// After a dropped call, the facsimile starts again from page 1. If the first transmission was
-/// kept, the recipient gets a duplicate.
+/// After a dropped call, the calling fax machine starts again from page 1. If the servers kept the
+/// first transmission, the recipient gets a duplicate.
 #[test]
 fn resent_fax_is_a_duplicate_if_the_first_was_kept() {
     let duplicates = |set: &[&str]| {
@@ -90,7 +90,8 @@ fn resent_fax_is_a_duplicate_if_the_first_was_kept() {
     let peer_answers = ["pc52.number=\"ward\"", "stop14.repair-after=1 h"];
     assert_eq!(duplicates(&peer_answers), 1);
     assert_eq!(duplicates(&[peer_answers[0], peer_answers[1], "pc52.read-after=1 h"]), 1);
-    // Server 14 restarts before it is declared dead, and tells server 15 to delete its copy.
+    // Server 14 restarts before it is declared dead, and tells server 15 to delete its copy. Only
+    // the second transmission is then delivered.
     assert_eq!(duplicates(&["stop14.repair-after=5 s"]), 0);
 }
 
@@ -99,17 +100,18 @@ fn resent_fax_is_a_duplicate_if_the_first_was_kept() {
 #[test]
 fn fax_is_sent_by_the_server_its_client_failed_over_to() {
     let network = NETWORK.replace("at = \"115 s\"", "before-output = 2");
-    // Returns the numbers of delivered, duplicated and in-doubt faxes.
-    let outcome = |repair: &str| {
+    // Returns the numbers of delivered, duplicated and in-doubt faxes. A fax is in doubt if no
+    // server can tell whether its recipient got it.
+    let counts_with = |repair_option: &str| {
         let set = ["failover=true", "server14.storage=10 MiB", "received.from=pc52"];
         let record = run_network(
             &network,
-            &[&set[..], &["received.to=fax57", "received.at=1 s", repair]].concat(),
+            &[&set[..], &["received.to=fax57", "received.at=1 s", repair_option]].concat(),
         );
         (record.jobs().delivered, record.doubled, record.in_doubt)
     };
-    assert_eq!(outcome("stop14.repair-after=5 s"), (1, 0, 0));
+    assert_eq!(counts_with("stop14.repair-after=5 s"), (1, 0, 0));
     // After an hour, server 15 has sent the fax and forgotten it, so server 14 cannot find out
     // whether it was sent.
-    assert_eq!(outcome("stop14.repair-after=1 h"), (1, 1, 1));
+    assert_eq!(counts_with("stop14.repair-after=1 h"), (1, 1, 1));
 }

@@ -1,6 +1,7 @@
-//! Counts the messages between servers that one takeover costs under each policy. `hardened` may
-//! need at most one request and one reply more than the patent's protocol. `reports/regenerate`
-//! writes the results into the tables of `reports/policies.md`.
+//! Counts the messages between servers that one takeover (a peer handling a fax for another server)
+//! costs under each policy. `hardened` may need at most one request and one reply more than the
+//! patent's protocol, the policy named `seed`. `reports/regenerate` writes the results into the
+//! tables of `reports/policies.md`.
 
 use std::fmt::Write;
 
@@ -41,8 +42,8 @@ impl Observer for MessageCounter {
     }
 }
 
-/// Returns a scenario with one document that server 0 cannot handle for lack of `shortage`
-/// (`"line"` or `"storage"`).
+/// Returns a scenario with one document that server 0 cannot handle. `shortage` names the resource
+/// that the server lacks: `"line"` or `"storage"`.
 fn scenario_text(policy: &str, peers: usize, shortage: &str) -> String {
     let mut text = format!("rules = \"{policy}\"\nlength = \"30 min\"\n[lans.lan]\n");
     for server in 0..=peers {
@@ -68,6 +69,7 @@ fn count_messages(policy: &str, peers: usize, shortage: &str) -> MessageCounter 
     let mut counter = MessageCounter::default();
     let finished = simulation::run(&loaded.scenario, &mut counter, &mut |_| true);
     let ledger = finished.expect("the run is not cancelled").ledger;
+    // `settled` is indexed by outcome, and index 0 counts the delivered jobs.
     assert_eq!(ledger.settled[0], 1, "{policy}, {peers} peers, {shortage}: the fax is delivered");
     counter
 }
@@ -79,7 +81,7 @@ fn published_takeover_costs_two_messages_more_than_in_the_patent() {
         "| resource lacking | peers | `patent`: messages | bytes | `hardened`: messages | bytes |\n\
          |---|---|---|---|---|---|\n",
     );
-    for (shortage, name) in [("line", "line"), ("storage", "disk space")] {
+    for (shortage, label) in [("line", "line"), ("storage", "disk space")] {
         for peers in [3, 10, 100] {
             let [patent, hardened] =
                 ["seed", "hardened"].map(|policy| count_messages(policy, peers, shortage));
@@ -94,7 +96,7 @@ fn published_takeover_costs_two_messages_more_than_in_the_patent() {
             assert!(extra <= 2, "{shortage}, {peers} peers: {extra} messages more");
             writeln!(
                 table,
-                "| {name} | {peers} | {} | {} | {} | {} |",
+                "| {label} | {peers} | {} | {} | {} | {} |",
                 messages(&patent),
                 patent.control * CONTROL_OCTETS,
                 messages(&hardened),
@@ -106,8 +108,8 @@ fn published_takeover_costs_two_messages_more_than_in_the_patent() {
     doc_figures::check_section("reports/policies.md", "takeover", &table);
 }
 
-/// For each policy or selection strategy: its name, the state that a server keeps between
-/// takeovers, and what happens if the peer, queue or proxy fails.
+/// The text columns of the published table. For each policy or selection strategy: its name, the
+/// state that a server keeps between takeovers, and what happens if the peer, queue or proxy fails.
 const POLICIES: [(&str, &str, &str); 15] = [
     (
         "first-offer",

@@ -1,6 +1,6 @@
-//! A protocol that wraps a built-in one gives the same outcomes, whichever optional methods it
-//! forwards. These tests are a separate binary because they add protocols to the process-wide
-//! registry.
+//! A user-defined protocol that wraps a built-in one gives the same outcomes, whichever optional
+//! methods of `Protocol` it forwards. These tests are a separate binary because they add protocols
+//! to the process-wide registry.
 
 use std::num::NonZeroUsize;
 use std::sync::{Once, RwLock};
@@ -76,7 +76,8 @@ macro_rules! wrapper {
 
 wrapper!(Minimal {});
 
-// Predicts its heartbeat only while it has no jobs.
+// `Protocol::heartbeat` lets the simulator send a node's heartbeats on its behalf. This wrapper
+// allows that only while it has no jobs.
 wrapper!(Intermittent {
     fn heartbeat(&self) -> Option<Message> {
         self.0.heartbeat().filter(|_| self.0.view().jobs == 0)
@@ -126,8 +127,8 @@ const COMPLETE: Entry = Entry::new::<Complete>("complete", "forwards every metho
 const WRAPPERS: [Entry; 3] =
     [MINIMAL, COMPLETE, Entry::new::<Intermittent>("intermittent", "forwards some heartbeats")];
 
-/// Registers the wrappers, and returns every built-in protocol that [`Server`] implements. The
-/// others have no public node type.
+/// Registers the wrappers, and returns every built-in policy that [`Server`] implements. The other
+/// policies have no public node type, so they cannot be wrapped.
 fn wrappable_policies() -> Vec<(&'static str, Rules)> {
     static REGISTER: Once = Once::new();
     REGISTER.call_once(|| systems::register(&WRAPPERS));
@@ -166,9 +167,10 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
         let mut wrapped = simulate(&load(text, seed, set));
         wrapped.rules.clone_from(&expected.rules);
         if wrapper != COMPLETE.name() {
-            // Unbatched heartbeats are separate events, which can reorder simultaneous messages.
-            // The message and timing digests may therefore differ, but the outcome digest, the
-            // random draws and all metrics must not.
+            // These wrappers prevent heartbeat batching. Unbatched heartbeats are separate events,
+            // which can reorder simultaneous messages. The event count and the message and timing
+            // digests (indices 1 and 2) may therefore differ. The outcome digest, the random draws
+            // and all metrics must not.
             wrapped.events = expected.events;
             wrapped.digest[1..3].copy_from_slice(&expected.digest[1..3]);
         }
@@ -186,7 +188,8 @@ fn assert_same_outcomes_under_random_faults(seeds: std::ops::Range<u64>) {
             let mut plan = generator::plan(&network, seed);
             plan.length = plan.length.min(Span::from_secs(2 * 3_600));
             if seed % 4 != 0 {
-                // Any disturbance disables message batching.
+                // Any disturbance (a period of message faults) disables message batching. Remove
+                // them from three plans in four, so that batching is tested too.
                 plan.actions.retain(|action| action.kind != PlanActionKind::Disturbance);
             }
             assert_same_outcomes(&network.text(&plan, "random faults"), None, policy);
@@ -228,8 +231,11 @@ fn servers_on_a_shared_trunk_dial_in_the_same_order() {
     for (policy, _) in wrappable_policies() {
         for seed in 1..=3 {
             let record = assert_same_outcomes(SHARED_TRUNK, Some(seed), policy);
-            let queues = record.servers.iter().filter(|it| it.waiting_mean > Some(0.1));
-            assert!(queues.count() > 1, "{policy}: several servers compete for the trunk");
+            let servers_with_queue = record.servers.iter().filter(|it| it.waiting_mean > Some(0.1));
+            assert!(
+                servers_with_queue.count() > 1,
+                "{policy}: several servers compete for the trunk"
+            );
         }
     }
 }
@@ -253,6 +259,7 @@ fn wrap(wrapper: Entry, rules: Rules) -> systems::Rules {
     wrapper.rules(&json!(Settings::register(rules))).expect("valid settings")
 }
 
+/// Returns each violated invariant with the length of its counterexample.
 fn violations(report: &Report) -> Vec<(&'static str, usize)> {
     report
         .broken

@@ -72,7 +72,24 @@ fn run(dir: &Path, scenario: &str, out: &str) {
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }
 
-/// Splits a log into rows of unquoted fields.
+/// Splits a log into rows of unquoted fields. The tests use these indices:
+///
+/// | index | field |
+/// |---|---|
+/// | 0 | date and time |
+/// | 1 | `SEND` or `RECV` |
+/// | 2 | call number |
+/// | 3 | server and line |
+/// | 4 | job ID, or the name of the received file |
+/// | 6 | sending terminal, or `fax` for an incoming call |
+/// | 7 | destination |
+/// | 8 | station ID of the remote facsimile |
+/// | 9 | packed session parameters |
+/// | 10 | pages |
+/// | 11 | total duration |
+/// | 12 | connection time |
+/// | 13 | failure reason, empty on success |
+/// | 18 | T.30 DCS frame |
 fn parse_rows(text: &str) -> Vec<Vec<&str>> {
     text.lines().map(|line| line.split('\t').map(|it| it.trim_matches('"')).collect()).collect()
 }
@@ -80,20 +97,20 @@ fn parse_rows(text: &str) -> Vec<Vec<&str>> {
 #[test]
 fn replaying_a_written_log_offers_the_same_documents() {
     let dir = tempfile::tempdir().expect("a temporary folder can be created");
-    let write = |to_document: &str, text: String| {
-        fs::write(dir.path().join(to_document), text).expect("the file can be written");
+    let write = |file_name: &str, text: String| {
+        fs::write(dir.path().join(file_name), text).expect("the file can be written");
     };
     write("office.toml", format!("{NETWORK}{TRAFFIC}"));
     write("replay.toml", format!("{NETWORK}{REPLAY}"));
     run(dir.path(), "office.toml", "out");
     let text = fs::read_to_string(dir.path().join("out/xferfaxlog")).expect("the run wrote a log");
-    let written = parse_rows(&text);
+    let written_rows = parse_rows(&text);
 
     // Reconstruct each document that appears in the log. The page counts come from `jobs.csv`,
-    // which lists all settled jobs.
+    // which lists all finished jobs with the ID in column 0 and the pages in column 4.
     let jobs =
         fs::read_to_string(dir.path().join("out/jobs.csv")).expect("the run wrote `jobs.csv`");
-    let pages: BTreeMap<_, _> = jobs
+    let pages_by_job: BTreeMap<_, _> = jobs
         .lines()
         .skip(1)
         .map(|line| {
@@ -102,21 +119,25 @@ fn replaying_a_written_log_offers_the_same_documents() {
         })
         .collect();
     let mut offered: BTreeMap<u32, Document> = BTreeMap::new();
-    let mut succeeded = BTreeMap::new();
-    for row in &written {
+    let mut succeeded_by_job = BTreeMap::new();
+    for row in &written_rows {
         let is_outgoing = row[1] == "SEND";
         let digits: String = row[4].chars().filter(char::is_ascii_digit).collect();
         let job: u32 = digits.parse().unwrap();
         let (terminal, facsimile) = if is_outgoing { (row[6], row[7]) } else { (row[7], row[8]) };
-        let document = (is_outgoing, terminal.to_owned(), facsimile.to_owned(), pages[&job]);
+        let document = (is_outgoing, terminal.to_owned(), facsimile.to_owned(), pages_by_job[&job]);
         offered.insert(job, document);
-        *succeeded.entry(job).or_insert(false) |= row[13].is_empty();
+        *succeeded_by_job.entry(job).or_insert(false) |= row[13].is_empty();
     }
-    assert!(written.len() > offered.len(), "some jobs took several calls");
-    assert!(succeeded.values().any(|succeeded| !succeeded) && offered.values().any(|it| !it.0));
+    assert!(written_rows.len() > offered.len(), "some jobs took several calls");
+    // The log must include a job that never succeeded, and an incoming one.
+    assert!(
+        succeeded_by_job.values().any(|succeeded| !succeeded) && offered.values().any(|it| !it.0)
+    );
 
     let path = dir.path().join("replay.toml");
-    let loaded = scenario::load(&path, &Overrides::default()).unwrap_or_else(|it| panic!("{it}"));
+    let loaded =
+        scenario::load(&path, &Overrides::default()).unwrap_or_else(|error| panic!("{error}"));
     let Arrivals::Log(replay) = &loaded.scenario.traffic[0].arrivals else {
         panic!("the traffic comes from a log")
     };
@@ -129,7 +150,7 @@ fn replaying_a_written_log_offers_the_same_documents() {
     // The log does not record the page count of a job that never succeeded.
     let as_logged = |(job, document): (&u32, &Document)| {
         let (is_outgoing, terminal, facsimile, pages) = document.clone();
-        (is_outgoing, terminal, facsimile, if succeeded[job] { pages } else { 0 })
+        (is_outgoing, terminal, facsimile, if succeeded_by_job[job] { pages } else { 0 })
     };
     let mut expected: Vec<_> = offered.iter().map(as_logged).collect();
     replayed.sort();
@@ -173,11 +194,14 @@ fn written_log_has_hylafax_format() {
             _ => assert_eq!((row[9], row[18]), ("2211881", "00 46 0F 22"), "{row:?}"),
         }
     }
-    let busy = rows
+    let busy_row = rows
         .iter()
         .find(|row| row[13] == "Busy signal detected")
         .expect("some call gets a busy signal");
-    assert_eq!((busy[8], busy[9], busy[10], busy[12], busy[18]), ("", "0", "0", "0:00:00", ""));
-    assert_eq!(busy[11], "0:00:04", "from off-hook to the tone");
+    assert_eq!(
+        (busy_row[8], busy_row[9], busy_row[10], busy_row[12], busy_row[18]),
+        ("", "0", "0", "0:00:00", "")
+    );
+    assert_eq!(busy_row[11], "0:00:04", "from off-hook to the tone");
     assert!(rows.iter().filter(|row| row[1] == "RECV").all(|row| row[6] == "fax"));
 }

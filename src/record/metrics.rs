@@ -23,8 +23,8 @@ pub use crate::compat::record_metrics::*;
 /// A metric's name, unit and definition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Metric {
-    /// The name. `SERVER`, `LAN`, `BRIDGE`, `TRUNK` and `TRAFFIC` are placeholders for a part's
-    /// name, and `SPAN` for a duration.
+    /// The name. `SERVER`, `LAN`, `BRIDGE`, `HUNT_GROUP_AND_TRUNK` and `TRAFFIC` are placeholders
+    /// for a part's name, and `SPAN` for a duration.
     pub name: &'static str,
     /// The unit, such as `s`, `B` or `erlang`; `1` for a count or a ratio.
     pub unit: &'static str,

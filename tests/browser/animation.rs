@@ -15,7 +15,14 @@ use tempfile::TempDir;
 
 use super::{find_browser, render_page};
 
-/// A script that operates the page and then writes its observations into the DOM as JSON.
+/// A script that operates the page and then writes its observations into the DOM as JSON:
+///
+/// - `levels`: the server state shown at each requested time, in the form of [`simulated_levels`].
+/// - `plays`: whether the animation starts by itself and can be paused.
+/// - `takeover`: the caption at the moment when a server hands a fax over to a peer.
+/// - `followed` and `story`: the job number of a clicked fax, and the event log then shown.
+/// - `server`: the text shown for a clicked server.
+/// - `most`: the largest number of tokens (moving symbols) on screen at once.
 const DRIVER: &str = include_str!("drive.js");
 
 /// Drives animation frames from a timer, because under virtual time the browser may not paint for a
@@ -38,10 +45,10 @@ fn drive_animation(browser: &str, animation: &Path, times_ms: &[u64]) -> Json {
     let text = fs::read_to_string(animation).unwrap().replace("</head>", TIMER_FRAMES_SCRIPT);
     let instrumented = animation.with_file_name("driven.html");
     fs::write(&instrumented, text.replace("</body>", &script)).unwrap();
-    let (page, errors) = render_page(browser, &instrumented, false, 20);
-    assert_eq!(errors, [""; 0], "{}", animation.display());
-    let json = page.split("<pre id=\"seen\">").nth(1).and_then(|rest| rest.split("</pre>").next());
-    serde_json::from_str(json.unwrap_or_else(|| panic!("the driver reported nothing: {page}")))
+    let (dom, console_messages) = render_page(browser, &instrumented, false, 20);
+    assert_eq!(console_messages, [""; 0], "{}", animation.display());
+    let json = dom.split("<pre id=\"seen\">").nth(1).and_then(|rest| rest.split("</pre>").next());
+    serde_json::from_str(json.unwrap_or_else(|| panic!("the driver reported nothing: {dom}")))
         .unwrap()
 }
 
@@ -52,8 +59,8 @@ fn random_times_ms(length_ms: u64) -> Vec<u64> {
     let seed: u64 = env_seed.unwrap_or_else(|| RandomState::new().build_hasher().finish());
     eprintln!("FAXSIM_FILM_SEED={seed}");
     // SplitMix64.
-    let sample = |number: u64| {
-        let mut z = seed.wrapping_add(number.wrapping_mul(0x9e37_79b9_7f4a_7c15));
+    let sample = |index: u64| {
+        let mut z = seed.wrapping_add(index.wrapping_mul(0x9e37_79b9_7f4a_7c15));
         z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
         (z ^ (z >> 31)) % length_ms
@@ -67,11 +74,11 @@ fn random_times_ms(length_ms: u64) -> Vec<u64> {
 fn simulated_levels(scenario: &Scenario, times_ms: &[u64]) -> Vec<Vec<[u64; 3]>> {
     let mut no_observer = ();
     let observer: &mut dyn Observer = &mut no_observer;
-    let mut run = Simulation::new(scenario, observer);
+    let mut simulation = Simulation::new(scenario, observer);
     let levels_at = |time_ms: &u64| {
-        while run.advance(Time::from_nanos(time_ms * 1_000_000)) {}
+        while simulation.advance(Time::from_nanos(time_ms * 1_000_000)) {}
         let server_levels = |server: usize| {
-            let levels = run.levels(server.into());
+            let levels = simulation.levels(server.into());
             [levels.lines_busy.into(), levels.waiting, levels.stored.get()]
         };
         (0..scenario.servers.len()).map(server_levels).collect()
@@ -79,6 +86,8 @@ fn simulated_levels(scenario: &Scenario, times_ms: &[u64]) -> Vec<Vec<[u64; 3]>>
     times_ms.iter().map(levels_at).collect()
 }
 
+/// Animates the scenario at `path` with `subcommand`, compares the animation with the simulation at
+/// ten random times, and checks its controls.
 #[track_caller]
 fn check_animation(subcommand: &str, path: &str) {
     let Some(browser) = find_browser() else { return };
@@ -93,6 +102,7 @@ fn check_animation(subcommand: &str, path: &str) {
     assert_eq!(observed["plays"], true, "the animation must autoplay and pause: {observed}");
     assert!(observed["takeover"].as_str().unwrap().contains(" over to "), "{observed}");
     let story = observed["story"].as_array().unwrap();
+    // Without its first letter, the label matches both "Job" and "job".
     let job_label = format!("ob {}", observed["followed"]);
     let mentions_job = |line: &Json| line.as_str().unwrap().contains(&job_label);
     assert!(story.len() > 4 && story.iter().all(mentions_job), "{observed}");

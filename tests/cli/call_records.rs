@@ -6,8 +6,9 @@ use std::fs;
 
 use super::TestDir;
 
-/// Formats one HylaFAX log row. `minute` counts from Monday 08:00, `job` is the job ID or file
-/// name, and `endpoints` is `[local, remote]`.
+/// Formats one HylaFAX log row. `minute` counts from Monday 08:00, `kind` is `SEND` or `RECV`,
+/// `job` is the job ID or file name, and `endpoints` is `[local, remote]`. `reason` says why the
+/// call failed, and is empty or `OK` if it succeeded.
 fn log_row(
     minute: u32,
     kind: &str,
@@ -17,22 +18,23 @@ fn log_row(
     (pages, seconds): (u32, u32),
     reason: &str,
 ) -> String {
-    let (day, minute) = (minute / 1_440, minute % 1_440 + 480);
+    let (day, minute_of_day) = (minute / 1_440, minute % 1_440 + 480);
     let [local, remote] = endpoints;
     let endpoints = match kind {
         "RECV" => format!("fax\t\"{local}\"\t\"{remote}\""),
         _ => format!("{local}\t\"{remote}\"\t\"\""),
     };
-    let time = format!("0:{:02}:{:02}", seconds / 60, seconds % 60);
+    let duration = format!("0:{:02}:{:02}", seconds / 60, seconds % 60);
     format!(
-        "04/{:02}/26 {:02}:{:02}\t{kind}\t1\t{modem}\t{job}\t\"\"\t{endpoints}\t0\t{pages}\t{time}\t{time}\t\"{reason}\"\n",
+        "04/{:02}/26 {:02}:{:02}\t{kind}\t1\t{modem}\t{job}\t\"\"\t{endpoints}\t0\t{pages}\t{duration}\t{duration}\t\"{reason}\"\n",
         13 + day,
-        minute / 60,
-        minute % 60,
+        minute_of_day / 60,
+        minute_of_day % 60,
     )
 }
 
-/// Runs `faxsim new --from-log` on `log` and returns its stdout and the generated scenario.
+/// Runs `faxsim new --from-log` on `log` and returns its stdout and the generated scenario (the
+/// "model").
 fn fit_model(log: &str) -> (String, String) {
     let dir = TestDir::new("");
     fs::write(dir.path("xferfaxlog"), log).unwrap();
@@ -60,9 +62,10 @@ fn arrival_minutes(interval: u32) -> impl Iterator<Item = u32> {
 #[test]
 fn dead_numbers_are_modelled_separately() {
     let mut log = String::new();
-    for (number, minute) in (0..).zip(arrival_minutes(5)) {
-        let job = format!("{number}");
-        if number % 20 == 3 && minute % 1_440 < 500 {
+    for (index, minute) in (0..).zip(arrival_minutes(5)) {
+        let job = format!("{index}");
+        // Every twentieth fax goes to a number that never answers, except late in the day.
+        if index % 20 == 3 && minute % 1_440 < 500 {
             for attempt in 0..12 {
                 let endpoints = ["anna", "5559999"];
                 log += &log_row(
@@ -81,7 +84,7 @@ fn dead_numbers_are_modelled_separately() {
                 "SEND",
                 "ttyS0",
                 &job,
-                ["anna", &format!("555{number:04}")],
+                ["anna", &format!("555{index:04}")],
                 (1, 70),
                 "",
             );
@@ -108,9 +111,9 @@ fn dead_numbers_are_modelled_separately() {
 #[test]
 fn calls_failing_before_page_one_occupy_lines_but_are_not_faxes() {
     let mut log = String::new();
-    for (number, minute) in (0..).zip(arrival_minutes(6)) {
-        let file = format!("fax{number}.tif");
-        log += &match number % 2 {
+    for (index, minute) in (0..).zip(arrival_minutes(6)) {
+        let file = format!("fax{index}.tif");
+        log += &match index % 2 {
             0 => log_row(minute, "RECV", "ttyS0", &file, ["5550100", ""], (2, 70), ""),
             _ => log_row(
                 minute,
@@ -136,12 +139,13 @@ fn calls_failing_before_page_one_occupy_lines_but_are_not_faxes() {
             "{metric}: {stdout}"
         );
     }
-    // The failed calls keep their logged 20 s, rather than half of the 70 s that a fax takes.
-    let minutes: Vec<f64> = metric_row(&stdout, "line minutes")[1..3]
+    // The model's line minutes (second value) must match the log's (first value). That holds only
+    // if the failed calls keep their logged 20 s, instead of half of the 70 s that a fax takes.
+    let line_minutes: Vec<f64> = metric_row(&stdout, "line minutes")[1..3]
         .iter()
         .map(|cell| cell.parse().unwrap())
         .collect();
-    assert!((minutes[1] / minutes[0] - 1.0).abs() < 0.08, "{stdout}");
+    assert!((line_minutes[1] / line_minutes[0] - 1.0).abs() < 0.08, "{stdout}");
     assert!(model.contains("fails-before-page = 0.3"), "{model}");
 }
 
@@ -175,10 +179,13 @@ fn dropped_calls_resume_with_the_next_page() {
     assert!(stdout.contains("): 150 faxes, "), "{stdout}");
     for metric in ["pages", "line minutes"] {
         let row = metric_row(&stdout, metric);
-        let [log, model] = [1, 2].map(|column| row[column].parse::<f64>().unwrap());
-        assert!((model / log - 1.0).abs() < 0.05, "{metric}: {stdout}");
+        let [logged, modelled] = [1, 2].map(|column| row[column].parse::<f64>().unwrap());
+        assert!((modelled / logged - 1.0).abs() < 0.05, "{metric}: {stdout}");
     }
-    assert!(model.contains("fails-in-page = 0.0291"), "90 of 3,090: {model}");
+    assert!(
+        model.contains("fails-in-page = 0.0291"),
+        "90 of 3,090 page transmissions fail: {model}"
+    );
 }
 
 /// Returns the cells of each call in the FreeSWITCH fixture `Master.csv`.
@@ -232,21 +239,25 @@ fn same_calls_give_the_same_model_in_every_record_format() {
             };
             let [start, answer, end] =
                 [start, answer, end].map(|date| unix_time(date).unwrap_or(0));
+            // Q.850 cause codes: 17 is "user busy", and 16 is "normal call clearing".
             let cause = if cause == "USER_BUSY" { 17 } else { 16 };
             format!("1,{start},{from},0,{to},{cause},{answer},{end},{billed},12")
         },
     );
-    let list = format_calls("Status;Von;Nach;Dauer;Datum;Uhrzeit;Kosten\r\n", &|cells| {
+    let german_csv = format_calls("Status;Von;Nach;Dauer;Datum;Uhrzeit;Kosten\r\n", &|cells| {
         let [_, from, to, _, start, _, _, duration, _, cause] = cells[..10] else { panic!() };
         let disposition = if cause == "USER_BUSY" { "besetzt" } else { "verbunden" };
         let (day, time) = start.split_once(' ').unwrap();
-        let day: Vec<_> = day.rsplit('-').collect();
-        format!("{disposition};+4930{from};+4930{to};{duration};{};{time};0,01\r", day.join("."))
+        let day_month_year: Vec<_> = day.rsplit('-').collect();
+        format!(
+            "{disposition};+4930{from};+4930{to};{duration};{};{time};0,01\r",
+            day_month_year.join(".")
+        )
     });
     let dir = TestDir::new("");
     let mut models = Vec::new();
     for (name, text) in
-        [("freeswitch", freeswitch), ("asterisk", asterisk), ("cisco", cisco), ("list", list)]
+        [("freeswitch", freeswitch), ("asterisk", asterisk), ("cisco", cisco), ("list", german_csv)]
     {
         fs::write(dir.path(name), text).unwrap();
         let stdout = dir.faxsim(&format!("new {name}.toml --from-log {name}")).expect_success();
@@ -264,6 +275,8 @@ fn voice_calls_become_background_traffic() {
         let _ = writeln!(text, "\"{}\"", cells.join("\",\""));
         // Add a four-minute voice call from another number at the site.
         let start = &cells[4];
+        // The columns are caller name, from, to, context, start, answer, end, duration, billed
+        // seconds and hangup cause.
         let voice = [
             "Anna",
             "5550199",
@@ -278,7 +291,7 @@ fn voice_calls_become_background_traffic() {
         ];
         let _ = writeln!(text, "\"{}\",\"\"", voice.join("\",\""));
     }
-    let count = fixture_calls().len() as f64;
+    let voice_call_count = fixture_calls().len() as f64;
     let dir = TestDir::new("");
     fs::write(dir.path("Master.csv"), text).unwrap();
     let stdout =
@@ -296,20 +309,22 @@ fn voice_calls_become_background_traffic() {
         |stage: &toml::Value| stage["load"].as_str()?.strip_suffix(" erlang")?.parse::<f64>().ok();
     let peak_load = stages.iter().map(|stage| load(stage).unwrap()).fold(0.0, f64::max);
     // The calls are spread evenly over ten hours on each of three days.
-    let mean_load = count * 4.0 / 60.0 / 30.0;
+    let mean_load = voice_call_count * 4.0 / 60.0 / 30.0;
     assert!((peak_load / mean_load - 1.0).abs() < 0.1, "{peak_load} and {mean_load}: {trunk}");
     dir.faxsim("run site.toml").expect_success();
 }
 
 #[test]
 fn line_count_comes_from_modem_names_or_peak_concurrency() {
+    // Fits a model to a log with three simultaneous calls per minute. `modem` names the modem of
+    // each call.
     let model_for = |modem: fn(u32) -> String| {
-        let call = |number: u32| {
-            let file = format!("fax{number}.tif");
+        let call = |index: u32| {
+            let file = format!("fax{index}.tif");
             log_row(
-                60 + number / 3,
+                60 + index / 3,
                 "RECV",
-                &modem(number),
+                &modem(index),
                 &file,
                 ["5550100", "5550300"],
                 (1, 59),
@@ -323,11 +338,11 @@ fn line_count_comes_from_modem_names_or_peak_concurrency() {
         "one modem name for all calls"
     );
     assert!(
-        model_for(|number| format!("call-{number}")).contains("\nlines = 3 "),
+        model_for(|index| format!("call-{index}")).contains("\nlines = 3 "),
         "one modem name per call"
     );
     assert!(
-        model_for(|number| format!("ttyS{}", number % 4)).contains("\nlines = 4 "),
+        model_for(|index| format!("ttyS{}", index % 4)).contains("\nlines = 4 "),
         "four modems"
     );
 }
@@ -353,12 +368,12 @@ fn submission_records_reproduce_waiting_for_a_line() {
     }
     let dir = TestDir::new("[servers.fax]\n[[traffic]]\nxferfaxlog = \"xferfaxlog\"\n");
     fs::write(dir.path("xferfaxlog"), &log).unwrap();
-    let run = dir.faxsim("run office.toml").expect_success();
-    let outgoing_row = run.lines().filter(|line| line.starts_with("outgoing ")).nth(1).unwrap();
+    let stdout = dir.faxsim("run office.toml").expect_success();
+    let outgoing_row = stdout.lines().filter(|line| line.starts_with("outgoing ")).nth(1).unwrap();
     assert_eq!(
         outgoing_row.split_whitespace().collect::<Vec<_>>()[3..5],
         ["6.7", "%"],
-        "two of thirty in 5 min: {run}"
+        "two of thirty in 5 min: {stdout}"
     );
     let (stdout, model) = fit_model(&log);
     assert_eq!(metric_row(&stdout, "delivered within 5 min")[0], "6.7 %");
@@ -367,15 +382,16 @@ fn submission_records_reproduce_waiting_for_a_line() {
 
 #[test]
 fn anonymous_callers_are_spread_over_all_facsimiles() {
-    let call = |number: u32| {
-        let file = format!("fax{number}.tif");
-        log_row(6 * number, "RECV", "ttyS0", &file, ["5551000", "<UNSPECIFIED>"], (2, 60), "")
+    let call = |index: u32| {
+        let file = format!("fax{index}.tif");
+        log_row(6 * index, "RECV", "ttyS0", &file, ["5551000", "<UNSPECIFIED>"], (2, 60), "")
     };
     let scenario = "[servers.fax]\n[facsimiles.m]\ncount = 20\n[[traffic]]\nxferfaxlog = \"xferfaxlog\"\nfacsimiles = \"m\"\n";
     let dir = TestDir::new(scenario);
     fs::write(dir.path("xferfaxlog"), (0..40).map(call).collect::<String>()).unwrap();
     dir.faxsim("run office.toml --out out").expect_success();
     let log = fs::read_to_string(dir.path("out/xferfaxlog")).unwrap();
+    // Column 8 of the log is the caller.
     let callers: std::collections::BTreeSet<_> =
         log.lines().map(|line| line.split('\t').nth(8).unwrap()).collect();
     assert_eq!(callers.len(), 20);
@@ -405,5 +421,6 @@ fn pbx_call_records_are_replayed() {
     fs::write(dir.path("calls.csv"), calls_csv).unwrap();
     dir.faxsim("run office.toml --out out").expect_success();
     let log = fs::read_to_string(dir.path("out/xferfaxlog")).unwrap();
+    // Column 11 of the log is the duration.
     assert_eq!(log.split('\t').nth(11), Some("0:07:00"), "{log}");
 }

@@ -1,5 +1,5 @@
-//! Tests of `faxsim check`, mainly of searches that stop early. `tests/model_checking.rs` covers the
-//! results of complete searches.
+//! Tests of `faxsim check`, the model checker, mainly of searches that stop early.
+//! `tests/model_checking.rs` covers the results of complete searches.
 
 use std::process::Stdio;
 use std::time::Duration;
@@ -28,8 +28,8 @@ fn two_copies_require_two_servers() {
 #[cfg(unix)]
 fn interrupted_search_reports_its_progress() {
     let dir = TestDir::new(OFFICE);
-    let mut search = dir.command(["check", "--servers", "8", "--faults", "9"]);
-    let search = search.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let mut command = dir.command(["check", "--servers", "8", "--faults", "9"]);
+    let search = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     // Wait for the SIGINT handler to be installed; before that, the signal would kill the process.
     std::thread::sleep(Duration::from_secs(1));
     let output = interrupt(search);
@@ -43,6 +43,7 @@ fn interrupted_search_reports_its_progress() {
 #[cfg(unix)]
 fn interrupted_search_reports_counterexamples_found_so_far() {
     let dir = TestDir::new(OFFICE);
+    // `seed` is the patent's policy, which violates invariants early in this large search.
     let options = [
         "--rules",
         "seed",
@@ -57,8 +58,8 @@ fn interrupted_search_reports_counterexamples_found_so_far() {
         "--out",
         "found",
     ];
-    let mut search = dir.command(["check"].iter().chain(&options));
-    let search = search.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let mut command = dir.command(["check"].iter().chain(&options));
+    let search = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     std::thread::sleep(Duration::from_secs(4));
     let output = interrupt(search);
     assert_eq!(output.code, 130);

@@ -1,4 +1,7 @@
 //! End-to-end tests of `faxsim compare` and `faxsim merge`.
+//!
+//! A study saves each finished replication as a line of a journal file, from which it can resume.
+//! In `--rules`, `seed` names the patent's policy, not a random seed.
 
 use std::fs;
 use std::io::Write as _;
@@ -97,7 +100,8 @@ fn patent_and_seed_name_the_same_policy() {
         dir.faxsim(&format!("compare office.toml --rules {rules} --replications 2"))
             .expect_success()
     };
-    // The text uses the name as typed, which changes the column widths.
+    // The text output spells the policy name as it was typed. That changes the column widths, so
+    // the comparison ignores whitespace.
     let assert_only_name_differs = |patent: String, seed: String| {
         assert!(patent.contains("patent") && !seed.contains("patent"), "{patent}\n{seed}");
         let patent = patent.replace("patent", "seed");
@@ -143,18 +147,24 @@ fn study_table_is_equivalent_to_command_line_options() {
 #[test]
 fn listing_a_huge_study_loads_only_necessary_scenarios() {
     let dir = TestDir::new(&busy_office());
-    let list = |load| {
-        let vary =
-            ["--vary", load, "--vary", "server14.lines=1..100", "--vary", "server15.lines=1..100"];
+    let list_study = |load_axis| {
+        let vary = [
+            "--vary",
+            load_axis,
+            "--vary",
+            "server14.lines=1..100",
+            "--vary",
+            "server15.lines=1..100",
+        ];
         dir.run(["compare", "office.toml", "--list"].into_iter().chain(vary))
     };
-    let listed = list("load=1..10").expect_success();
+    let listed = list_study("load=1..10").expect_success();
     assert!(
         listed.contains("\n100000  load=10, server14.lines=100, server15.lines=100\n"),
         "{listed}"
     );
     assert!(listed.ends_with("\nruns        8000000\n"), "{listed}");
-    let stderr = list("load=1,2,x").expect_error(2);
+    let stderr = list_study("load=1,2,x").expect_error(2);
     assert!(stderr.contains("--set load=x: expected a number "), "{stderr}");
 }
 
@@ -195,10 +205,12 @@ fn ctrl_c_keeps_finished_replications() {
     }
 }
 
+/// Interrupts a study as soon as it has saved a replication, and checks the message that says how
+/// many were saved.
 fn interrupt_study(length: &str, replications: &str) {
     let dir = TestDir::new(&endless_office());
-    let length = format!("length={length}");
-    let study = ["compare", "office.toml", "--set", &length, "--rules", "seed"];
+    let length_override = format!("length={length}");
+    let study = ["compare", "office.toml", "--set", &length_override, "--rules", "seed"];
     let mut command =
         dir.command(study.into_iter().chain(["--replications", replications, "--out", "out"]));
     let child = command.stderr(Stdio::piped()).spawn().unwrap();
@@ -215,8 +227,8 @@ fn interrupt_study(length: &str, replications: &str) {
     assert!(saved > 0 && stderr.ends_with(&message), "{saved} lines: {stderr}");
 }
 
-/// With `--array=2`, Slurm reports an array of one task, whatever the size of the original array
-/// whose task is being rerun.
+/// When one task of a Slurm array is rerun with `--array=2`, Slurm reports an array of one task,
+/// whatever the size of the original array. The shard count then differs from the study's.
 #[test]
 fn rerunning_one_slurm_task_explains_the_shard_mismatch() {
     let dir = TestDir::new(&busy_office());
@@ -253,11 +265,11 @@ fn merged_shards_match_an_unsharded_run() {
     fs::write(dir.path("parts/.faxsim-1"), "{").unwrap();
     let shards = [2, 0].map(|number| {
         let shard = format!("{study} --out parts --shard {number}/3");
-        let output = dir.command(shard.split_whitespace()).stdout(Stdio::piped()).spawn();
-        (number, output.unwrap())
+        let child = dir.command(shard.split_whitespace()).stdout(Stdio::piped()).spawn();
+        (number, child.unwrap())
     });
-    for (number, shard) in shards {
-        let message = CommandOutput::from(shard.wait_with_output().unwrap()).expect_success();
+    for (number, child) in shards {
+        let message = CommandOutput::from(child.wait_with_output().unwrap()).expect_success();
         assert!(message.starts_with(&format!("shard {number} of 3 is done (")), "{message}");
     }
     let missing = dir.faxsim("merge parts").expect_error(5);
@@ -271,8 +283,8 @@ fn merged_shards_match_an_unsharded_run() {
     assert_eq!(merged, strip_run_count(&text));
     assert_eq!(read_study(&dir, "parts"), read_study(&dir, "one"));
     // Conflicting results are rejected.
-    let lines = fs::read_to_string(dir.path("parts/journal-2-of-3.csv")).unwrap();
-    let (header, lines) = lines.split_once('\n').unwrap();
+    let journal = fs::read_to_string(dir.path("parts/journal-2-of-3.csv")).unwrap();
+    let (header, lines) = journal.split_once('\n').unwrap();
     let conflicting = lines.lines().next().unwrap().replace(",0", ",7");
     fs::write(dir.path("parts/journal-9-of-10.csv"), format!("{header}\n{conflicting}\n")).unwrap();
     let message = dir.faxsim("merge parts").expect_error(2);
@@ -332,6 +344,7 @@ fn finished_runs_are_reused_for_other_metrics_and_baselines() {
     dir.faxsim(&format!("{study} --metric server14.sent,offered --baseline seed")).expect_success();
     assert_eq!(read("journal-0-of-1.csv"), journal, "no replication should be rerun");
     let summary = read("summary.csv");
+    // The last two columns hold the varied values; `rsplitn` yields them in reverse order.
     let mut rows = summary.lines().map(|row| row.rsplitn(3, ',').collect::<Vec<_>>());
     assert_eq!(rows.next().unwrap()[..2], ["server14.lines", "load"]);
     assert_eq!(rows.next().unwrap()[..2], ["1", "1"]);
@@ -340,8 +353,8 @@ fn finished_runs_are_reused_for_other_metrics_and_baselines() {
         "{summary}"
     );
     // The folder contains everything needed to reproduce the study.
-    let origin: serde_json::Value = serde_json::from_str(&read("study.json")).unwrap();
-    let command = origin["command"].as_str().unwrap();
+    let manifest: serde_json::Value = serde_json::from_str(&read("study.json")).unwrap();
+    let command = manifest["command"].as_str().unwrap();
     assert!(
         command.starts_with("faxsim compare office.toml --rules conventional,seed "),
         "{command}"
@@ -358,8 +371,9 @@ fn precision_target_determines_the_number_of_replications() {
     let study = "compare office.toml --rules seed --metric outgoing.delivery_time.mean --vary load=1,4 \
                  --format csv --precision outgoing.delivery_time.mean=";
     let replication_counts = |text: &str| {
-        let rows = text.lines().skip(1).map(|row| row.split(',').nth(4).unwrap().parse().unwrap());
-        rows.collect::<Vec<u32>>()
+        let counts =
+            text.lines().skip(1).map(|row| row.split(',').nth(4).unwrap().parse().unwrap());
+        counts.collect::<Vec<u32>>()
     };
     let coarse = replication_counts(&dir.faxsim(&format!("{study}50%")).expect_success());
     let fine = replication_counts(&dir.faxsim(&format!("{study}0.5%")).expect_success());
@@ -442,8 +456,9 @@ fn batches_of_one_long_run_replace_replications() {
     let text = dir.faxsim(&format!("{study} --batches 20 --out out")).expect_success();
     insta::assert_snapshot!(text);
     let files = read_study(&dir, "out");
+    // `runs.csv` has a header, and a row for each of 2 policies, 2 loads, 20 batches and 2 metrics.
     assert_eq!(files[0].lines().count(), 1 + 2 * 2 * 20 * 2);
-    // Two replications per case; the first is already in the journal.
+    // Raise the replications to two. The first replication is already in the journal of `out`.
     let study = format!("{study} --batches 20 --replications 2");
     dir.faxsim(&format!("{study} --out out")).expect_success();
     dir.faxsim(&format!("{study} --out new --jobs 1")).expect_success();
@@ -487,9 +502,10 @@ fn pilot_runs_determine_the_warm_up_period() {
     let study = "compare office.toml --rules conventional,seed --vary load=1,6 --replications 2 --metric \
                  outgoing.delivery_time.mean --set length=4d --set server14.storage=1GiB";
     dir.faxsim(&format!("{study} --warm-up mser-5 --out out")).expect_success();
-    let origin: serde_json::Value =
+    let manifest: serde_json::Value =
         serde_json::from_str(&read_study(&dir, "out")[1]).expect("study.json is JSON");
-    let warm_ups: Vec<_> = origin["variations"]
+    // The last override of each variation is the warm-up that its pilot runs chose.
+    let warm_ups: Vec<_> = manifest["variations"]
         .as_array()
         .unwrap()
         .iter()
@@ -497,6 +513,7 @@ fn pilot_runs_determine_the_warm_up_period() {
             variation["set"].as_array().unwrap().last().unwrap().as_str().unwrap().to_owned()
         })
         .collect();
+    // Giving that warm-up by hand for the high load must produce the same runs.
     let manual_study =
         study.replace("load=1,6", "load=6").replace("--set length", "--out hand --set length");
     dir.faxsim(&format!("{manual_study} --set {}", warm_ups[1].replace(' ', ""))).expect_success();
@@ -529,7 +546,7 @@ fn study_report_is_identical_with_and_without_shards() {
         names.retain(|name| !name.starts_with("journal-"));
         names
             .into_iter()
-            .map(|it| (fs::read(dir.path(&format!("{folder}/{it}"))).unwrap(), it))
+            .map(|name| (fs::read(dir.path(&format!("{folder}/{name}"))).unwrap(), name))
             .collect::<Vec<_>>()
     };
     assert!(files("one") == files("parts"));

@@ -41,6 +41,7 @@ fn custom_policy_works_alongside_built_in_ones() {
     assert!(dir.run_example("run none.toml").expect_error(2).contains("`own-protocol new`"));
     let letters =
         dir.run_example("trace office.toml --set rules=ring --format letters").expect_success();
+    // Each line is the sender, the receiver, the one-character code of the message, and the medium.
     let forwarding = "server14 server15 ? lan\nserver15 server14 ! lan\nserver14 server15 k lan\n";
     assert!(letters.contains(forwarding), "{letters}");
     let story =
@@ -95,8 +96,9 @@ fn peer_lists_may_be_asymmetric() {
     assert!(stderr.contains("does not list"), "{stderr}");
 }
 
-/// The counterexample: a server's fax modem fails, it hands its fax to the next server, and that
-/// server stops during the handover.
+/// The bug is that `ring` can lose a fax. A server's fax modem fails, so it hands its fax to the
+/// next server, and the transfer is dropped. The test then edits the log so that the receiver
+/// crashes during the handover, and replays it.
 #[test]
 fn check_finds_the_bug_and_replay_renders_it() {
     let dir = TestDir::new(OFFICE);
@@ -109,8 +111,8 @@ fn check_finds_the_bug_and_replay_renders_it() {
     let receiver_crash = "\nbegin s0 > s1 job 1 round 0 to Help\nstop s1\nlearn-broken s0 > s1 job 1 round 0 to Help\n";
     fs::write(&log, text.replace(dropped_transfer, receiver_crash)).unwrap();
     let replayed = dir.run_example("replay found/ring-no-job-is-lost.log");
-    let lost = "no fax is lost. Job 1 was accepted, but no server has it";
-    assert!(replayed.code == 1 && replayed.stderr.contains(lost), "{replayed:?}");
+    let violation = "no fax is lost. Job 1 was accepted, but no server has it";
+    assert!(replayed.code == 1 && replayed.stderr.contains(violation), "{replayed:?}");
     let chart = dir.run_example("replay found/ring-no-job-is-lost.log --format svg");
     assert!(chart.stdout.starts_with("<svg"), "{chart:?}");
     // Overridden settings are recorded in the log.
@@ -137,8 +139,8 @@ fn fuzz_test_and_plan_accept_the_custom_policy() {
     let dir = TestDir::new(OFFICE);
     let fuzzed = dir.run_example("fuzz office.toml --set rules=ring --runs 2 --jobs 1 --out found");
     assert!(fuzzed.stdout.contains("2 runs"), "{fuzzed:?}");
-    let expect = "\n[[expect]]\nrules = [\"ring\", \"hardened\"]\nthat = \"lost == 0\"\n";
-    fs::write(dir.path("office.toml"), format!("{OFFICE}{expect}")).unwrap();
+    let expectation = "\n[[expect]]\nrules = [\"ring\", \"hardened\"]\nthat = \"lost == 0\"\n";
+    fs::write(dir.path("office.toml"), format!("{OFFICE}{expectation}")).unwrap();
     let tested = dir.run_example("test office.toml").expect_success();
     assert!(tested.contains("under ring"), "{tested}");
     let plan = "plan office.toml --set rules=ring --target lost<1 --choose server14.lines=1..2";
@@ -181,12 +183,13 @@ fn apply_documented_fix(program: &str) -> String {
     let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/writing-protocols.md");
     let docs = fs::read_to_string(docs).unwrap();
     let diff = docs.split("```diff\n").nth(1).unwrap().split("```").next().unwrap();
-    let lines = |sign: char| {
+    // Returns the text before the change for `-`, and the text after it for `+`.
+    let diff_side = |sign: char| {
         let lines = diff.lines().filter_map(move |line| line.strip_prefix([sign, ' ']));
         lines.map(|line| line.to_owned() + "\n").collect::<String>()
     };
-    assert!(program.contains(&lines('-')), "the diff does not apply to the program");
-    program.replace(&lines('-'), &lines('+'))
+    assert!(program.contains(&diff_side('-')), "the diff does not apply to the program");
+    program.replace(&diff_side('-'), &diff_side('+'))
 }
 
 #[test]

@@ -54,17 +54,24 @@ fn an_unknown_example_gets_a_suggestion() {
 
 #[test]
 fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
-    let study = |policy| format!("{OFFICE}\n[study]\nrules = [\"conventional\", \"{policy}\"]\n");
-    let compare = |runs, out| format!("compare office.toml --replications {runs} --out {out}");
-    let dir = TestDir::new(&study("seed"));
-    dir.faxsim(&compare(2, "resumed")).expect_success();
+    let scenario_with =
+        |policy| format!("{OFFICE}\n[study]\nrules = [\"conventional\", \"{policy}\"]\n");
+    let compare_command = |replications, out| {
+        format!("compare office.toml --replications {replications} --out {out}")
+    };
+    let dir = TestDir::new(&scenario_with("seed"));
+    dir.faxsim(&compare_command(2, "resumed")).expect_success();
+    // The journal is the file in which a study saves each finished replication.
     let journal = || fs::read_to_string(dir.path("resumed/journal-0-of-1.csv")).unwrap();
-    let first_runs = journal();
+    let first_journal = journal();
 
-    fs::write(dir.path("office.toml"), format!("# Reworded.\n{}", study("patent"))).unwrap();
-    dir.faxsim(&compare(4, "resumed")).expect_success();
-    assert!(journal().starts_with(&first_runs) && journal().len() > first_runs.len());
-    dir.faxsim(&compare(4, "fresh")).expect_success();
+    // Add a comment, and call the policy by its other name: `seed` and `patent` are the same
+    // policy.
+    fs::write(dir.path("office.toml"), format!("# Reworded.\n{}", scenario_with("patent")))
+        .unwrap();
+    dir.faxsim(&compare_command(4, "resumed")).expect_success();
+    assert!(journal().starts_with(&first_journal) && journal().len() > first_journal.len());
+    dir.faxsim(&compare_command(4, "fresh")).expect_success();
     for file in ["runs.csv", "study.json", "office.toml"] {
         let [resumed, fresh] =
             ["resumed", "fresh"].map(|it| fs::read(dir.path(&format!("{it}/{file}"))).unwrap());
@@ -72,10 +79,10 @@ fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
     }
 
     // A real change is rejected even if the study's copy of the scenario is edited to match.
-    let changed = format!("load = 2\n{}", study("patent"));
+    let changed = format!("load = 2\n{}", scenario_with("patent"));
     for file in ["office.toml", "resumed/office.toml"] {
         fs::write(dir.path(file), &changed).unwrap();
-        let error = dir.faxsim(&compare(6, "resumed")).expect_error(2);
+        let error = dir.faxsim(&compare_command(6, "resumed")).expect_error(2);
         assert!(error.contains("a different scenario"), "{error}");
     }
 }

@@ -1,6 +1,9 @@
-//! Checks verdicts, causes and comparisons on small sites whose correct answers are known.
+//! Checks what `faxsim plan`, `run` and `compare` conclude about outages and bottlenecks, on small
+//! sites whose correct answers are known.
 //!
-//! In the comments, B(n, a) is the Erlang B blocking probability for n lines and a erlangs.
+//! A situation is a what-if case for `plan`, such as "server down for 1 h". A part is a component
+//! that can fail. In the comments, B(n, a) is the Erlang B blocking probability for n lines and a
+//! erlangs.
 
 use std::fs;
 
@@ -37,7 +40,8 @@ fn run_plan(dir: &TestDir, situations: &[&str], options: &[&str]) -> CommandOutp
     )
 }
 
-/// Returns the `situations` array of the plan's JSON output. The baseline comes first.
+/// Returns the `situations` array of the plan's JSON output. Element 0 is the baseline (normal
+/// operation), and the given `situations` follow in order.
 fn plan_situations(dir: &TestDir, situations: &[&str], options: &[&str]) -> Vec<Value> {
     let json = run_plan(dir, situations, &[options, &["--json"]].concat()).json();
     json["situations"].as_array().unwrap().clone()
@@ -48,7 +52,8 @@ fn assert_near(value: &Value, expected: f64, tolerance: f64) {
     assert!((value.as_f64().unwrap() - expected).abs() <= tolerance, "{value} is not {expected}");
 }
 
-/// Asserts that `capacity` is either the reported sufficient value or among the inconclusive ones.
+/// Asserts that the search result `needed` is consistent with a required capacity of `capacity`.
+/// The search must have found that value to be enough, or have been inconclusive about it.
 #[track_caller]
 fn assert_needs(needed: &Value, capacity: u64) {
     let is_inconclusive = needed["inconclusive"].as_array().unwrap().contains(&json!(capacity));
@@ -56,9 +61,9 @@ fn assert_needs(needed: &Value, capacity: u64) {
 }
 
 #[track_caller]
-fn assert_contains_all(text: &str, parts: &[&str]) {
-    for part in parts {
-        assert!(text.contains(part), "{part:?} is not in\n{text}");
+fn assert_contains_all(text: &str, fragments: &[&str]) {
+    for fragment in fragments {
+        assert!(text.contains(fragment), "{fragment:?} is not in\n{text}");
     }
 }
 
@@ -81,6 +86,7 @@ fn the_only_server_is_a_single_point_of_failure() {
 fn target_that_ignores_an_outage_is_met_with_a_warning() {
     let (dir, target) = (fixture_dir("one-server"), ["--target", "calls.busy < 2 %"]);
     let outage = &plan_situations(&dir, &["server down for 1 h"], &target)[1];
+    // A blind spot is a metric that the outage ruins although the targets are met.
     assert_eq!(
         (&outage["verdict"], &outage["blind_spots"][0]["mean"]),
         (&json!("met"), &json!(0.0))
@@ -100,7 +106,7 @@ fn search_evaluates_targets_during_the_outage() {
     let output = run_plan(&fixture_dir("one-server"), &[], &search);
     let json = output.json();
     assert_eq!((output.code, &json["search"]["enough"]), (1, &Value::Null));
-    assert_eq!([0, 1].map(|it| &json["situations"][it]["verdict"]), ["met", "missed"]);
+    assert_eq!([0, 1].map(|index| &json["situations"][index]["verdict"]), ["met", "missed"]);
 }
 
 #[test]
@@ -131,7 +137,7 @@ fn outage_after_the_busy_hour_is_evaluated() {
     assert_near(&outage["counts"]["callers_gave_up"], 440.0, 20.0);
     let situations = ["server down at 11:00 for 4 h", "server down at 10:00 for 4 h"];
     let results = plan_situations(&fixture_dir("afternoon"), &situations, &[]);
-    assert_eq!([0, 1, 2].map(|it| &results[it]["verdict"]), ["met", "missed", "missed"]);
+    assert_eq!([0, 1, 2].map(|index| &results[index]["verdict"]), ["met", "missed", "missed"]);
     // B(6, 3.67) and B(6, 4).
     assert_near(&results[1]["targets"][0]["mean"], 1.0 - 0.093, 0.015);
     assert_near(&results[2]["targets"][0]["mean"], 1.0 - 0.117, 0.025);
@@ -221,15 +227,15 @@ fn carrier_outage_report_matches_text_and_fits_one_sheet() {
         ["40 % more", "server down at 10:00 for 4 h", "provider down at 15:00 for 30 min"];
     let text = run_plan(&dir, &situations, &["--report", "out"]).stdout;
     let page = fs::read_to_string(dir.path("out/index.html")).unwrap();
-    let verdict = text.lines().next().unwrap();
+    let headline = text.lines().next().unwrap();
     assert_contains_all(
-        verdict,
+        headline,
         &["the carrier down", "more channels do not help", "single point of failure"],
     );
     assert_contains_all(&text, &["Outgoing faxes mostly wait because the trunk is down"]);
-    let (_, peak) = text.split_once(" in use on average, ").unwrap();
-    let peak = format!("hourly peak, up to {}<", peak.split(' ').next().unwrap());
-    assert_contains_all(&page, &[verdict, &peak]);
+    let (_, after_average) = text.split_once(" in use on average, ").unwrap();
+    let peak_label = format!("hourly peak, up to {}<", after_average.split(' ').next().unwrap());
+    assert_contains_all(&page, &[headline, &peak_label]);
     crate::browser::assert_printed_sheets(&dir.path("out"), 1);
 }
 
@@ -259,12 +265,15 @@ fn a_short_outage_is_not_blamed_for_hours_of_blocked_callers() {
         ["in.rate=600 /h", "in.redials=3", "failover=false", "faults.1.repair-after=2 min"];
     let options = overload.into_iter().flat_map(|it| ["--set", it]);
     let json = dir.run(["run", "office.toml", "--json"].into_iter().chain(options)).json();
-    let harms = json["harms"].as_array().unwrap().iter().filter(|it| !it["failed_part"].is_null());
-    let blamed: u64 = harms.map(|it| it["count"].as_u64().unwrap()).sum();
+    // Each entry of `harms` counts the faxes that failed for one reason, and names the failed part,
+    // if any, that is to blame.
+    let outage_harms =
+        json["harms"].as_array().unwrap().iter().filter(|it| !it["failed_part"].is_null());
+    let blamed_on_outage: u64 = outage_harms.map(|it| it["count"].as_u64().unwrap()).sum();
     // Twenty callers arrive in two minutes, and a few more are blocked by their redials.
     assert!(
-        json["faxes"]["failed"].as_u64() > Some(1_000) && (1..100).contains(&blamed),
-        "{blamed}"
+        json["faxes"]["failed"].as_u64() > Some(1_000) && (1..100).contains(&blamed_on_outage),
+        "{blamed_on_outage}"
     );
 }
 
@@ -287,8 +296,8 @@ fn waiting_for_a_dead_server_is_not_lan_time() {
     let json = dir.faxsim("run office.toml --set outage.active=true --json --report out").json();
     assert_eq!(json["outages"][0]["part"], "fax1");
     assert!(json["outages"][0]["delayed"]["incoming"].as_u64() >= Some(7));
-    let [down, lan] =
-        ["down", "lan"].map(|it| json["metrics"][format!("incoming.spent.{it}")].as_f64().unwrap());
+    let [down, lan] = ["down", "lan"]
+        .map(|cause| json["metrics"][format!("incoming.spent.{cause}")].as_f64().unwrap());
     assert!(down > 60.0 && lan < 2.0, "{down} and {lan}");
     assert!(
         !fs::read_to_string(dir.path("out/index.html")).unwrap().contains("waited for the LAN")
@@ -376,9 +385,9 @@ fn plots_have_units_and_legends() {
     assert_contains_all(text.lines().next().unwrap(), &["In the worst variation (load=1.5)"]);
     assert!(!text.contains("nearly as well"), "{text}");
     let read = |name: &str| fs::read_to_string(dir.path("out").join(name)).unwrap();
-    let times = read("01-outgoing.delivery_time.p95-means.svg");
+    let delivery_time_plot = read("01-outgoing.delivery_time.p95-means.svg");
     assert_contains_all(
-        &times,
+        &delivery_time_plot,
         &["in s (log scale)", "hardened/round-robin", "hardened/least-loaded"],
     );
     assert_contains_all(&read("02-outgoing.within(5 min)-means.svg"), &["in %"]);
@@ -399,19 +408,21 @@ fn significant_difference_is_reported_as_significant() {
     );
 }
 
-/// Returns the HTML that `what-if.html` shows after all runs, with entry `failed_part` of its
-/// outage list selected.
-fn render_what_if(dir: &TestDir, failed_part: usize) -> String {
-    let mut page = faxsim::what_if::WhatIfSession::default();
+/// Returns the HTML that `what-if.html` shows after all its runs have finished, with the entry at
+/// `outage_index` of its outage list selected.
+fn render_what_if(dir: &TestDir, outage_index: usize) -> String {
+    let mut session = faxsim::what_if::WhatIfSession::default();
     let mut send_request = |request: Value| {
-        serde_json::from_str::<Value>(&page.handle_request(&request.to_string())).unwrap()
+        serde_json::from_str::<Value>(&session.handle_request(&request.to_string())).unwrap()
     };
     let text = fs::read_to_string(dir.path("office.toml")).unwrap();
     let opened = send_request(json!({ "do": "open", "name": "office.toml", "text": text }));
     let controls = opened["html"]["controls"].as_str().unwrap().split("data-now=\"").skip(1);
     let mut choices: Vec<usize> =
         controls.map(|it| it.split('"').next().unwrap().parse().unwrap()).collect();
-    choices[2] = failed_part;
+    // `choices` holds the current position of each control, and the third control is the outage
+    // list.
+    choices[2] = outage_index;
     send_request(json!({ "do": "set", "choices": choices }));
     while send_request(json!({ "do": "run" }))["more"] == true {}
     send_request(json!({ "do": "show" }))["html"].to_string()

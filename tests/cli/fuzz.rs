@@ -6,15 +6,16 @@ use std::time::Duration;
 
 use super::{OFFICE, TestDir, file_names, interrupt};
 
-/// Fuzzes the `seed` policy until it delivers a duplicate. Returns the test directory and the path
-/// of the counterexample log in it.
+/// Fuzzes the patent's policy (named `seed`), which delivers a duplicate within 60 runs. Returns
+/// the test directory and the relative path of that counterexample's log.
 fn find_counterexample() -> (TestDir, String) {
     let dir = TestDir::new(OFFICE);
     let output = dir.faxsim("fuzz office.toml --set rules=seed --runs 60");
     assert_eq!(output.code, 1, "{output:?}");
     let violation = "Violated: no undetected duplicates. ";
-    let written = output.stdout.split(violation).nth(1).and_then(|it| it.split("written  ").nth(1));
-    let log = written.and_then(|it| it.split(',').next()).expect(&output.stdout);
+    let after_written_label =
+        output.stdout.split(violation).nth(1).and_then(|it| it.split("written  ").nth(1));
+    let log = after_written_label.and_then(|it| it.split(',').next()).expect(&output.stdout);
     (dir, log.to_owned())
 }
 
@@ -65,7 +66,8 @@ fn long_documents_get_enough_time_to_finish() {
     assert!(text.contains("; 0 failed\n"), "{text}");
 }
 
-/// Actions that no longer fit the scenario are skipped, so the replay proves nothing.
+/// Actions that no longer fit the scenario are skipped, so the replay proves nothing. Exit code 4
+/// reports such a vacuous result.
 #[test]
 fn replay_with_skipped_actions_is_vacuous() {
     let (dir, log) = find_counterexample();
@@ -80,8 +82,8 @@ fn replay_with_skipped_actions_is_vacuous() {
 fn fuzzing_another_network_keeps_earlier_counterexamples() {
     let (dir, _) = find_counterexample();
     let before = file_names(&dir.path("found"));
-    let other = "fuzz office.toml --set rules=seed --set server14.lines=2 --runs 60";
-    let output = dir.faxsim(other);
+    let other_network = "fuzz office.toml --set rules=seed --set server14.lines=2 --runs 60";
+    let output = dir.faxsim(other_network);
     assert_eq!(output.code, 1, "{output:?}");
     let after = file_names(&dir.path("found"));
     assert!(after.len() > before.len() && before.iter().all(|name| after.contains(name)));
@@ -91,16 +93,16 @@ fn fuzzing_another_network_keeps_earlier_counterexamples() {
 #[cfg(unix)]
 fn interrupt_keeps_counterexamples_found_so_far() {
     let dir = TestDir::new(OFFICE);
-    let mut fuzz =
+    let mut command =
         dir.command(["fuzz", "office.toml", "--set", "rules=seed", "--runs", "1000000000"]);
-    let fuzz = fuzz.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let fuzz = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     std::thread::sleep(Duration::from_secs(4));
     let output = interrupt(fuzz);
     assert_eq!((output.code, output.stderr.as_str()), (130, "interrupted\n"));
     assert!(output.stdout.starts_with("FAIL  "), "{}", output.stdout);
     assert!(output.stdout.contains("\nto continue: --seed "), "{}", output.stdout);
-    let command = "\n  finish   faxsim fuzz office.toml --seed ";
-    assert!(output.stdout.contains(command), "{}", output.stdout);
+    let finish_hint = "\n  finish   faxsim fuzz office.toml --seed ";
+    assert!(output.stdout.contains(finish_hint), "{}", output.stdout);
     assert!(file_names(&dir.path("found")).len() >= 3);
 }
 

@@ -1,5 +1,7 @@
-//! Tests how `faxsim test` compares and writes the `.golden`, `.story` and `.letters` files next to
-//! a scenario.
+//! Tests how `faxsim test` compares and writes the expected results next to a scenario: the
+//! `.golden` record of a run, the `.story` (the event log in sentences) and the `.letters` (the
+//! message sequence, in the patent's one-letter codes). To bless a file is to rewrite it from the
+//! current run.
 
 use std::fs;
 
@@ -42,9 +44,9 @@ fn golden_record_is_readable_and_omits_the_event_count() {
     dir.faxsim("test office.toml --bless").expect_verdict(0);
     let golden = fs::read_to_string(dir.path("office.golden")).unwrap();
     let letters = dir.faxsim("trace office.toml --format letters").expect_success();
-    let recorded = golden
-        .lines()
-        .filter(|line| letters.lines().any(|letter| line.split("  ").any(|field| field == letter)));
+    let recorded = golden.lines().filter(|line| {
+        letters.lines().any(|message| line.split("  ").any(|field| field == message))
+    });
     assert_eq!(recorded.count(), letters.lines().count(), "{golden}");
     for line in ["job 3 delivered", "delivered = 3", "server14.lines_busy.max = 1"] {
         assert!(golden.lines().any(|it| it.ends_with(line)), "{line}: {golden}");
@@ -65,6 +67,7 @@ fn golden_record_is_readable_and_omits_the_event_count() {
     assert!(text.contains(report), "{text}");
 }
 
+/// The golden record of a long run stores its event lines compressed, under the key `packed`.
 #[test]
 fn packed_record_of_a_long_run_still_shows_differences() {
     let busy = busy_office().replace("\"4 h\"", "\"60 h\"");
@@ -78,8 +81,8 @@ fn packed_record_of_a_long_run_still_shows_differences() {
     fs::write(dir.path("office.toml"), with_incoming_at("4 h")).unwrap();
     let text = dir.faxsim("test office.toml").expect_verdict(1);
     assert!(text.contains("\n    - 10813.768  fax57 server14 a pstn  job "), "{text}");
-    // The record omits the last lines, so the report shows only the current run from where it
-    // starts to differ.
+    // The record of a long run omits its last event lines. For a difference that late, the report
+    // can show only the current run's lines (marked `>`).
     fs::write(dir.path("office.toml"), with_incoming_at("57 h")).unwrap();
     dir.faxsim("test office.toml --bless").expect_verdict(0);
     fs::write(dir.path("office.toml"), with_incoming_at("58 h")).unwrap();
@@ -89,12 +92,15 @@ fn packed_record_of_a_long_run_still_shows_differences() {
         first_difference.contains(", until 57:") && first_difference.contains("\n    > "),
         "{text}"
     );
+    // Corrupt the packed data.
     fs::write(dir.path("office.golden"), golden.replace("packed = \"\"\"\n", "packed = \"\"\"\nA"))
         .unwrap();
     let text = dir.faxsim("test office.toml").expect_verdict(2);
     assert!(text.contains("office.golden: `packed` is damaged: "), "{text}");
 }
 
+/// A version 1 record also holds `events` and `timing`, which depend on engine internals. The
+/// comparison ignores both.
 #[test]
 fn version_1_record_is_compared_without_engine_counters() {
     let dir = TestDir::new(&fs::read_to_string("tests/stored/clinic.toml").unwrap());
@@ -171,12 +177,12 @@ fn letters_file_is_compared_ignoring_comments() {
 #[test]
 fn letters_file_may_skip_messages_with_an_ellipsis() {
     let dir = TestDir::new(OFFICE);
-    let partial =
+    let letters_with_gaps =
         "pc52 server14 a lan\n...\nserver14 server15 i lan\nserver15 server14 j lan\n...\n";
-    fs::write(dir.path("office.letters"), partial).unwrap();
+    fs::write(dir.path("office.letters"), letters_with_gaps).unwrap();
     let text = dir.faxsim("test").expect_verdict(0);
     assert_eq!(text, "ok    office.toml: letters: 3 messages\n\n1 passed\n");
-    fs::write(dir.path("office.letters"), partial.replace("14 j", "14 i")).unwrap();
+    fs::write(dir.path("office.letters"), letters_with_gaps.replace("14 j", "14 i")).unwrap();
     let text = dir.faxsim("test").expect_verdict(1);
     let report = "  seen      the messages from line 3 on do not occur after message 1\n    \
                   - server14 server15 i lan\n    - server15 server14 i lan\n";

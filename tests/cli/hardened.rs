@@ -1,5 +1,10 @@
 //! Tests the `hardened` policy in situations from real clusters: dead and slow mirrors, crash
 //! loops, send windows, drains, dead trunks and pauses.
+//!
+//! A mirror is the peer that holds the second copy of a fax. A pause freezes a server without
+//! losing its state (`hangs = true`). A fax is in doubt if its server cannot tell whether it was
+//! delivered. The metric `doubled` counts duplicates, and `adopted` counts faxes that a mirror took
+//! over.
 
 use std::fs;
 
@@ -22,12 +27,14 @@ fn edit_fixture(name: &str, changes: &[(&str, &str)]) -> String {
     })
 }
 
+/// Asserts that `faxsim test` passes on `scenario`, with the expectations that it already contains.
 #[track_caller]
 fn assert_passes(scenario: &str) {
     let output = TestDir::new(scenario).faxsim("test office.toml");
     assert_eq!(output.code, 0, "{}{}\n{scenario}", output.stdout, output.stderr);
 }
 
+/// Adds `expectations` to `scenario` and asserts that `faxsim test` passes.
 #[track_caller]
 fn assert_meets(scenario: &str, expectations: &[&str]) {
     assert_passes(&format!("{scenario}\n[[expect]]\nthat = {expectations:?}\n"));
@@ -87,24 +94,26 @@ fn pair_accepts_a_single_copy_only_if_configured() {
     );
     let one_copy =
         edit_fixture("pair-one-down", &[("copies = 2", "copies = 2\naccept-one-copy = true")]);
-    // By 08:30, 15 of the 100 outgoing faxes and 6 of the 40 incoming ones have arrived, or one
-    // fewer of each.
+    // The peer goes down at 08:30. By then, 15 of the 100 outgoing faxes and 6 of the 40 incoming
+    // ones have arrived, or one fewer of each. The other 119 to 121 are accepted with one copy.
     assert_meets(
         &one_copy,
         &["delivered == 140", "accepted_with_one_copy >= 119", "accepted_with_one_copy <= 121"],
     );
 }
 
-/// Whenever the server stops, the fax counts as accepted with one copy unless its mirror had
-/// already confirmed it.
+/// The server crashes at various times around the end of an upload. The fax counts as accepted with
+/// one copy unless its mirror had confirmed the second copy before the crash.
 #[test]
 fn unaccepted_upload_on_stopped_server_is_not_a_copy() {
     // The upload ends at 10.22 s, and the mirror confirms at 10.45 s.
-    for (stop, expected) in [("10.1 s", 1), ("10.3 s", 1), ("10.4 s", 1), ("10.7 s", 0)] {
-        let scenario = edit_fixture("stop-during-upload", &[("10.3 s", stop)]);
+    for (crash_time, single_copy_count) in
+        [("10.1 s", 1), ("10.3 s", 1), ("10.4 s", 1), ("10.7 s", 0)]
+    {
+        let scenario = edit_fixture("stop-during-upload", &[("10.3 s", crash_time)]);
         assert_meets(
             &scenario,
-            &["delivered == 1", &format!("accepted_with_one_copy == {expected}")],
+            &["delivered == 1", &format!("accepted_with_one_copy == {single_copy_count}")],
         );
     }
 }
@@ -132,11 +141,11 @@ fn received_fax_survives_two_server_losses_hours_apart() {
 
 #[test]
 fn drain_completes_without_harming_deferred_faxes() {
-    for wait in ["send-at = \"20:00\"", "hours = \"20:00-23:00\""] {
+    for deferral in ["send-at = \"20:00\"", "hours = \"20:00-23:00\""] {
         for settings in ["copies = 1", "copies = 2", "copies = 2\ndelivery = \"at-most-once\""] {
             let scenario = edit_fixture(
                 "drain-never-stops",
-                &[("send-at = \"20:00\"", wait), ("copies = 2", settings)],
+                &[("send-at = \"20:00\"", deferral), ("copies = 2", settings)],
             );
             assert_meets(
                 &scenario,
@@ -200,11 +209,12 @@ fn a_paused_server_sends_nothing_until_it_continues() {
 
 #[test]
 fn pause_that_overlaps_a_crash_lasts_its_full_duration() {
-    for stop in ["08:59", "09:10"] {
-        let stop = format!("[[faults]]\npart = \"s1\"\nat = {stop:?}\nrepair-after = \"2 min\"\n");
-        // Four hours of 48 are 8.3 %.
+    for crash_time in ["08:59", "09:10"] {
+        let crash_fault =
+            format!("[[faults]]\npart = \"s1\"\nat = {crash_time:?}\nrepair-after = \"2 min\"\n");
+        // The pause takes 4 of the run's 48 hours, so the server runs 91.7 % of the time.
         assert_meets(
-            &(pause_scenario("4 h") + &stop),
+            &(pause_scenario("4 h") + &crash_fault),
             &["s1.running > 91.5 %", "s1.running < 91.8 %", "delivered == 10"],
         );
     }
@@ -223,8 +233,10 @@ fn endless_pause_is_rejected() {
 fn paused_server_is_not_reported_as_down() {
     let site = "length = \"3 h\"\n[servers.fax]\n[[traffic]]\nat = \"11 min\"\n\
         [[faults]]\npart = \"fax\"\nat = \"10 min\"\nrepair-after = \"5 min\"\nhangs = true\n";
-    let stop = "[[faults]]\npart = \"fax\"\nat = \"12 min\"\nrepair-after = \"1 min\"\n";
-    for (extra_fault, expected, unexpected) in [("", "paused", "down"), (stop, "down", "paused")] {
+    let crash_fault = "[[faults]]\npart = \"fax\"\nat = \"12 min\"\nrepair-after = \"1 min\"\n";
+    for (extra_fault, expected, unexpected) in
+        [("", "paused", "down"), (crash_fault, "down", "paused")]
+    {
         let dir = TestDir::new(&format!("{site}{extra_fault}"));
         let text = dir.faxsim("run office.toml --report out").expect_success();
         assert!(text.contains(&format!("Server fax was {expected} ")), "{text}");
@@ -247,8 +259,9 @@ fn a_counterexample_with_a_pause_can_be_replayed() {
         line.split(' ').next().unwrap().parse::<u32>().unwrap()
     };
     assert!(count_states("--copies 2 --pauses") > count_states("--copies 2"));
-    // The owner freezes with an accepted fax, and its mirror sends the fax without claiming it
-    // first.
+    // The fax's server pauses after accepting it. With the mutant (an injected bug), its mirror
+    // then sends the fax without first asking whether another server is working on it. The resumed
+    // server sends the fax again.
     let log = "rules = \"hardened\"\nsettings.hardened.copies = 2\nsettings.hardened.mutant = \"claim-not-made\"\n\
         servers = 2\nlines = 1\nroom = 2\ndials = 2\njobs = [\"1 page from t0\"]\ntidied = true\n---\n\
         submit job 1 to s0\narrive job 1\nbegin s0 > s1 job 1 round 1 to Mirror\ncarry s0 > s1 job 1 round 1 to Mirror\n\
@@ -306,5 +319,6 @@ fn check_passes_with_all_pairs_of_its_options() {
 fn check_gives_a_verdict_with_three_faults() {
     let output =
         TestDir::new("").faxsim("check --copies 2 --faults 3 --losses 0 --max-states 1500000");
+    // Exit code 5 means that the search reached its state limit.
     assert!([0, 5].contains(&output.code), "{}{}", output.stdout, output.stderr);
 }

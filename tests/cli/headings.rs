@@ -1,13 +1,12 @@
-//! Tests the headings of a run's report page, which depend on the results. Each heading has a
-//! scenario that produces it.
+//! Tests the headings of a run's report page, which depend on the results.
 
 use std::fs;
 use std::path::Path;
 
 use super::{OFFICE, TestDir};
 
-/// Scenarios with their first two expected headings: the main cause of delay, and the delivery
-/// time.
+/// Scenario paths, optionally followed by options, with the first two headings expected in their
+/// reports: the main cause of delay, and the delivery time.
 const HEADINGS: [(&str, [&str; 2]); 9] = [
     (
         "tests/scenarios/hardened/dead-unit.toml",

@@ -36,8 +36,8 @@ fn every_command_is_listed_and_has_help_with_examples_and_exit_codes() {
     assert!(overview.contains("\n  130  interrupted"), "{overview}");
     for command in COMMANDS {
         assert!(overview.contains(&format!("\n  {command} ")), "{overview}");
-        for help in [format!("{command} --help"), format!("help {command}")] {
-            let help = dir.faxsim(&help).expect_success();
+        for command_line in [format!("{command} --help"), format!("help {command}")] {
+            let help = dir.faxsim(&command_line).expect_success();
             assert!(help.contains(&format!("\nExamples:\n  faxsim {command}")), "{help}");
             assert!(help.contains("\n    2  invalid command line or scenario\n"), "{help}");
         }
@@ -100,8 +100,10 @@ fn listed_metrics_match_those_of_a_run() {
     assert_eq!(lines.next(), Some("name\tunit\tdefinition"));
     let listed: Vec<_> = lines.map(|line| line.split('\t').next().unwrap()).collect();
     dir.faxsim("run office.toml --out out").expect_success();
-    let run = fs::read_to_string(dir.path("out/metrics.csv")).unwrap();
-    let names = run.lines().skip(1).map(|line| line.split(',').next().unwrap());
+    let metrics_csv = fs::read_to_string(dir.path("out/metrics.csv")).unwrap();
+    let names = metrics_csv.lines().skip(1).map(|line| line.split(',').next().unwrap());
+    // `faxsim metrics` lists each metric once, with placeholders such as `SERVER`. So keep one
+    // server, LAN, traffic source and duration, and replace their names by the placeholders.
     let skipped_prefixes = ["server15.", "lan2.", "in."];
     let mut names: Vec<_> = names
         .filter(|name| !skipped_prefixes.iter().any(|prefix| name.starts_with(prefix)))
@@ -133,12 +135,13 @@ fn explain_prints_an_equivalent_scenario() {
     let dir = TestDir::new(OFFICE);
     let explained = dir.faxsim("explain office.toml --seed 3").expect_success();
     fs::write(dir.path("whole.toml"), explained).unwrap();
-    // `explain` also makes the start time and the policy explicit.
+    // `explain` writes out the default start time and policy, so set both explicitly in the
+    // reference run too.
     let overrides = ["--set", "start=Mon 00:00", "--set", "rules=seed"];
-    let run = dir
+    let reference_output = dir
         .run(["run", "office.toml", "--seed", "3"].into_iter().chain(overrides))
         .expect_success();
-    assert_eq!(dir.faxsim("run whole.toml").expect_success(), run);
+    assert_eq!(dir.faxsim("run whole.toml").expect_success(), reference_output);
 }
 
 #[test]
@@ -179,6 +182,8 @@ fn keys_and_metrics_are_searchable_by_industry_terms() {
     }
 }
 
+/// `patent` and `seed` are two names of one policy. Text output uses the name that the user typed,
+/// but CSV and JSON always use `seed`.
 #[test]
 fn patent_policy_keeps_typed_name_in_text_but_not_data() {
     let with_study =

@@ -1,5 +1,6 @@
 //! End-to-end tests of `faxsim live`, which runs servers as processes and kills them at chosen
-//! steps, and of the files that it keeps.
+//! points, and of the files that it keeps. For example, `--stop server14:1-48` kills `server14`
+//! before each of its first 48 outputs (messages, calls and timers).
 
 use std::fs;
 
@@ -56,7 +57,7 @@ fn servers_are_killed_a_thousand_times_and_lose_nothing() {
 }
 
 #[test]
-fn sweep_kills_a_server_before_each_of_its_steps() {
+fn sweep_kills_a_server_before_each_of_its_outputs() {
     let office =
         OFFICE.replace("at = [\"0 s\", \"1 s\"]", "at = \"0 s\"").replace("\"10 min\"", "\"1 d\"");
     let stdout = TestDir::new(&office)
@@ -109,7 +110,7 @@ fn kept_server_files_can_be_replayed() {
     assert!(animation.starts_with("<svg"), "{animation}");
     let overwrite_error = dir.faxsim("live office.toml --keep lived").expect_error(2);
     assert!(overwrite_error.contains("choose a new folder"), "{overwrite_error}");
-    // Truncate one journal.
+    // Truncate one server's journal, the on-disk record of its steps.
     let path = dir.path("lived/servers/server15/journal");
     let text = fs::read_to_string(&path).unwrap();
     let truncated: String = text.split_inclusive('\n').take(2).collect();
@@ -142,15 +143,16 @@ fn pages_from_image_files_arrive_unchanged() {
          [[traffic]]\nat = \"0 s\"\n",
     );
     // Black rectangles on white.
-    let row =
-        |black: bool| if black { "1".repeat(864) + &"0".repeat(864) } else { "0".repeat(1728) };
-    let rows: Vec<_> = (0..2_200).map(|line| row(line % 200 < 100)).collect();
+    let row = |is_black: bool| {
+        if is_black { "1".repeat(864) + &"0".repeat(864) } else { "0".repeat(1728) }
+    };
+    let rows: Vec<_> = (0..2_200).map(|index| row(index % 200 < 100)).collect();
     fs::write(dir.path("bill.pbm"), format!("P1 1728 2200\n{}\n", rows.join("\n"))).unwrap();
     let stdout = dir.faxsim("live office.toml --keep lived").expect_success();
     assert!(stdout.ends_with(SUCCESS_LINE), "{stdout}");
     let [sent, arrived] = ["bill.pbm", "lived/arrived/job-1.tif"].map(|name| {
         let stdout = dir.faxsim(&format!("explain {name}")).expect_success();
-        stdout.lines().filter(|line| line.contains("fine")).map(str::to_owned).collect::<Vec<_>>()
+        stdout.lines().filter(|index| index.contains("fine")).map(str::to_owned).collect::<Vec<_>>()
     });
     assert!(!sent.is_empty() && sent == arrived, "{sent:?} {arrived:?}");
 }

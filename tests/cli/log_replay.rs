@@ -1,4 +1,5 @@
-//! Tests that `faxsim run` replays real-world fax logs and call tables, including irregular ones.
+//! Tests that `faxsim run` replays real-world fax logs (HylaFAX's `xferfaxlog`) and CSV tables of
+//! calls, including irregular ones.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -26,25 +27,28 @@ const LOG_TRAFFIC: &str = "[[traffic]]\nname = \"log\"\nxferfaxlog = \"log\"\nte
                    facsimiles = \"others\"\ndocuments = \"letter\"\n";
 const CSV_TRAFFIC: &str = "[[traffic]]\nname = \"calls\"\nlog = \"calls.csv\"\n";
 
-/// Formats one `xferfaxlog` row.
+/// Formats one `xferfaxlog` row. The `reason` field says why the call failed, and is empty if it
+/// succeeded.
 fn log_row(fields: [&str; 9]) -> String {
-    let [date, kind, modem, job, local, remote, pages, time, reason] = fields;
+    let [date, kind, modem, job, local, remote, pages, duration, reason] = fields;
     let endpoints = match kind {
         "RECV" => format!("fax\t\"{local}\"\t\"{remote}\""),
         _ => format!("{local}\t\"{remote}\"\t\"\""),
     };
     format!(
-        "{date}\t{kind}\t000000007\t{modem}\t{job}\t\"\"\t{endpoints}\t0\t{pages}\t{time}\t{time}\t\"{reason}\"\n"
+        "{date}\t{kind}\t000000007\t{modem}\t{job}\t\"\"\t{endpoints}\t0\t{pages}\t{duration}\t{duration}\t\"{reason}\"\n"
     )
 }
 
-fn sent_row(date: &str, job: &str, local: &str) -> String {
-    log_row([date, "SEND", "ttyS0", job, local, "555", "2", "0:01:04", ""])
+/// Formats the row of a successful two-page fax from the user `sender`.
+fn sent_row(date: &str, job: &str, sender: &str) -> String {
+    log_row([date, "SEND", "ttyS0", job, sender, "555", "2", "0:01:04", ""])
 }
 
 /// The results of replaying a log.
 struct ReplayResult {
-    /// The cells of each row of `jobs.csv`.
+    /// The cells of each row of `jobs.csv`. The tests use columns 1 (direction), 2 (terminal), 3
+    /// (server) and 5 (arrival time in seconds).
     jobs: Vec<Vec<String>>,
     /// The text of `metrics.csv`.
     metrics: String,
@@ -61,6 +65,7 @@ impl ReplayResult {
         Self::from_dir(&dir)
     }
 
+    /// Runs the scenario in `dir`, whose log files must already be written.
     fn from_dir(dir: &TestDir) -> Self {
         let output = dir.faxsim("run office.toml --out out");
         assert_eq!(output.code, 0, "{}", output.stderr);
@@ -70,8 +75,9 @@ impl ReplayResult {
         Self { jobs, metrics: read("metrics.csv"), notes: output.stderr }
     }
 
-    /// Returns the number of documents and the number of distinct senders.
-    fn documents_and_senders(&self) -> (usize, usize) {
+    /// Returns the number of jobs and the number of distinct terminals, which are the senders of
+    /// outgoing faxes.
+    fn job_and_sender_counts(&self) -> (usize, usize) {
         let senders: BTreeSet<_> = self.jobs.iter().map(|job| &job[2]).collect();
         (self.jobs.len(), senders.len())
     }
@@ -85,7 +91,7 @@ fn replay_error(traffic: &str, name: &str, content: &[u8]) -> String {
 }
 
 #[test]
-fn only_rows_without_a_document_are_skipped() {
+fn proxy_and_unknown_rows_are_skipped_with_a_note() {
     let proxy_row =
         log_row(["02/01/24 10:02", "PROXY", "south:ttyS1", "8", "ann", "556", "1", "0:00:50", ""]);
     let unknown_row = "02/01/24 10:03\tARCHIVED\t7\n";
@@ -105,18 +111,28 @@ fn only_rows_without_a_document_are_skipped() {
 
 #[test]
 fn undated_row_takes_its_date_from_neighbouring_rows() {
-    for missing in ["01/01/01 00:00", "01/01/70 01:00", "", "00/00/00 00:00"] {
-        let failed =
-            log_row([missing, "SEND", "sip0", "8", "ben", "556", "0", "0:00:00", "NO_ANSWER"]);
+    for placeholder_date in ["01/01/01 00:00", "01/01/70 01:00", "", "00/00/00 00:00"] {
+        let failed = log_row([
+            placeholder_date,
+            "SEND",
+            "sip0",
+            "8",
+            "ben",
+            "556",
+            "0",
+            "0:00:00",
+            "NO_ANSWER",
+        ]);
         let log = [
             sent_row("07/09/21 10:00", "7", "ann"),
             failed,
             sent_row("07/09/21 10:04", "9", "ann"),
         ];
         let result = ReplayResult::from_log(LOG_TRAFFIC, log.concat().as_bytes());
-        assert_eq!(result.documents_and_senders(), (3, 2), "{missing}");
+        assert_eq!(result.job_and_sender_counts(), (3, 2), "{placeholder_date}");
     }
-    // Logs written by faxsim start on 01/01/01, so there it is a real date.
+    // 01/01/01 is not always a placeholder. Logs written by faxsim really start on that date, so in
+    // this log it counts as a real date.
     let log = sent_row("01/01/01 00:00", "7", "ann")
         + &sent_row("01/02/01 00:00", "8", "ann")
         + &sent_row("01/01/02 00:00", "9", "ann");
@@ -128,9 +144,9 @@ fn undated_row_takes_its_date_from_neighbouring_rows() {
 
 #[test]
 fn rows_with_an_invalid_duration_are_still_replayed() {
-    for time in ["??:??:??", "-0:59:58", ""] {
+    for duration in ["??:??:??", "-0:59:58", ""] {
         let odd_row =
-            log_row(["02/01/24 10:02", "SEND", "ttyS0", "8", "ann", "555", "1", time, ""]);
+            log_row(["02/01/24 10:02", "SEND", "ttyS0", "8", "ann", "555", "1", duration, ""]);
         assert_eq!(
             ReplayResult::from_log(
                 LOG_TRAFFIC,
@@ -145,7 +161,7 @@ fn rows_with_an_invalid_duration_are_still_replayed() {
 
 #[test]
 fn job_numbers_and_file_names_may_be_reused() {
-    let day = |date: &str| {
+    let rows_for_day = |date: &str| {
         let received = log_row([
             &format!("{date} 11:00"),
             "RECV",
@@ -176,7 +192,9 @@ fn job_numbers_and_file_names_may_be_reused() {
         ]
         .concat()
     };
-    let log = day("02/01/24") + &day("02/02/24") + &sent_row("02/02/24 10:30", "1", "ann");
+    let log = rows_for_day("02/01/24")
+        + &rows_for_day("02/02/24")
+        + &sent_row("02/02/24 10:30", "1", "ann");
     let result = ReplayResult::from_log(LOG_TRAFFIC, log.as_bytes());
     assert_eq!(
         result.jobs.len(),
@@ -188,8 +206,8 @@ fn job_numbers_and_file_names_may_be_reused() {
 #[test]
 fn simultaneous_calls_come_from_different_callers() {
     for caller in ["", "-", "5550199"] {
-        let call = |line: u32| {
-            let (modem, file) = (format!("ttyS{line}"), format!("fax{line}.tif"));
+        let call = |line_number: u32| {
+            let (modem, file) = (format!("ttyS{line_number}"), format!("fax{line_number}.tif"));
             log_row(["02/01/24 10:00", "RECV", &modem, &file, "100", caller, "9", "0:04:00", ""])
         };
         let result =
@@ -214,7 +232,7 @@ fn senders_are_distinguished_in_any_encoding_and_line_ending() {
     for content in
         [log.clone().into_bytes(), latin1, utf16, old_mac, log.replace('\n', "\r\n").into_bytes()]
     {
-        assert_eq!(ReplayResult::from_log(LOG_TRAFFIC, &content).documents_and_senders(), (4, 3));
+        assert_eq!(ReplayResult::from_log(LOG_TRAFFIC, &content).job_and_sender_counts(), (4, 3));
     }
 }
 
@@ -260,8 +278,9 @@ fn calls_can_use_their_logged_durations() {
     let result = ReplayResult::from_dir(&dir);
     assert_eq!(result.jobs.len(), 2);
     let output_log = fs::read_to_string(dir.path("out/xferfaxlog")).unwrap();
-    let times: Vec<_> = output_log.lines().map(|line| line.split('\t').nth(11).unwrap()).collect();
-    assert_eq!(times, ["0:07:01", "0:08:02"]);
+    let durations: Vec<_> =
+        output_log.lines().map(|line| line.split('\t').nth(11).unwrap()).collect();
+    assert_eq!(durations, ["0:07:01", "0:08:02"]);
     assert!(
         dir.faxsim("explain office.toml").expect_success().contains("logged-call-times = true")
     );

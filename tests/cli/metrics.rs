@@ -54,8 +54,8 @@ fn measure<const N: usize>(scenario: &str, overrides: &[&str], names: [&str; N])
     let text = fs::read_to_string(dir.path("out/metrics.csv")).unwrap();
     names.map(|name| {
         let mut rows = text.lines().filter_map(|row| row.strip_prefix(name)?.strip_prefix(','));
-        let row = rows.next().unwrap_or_else(|| panic!("{name} is not in {text}"));
-        row.split(',').next().unwrap_or_default().to_owned()
+        let value_and_unit = rows.next().unwrap_or_else(|| panic!("{name} is not in {text}"));
+        value_and_unit.split(',').next().unwrap_or_default().to_owned()
     })
 }
 
@@ -65,6 +65,8 @@ fn parse_number(text: &str) -> f64 {
 
 #[test]
 fn documents_that_are_never_dialled_count_as_waiting() {
+    // `wait.share` is the fraction of documents that had to wait. `wait.too_long` counts those that
+    // waited longer than acceptable or failed without being dialled.
     let names = ["wait.share", "wait.too_long", "calls.wait.share"];
     assert_eq!(measure(TEN_CALLS, &[], names), ["0.9", "0.9", "0.9"]);
     // Without a queue, documents that find the line busy are abandoned at once.
@@ -109,24 +111,25 @@ fn test_compare_and_plan_accept_any_within_duration() {
 
 #[test]
 fn documents_waiting_at_batch_end_are_not_in_time() {
-    // A document arrives every half hour, so the line falls behind and only the first two are in
-    // time.
-    let text = TEN_CALLS.replace("at = \"0 s\"\nbatch = 10", "interval = \"30 min\"");
-    let dir = TestDir::new(&text);
+    // A document arrives every half hour, so the line falls behind and only the first two are
+    // delivered within the two-hour limit.
+    let scenario = TEN_CALLS.replace("at = \"0 s\"\nbatch = 10", "interval = \"30 min\"");
+    let dir = TestDir::new(&scenario);
     let study =
         "compare office.toml --rules seed --set length=40h --batches 4 --format csv --metric";
     let text = dir.run(study.split(' ').chain(["within(2 h)"])).expect_success();
     let mut rows = text.lines().map(|row| row.split(','));
     let column = rows.next().unwrap().position(|name| name == "mean").expect("a column");
-    // Of the 20 documents in each batch, those from the last two hours are excluded.
+    // Only the first of the four batches has any documents in time. Of its 20 documents, those of
+    // the last two hours are excluded, so the mean is about 2 / 16 / 4.
     let mean = parse_number(rows.next().unwrap().nth(column).unwrap());
     assert!((0.02..0.04).contains(&mean), "{text}");
 }
 
 #[test]
 fn comparing_a_count_with_a_percentage_is_rejected() {
-    let expect = "[[expect]]\nthat = \"late < 5 %\"\n";
-    let dir = TestDir::new(&format!("late-after = \"10 min\"{OFFICE}{expect}"));
+    let expectation = "[[expect]]\nthat = \"late < 5 %\"\n";
+    let dir = TestDir::new(&format!("late-after = \"10 min\"{OFFICE}{expectation}"));
     let line = OFFICE.lines().count() + 2;
     let stderr = dir.faxsim("run office.toml").expect_error(2);
     let expected = format!("office.toml:{line}:16: `late` is a number, but 5 % is a percentage; ");
@@ -163,11 +166,13 @@ fn percentiles_match_the_job_records() {
     dir.faxsim("run office.toml --out out").expect_success();
     let jobs = fs::read_to_string(dir.path("out/jobs.csv")).unwrap();
     let sent = jobs.lines().filter(|row| row.contains(",outgoing,"));
-    let times = sent.map(|row| {
+    // Columns 5 and 6 are `arrived_s` and `ended_s`.
+    let delivery_times = sent.map(|row| {
         let cells: Vec<_> = row.split(',').collect();
         parse_number(cells[6]) - parse_number(cells[5])
     });
-    let shortest = times.fold(f64::INFINITY, f64::min);
+    // There are two outgoing faxes, and the median of two is the smaller one.
+    let shortest = delivery_times.fold(f64::INFINITY, f64::min);
     let [median] = measure(OFFICE, &[], ["outgoing.delivery_time.p50"]);
     assert!((parse_number(&median) - shortest).abs() < 1e-9, "{median} is not {shortest}");
 }
@@ -179,6 +184,7 @@ fn lan_load_includes_background_traffic() {
     let office = OFFICE.replace("[lans.lan1]", &format!("[lans.lan1]\n{background}"));
     let [fax_load, total_load] =
         measure(&office, &[], ["lan1.utilisation", "lan1.load"]).map(|it| parse_number(&it));
+    // A background load of 0.4 for half of the run adds 0.2.
     assert!(
         fax_load > 0.0 && (total_load - fax_load - 0.2).abs() < 1e-9,
         "{fax_load} and {total_load}"
@@ -205,27 +211,27 @@ fn reports_use_time_of_day_when_start_is_set() {
 #[test]
 fn fraction_delivered_in_time_is_monotonic_in_the_limit() {
     let calls = "[servers.fax]\nlines = 1\n[[traffic]]\nfrom = \"remote\"\nredials = 0\n";
-    let text = format!("length = \"2 h\"\n{calls}at = [\"600 s\", \"601 s\", \"80 min\"]\n");
+    let scenario = format!("length = \"2 h\"\n{calls}at = [\"600 s\", \"601 s\", \"80 min\"]\n");
     let names = ["within(5 min)", "within(15 min)", "incoming.within(1 h)"];
-    let [first, others @ ..] = measure(&text, &[], names);
+    let [first, others @ ..] = measure(&scenario, &[], names);
     assert!(first.starts_with("0.666"), "two of three, since one gets a busy signal: {first}");
     assert_eq!(others, [&*first; 2]);
 }
 
 #[test]
 fn deferred_documents_are_timed_from_their_earliest_send_time() {
-    let text = "length = \"12 h\"\nstart = \"Mon 08:00\"\n[servers.fax]\nlines = 2\n[documents.letter]\n\
+    let scenario = "length = \"12 h\"\nstart = \"Mon 08:00\"\n[servers.fax]\nlines = 2\n[documents.letter]\n\
                 pages = [\"itu1\"]\nholding-time = \"2 min\"\n[[traffic]]\nat = \"10:00\"\nbatch = 4\n";
     let names = ["within(1 min)", "within(5 min)", "within(1 h)"];
     for deferral in ["1.send-at=18:00", "1.hours=18:00-20:00"] {
         assert_eq!(
-            measure(text, &[&format!("traffic.{deferral}")], names),
+            measure(scenario, &[&format!("traffic.{deferral}")], names),
             ["0", "1", "1"],
             "{deferral}"
         );
     }
     let deferral = ["traffic.1.send-at=17:59", "traffic.1.hours=18:10-20:00"];
-    assert_eq!(measure(text, &deferral, names), ["0", "1", "1"]);
+    assert_eq!(measure(scenario, &deferral, names), ["0", "1", "1"]);
 }
 
 #[test]

@@ -103,8 +103,8 @@ impl TestDir {
         self.0.path().join(name)
     }
 
-    /// Builds a `faxsim` command that runs in this directory, without the terminal and CI variables
-    /// of the test's own environment.
+    /// Builds a `faxsim` command that runs in this directory. The command does not inherit the
+    /// environment variables that control colour, output width and CI behaviour.
     fn command<I: AsRef<OsStr>>(&self, arguments: impl IntoIterator<Item = I>) -> Command {
         self.command_for(env!("CARGO_BIN_EXE_faxsim"), arguments)
     }
@@ -145,8 +145,8 @@ impl TestDir {
     }
 }
 
-/// Removes the run-count paragraph from the output of `compare`, which leaves the text that `merge`
-/// prints.
+/// Removes the paragraph that states the number of runs (it ends in " each") from the output of
+/// `compare`. The rest is what `merge` prints for the same study.
 pub(crate) fn strip_run_count(compare_output: &str) -> String {
     let paragraphs = compare_output.split("\n\n").filter(|paragraph| !paragraph.ends_with(" each"));
     paragraphs.collect::<Vec<_>>().join("\n\n")

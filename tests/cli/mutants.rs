@@ -3,7 +3,8 @@
 
 use super::{OFFICE, TestDir};
 
-/// The start of the expected output. The rest includes the elapsed time, which varies.
+/// The start of the expected output. The rest includes the elapsed time, which varies. `t0` is a
+/// terminal, `s0` is a server, and `die` is a permanent crash.
 const COUNTEREXAMPLE: &str = "\
 job 1: 1 page from t0
   submit job 1 to s0
@@ -23,6 +24,8 @@ fn check_prints_the_shortest_counterexample_for_a_mutant() {
     assert!(rest.contains(" states (search incomplete), ") && rest.lines().count() == 3, "{rest}");
 }
 
+/// Each mutant comes with search options that expose it. Options on the command line take
+/// precedence, and here they hide the bug.
 #[test]
 fn options_override_the_search_setup_of_a_mutant() {
     let dir = TestDir::new(OFFICE);

@@ -27,10 +27,12 @@ fn scenario_is_generated_from_site_parameters() {
         |stage: &toml::Value| stage["rate"].as_str()?.strip_suffix(" /h")?.parse::<f64>().ok();
     let daily_total: f64 = stages.iter().map(|stage| rate(stage).unwrap()).sum();
     assert!((daily_total - 3000.0).abs() < 1e-6, "each stage lasts an hour: {daily_total}");
-    let run = dir.faxsim("run my.toml").expect_success();
+    let run_output = dir.faxsim("run my.toml").expect_success();
     assert!(
-        run.contains("\nfax1 ") && run.contains("\nfax2 ") && !run.contains("\nfax3 "),
-        "{run}"
+        run_output.contains("\nfax1 ")
+            && run_output.contains("\nfax2 ")
+            && !run_output.contains("\nfax3 "),
+        "{run_output}"
     );
 }
 
@@ -44,6 +46,7 @@ fn uneven_line_count_is_fully_distributed() {
         "{text}"
     );
     let servers = &explain(&dir, "my.toml")["servers"];
+    // The servers with an extra line get tables of their own, and the third keeps the `fax` table.
     let lines =
         ["fax1", "fax2", "fax"].map(|server| servers[server]["lines"].as_integer().unwrap());
     assert_eq!(lines, [4, 4, 3]);
@@ -129,8 +132,8 @@ fn one_command_generates_a_trunk_site_with_two_way_traffic() {
     assert_eq!(site["trunks"]["trunk"]["channels"].as_integer(), Some(30));
     assert_eq!(site["servers"]["fax"]["lines"].as_integer(), Some(30));
     assert_ne!(site["rules"].as_str(), Some("seed"));
-    let run = dir.faxsim("run my.toml").expect_success();
-    assert!(run.contains("\nTrunks ") && run.contains("\nreceived "), "{run}");
+    let run_output = dir.faxsim("run my.toml").expect_success();
+    assert!(run_output.contains("\nTrunks ") && run_output.contains("\nreceived "), "{run_output}");
     let text = dir.faxsim("new --received 100/day").expect_success();
     assert!(!text.contains("\"sent\"") && text.contains("\"received\""), "{text}");
 }
@@ -138,23 +141,23 @@ fn one_command_generates_a_trunk_site_with_two_way_traffic() {
 #[test]
 #[ignore = "takes a minute or two"]
 fn sizing_guide_commands_print_the_documented_output() {
-    let page = fs::read_to_string("docs/sizing.md").unwrap();
+    let guide = fs::read_to_string("docs/sizing.md").unwrap();
     let dir = TestDir::new(OFFICE);
     // Write out each TOML block whose first line is a comment with a file name.
-    for block in page.split("```toml\n# ").skip(1) {
+    for block in guide.split("```toml\n# ").skip(1) {
         let (name, scenario) = block.split_once('\n').expect("a scenario");
         fs::write(dir.path(name), scenario.split("```").next().unwrap()).unwrap();
     }
     let mut printed = String::new();
-    let commands = page.replace("\\\n", "");
-    for command in commands.lines().filter_map(|line| line.strip_prefix("    faxsim ")) {
+    let unwrapped_guide = guide.replace("\\\n", "");
+    for command in unwrapped_guide.lines().filter_map(|line| line.strip_prefix("    faxsim ")) {
         // Run through a shell so that quotes work as they do for a user.
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("\"$0\" {command}"), env!("CARGO_BIN_EXE_faxsim")]);
         printed += &CommandOutput::from(shell.current_dir(dir.path("")).output().unwrap())
             .expect_success();
     }
-    let documented = page.split("```text\n").skip(1).filter_map(|block| block.split("```").next());
+    let documented = guide.split("```text\n").skip(1).filter_map(|block| block.split("```").next());
     let mut lines = documented.flat_map(str::lines).peekable();
     assert!(lines.peek().is_some());
     // An ellipsis marks omitted lines.

@@ -18,12 +18,13 @@ fn missing_folders_are_created() {
     }
     assert!(fs::read_to_string(dir.path("g/h/results.xml")).unwrap().starts_with("<?xml"));
     assert_eq!(file_names(&dir.path("g/i")), ["checks"]);
-    // A vacuous run creates no folder.
+    // A run that fails because no fax is offered after the warm-up creates no folder.
     dir.faxsim("run office.toml --set warm-up=15min --out j/k").expect_error(4);
     assert_eq!(dir.file_names(), ["a", "c", "e", "g", "office.toml"]);
 }
 
-/// The folder may be a container volume or a shell's working directory, so it must not be replaced.
+/// The folder may be a container volume or a shell's working directory, so only its contents may be
+/// replaced, never the folder itself.
 #[test]
 #[cfg(unix)]
 fn existing_folder_keeps_its_inode() {
@@ -33,8 +34,8 @@ fn existing_folder_keeps_its_inode() {
     fs::create_dir_all(dir.path("out/lost+found")).unwrap();
     let before = inode();
     let run = |options: &[&str]| {
-        let mut run = dir.command([&["run", "../office.toml", "--out", "."], options].concat());
-        CommandOutput::from(run.current_dir(dir.path("out")).output().unwrap())
+        let mut command = dir.command([&["run", "../office.toml", "--out", "."], options].concat());
+        CommandOutput::from(command.current_dir(dir.path("out")).output().unwrap())
     };
     run(&[]).expect_success();
     let files = file_names(&dir.path("out"));
@@ -54,16 +55,18 @@ fn existing_folder_keeps_its_inode() {
 fn a_killed_run_cleans_up() {
     let dir = TestDir::new(&endless_office());
     fs::create_dir(dir.path("there")).unwrap();
+    // The folder `new` does not exist yet, and `there` does.
     for (out, signal) in [("new", "-TERM"), ("there", "-TERM"), ("there", "-HUP")] {
-        let mut run = dir.command(["run", "office.toml", "--out", out]);
-        let run = run.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut command = dir.command(["run", "office.toml", "--out", out]);
+        let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        // Wait until the run has started to write its output.
         while dir.file_names().len() == 2 && file_names(&dir.path("there")).is_empty() {
             std::thread::yield_now();
         }
-        let kill = Command::new("kill").args([signal, &run.id().to_string()]).status();
+        let kill = Command::new("kill").args([signal, &child.id().to_string()]).status();
         assert!(kill.unwrap().success());
         assert_eq!(
-            CommandOutput::from(run.wait_with_output().unwrap()).expect_error(130),
+            CommandOutput::from(child.wait_with_output().unwrap()).expect_error(130),
             "interrupted\n"
         );
         assert_eq!(dir.file_names(), ["office.toml", "there"]);
@@ -107,7 +110,7 @@ fn finished_study_is_shown_from_a_read_only_folder() {
 }
 
 #[test]
-fn test_skips_scenarios_in_output_folders() {
+fn scenarios_in_output_folders_are_not_tested() {
     let dir = TestDir::new("");
     fs::remove_file(dir.path("office.toml")).unwrap();
     fs::create_dir(dir.path("site")).unwrap();
@@ -120,6 +123,7 @@ fn test_skips_scenarios_in_output_folders() {
     dir.faxsim(&format!("{compare} studies/one/study")).expect_success();
     assert!(dir.path("studies/one/study/office.toml").exists());
     assert_eq!(dir.faxsim("test").expect_success().lines().last(), Some("1 passed"));
-    // An output folder is still tested if it is named explicitly.
+    // An output folder is still tested if it is named explicitly. Its copy of the scenario is
+    // invalid, because the relative path of the log does not resolve from there.
     dir.faxsim("test studies/one/study").expect_verdict(2);
 }

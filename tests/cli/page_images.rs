@@ -19,7 +19,8 @@ pages = ["bill", "itu1"]
 at = "0 s"
 "#;
 
-/// Returns a PBM file with two pages: a white one of 10 scan lines and a black one of 2,000.
+/// Returns a PBM file with two pages: a white one of 10 scan lines and a black one of 2,000. Each
+/// scan line has 1,728 pixels, or 216 bytes.
 fn bill_pbm() -> Vec<u8> {
     let (white, black) = (vec![0; 10 * 216], vec![0xFF; 2_000 * 216]);
     [b"P4 1728 10\n".as_slice(), &white, b"P4 1728 2000\n", &black].concat()
@@ -38,17 +39,25 @@ fn explain_reports_encoded_page_sizes() {
     let dir = dir_with_bill(OFFICE);
     let stdout = dir.faxsim("explain bill.pbm").expect_success();
     assert!(stdout.starts_with("bill.pbm has 2 pages. "), "{stdout}");
-    let rows: Vec<Vec<_>> =
-        stdout.lines().map(|snippet| snippet.split_whitespace().collect()).collect();
+    let rows: Vec<Vec<_>> = stdout.lines().map(|line| line.split_whitespace().collect()).collect();
     let octets = |resolution: &str, encoding: &str| -> u64 {
         let row = rows.iter().find(|row| row.starts_with(&[resolution, encoding])).unwrap();
         row[2].parse().unwrap()
     };
-    let page_octets = |lines: u64, snippet: u64| (lines * (12 + snippet) + 6 * 12_u64).div_ceil(8);
-    // A black scan line starts with a white run of length zero.
-    let (white, black) = (9 + 8, 8 + 13 + 10);
-    assert_eq!(octets("standard", "MH"), page_octets(10, white) + page_octets(1_000, black));
-    assert_eq!(octets("fine", "MH"), page_octets(20, white) + page_octets(2_000, black));
+    // Each scan line has a 12-bit EOL, and six more EOLs end the page.
+    let page_octets =
+        |scan_lines: u64, run_bits: u64| (scan_lines * (12 + run_bits) + 6 * 12_u64).div_ceil(8);
+    // A black scan line takes 8 bits for a leading white run of length zero, 13 for the make-up
+    // code and 10 for the terminating code.
+    let (white_line_bits, black_line_bits) = (9 + 8, 8 + 13 + 10);
+    assert_eq!(
+        octets("standard", "MH"),
+        page_octets(10, white_line_bits) + page_octets(1_000, black_line_bits)
+    );
+    assert_eq!(
+        octets("fine", "MH"),
+        page_octets(20, white_line_bits) + page_octets(2_000, black_line_bits)
+    );
     assert!(octets("fine", "MMR") < octets("fine", "MR"));
 
     let stderr = dir.faxsim("explain bill.pbm --seed 2").expect_error(2);
@@ -66,12 +75,12 @@ fn explain_reports_encoded_page_sizes() {
 #[test]
 fn image_file_is_equivalent_to_explicit_page_sizes() {
     let dir = dir_with_bill(OFFICE);
-    let run = dir.faxsim("run office.toml --out own").expect_success();
+    let image_file_output = dir.faxsim("run office.toml --out own").expect_success();
     // Builds a `[pages]` table with the sizes of `image` at standard resolution.
-    let sizes = |name: &str, image: &[u8]| {
+    let page_table = |name: &str, image: &[u8]| {
         fs::write(dir.path("one.pbm"), image).unwrap();
         let stdout = dir.faxsim("explain one.pbm").expect_success();
-        let rows = stdout.lines().filter(|snippet| snippet.starts_with("standard"));
+        let rows = stdout.lines().filter(|line| line.starts_with("standard"));
         let [mh, mr, mmr] =
             rows.map(|row| row.split_whitespace().nth(2).unwrap()).collect::<Vec<_>>()[..]
         else {
@@ -83,15 +92,15 @@ fn image_file_is_equivalent_to_explicit_page_sizes() {
     };
     let bill = bill_pbm();
     let (first_page, second_page) = bill.split_at("P4 1728 10\n".len() + 10 * 216);
-    let first_page = sizes("one", first_page).replace("216000", "2160");
+    let first_page_table = page_table("one", first_page).replace("216000", "2160");
     let explicit = OFFICE
         .replace(
             "[pages.bill]\nfile = \"bill.pbm\"\n",
-            &(first_page + &sizes("other", second_page)),
+            &(first_page_table + &page_table("other", second_page)),
         )
         .replace("\"bill\"", "\"one\", \"other\"");
     fs::write(dir.path("office.toml"), explicit).unwrap();
-    assert_eq!(dir.faxsim("run office.toml --out hand").expect_success(), run);
+    assert_eq!(dir.faxsim("run office.toml --out hand").expect_success(), image_file_output);
     let jobs = |out: &str| fs::read_to_string(dir.path(out).join("jobs.csv")).unwrap();
     assert_eq!(jobs("own"), jobs("hand"));
 }
@@ -118,12 +127,12 @@ fn study_folder_keeps_the_page_sizes() {
 
 #[test]
 fn page_type_needs_either_a_file_or_sizes() {
-    let run_with = |file: &str| {
-        dir_with_bill(&OFFICE.replace("file = \"bill.pbm\"", file))
+    let error_with = |page_keys: &str| {
+        dir_with_bill(&OFFICE.replace("file = \"bill.pbm\"", page_keys))
             .faxsim("run office.toml")
             .expect_error(2)
     };
-    for (file, expected) in [
+    for (page_keys, expected) in [
         (
             "",
             "5:8: this page type has no content; add `file = ...` with the path of a TIFF or PBM file",
@@ -139,7 +148,7 @@ fn page_type_needs_either_a_file_or_sizes() {
         ),
         ("file = \"bill.pbm\"\nmh = \"2 kB\"", "7:6: the page sizes come from `file`; remove `mh`"),
     ] {
-        let error = run_with(file);
+        let error = error_with(page_keys);
         assert_eq!(error.lines().next(), Some(format!("office.toml:{expected}").as_str()));
     }
 }

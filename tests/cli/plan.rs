@@ -9,6 +9,8 @@ fn busy_office() -> String {
     endless_office().replace("\"36500 d\"", "\"12 h\"").replace("20 /h", "300 /h")
 }
 
+/// Runs `faxsim plan` to size the lines of `server14` in [`busy_office`] for `target`. The remote
+/// lines and the disk are made large enough not to be the limit.
 fn plan_lines(dir: &TestDir, target: &str, options: &[&str]) -> CommandOutput {
     let mut arguments = vec!["plan", "office.toml", "--target", target];
     arguments.extend(["--choose", "server14.lines=1..16", "--set", "rules=conventional"]);
@@ -73,14 +75,16 @@ fn invalid_target_is_rejected() {
     assert_eq!(stderr, "error: --target lat < 3: unknown metric `lat`; did you mean `late`?\n");
 }
 
-/// Reference case O05: when lines are the only constraint, the result equals Erlang B.
+/// When lines are the only constraint, the result equals Erlang B. This is reference case O05,
+/// which reuses the scenario of case O02.
 #[test]
 fn result_matches_erlang_b_where_it_is_exact() {
     let office = include_str!("../scenarios/reference/O02-erlang-b-5-lines.toml");
     let dir = TestDir::new(office);
-    let target = ["plan", "office.toml", "--target", "blocked < 1 %", "--choose", "s.lines=8..24"];
+    let arguments =
+        ["plan", "office.toml", "--target", "blocked < 1 %", "--choose", "s.lines=8..24"];
     let overrides = ["--set", "calls.rate=7 /min", "--set", "length=20 h"];
-    let text = dir.run(target.into_iter().chain(overrides)).expect_success();
+    let text = dir.run(arguments.into_iter().chain(overrides)).expect_success();
     assert!(text.starts_with("s.lines = 14 is the minimum that meets blocked < 1 % "), "{text}");
     assert!(text.contains("\nErlang B, s alone "), "{text}");
     let erlang_row = text.lines().find(|line| line.starts_with("Erlang B, s alone")).unwrap();
@@ -119,7 +123,8 @@ documents = "call"
     ))
 }
 
-/// Runs `faxsim plan --choose` with `targets`.
+/// Runs `faxsim plan` on the scenario in `dir`, with the candidate values `choose` and one
+/// `--target` for each of `targets`.
 fn run_plan(dir: &TestDir, choose: &str, targets: &[&str], options: &str) -> CommandOutput {
     let mut arguments = vec!["plan", "office.toml", "--choose", choose];
     arguments.extend(targets.iter().flat_map(|target| ["--target", target]));
@@ -145,7 +150,7 @@ fn calls_that_spread_over_the_day_need_5_lines() {
 
 #[test]
 #[ignore = "takes minutes"]
-fn the_same_calls_within_8_hours_need_12_lines() {
+fn calls_concentrated_in_8_hours_need_12_lines() {
     let dir = line_limited_dir("1 d", OFFICE_HOURS_TRAFFIC);
     let text = run_plan(&dir, "s.lines=1..20", &[DELIVERY_TARGET], "").expect_success();
     assert!(
@@ -246,6 +251,7 @@ documents = "letter"
 stages = [{ at = "06:00", rate = "5 /h" }, { at = "08:00", rate = "60 /h" }, { at = "10:00", rate = "5 /h" }]
 "#;
 
+/// `--survive-server` requires the target to be met while a server is down.
 #[test]
 fn plan_survives_a_server_failure_in_the_busy_hour() {
     let dir = TestDir::new(PAIR);
@@ -288,21 +294,21 @@ fn report_states_whether_the_lines_are_enough() {
     );
 }
 
-/// Three callers arrive together in each one-hour run, so each additional line saves ten faxes in
-/// ten hours.
+/// Three callers arrive together in each one-hour run, so each line up to the third saves ten faxes
+/// in ten hours. Those faxes are worth 20, so a line pays off at a price of 19 but not at 21.
 #[test]
 fn cheapest_line_count_is_found() {
     let dir = TestDir::new(
         "length = \"1 h\"\n[servers.fax]\nlines = 2\n[documents.letter]\npages = [\"itu1\"]\nholding-time = \"3 min\"\n\
          [[traffic]]\nfrom = \"remote\"\nat = [\"60 s\", \"61 s\", \"62 s\"]\nredials = 0\n",
     );
-    let costs = |line_cost: &str, options: &str| {
+    let plan_with_costs = |line_cost: &str, options: &str| {
         let arguments =
             ["plan", "office.toml", "--replications", "15", "--target", "calls.busy <= 50 %"];
-        let costs = ["--line-cost", line_cost, "--lost-fax-cost", "2"];
-        dir.run(arguments.into_iter().chain(costs).chain(options.split_whitespace()))
+        let cost_options = ["--line-cost", line_cost, "--lost-fax-cost", "2"];
+        dir.run(arguments.into_iter().chain(cost_options).chain(options.split_whitespace()))
     };
-    let text = costs("19 per 10 h", "--report answer").expect_success();
+    let text = plan_with_costs("19 per 10 h", "--report answer").expect_success();
     assert!(text.starts_with("3 lines cost least.\n2 lines are just enough.\n"), "{text}");
     assert!(text.contains("\nCosts over 10 hours\n"), "{text}");
     assert!(
@@ -313,18 +319,19 @@ fn cheapest_line_count_is_found() {
     let question =
         "A line costs 19 for 10 hours and a lost fax costs 2. How many lines cost least?";
     assert!(page.contains(question) && page.contains("<h2>Costs over 10 hours</h2>"), "{page}");
-    let expensive = costs("21 per 10 h", "").expect_success();
+    let expensive = plan_with_costs("21 per 10 h", "").expect_success();
     assert!(expensive.starts_with("1 line costs least.\n"), "{expensive}");
-    let stderr = costs("25 a month", "").expect_error(2);
+    let stderr = plan_with_costs("25 a month", "").expect_error(2);
     assert!(
         stderr.contains("--line-cost \"25 a month\": give a price and the simulated time"),
         "{stderr}"
     );
-    let stderr = costs("25 per 22 h", "--choose fax.lines=4").expect_error(2);
+    let stderr = plan_with_costs("25 per 22 h", "--choose fax.lines=4").expect_error(2);
     assert!(stderr.contains("costs need several values to compare"), "{stderr}");
 }
 
-/// With `--report`, too, the answer is one of the values that `--choose` allows.
+/// The answer is one of the values that `--choose` allows, even with `--report`. Three channels
+/// would be enough here, but only even counts are allowed.
 #[test]
 fn answer_is_limited_to_the_allowed_values() {
     let dir = TestDir::new(

@@ -1,18 +1,21 @@
-//! End-to-end tests of selection strategies that a scenario defines under `[policies]`.
+//! End-to-end tests of selection strategies that a scenario defines under `[policies]`. A selection
+//! strategy is an expression that ranks the peers that could take over a fax. `hardened/NAME` is
+//! the `hardened` policy with the strategy `NAME`.
 
 use std::fs;
 
 use super::{OFFICE, TestDir, endless_office, file_names};
 
-const POLICY: &str = "\n[policies.by-idle-share]\nhighest = \"idle_lines * 1000 / lines\"\n";
+const STRATEGY_TABLE: &str =
+    "\n[policies.by-idle-share]\nhighest = \"idle_lines * 1000 / lines\"\n";
 
 #[test]
 fn policy_can_be_defined_and_compared_in_one_command() {
     let dir = TestDir::new(&endless_office().replace("36500 d", "3 h"));
-    let policy = "policies.by-idle-share.highest=idle_lines * 1000 / lines";
+    let strategy = "policies.by-idle-share.highest=idle_lines * 1000 / lines";
     let command = "compare office.toml --replications 2 --metric takeovers --report found --rules \
                    hardened/by-idle-share,hardened/most-free --set";
-    let text = dir.run(command.split_whitespace().chain([policy])).expect_success();
+    let text = dir.run(command.split_whitespace().chain([strategy])).expect_success();
     assert!(text.contains("\nCompared with hardened/by-idle-share, "), "{text}");
     let plots = fs::read_to_string(dir.path("found/01-takeovers-means.svg")).unwrap();
     assert!(plots.contains("hardened/by-idle-share"), "{plots}");
@@ -25,14 +28,14 @@ fn policy_can_be_defined_and_compared_in_one_command() {
 
 #[test]
 fn expression_errors_are_reported_with_their_location() {
-    let error_for = |policy: &str| {
-        let dir = TestDir::new(&format!("{OFFICE}\n[policies.mine]\n{policy}\n"));
+    let error_for = |strategy_keys: &str| {
+        let dir = TestDir::new(&format!("{OFFICE}\n[policies.mine]\n{strategy_keys}\n"));
         dir.faxsim("run office.toml").expect_error(2)
     };
     let line = OFFICE.lines().count() + 3;
     let located =
         |column: usize, message: &str| format!("office.toml:{line}:{column}: {message}\n");
-    for (policy, column, message) in [
+    for (strategy_keys, column, message) in [
         (
             "highest = \"10 * idle_line\"",
             17,
@@ -49,11 +52,12 @@ fn expression_errors_are_reported_with_their_location() {
         ("highest = '1'\nlowest = '1'", 0, "`highest` and `lowest` are both set; keep only one"),
         ("ties = \"first\"", 0, "`highest` or `lowest` is missing; "),
     ] {
-        let stderr = error_for(policy);
+        let stderr = error_for(strategy_keys);
+        // Column 0 in the table above means that the location is not checked.
         let expected = if column > 0 { located(column, message) } else { message.to_owned() };
         assert!(stderr.contains(&expected), "{stderr}");
     }
-    let dir = TestDir::new(&format!("{OFFICE}{POLICY}"));
+    let dir = TestDir::new(&format!("{OFFICE}{STRATEGY_TABLE}"));
     let error_with_set =
         |option: &str| dir.run(["run", "office.toml", "--set", option]).expect_error(2);
     assert!(
@@ -69,14 +73,14 @@ fn expression_errors_are_reported_with_their_location() {
 
 #[test]
 fn check_and_fuzz_logs_include_the_policy_definition() {
-    let dir = TestDir::new(&format!("{OFFICE}{POLICY}"));
-    let check = "check --rules seed/by-idle-share --faults 0 --out found";
-    let stderr = dir.faxsim(check).expect_error(2);
+    let dir = TestDir::new(&format!("{OFFICE}{STRATEGY_TABLE}"));
+    let check_command = "check --rules seed/by-idle-share --faults 0 --out found";
+    let stderr = dir.faxsim(check_command).expect_error(2);
     assert!(
         stderr.contains("name the scenario file that defines its selection strategy"),
         "{stderr}"
     );
-    assert_eq!(dir.faxsim(&format!("{check} --policies office.toml")).code, 1);
+    assert_eq!(dir.faxsim(&format!("{check_command} --policies office.toml")).code, 1);
     let log = "found/seed-by-idle-share-every-job-comes-to-an-end.log";
     let text = fs::read_to_string(dir.path(log)).unwrap();
     let header = "rules = \"seed/by-idle-share\"\n\
@@ -97,8 +101,8 @@ fn check_and_fuzz_logs_include_the_policy_definition() {
     assert_eq!(dir.faxsim(&format!("replay by-chance/{log}")).code, 1);
 }
 
-/// By default only servers with an idle line are candidates. Their queues are empty, so ranking by
-/// `waiting` has no effect.
+/// By default, only servers with an idle line are candidates. Their queues are all empty, so the
+/// two strategies that rank by `waiting` make the same choices.
 #[test]
 fn identical_policies_get_a_hint_on_the_distinguishing_setting() {
     let dir = TestDir::new(
@@ -108,8 +112,8 @@ fn identical_policies_get_a_hint_on_the_distinguishing_setting() {
     let command = "compare office.toml --rules hardened/shortest,hardened/longest --replications 2 --metric wait.mean";
     let text = dir.faxsim(command).expect_success();
     assert!(text.contains("identical in every run"), "{text}");
-    let key = "settings.hardened.waits-at=\"shortest-queue\"";
-    assert!(text.contains(key), "{text}");
-    let text = dir.run(command.split_whitespace().chain(["--set", key])).expect_success();
+    let setting = "settings.hardened.waits-at=\"shortest-queue\"";
+    assert!(text.contains(setting), "{text}");
+    let text = dir.run(command.split_whitespace().chain(["--set", setting])).expect_success();
     assert!(!text.contains("identical in every run") && !text.contains("waits-at"), "{text}");
 }

@@ -20,9 +20,9 @@ struct Question {
     /// The question, in a user's words.
     #[serde(rename = "asks")]
     wording: String,
-    /// The correct answer.
+    /// The correct answer in words. It is only shown when the test fails.
     answer: String,
-    /// The source of the answer, independent of faxsim.
+    /// How the answer is known, independently of faxsim.
     #[allow(dead_code, reason = "only documents the TOML file")]
     known_by: String,
     /// The shell command, run in a folder that has the scenario as `site.toml`.
@@ -33,6 +33,7 @@ struct Question {
     /// The content of the file `log`, for scenarios that read one.
     #[serde(default)]
     log: String,
+    /// The text of `site.toml`.
     scenario: String,
 }
 
@@ -52,21 +53,23 @@ fn check_question(question: &Question) -> Option<String> {
     let is_missing = |pattern: &&String| {
         !Regex::new(&format!("(?m){pattern}")).expect("a regular expression").is_match(&printed)
     };
-    let pattern = patterns.iter().find(is_missing)?;
-    Some(format!("{wording}\nright: {answer}\n$ {command}\n{printed}\n`{pattern}` is not there\n"))
+    let missing_pattern = patterns.iter().find(is_missing)?;
+    Some(format!(
+        "{wording}\nright: {answer}\n$ {command}\n{printed}\n`{missing_pattern}` is not there\n"
+    ))
 }
 
 #[test]
 #[ignore = "takes a minute or two"]
 fn every_question_gets_the_known_answer() {
-    let table: QuestionFile =
+    let file: QuestionFile =
         toml::from_str(&fs::read_to_string("tests/questions.toml").unwrap()).unwrap();
-    let failures: Vec<_> = table.question.iter().filter_map(check_question).collect();
+    let failures: Vec<_> = file.question.iter().filter_map(check_question).collect();
     assert!(
         failures.is_empty(),
         "{} of {}:\n{}",
         failures.len(),
-        table.question.len(),
+        file.question.len(),
         failures.join("\n")
     );
 }

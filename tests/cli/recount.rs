@@ -1,7 +1,8 @@
-//! Checks the findings for randomly generated sites: every count must equal a recount from
-//! `jobs.csv`, and a single fault must be named as the cause.
+//! Checks the findings (the JSON summary of a run) for randomly generated sites: every count must
+//! equal a recount from `jobs.csv`, and a single fault must be named as the cause. A fax is harmed
+//! if it is lost, fails or is late.
 //!
-//! Does not depend on the faxsim library, so the recount is independent.
+//! These tests do not use the faxsim library, so the recount is independent.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -15,8 +16,11 @@ use serde_json::{Value, json};
 
 use super::TestDir;
 
+/// The policies to sample from. A repeated entry is sampled twice as often.
 const POLICIES: [&str; 7] =
     ["conventional", "seed", "static-proxy", "hardened", "hardened", "shared-queue", "ideal-pool"];
+/// The components that a random fault can hit: servers and their parts (`unit` is the fax modem),
+/// trunks, LANs, the bridge and the remote fax machine.
 const PARTS: [&str; 13] = [
     "s1",
     "s1",
@@ -32,8 +36,9 @@ const PARTS: [&str; 13] = [
     "bridge",
     "far",
 ];
-/// The run length and the `late-after` setting, in seconds.
+/// The run length in seconds.
 const LENGTH_S: f64 = 10_800.0;
+/// The `late-after` setting in seconds.
 const LATE_AFTER_S: f64 = 900.0;
 /// Outage delays shorter than this are not counted.
 const MIN_DELAY_S: f64 = 10.0;
@@ -67,13 +72,13 @@ fn random_site(rng: &mut ChaCha8Rng, is_healthy: bool) -> String {
         writeln!(scenario, "[trunks.{trunk}]\nchannels = {channels}\nservers = [{servers}]")
             .unwrap();
     }
-    let [sent, received] =
+    let [sent_per_hour, received_per_hour] =
         [(); 2].map(|()| rng.random_range(10..if is_healthy { 40 } else { 120 }));
     let clients = "[\"pc1\", \"pc2\", \"pc3\"]";
     write!(
         scenario,
-        "[[traffic]]\nfrom = {clients}\nto = \"far\"\nrate = \"{sent} /h\"\nexpires-after = \"{} min\"\n\
-         [[traffic]]\nfrom = \"far\"\nto = {clients}\nrate = \"{received} /h\"\nredials = {}\n",
+        "[[traffic]]\nfrom = {clients}\nto = \"far\"\nrate = \"{sent_per_hour} /h\"\nexpires-after = \"{} min\"\n\
+         [[traffic]]\nfrom = \"far\"\nto = {clients}\nrate = \"{received_per_hour} /h\"\nredials = {}\n",
         rng.random_range(20..200),
         rng.random_range(0..=3),
     )
@@ -96,9 +101,11 @@ fn random_fault(rng: &mut ChaCha8Rng) -> (&'static str, String) {
 #[derive(Debug, Deserialize)]
 struct JobRow {
     direction: String,
+    /// When the fax was offered, not when it was delivered.
     arrived_s: f64,
     ended_s: Option<f64>,
     outcome: String,
+    /// The earliest time at which the fax may be sent. Lateness counts from then.
     due_s: f64,
     stored_s: Option<f64>,
     reason: Option<String>,
@@ -114,7 +121,7 @@ impl JobRow {
 
     /// Returns the time at which the fax reached the remote machine (outgoing) or its server's disk
     /// (incoming).
-    fn arrival(&self) -> Option<f64> {
+    fn delivery_time(&self) -> Option<f64> {
         if self.direction == "outgoing" {
             self.ended_s.filter(|_| self.outcome == "delivered")
         } else {
@@ -127,7 +134,8 @@ impl JobRow {
         match &*self.outcome {
             "lost" => Some("lost"),
             _ if self.has_failed() => Some("failed"),
-            _ => (self.arrival().unwrap_or(LENGTH_S) - self.due_s > LATE_AFTER_S).then_some("late"),
+            _ => (self.delivery_time().unwrap_or(LENGTH_S) - self.due_s > LATE_AFTER_S)
+                .then_some("late"),
         }
     }
 }
@@ -136,16 +144,16 @@ impl JobRow {
 fn simulate(scenario: &str, seed: u64) -> (Value, Vec<JobRow>) {
     let dir = TestDir::new(scenario);
     let findings = dir.faxsim(&format!("run office.toml --json --out out --seed {seed}")).json();
-    let mut rows = csv::Reader::from_reader(fs::File::open(dir.path("out/jobs.csv")).unwrap());
-    (findings, rows.deserialize().collect::<Result<_, _>>().unwrap())
+    let mut reader = csv::Reader::from_reader(fs::File::open(dir.path("out/jobs.csv")).unwrap());
+    (findings, reader.deserialize().collect::<Result<_, _>>().unwrap())
 }
 
 fn as_array(value: &Value) -> &[Value] {
     value.as_array().unwrap()
 }
 
-/// Calls `check` with each seed, on two threads, and returns the number of seeds for which it was
-/// not vacuous (returned `true`).
+/// Calls `check` with each seed, on two threads, and returns the number of seeds for which it
+/// returned `true`. A check returns `false` if its run gave it nothing to verify.
 fn check_seeds(seeds: std::ops::Range<u64>, check: fn(u64) -> bool) -> usize {
     std::thread::scope(|scope| {
         let half = |first| seeds.clone().skip(first).step_by(2);
@@ -166,8 +174,9 @@ fn check_run_counts(seed: u64) -> bool {
     let context = format!("seed {seed}\n{scenario}");
     let count =
         |is_counted: &dyn Fn(&JobRow) -> bool| jobs.iter().filter(|job| is_counted(job)).count();
-    let in_flight = |has_arrived| {
-        count(&|job| job.outcome == "in_flight" && job.arrival().is_some() == has_arrived)
+    // Counts the unfinished faxes that are, or are not, stored and waiting to be read.
+    let in_flight = |is_stored| {
+        count(&|job| job.outcome == "in_flight" && job.delivery_time().is_some() == is_stored)
     };
     let [lost, failed, late] =
         ["lost", "failed", "late"].map(|harm| count(&|job| job.harm() == Some(harm)));
@@ -182,9 +191,9 @@ fn check_run_counts(seed: u64) -> bool {
     assert_eq!(*faxes, recounted, "{context}");
     let duplicates = ["duplicates", "duplicate_results"].map(|key| faxes[key].as_f64().unwrap());
     assert_eq!(json!(duplicates[0] + duplicates[1]), findings["metrics"]["doubled"], "{context}");
-    let mut harms = BTreeMap::new();
+    let mut recounted_harms = BTreeMap::new();
     for job in jobs.iter().filter(|job| job.harm().is_some()) {
-        *harms
+        *recounted_harms
             .entry(json!([job.harm(), job.direction, job.reason, job.failed_part]).to_string())
             .or_insert(0) += 1;
     }
@@ -198,7 +207,7 @@ fn check_run_counts(seed: u64) -> bool {
                 harm["count"].as_u64().unwrap(),
             )
         });
-    assert_eq!(reported.collect::<BTreeMap<_, _>>(), harms, "{context}");
+    assert_eq!(reported.collect::<BTreeMap<_, _>>(), recounted_harms, "{context}");
     for outage in as_array(&findings["outages"]) {
         for direction in ["outgoing", "incoming"] {
             let is_delayed =
@@ -211,7 +220,7 @@ fn check_run_counts(seed: u64) -> bool {
             assert_eq!(outage["delayed"][direction], delayed, "{context}");
         }
     }
-    !harms.is_empty()
+    !recounted_harms.is_empty()
 }
 
 #[test]
@@ -225,8 +234,9 @@ fn check_plan_counts(seed: u64) -> bool {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
     let scenario = random_site(&mut rng, false);
     let component = *["server", "provider"].choose(&mut rng).unwrap();
-    let (at, minutes): (u32, u32) = (rng.random_range(10..60), rng.random_range(10..200));
-    let situation = format!("{component} down at 08:{at} for {minutes} min");
+    let (start_minute, duration_minutes): (u32, u32) =
+        (rng.random_range(10..60), rng.random_range(10..200));
+    let situation = format!("{component} down at 08:{start_minute} for {duration_minutes} min");
     let options =
         ["--json", "--replications", "2", "--choose", "s1.lines=1..2", "--also", &situation];
     let plan =
@@ -234,32 +244,36 @@ fn check_plan_counts(seed: u64) -> bool {
     let outage = &plan["situations"][1];
     let part = outage["failed_part"].as_str().unwrap();
     let scenario = format!(
-        "{scenario}[[faults]]\npart = \"{part}\"\nat = \"{at} min\"\nrepair-after = \"{minutes} min\"\n"
+        "{scenario}[[faults]]\npart = \"{part}\"\nat = \"{start_minute} min\"\nrepair-after = \"{duration_minutes} min\"\n"
     );
     let jobs: Vec<_> = [1, 2].into_iter().flat_map(|seed| simulate(&scenario, seed).1).collect();
-    let window = f64::from(at * 60)..f64::from((at + minutes) * 60);
-    let is_harmed = |job: &JobRow| {
+    let outage_period =
+        f64::from(start_minute * 60)..f64::from((start_minute + duration_minutes) * 60);
+    let is_hit_by_outage = |job: &JobRow| {
         [&job.failed_part, &job.delayed_by].iter().any(|it| it.as_deref() == Some(part))
     };
-    let counted: Vec<_> =
-        jobs.iter().filter(|job| window.contains(&job.arrived_s) || is_harmed(job)).collect();
-    let mean = |is_counted: &dyn Fn(&JobRow) -> bool| {
+    let counted: Vec<_> = jobs
+        .iter()
+        .filter(|job| outage_period.contains(&job.arrived_s) || is_hit_by_outage(job))
+        .collect();
+    let mean_per_run = |is_counted: &dyn Fn(&JobRow) -> bool| {
         counted.iter().filter(|job| is_counted(job)).count() as f64 / 2.0
     };
     let is_incoming = |job: &JobRow| job.direction == "incoming";
+    // An unread fax was received, but is stuck on the server that went down.
     let is_unread = |job: &JobRow| is_incoming(job) && job.reason.as_deref() == Some("server_down");
     let recounted = json!({
-        "lost": mean(&|job| job.outcome == "lost" && !is_unread(job)),
-        "unread": mean(&is_unread),
+        "lost": mean_per_run(&|job| job.outcome == "lost" && !is_unread(job)),
+        "unread": mean_per_run(&is_unread),
         "duplicates": outage["counts"]["duplicates"],
-        "callers_gave_up": mean(&|job| job.has_failed() && is_incoming(job)),
-        "callers_cut_off": mean(&|job| job.reason.as_deref() == Some("caller_dropped") && job.failed_part.is_some()),
-        "never_sent": mean(&|job| job.has_failed() && !is_incoming(job)),
-        "delayed": mean(&|job| !job.has_failed() && job.outcome != "lost" && job.outage_delay_s >= MIN_DELAY_S),
-        "outgoing": mean(&|job| !is_incoming(job) && window.contains(&job.arrived_s)),
+        "callers_gave_up": mean_per_run(&|job| job.has_failed() && is_incoming(job)),
+        "callers_cut_off": mean_per_run(&|job| job.reason.as_deref() == Some("caller_dropped") && job.failed_part.is_some()),
+        "never_sent": mean_per_run(&|job| job.has_failed() && !is_incoming(job)),
+        "delayed": mean_per_run(&|job| !job.has_failed() && job.outcome != "lost" && job.outage_delay_s >= MIN_DELAY_S),
+        "outgoing": mean_per_run(&|job| !is_incoming(job) && outage_period.contains(&job.arrived_s)),
     });
     assert_eq!(outage["counts"], recounted, "seed {seed}\n{scenario}");
-    counted.iter().any(|job| is_harmed(job))
+    counted.iter().any(|job| is_hit_by_outage(job))
 }
 
 #[test]
@@ -274,8 +288,9 @@ fn check_single_fault_attribution(seed: u64) -> bool {
     let healthy = random_site(&mut rng, true);
     let (part, table) = random_fault(&mut rng);
     let scenario = format!("{healthy}{table}");
-    let [before, findings] = [&healthy, &scenario].map(|scenario| simulate(scenario, seed).0);
-    if !as_array(&before["harms"]).is_empty() {
+    let [healthy_findings, findings] =
+        [&healthy, &scenario].map(|scenario| simulate(scenario, seed).0);
+    if !as_array(&healthy_findings["harms"]).is_empty() {
         // A very long fax can be late even without a fault.
         return false;
     }
@@ -289,20 +304,21 @@ fn check_single_fault_attribution(seed: u64) -> bool {
         "{context}"
     );
     assert!(
-        [&before["main_delay"], &json!("down"), &Value::Null].contains(&&findings["main_delay"]),
+        [&healthy_findings["main_delay"], &json!("down"), &Value::Null]
+            .contains(&&findings["main_delay"]),
         "{context}"
     );
-    // No healthy part is charged more time than without the fault, apart from the burst of work
-    // after a repair.
+    // Faxes must not spend much longer waiting for healthy resources than they do without the
+    // fault. The margin of 30 s allows for the burst of work after a repair.
     for times in as_array(&findings["times"]) {
-        let earlier = as_array(&before["times"])
+        let healthy_times = as_array(&healthy_findings["times"])
             .iter()
             .find(|it| it["direction"] == times["direction"])
             .unwrap();
         for cause in ["lan", "coding", "storage", "line", "channel"] {
-            let [earlier, now] =
-                [earlier, times].map(|it| it["causes_s"][cause].as_f64().unwrap_or(0.0));
-            assert!(now < earlier + 30.0, "{cause}: {context}");
+            let [healthy_s, faulty_s] =
+                [healthy_times, times].map(|it| it["causes_s"][cause].as_f64().unwrap_or(0.0));
+            assert!(faulty_s < healthy_s + 30.0, "{cause}: {context}");
         }
     }
     !as_array(&findings["harms"]).is_empty()
@@ -313,13 +329,14 @@ fn single_fault_is_reported_as_the_cause() {
     assert!(check_seeds(0..100, check_single_fault_attribution) > 30);
 }
 
-/// Adds a fault to an overloaded first-in, first-out server, and checks that the delay charged to
-/// the fault is not much more than the delay that it adds. Returns whether any delay was charged.
+/// Adds a fault to an overloaded first-in, first-out server. Checks that the delay attributed
+/// ("charged") to the fault is not much more than the delay that the fault really adds. Returns
+/// whether any delay was attributed to it.
 fn check_charged_delay(seed: u64) -> bool {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
     let lines: u32 = rng.random_range(1..=4);
     let send_at = if rng.random_bool(0.3) { "send-at = \"10:00\"\n" } else { "" };
-    let healthy = format!(
+    let without_fault = format!(
         "start = \"Mon 08:00\"\nrules = \"conventional\"\nlength = \"8 h\"\n[servers.fax]\nlines = {lines}\nstorage = \"1 GiB\"\n\
          [trunks.sip]\nchannels = 30\n[facsimiles.far]\nlines = 500\n[documents.letter]\npages = [\"itu1\"]\nholding-time = \"2 min\"\n\
          [[traffic]]\nto = \"far\"\nrate = \"{} /h\"\nexpires-after = \"1 d\"\n{send_at}",
@@ -330,13 +347,15 @@ fn check_charged_delay(seed: u64) -> bool {
         &"slow" => "part = \"fax.imaging\"\nslows-to = 0.9".to_owned(),
         part => format!("part = \"{part}\""),
     };
-    let scenario =
-        format!("{healthy}[[faults]]\n{fault}\nat = \"09:30\"\nrepair-after = \"{minutes} min\"\n");
-    let [before, after] = [&healthy, &scenario].map(|scenario| {
+    let scenario = format!(
+        "{without_fault}[[faults]]\n{fault}\nat = \"09:30\"\nrepair-after = \"{minutes} min\"\n"
+    );
+    let [before, after] = [&without_fault, &scenario].map(|scenario| {
         let mut jobs = simulate(scenario, seed).1;
         jobs.sort_by(|a, b| a.arrived_s.total_cmp(&b.arrived_s));
         jobs
     });
+    // For each fax that ends in both runs: (delay really added, delay attributed to the fault).
     let pairs = before.iter().zip(&after).filter_map(|(before, after)| {
         Some((after.ended_s? - before.ended_s?, after.outage_delay_s))
     });
@@ -349,6 +368,7 @@ fn check_charged_delay(seed: u64) -> bool {
         charged <= 1.5 * added.max(0.0) + 300.0,
         "{charged} s charged, {added} s added; seed {seed}\n{scenario}"
     );
+    // A slight slowdown, or a fault that ends before the faxes may be sent, must not be blamed.
     let is_harmless = !send_at.is_empty() || fault.contains("slows-to");
     assert!(
         !is_harmless || after.iter().all(|job| job.failed_part.is_none()),

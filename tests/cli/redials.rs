@@ -1,10 +1,11 @@
-//! Tests that output about `blocked` also reports `calls.busy` when callers redial, because the two
-//! metrics then differ.
+//! Tests that output about `blocked` also reports `calls.busy` when callers redial. `blocked` is a
+//! fraction of faxes and `calls.busy` a fraction of call attempts, so redials make them differ.
+//! Also tests the Erlang B sizing of a trunk.
 
 use super::TestDir;
 
-/// One ten-minute call, and a second caller who dials a minute later and redials after four and
-/// eight minutes.
+/// One call holds the only line for ten minutes. A second caller dials one minute into that call,
+/// and redials twice, at intervals of four minutes.
 const TWO_CALLERS: &str = r#"
 rules = "conventional"
 length = "4 h"

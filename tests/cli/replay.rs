@@ -1,4 +1,7 @@
 //! End-to-end tests of `faxsim replay` with counterexample logs from `faxsim check`.
+//!
+//! In the logs, `s0` is a server, `t0` a terminal and `f0` a remote fax machine. Single letters
+//! such as `m` are the codes of message types. `seed` is the name of the patent's policy.
 
 use std::fs;
 use std::io::pipe;
@@ -45,6 +48,7 @@ impl CommandOutput {
     }
 }
 
+/// Writes `edited.log`, a copy of [`LOG`] with `change` applied to its text.
 fn write_edited_log(dir: &TestDir, change: impl Fn(&str) -> String) {
     let text = fs::read_to_string(dir.path(LOG)).unwrap();
     fs::write(dir.path("edited.log"), change(&text)).unwrap();
@@ -67,8 +71,8 @@ fn replay_reproduces_each_violation_found_by_check() {
 #[test]
 fn shared_queue_counterexample_chart_includes_the_queue() {
     let dir = TestDir::new(OFFICE);
-    let line = "check --rules shared-queue --faults 0 --servers 1 --out found";
-    dir.faxsim(line).expect_exit(1);
+    let command_line = "check --rules shared-queue --faults 0 --servers 1 --out found";
+    dir.faxsim(command_line).expect_exit(1);
     dir.faxsim("check --rules shared-queue --losses 0 --servers 1 --faults 0").expect_success();
     let log = "found/shared-queue-every-wait-has-a-timer.log";
     let (_, stderr) = dir.faxsim(&format!("replay {log}")).expect_exit(1);
@@ -259,17 +263,18 @@ fn broken_pipe_does_not_hide_the_violation() {
     }
 }
 
+/// `--tail SEED` appends random actions to those of the log.
 #[test]
 fn random_tail_is_deterministic_and_can_be_saved() {
     let dir = dir_with_log();
     write_edited_log(&dir, |log| log.replace("lose", "# lose"));
-    let tail = |seed: u32| {
+    let replay_with_tail = |seed: u32| {
         let line = format!("replay edited.log --tail {seed} --steps 30 --format log");
         let output = dir.faxsim(&line);
         (output.code, output.stdout)
     };
-    let tails: Vec<_> = (0..20).map(tail).collect();
-    assert_eq!(tail(7), tails[7]);
+    let tails: Vec<_> = (0..20).map(replay_with_tail).collect();
+    assert_eq!(replay_with_tail(7), tails[7]);
     assert!(tails.iter().any(|tail| tail != &tails[7]));
     // Some tails violate an invariant and some do not. Their saved logs give the same result
     // without `--tail`.
@@ -302,7 +307,7 @@ budget = { losses = 6, stops = 2, deaths = 1, failures = 3, storages = 1 }
 fn message_delivery_and_loss_steps_match_the_log() {
     let dir = TestDir::new(OFFICE);
     fs::write(dir.path("three.log"), THREE_SERVER_LOG).unwrap();
-    let (mut arrived, mut lost) = (0, 0);
+    let (mut arrived_count, mut lost_count) = (0, 0);
     for seed in 0..10 {
         let replay_as = |format: &str| {
             let line = format!("replay three.log --tail {seed} --steps 150 --format {format}");
@@ -315,13 +320,15 @@ fn message_delivery_and_loss_steps_match_the_log() {
             replay_as("json").lines().map(|line| serde_json::from_str(line).unwrap()).collect();
         for (step, action) in (1..).zip(actions) {
             let words: Vec<_> = action.split(' ').collect();
-            let outcome = match words[0] {
+            let outcome_key = match words[0] {
                 "deliver" => "arrives",
                 "lose" => "lost",
                 _ => continue,
             };
+            // An action reads `deliver FROM > TO LETTER ...`.
             let [from, to, letter] = [words[1], words[3], words[4]];
-            // Heartbeats and session-level acknowledgements are not in the trace.
+            // Heartbeats (`t`) and session-level acknowledgements (`told`, `shown`) are not in the
+            // trace.
             if ["t", "told", "shown"].contains(&letter) {
                 continue;
             }
@@ -329,19 +336,22 @@ fn message_delivery_and_loss_steps_match_the_log() {
                 message["from"] == from && message["to"] == to && message["letter"] == letter
             };
             let matching =
-                messages.iter().filter(is_match).filter(|message| message[outcome] == step);
+                messages.iter().filter(is_match).filter(|message| message[outcome_key] == step);
             assert_eq!(matching.count(), 1, "seed {seed}, step {step}: {action}");
-            arrived += u32::from(outcome == "arrives");
-            lost += u32::from(outcome == "lost");
+            arrived_count += u32::from(outcome_key == "arrives");
+            lost_count += u32::from(outcome_key == "lost");
         }
         for message in messages {
             let sent_step = message["step"].as_u64().unwrap();
             for end_step in
-                ["arrives", "lost"].iter().filter_map(|outcome| message[outcome].as_u64())
+                ["arrives", "lost"].iter().filter_map(|outcome_key| message[outcome_key].as_u64())
             {
                 assert!(sent_step <= end_step && end_step <= actions.len() as u64, "{message}");
             }
         }
     }
-    assert!(arrived > 100 && lost > 5, "{arrived} arrived, {lost} were lost");
+    assert!(
+        arrived_count > 100 && lost_count > 5,
+        "{arrived_count} arrived, {lost_count} were lost"
+    );
 }

@@ -8,12 +8,13 @@ use regex_lite::Regex;
 use super::{OFFICE, TestDir, file_names};
 
 /// Runs `command` with `--report`, asserts exit code `code`, and returns the report's file names
-/// and headings.
+/// and headings, with each number replaced by `#`.
 fn outline(command: &str, code: i32) -> String {
     let dir = TestDir::new(&format!("{OFFICE}\n[[expect]]\nthat = \"lost == 0\"\n"));
     let output = dir.faxsim(&format!("{command} --report report"));
     assert_eq!(output.code, code, "{output:?}");
     let mut files = file_names(&dir.path("report"));
+    // This page exists only in builds with the `what-if` feature.
     files.retain(|name| name != "what-if.html");
     let page = fs::read_to_string(dir.path("report/index.html")).unwrap();
     let heading = Regex::new("(?s)<h[12][^>]*>(.*?)</h[12]>").unwrap();
@@ -37,8 +38,9 @@ fn trace_report() {
 
 #[test]
 fn compare_report() {
-    let study = "compare office.toml --rules conventional,hardened --replications 2 --metric late";
-    insta::assert_snapshot!(outline(study, 0));
+    let command =
+        "compare office.toml --rules conventional,hardened --replications 2 --metric late";
+    insta::assert_snapshot!(outline(command, 0));
 }
 
 #[test]
@@ -46,11 +48,14 @@ fn plan_report() {
     insta::assert_snapshot!(outline("plan office.toml --replications 400", 0));
 }
 
+/// The report of `faxsim test`. The name cannot start with `test_`, because `insta` strips that
+/// prefix from snapshot names.
 #[test]
-fn test_report() {
+fn check_results_report() {
     insta::assert_snapshot!(outline("test office.toml", 0));
 }
 
+/// The report of `faxsim check`, the model checker.
 #[test]
 fn check_report() {
     insta::assert_snapshot!(outline("check --rules conventional --servers 1", 1));

@@ -7,6 +7,7 @@ use std::process::Stdio;
 
 use super::{CommandOutput, OFFICE, TestDir, endless_office, file_names, interrupt, svg_body};
 
+/// Returns the contents of each file in `folder`, by file name.
 fn read_files(dir: &TestDir, folder: &str) -> BTreeMap<String, Vec<u8>> {
     let path = dir.path(folder);
     file_names(&path)
@@ -102,37 +103,37 @@ fn output_folder_contains_the_result_files() {
     let expected_files =
         ["jobs.csv", "metrics.csv", "origin.json", "servers.csv", "takeovers.csv", "xferfaxlog"];
     assert!(files.keys().eq(&expected_files), "{:?}", files.keys());
-    let lines = |name: &str| {
+    let read_lines = |name: &str| {
         let text = String::from_utf8(files[name].clone()).unwrap();
         text.lines().map(str::to_owned).collect::<Vec<_>>()
     };
-    let metrics = lines("metrics.csv");
+    let metrics = read_lines("metrics.csv");
     for line in ["name,value,unit", "offered,3,1", "server15.helped,1,1"] {
         assert!(metrics.iter().any(|metric| metric == line), "{line}");
     }
-    let jobs = lines("jobs.csv");
+    let jobs = read_lines("jobs.csv");
     assert_eq!(
         jobs[0],
         "job,direction,terminal,server,pages,arrived_s,ended_s,outcome,dials,due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by"
     );
     assert_eq!(jobs.len(), 1 + 3);
     assert!(jobs[3].starts_with("3,incoming,pc52,server14,1,600.0,"), "{}", jobs[3]);
-    assert_eq!(lines("servers.csv").len(), 1 + 2);
+    assert_eq!(read_lines("servers.csv").len(), 1 + 2);
     assert_eq!(
-        lines("takeovers.csv"),
+        read_lines("takeovers.csv"),
         ["asker,helper,cause,way,count", "server14,server15,line,lan,1"]
     );
-    let calls = lines("xferfaxlog");
+    let calls = read_lines("xferfaxlog");
     let sent =
         "01/01/01 00:00\tSEND\t000000001\tserver14.line1\t1\t\"\"\tpc52\t\"fax57\"\t\"fax57\"\t";
     assert_eq!(calls.len(), 3);
     assert!(calls[0].starts_with(sent), "{}", calls[0]);
     let received = "01/01/01 00:10\tRECV\t000000003\tserver14.line1\tfax000000003.tif\t";
     assert!(calls[2].starts_with(received), "{}", calls[2]);
-    let origin: serde_json::Value = serde_json::from_slice(&files["origin.json"]).unwrap();
-    assert_eq!(origin["command"]["words"][1], "office.toml");
+    let provenance: serde_json::Value = serde_json::from_slice(&files["origin.json"]).unwrap();
+    assert_eq!(provenance["command"]["words"][1], "office.toml");
     let hash = blake3::hash(OFFICE.as_bytes()).to_hex();
-    assert_eq!(origin["command"]["blake3"], hash.as_str());
+    assert_eq!(provenance["command"]["blake3"], hash.as_str());
 }
 
 #[test]
@@ -144,16 +145,21 @@ fn report_is_self_contained_and_comes_with_its_data() {
     let inlined_charts = ["load", "network", "storage"];
     let charts = inlined_charts.iter().chain(&["day", "soon", "spent"]);
     let mut expected_files: Vec<_> = charts.map(|name| format!("{name}.svg")).collect();
-    let values = ["arrivals.csv", "delivery-times.csv", "over-time.csv", "outages.csv"];
-    expected_files.extend(values.into_iter().chain(["film.html", "index.html"]).map(str::to_owned));
+    let data_files = ["arrivals.csv", "delivery-times.csv", "over-time.csv", "outages.csv"];
+    expected_files
+        .extend(data_files.into_iter().chain(["film.html", "index.html"]).map(str::to_owned));
     dir.faxsim("run office.toml --out out").expect_success();
     expected_files.extend(read_files(&dir, "out").into_keys());
     expected_files.sort();
     assert!(files.keys().eq(&expected_files), "{:?}", files.keys());
-    let text = |name: &str| String::from_utf8(files[name].clone()).unwrap();
-    let page = text("index.html");
-    for external in ["<script ", "src=", "@import", "url("] {
-        assert!(!page.replace("url(#out)", "").contains(external), "{external}");
+    let read_text = |name: &str| String::from_utf8(files[name].clone()).unwrap();
+    let page = read_text("index.html");
+    for external_reference in ["<script ", "src=", "@import", "url("] {
+        // `url(#out)` refers to a fill pattern within the page.
+        assert!(
+            !page.replace("url(#out)", "").contains(external_reference),
+            "{external_reference}"
+        );
     }
     let headline = stdout.lines().next().unwrap();
     assert!(
@@ -161,21 +167,22 @@ fn report_is_self_contained_and_comes_with_its_data() {
             && headline == "All 3 faxes were delivered."
     );
     for name in inlined_charts {
-        assert!(page.contains(svg_body(&text(&format!("{name}.svg")))), "{name}");
+        assert!(page.contains(svg_body(&read_text(&format!("{name}.svg")))), "{name}");
     }
     assert!(page.contains("job 1, <b>delivered</b>"), "a slow job is listed");
     assert!(page.contains("and asks server15 (i, round 1)"), "the slow job's story is shown");
     // The mean of each time series equals the corresponding metric.
     let series_mean = |series: &str| {
-        let rows = text("over-time.csv");
-        let values = rows.lines().filter(|row| row.starts_with(&format!("{series},")));
-        let values = values.map(|row| row.rsplit(',').next().unwrap().parse::<f64>().unwrap());
-        let values: Vec<_> = values.collect();
-        assert_eq!(values.len(), 360);
-        values.iter().sum::<f64>() / 360.0
+        let rows = read_text("over-time.csv");
+        let data_files = rows.lines().filter(|row| row.starts_with(&format!("{series},")));
+        let data_files =
+            data_files.map(|row| row.rsplit(',').next().unwrap().parse::<f64>().unwrap());
+        let data_files: Vec<_> = data_files.collect();
+        assert_eq!(data_files.len(), 360);
+        data_files.iter().sum::<f64>() / 360.0
     };
     let metric_value = |metric: &str| {
-        let rows = text("metrics.csv");
+        let rows = read_text("metrics.csv");
         let row =
             rows.lines().find(|row| row.starts_with(&format!("{metric},"))).unwrap().to_owned();
         row.split(',').nth(1).unwrap().parse::<f64>().unwrap()
@@ -210,11 +217,11 @@ fn skipped_log_records_are_noted() {
 
 #[test]
 fn faults_and_drains_after_the_end_are_noted() {
-    let events = "[[faults]]\npart = \"server15\"\nat = \"07:00\"\n\
+    let faults_and_drains = "[[faults]]\npart = \"server15\"\nat = \"07:00\"\n\
                 [[faults]]\npart = \"server15\"\nat = \"08:01\"\nrepair-after = \"1 min\"\n\
                 [[drains]]\nserver = \"server14\"\nat = \"21 min\"\nfor = \"1 h\"\n\
                 [[drains]]\nserver = \"server14\"\nat = \"20 min\"\nfor = \"1 h\"\n";
-    let dir = TestDir::new(&format!("start = \"Tue 08:00\"\n{OFFICE}{events}"));
+    let dir = TestDir::new(&format!("start = \"Tue 08:00\"\n{OFFICE}{faults_and_drains}"));
     let output = dir.faxsim("run office.toml");
     assert_eq!(
         (output.code, &*output.stderr),
@@ -311,6 +318,7 @@ fn a_file_that_cannot_be_written_leaves_no_folder() {
     // Limit files to 4 KiB and ignore SIGXFSZ (signal 25), so that the write fails instead.
     let script = r#"trap "" 25; ulimit -f 8; exec "$0" run office.toml --out out"#;
     let dir = TestDir::new(&endless_office());
+    // This command is never run. It only supplies the program's path and the working directory.
     let faxsim = dir.command([""]);
     let mut shell = std::process::Command::new("sh");
     shell.args(["-c", script]).arg(faxsim.get_program());
@@ -325,8 +333,8 @@ fn a_file_that_cannot_be_written_leaves_no_folder() {
 fn stdout_write_error_is_reported() {
     let dir = TestDir::new(OFFICE);
     for line in ["run office.toml", "trace office.toml", "metrics", "--help"] {
-        let full = fs::File::create("/dev/full").unwrap();
-        let output = dir.command(line.split(' ')).stdout(full).output().unwrap();
+        let full_device = fs::File::create("/dev/full").unwrap();
+        let output = dir.command(line.split(' ')).stdout(full_device).output().unwrap();
         let stderr = CommandOutput::from(output).expect_error(6);
         assert!(stderr.starts_with("error: cannot write to standard output"), "{stderr}");
     }
@@ -347,12 +355,13 @@ fn broken_pipe_is_not_an_error() {
 #[cfg(unix)]
 fn an_interrupt_leaves_nothing_half_written() {
     let dir = TestDir::new(&endless_office());
-    let mut run = dir.command(["run", "office.toml", "--out", "out"]);
-    let run = run.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let mut command = dir.command(["run", "office.toml", "--out", "out"]);
+    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    // Wait until the run has started to write its output.
     while dir.file_names() == ["office.toml"] {
         std::thread::yield_now();
     }
-    let output = interrupt(run);
+    let output = interrupt(child);
     assert_eq!(
         (output.code, output.stdout.as_str(), output.stderr.as_str()),
         (130, "", "interrupted\n")

@@ -10,6 +10,7 @@ pub(super) fn busy_office() -> String {
     OFFICE.replace("\"20 min\"", "\"4 h\"").replace("at = [\"0 s\", \"1 s\"]", "rate = \"20 /h\"")
 }
 
+/// Returns `office` with one `[[expect]]` table for each table body in `expectations`.
 pub(super) fn with_expectations(office: &str, expectations: &[&str]) -> String {
     let tables = expectations.iter().map(|expect| format!("\n[[expect]]\n{expect}\n"));
     format!("{office}{}", tables.collect::<String>())
@@ -21,7 +22,9 @@ fn line_of(text: &str, needle: &str) -> usize {
 }
 
 impl CommandOutput {
-    /// Asserts exit code `code` and an empty stderr, and returns stdout.
+    /// Asserts exit code `code` and an empty stderr, and returns stdout. `faxsim test` exits with 0
+    /// if all checks pass, 1 if one fails, 2 for invalid input, 4 if a check is vacuous (has
+    /// nothing to evaluate), and 5 if one is inconclusive.
     #[track_caller]
     pub(super) fn expect_verdict(self, code: i32) -> String {
         assert_eq!((self.code, self.stderr.as_str()), (code, ""), "{}", self.stdout);
@@ -64,7 +67,7 @@ fn failing_expectation_shows_its_line_and_a_replay_command() {
     let dir = TestDir::new(&office);
     let text = dir.faxsim("test office.toml").expect_verdict(1);
     let line = line_of(&office, "takeovers < 1");
-    // The report includes the story of the fax that was taken over.
+    // The report includes the story (the event log in sentences) of the fax that a peer took over.
     let command = "trace office.toml --job 2 --format story";
     let story = dir.faxsim(command).expect_success();
     let story = story.lines().map(|line| format!("    {line}\n")).collect::<Vec<_>>().concat();
@@ -87,18 +90,23 @@ fn mean_is_checked_by_confidence_interval_and_names_worst_seed() {
     ));
     let text = dir.faxsim("test office.toml").expect_verdict(1);
     assert!(text.starts_with("ok    office.toml: offered > 10, mean of 10 runs: "), "{text}");
-    let failed = text.split("\n\nFAIL ").nth(1).unwrap();
-    assert!(failed.contains("\n  expected  offered > 500, the mean of 10 runs\n"), "{text}");
-    assert!(failed.contains(", 95 % interval "), "{text}");
+    let failure_report = text.split("\n\nFAIL ").nth(1).unwrap();
+    assert!(
+        failure_report.contains("\n  expected  offered > 500, the mean of 10 runs\n"),
+        "{text}"
+    );
+    assert!(failure_report.contains(", 95 % interval "), "{text}");
     // The replay command reproduces the worst run.
-    let worst = failed.lines().find_map(|line| line.strip_prefix("  worst     ")).unwrap();
+    let worst = failure_report.lines().find_map(|line| line.strip_prefix("  worst     ")).unwrap();
     let (value, seed) = worst.split_once(", with seed ").unwrap();
-    assert!(failed.contains(&format!("  replay    faxsim run office.toml --seed {seed}\n")));
+    assert!(
+        failure_report.contains(&format!("  replay    faxsim run office.toml --seed {seed}\n"))
+    );
     dir.faxsim(&format!("run office.toml --seed {seed} --out out")).expect_success();
     let metrics = fs::read_to_string(dir.path("out/metrics.csv")).unwrap();
     assert!(metrics.contains(&format!("\noffered,{value},1\n")), "{worst}\n{metrics}");
     // With the mean itself as the limit, the result is inconclusive.
-    let mean = failed.split("seen      ").nth(1).unwrap().split(',').next().unwrap();
+    let mean = failure_report.split("seen      ").nth(1).unwrap().split(',').next().unwrap();
     let inconclusive = format!("that = \"offered < {mean}\"\nreplications = 10");
     let dir = TestDir::new(&with_expectations(&busy_office(), &[&inconclusive]));
     let text = dir.faxsim("test office.toml").expect_verdict(5);
@@ -109,31 +117,32 @@ fn mean_is_checked_by_confidence_interval_and_names_worst_seed() {
 
 #[test]
 fn exact_value_must_lie_in_the_confidence_interval() {
-    // 20 an hour for 4 hours.
-    let claims = "that = [\"offered ~ 80\", \"offered ~ 120\"]\nreplications = 20";
-    let office = with_expectations(&busy_office(), &[claims]);
+    // 20 faxes an hour for 4 hours make 80. The operator `~` states the exact expected value of a
+    // mean.
+    let expectation = "that = [\"offered ~ 80\", \"offered ~ 120\"]\nreplications = 20";
+    let office = with_expectations(&busy_office(), &[expectation]);
     let dir = TestDir::new(&office);
     let text = dir.faxsim("test office.toml").expect_verdict(1);
     assert!(text.starts_with("ok    office.toml: offered ~ 80, mean of 20 runs: "), "{text}");
     assert!(text.contains(", 99 % interval "), "{text}");
     let line = line_of(&office, "offered ~ 120");
-    let failed = format!("\nFAIL office.toml:{line}: offered ~ 120, mean of 20 runs\n");
-    assert!(text.contains(&failed), "{text}");
+    let failure_heading = format!("\nFAIL office.toml:{line}: offered ~ 120, mean of 20 runs\n");
+    assert!(text.contains(&failure_heading), "{text}");
     assert!(text.ends_with("\n1 passed, 1 failed\n"), "{text}");
     assert!(!text.contains("sampling error"), "the miss is too large for sampling error: {text}");
-    let with_allowance = claims.replace("replications", "allowance = 0.4\nreplications");
+    let with_allowance = expectation.replace("replications", "allowance = 0.4\nreplications");
     let dir = TestDir::new(&with_expectations(&busy_office(), &[&with_allowance]));
     dir.faxsim("test office.toml").expect_verdict(0);
 }
 
 #[test]
 fn full_option_uses_longer_runs_for_exact_values() {
-    let claims = "that = \"offered ~ 160\"\nreplications = 5\nwithin = 0.2\n\n[full]\nlength = \"8 h\"\nreplications = 20";
-    let dir = TestDir::new(&with_expectations(&busy_office(), &[claims]));
+    let expectation = "that = \"offered ~ 160\"\nreplications = 5\nwithin = 0.2\n\n[full]\nlength = \"8 h\"\nreplications = 20";
+    let dir = TestDir::new(&with_expectations(&busy_office(), &[expectation]));
     dir.faxsim("test office.toml").expect_verdict(1);
     let text = dir.faxsim("test office.toml --full").expect_verdict(0);
     assert!(text.starts_with("ok    office.toml: offered ~ 160, mean of 20 runs: "), "{text}");
-    let narrow = claims.replace("within = 0.2", "within = 0.0001");
+    let narrow = expectation.replace("within = 0.2", "within = 0.0001");
     let dir = TestDir::new(&with_expectations(&busy_office(), &[&narrow]));
     let text = dir.faxsim("test office.toml --full").expect_verdict(5);
     assert!(text.contains(
@@ -158,8 +167,9 @@ fn expectation_can_override_scenario_values() {
 
 #[test]
 fn expectation_can_list_other_policies() {
-    let rules = "that = \"takeovers > 0\"\nrules = [\"seed\", \"hardened\", \"conventional\"]";
-    let dir = TestDir::new(&with_expectations(OFFICE, &[rules]));
+    let expectation =
+        "that = \"takeovers > 0\"\nrules = [\"seed\", \"hardened\", \"conventional\"]";
+    let dir = TestDir::new(&with_expectations(OFFICE, &[expectation]));
     let text = dir.faxsim("test office.toml").expect_verdict(1);
     let verdicts: Vec<_> = text.lines().take(3).collect();
     assert_eq!(
@@ -187,10 +197,12 @@ fn expectation_on_a_metric_without_a_value_is_vacuous() {
         .expect_verdict(4);
     assert!(text.contains("seen      internal.lost has no value"), "{text}");
     assert!(text.contains("ok    office.toml: internal.offered == 0: 0\n"), "{text}");
-    let quiet = OFFICE.replace("length = \"20 min\"", "length = \"20 min\"\nwarm-up = \"15 min\"");
-    let text = TestDir::new(&with_expectations(&quiet, &["that = \"lost == 0\""]))
-        .faxsim("test")
-        .expect_verdict(4);
+    let no_traffic_after_warm_up =
+        OFFICE.replace("length = \"20 min\"", "length = \"20 min\"\nwarm-up = \"15 min\"");
+    let text =
+        TestDir::new(&with_expectations(&no_traffic_after_warm_up, &["that = \"lost == 0\""]))
+            .faxsim("test")
+            .expect_verdict(4);
     assert!(text.contains("\n  seen      no faxes were submitted\n"), "{text}");
 }
 
@@ -327,11 +339,11 @@ fn ci_gets_junit_xml_and_annotations() {
 #[cfg(unix)]
 fn interrupt_stops_the_run_and_writes_nothing() {
     let dir = TestDir::new(&with_expectations(&endless_office(), &["that = \"lost == 0\""]));
-    let mut test = dir.command(["test", "office.toml", "--bless"]);
-    let test = test.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let mut command = dir.command(["test", "office.toml", "--bless"]);
+    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     // Wait for the SIGINT handler to be installed; before that, the signal would kill the process.
     std::thread::sleep(std::time::Duration::from_millis(500));
-    let output = interrupt(test);
+    let output = interrupt(child);
     assert_eq!(
         (output.code, output.stdout.as_str(), output.stderr.as_str()),
         (130, "", "interrupted\n")
@@ -360,7 +372,7 @@ fn scenarios_are_discovered_in_any_encoding_and_line_ending() {
     assert!(stdout.ends_with("\n3 passed\n"), "{stdout}");
 }
 
-/// A failed check still counts as failed after its text is edited, until it passes.
+/// A failed check stays on the rerun list after its text is edited, until it passes.
 #[test]
 fn rerun_failed_includes_a_check_whose_limit_changed() {
     let dir = TestDir::new(&with_expectations(OFFICE, &["that = \"takeovers == 0\""]));
@@ -377,9 +389,9 @@ fn rerun_failed_includes_a_check_whose_limit_changed() {
 fn broken_pipe_does_not_change_the_verdict() {
     let dir = TestDir::new(&with_expectations(OFFICE, &["that = \"takeovers == 0\""]));
     let mut command = dir.command(["test", "--junit", "results.xml"]);
-    let mut test = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    drop(test.stdout.take());
-    let output = CommandOutput::from(test.wait_with_output().unwrap());
+    let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    drop(child.stdout.take());
+    let output = CommandOutput::from(child.wait_with_output().unwrap());
     assert_eq!((output.code, output.stderr.as_str()), (1, ""));
     assert!(dir.path("results.xml").exists());
 }
@@ -388,7 +400,7 @@ fn broken_pipe_does_not_change_the_verdict() {
 fn failing_metric_names_an_example_fax() {
     // The facsimile has one line, which the first document occupies for more than a minute.
     let office = OFFICE.replace("lines = 2", "lines = 1");
-    for (claim, job) in [
+    for (condition, expected_job) in [
         ("delivery_time.max < 1 s", Some(3)),
         ("incoming.delivery_time.max < 1 s", Some(3)),
         ("within(1 min) >= 99 %", Some(2)),
@@ -397,17 +409,18 @@ fn failing_metric_names_an_example_fax() {
         ("result_time.max < 1 s", Some(2)),
         ("server14.lines_busy.max < 1", None),
     ] {
-        let dir = TestDir::new(&with_expectations(&office, &[&format!("that = \"{claim}\"")]));
+        let dir = TestDir::new(&with_expectations(&office, &[&format!("that = \"{condition}\"")]));
         let text = dir.faxsim("test office.toml").expect_verdict(1);
         let example_job = text.split("\n  fax       job ").nth(1);
         let example_job =
             example_job.map(|rest| rest.split(',').next().unwrap().parse::<u32>().unwrap());
-        assert_eq!(example_job, job, "{text}");
+        assert_eq!(example_job, expected_job, "{text}");
     }
     // With several replications, the example fax comes from the worst run.
-    let mean = "that = \"delivery_time.max < 1 s\"\nreplications = 5";
-    let text =
-        TestDir::new(&with_expectations(&busy_office(), &[mean])).faxsim("test").expect_verdict(1);
+    let expectation = "that = \"delivery_time.max < 1 s\"\nreplications = 5";
+    let text = TestDir::new(&with_expectations(&busy_office(), &[expectation]))
+        .faxsim("test")
+        .expect_verdict(1);
     let seed = text.split(", with seed ").nth(1).unwrap().lines().next().unwrap();
     let expected = format!(", from faxsim trace office.toml --seed {seed} --job ");
     assert!(text.contains(&expected), "{text}");
@@ -427,6 +440,8 @@ fn set_option_applies_to_all_scenarios() {
     dir.faxsim("test --set rules=hardened --bless").expect_error(2);
 }
 
+/// A message is given by its one-letter type from the patent, or in full as "sender receiver letter
+/// medium".
 #[test]
 fn message_expectation_requires_the_given_order() {
     let dir_expecting = |messages: &str| TestDir::new(&with_expectations(OFFICE, &[messages]));
@@ -436,9 +451,9 @@ fn message_expectation_requires_the_given_order() {
     let dir =
         dir_expecting("messages = [\"i\", \"j\", \"server14 server15 i lan\"]\nreplications = 2");
     let text = dir.faxsim("test").expect_verdict(1);
-    let name = "a fax with i, then j, then server14 server15 i lan, in each of 2 runs";
+    let check_name = "a fax with i, then j, then server14 server15 i lan, in each of 2 runs";
     let report = format!(
-        ": {name}\n  expected  a fax with i, then j, then server14 server15 i lan\n  seen      job 2 has j, and no \
+        ": {check_name}\n  expected  a fax with i, then j, then server14 server15 i lan\n  seen      job 2 has j, and no \
          server14 server15 i lan after it\n  replay    faxsim run office.toml --seed 1\n  fax       job 2, "
     );
     assert!(text.contains(&report), "{text}");
@@ -481,17 +496,19 @@ fn the_sample_workflows_work() {
     let office = with_expectations(OFFICE, &["that = \"lost == 0\""]);
     fs::write(dir.path("scenarios/office.toml"), office).unwrap();
     let mut commands = Vec::new();
-    for (example, count) in [("docs/scenarios.yml", 4), ("docs/scenarios.gitlab-ci.yml", 4)] {
-        let workflow = fs::read_to_string(example).unwrap();
+    for (workflow_path, command_count) in
+        [("docs/scenarios.yml", 4), ("docs/scenarios.gitlab-ci.yml", 4)]
+    {
+        let workflow = fs::read_to_string(workflow_path).unwrap();
         // Repository variables are empty in builds of a fork's branch.
-        assert!(!workflow.contains("vars."), "{example}");
+        assert!(!workflow.contains("vars."), "{workflow_path}");
         let faxsim_lines = workflow.lines().filter_map(|line| {
             let line = line.trim().trim_start_matches("- ").trim_start_matches("run: ");
             line.strip_prefix("bin/").unwrap_or(line).strip_prefix("faxsim ")
         });
         let before = commands.len();
         commands.extend(faxsim_lines.map(str::to_owned));
-        assert_eq!(commands.len() - before, count, "{commands:?}");
+        assert_eq!(commands.len() - before, command_count, "{commands:?}");
     }
     for command in commands {
         // Run a cheaper version of the command.

@@ -1,4 +1,5 @@
-//! End-to-end tests of `faxsim trace`.
+//! End-to-end tests of `faxsim trace`. A letter is the patent's one-character code for a message
+//! type, and a story is the event log in sentences.
 
 use std::fs;
 use std::io::{BufRead, BufReader};
@@ -53,8 +54,9 @@ fn text_is_a_sequence_chart() {
 #[test]
 fn story_format_prints_sentences() {
     let dir = TestDir::new(OFFICE);
-    let busy_line = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/seed/embodiment-2.toml");
-    let story = dir.faxsim(&format!("trace {busy_line} --format story")).expect_success();
+    let busy_line_scenario =
+        concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/seed/embodiment-2.toml");
+    let story = dir.faxsim(&format!("trace {busy_line_scenario} --format story")).expect_success();
     insta::assert_snapshot!(story);
 }
 
@@ -67,7 +69,8 @@ fn single_job_story_omits_other_jobs() {
     assert!(story.contains("  server15 begins to send fax57 job 2 (k).\n"), "{story}");
 }
 
-/// Faults that end before the job starts, or start after it ends, are omitted.
+/// Faults that end before the job starts, or start after it ends, are omitted. Job 3 arrives at 600
+/// s, so only the second and third faults overlap it.
 #[test]
 fn single_job_story_covers_only_the_job_lifetime() {
     let fault = |part: &str, at: u32, duration: u32| {
@@ -83,13 +86,15 @@ fn single_job_story_covers_only_the_job_lifetime() {
     for format in formats {
         let text =
             dir.faxsim(&format!("trace office.toml --job 3 --format {format}")).expect_success();
+        // Without its first letter, the sentence matches both "The" and "the".
         assert_eq!(text.matches("he image processing of server14 fails.").count(), 1, "{text}");
         assert!(text.contains(" is out of use."), "{text}");
         assert!(!text.contains("server14 stops."), "{text}");
     }
 }
 
-/// The repair of an overlapping failure of the same part does not end the slowdown.
+/// A short failure occurs during a long slowdown of the same component. Repairing the failure does
+/// not end the slowdown.
 #[test]
 fn ongoing_imaging_slowdown_is_reported() {
     let fault = |at: u32, extra_keys: &str| {
@@ -102,6 +107,7 @@ fn ongoing_imaging_slowdown_is_reported() {
     assert!(story.contains("The image processing of server14 goes slow."), "{story}");
     assert!(!story.contains("fails"), "{story}");
     let chrome = dir.faxsim("trace office.toml --format chrome").expect_success();
+    // In the Chrome trace format, phase `b` begins a span and `e` ends it.
     for (name, phase) in [("slow", "b"), ("failed", "b"), ("failed", "e"), ("slow", "e")] {
         let event = format!("\"name\":\"imaging {name}\"");
         let is_present = chrome
@@ -118,6 +124,7 @@ fn single_job_svg_omits_bars_of_earlier_outages() {
                   [[faults]]\npart = \"server14.imaging\"\nat = \"200 s\"\nrepair-after = \"100 s\"\n";
     let dir = TestDir::new(&format!("{OFFICE}{faults}"));
     let svg = dir.faxsim("trace office.toml --job 3 --format svg").expect_success();
+    // The CSS class `out` marks the bar of an outage.
     assert!(svg.contains("b fails.") && !svg.contains("class=\"out\""), "{svg}");
 }
 
@@ -165,14 +172,15 @@ fn single_job_chart_shows_only_its_participants() {
 #[test]
 fn chart_fits_the_screen_or_falls_back_to_a_list() {
     let dir = TestDir::new(OFFICE);
-    let text = |columns: &str| {
+    let trace_at_width = |columns: &str| {
         let mut trace = dir.command(["trace", "office.toml"]);
         CommandOutput::from(trace.env("COLUMNS", columns).output().unwrap()).expect_success()
     };
-    let max_width = |columns| text(columns).lines().map(|line| line.chars().count()).max().unwrap();
+    let max_width =
+        |columns| trace_at_width(columns).lines().map(|line| line.chars().count()).max().unwrap();
     // Wider screens have wider gaps between names, up to a comfortable width.
     assert_eq!(["80", "84", "100", "200"].map(max_width), [80, 84, 93, 93]);
-    let list = text("79");
+    let list = trace_at_width("79");
     let first = list.lines().next().unwrap();
     assert_eq!(first, "00:00:00.000      pc52 --a--> server14  job 1  image data");
     assert!(list.contains(" server15 ==k==> fax57     job 2  coded data\n"), "{list}");
@@ -200,33 +208,34 @@ fn a_trace_without_a_message_is_vacuous() {
             dir.faxsim(&format!("trace office.toml --format {format} --job 4")).expect_error(4);
         assert!(stderr.starts_with("error: job 4 was not offered after the warm-up"), "{stderr}");
     }
-    let dead = format!("{OFFICE}[[faults]]\npart = \"server14.unit\"\nat = \"0 s\"\n");
-    let stderr =
-        TestDir::new(&dead).faxsim("trace office.toml --job 3 --set in.redials=0").expect_error(4);
+    let dead_modem = format!("{OFFICE}[[faults]]\npart = \"server14.unit\"\nat = \"0 s\"\n");
+    let stderr = TestDir::new(&dead_modem)
+        .faxsim("trace office.toml --job 3 --set in.redials=0")
+        .expect_error(4);
     assert_eq!(
         stderr,
         "error: job 3 exchanged no messages: it was rejected after 1 call attempt\n"
     );
-    let story =
-        TestDir::new(&dead).faxsim("trace office.toml --format story --job 3 --set in.redials=0");
+    let story = TestDir::new(&dead_modem)
+        .faxsim("trace office.toml --format story --job 3 --set in.redials=0");
     let expected = "     0.000 s  The FAX unit of server14 fails.
    600.000 s  server14 does not answer the call that brings job 3.
    600.000 s  Job 3 is refused: no server has taken it.\n";
     assert_eq!(story.expect_success(), expected);
-    let silent = OFFICE.replace("at = [", "rate = \"0 /d\" # [");
-    let stderr = TestDir::new(&silent).faxsim("trace office.toml").expect_error(4);
+    let no_traffic = OFFICE.replace("at = [", "rate = \"0 /d\" # [");
+    let stderr = TestDir::new(&no_traffic).faxsim("trace office.toml").expect_error(4);
     assert_eq!(stderr, "error: no messages were sent in this run\n");
 }
 
 #[test]
 fn trace_stops_on_a_broken_pipe() {
     let dir = TestDir::new(&endless_office());
-    let mut trace = dir.command(["trace", "office.toml", "--format", "letters"]);
-    let mut trace = trace.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let mut command = dir.command(["trace", "office.toml", "--format", "letters"]);
+    let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let mut first = String::new();
-    BufReader::new(trace.stdout.take().unwrap()).read_line(&mut first).unwrap();
+    BufReader::new(child.stdout.take().unwrap()).read_line(&mut first).unwrap();
     assert_eq!(first, "pc52 server14 a lan\n");
-    assert_eq!(CommandOutput::from(trace.wait_with_output().unwrap()).expect_success(), "");
+    assert_eq!(CommandOutput::from(child.wait_with_output().unwrap()).expect_success(), "");
 }
 
 #[test]
@@ -244,6 +253,8 @@ fn chrome_format_has_calls_per_line_and_messages() {
     let text = dir.faxsim("trace office.toml --format chrome").expect_success();
     let events: serde_json::Value = serde_json::from_str(&text).unwrap();
     let events = events.as_array().unwrap();
+    // In the Chrome trace format, phase `X` is a span and `i` an instant. Times are in
+    // microseconds.
     let calls: Vec<_> = events.iter().filter(|event| event["ph"] == "X").collect();
     assert_eq!(calls.len(), 3);
     let first = calls[0];
@@ -281,8 +292,9 @@ fn an_animation_plays_the_run_on_a_map() {
 #[test]
 fn long_run_is_rejected_for_animation() {
     let dir = TestDir::new(OFFICE);
-    let day = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/office-1993.toml");
-    let stderr = dir.faxsim(&format!("trace {day} --format animation")).expect_error(2);
+    let full_day_scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/office-1993.toml");
+    let stderr =
+        dir.faxsim(&format!("trace {full_day_scenario} --format animation")).expect_error(2);
     assert!(stderr.contains("too many for an animation") && stderr.contains("--job"), "{stderr}");
 }
 
@@ -319,9 +331,9 @@ fn chart_shows_events_besides_messages() {
 #[test]
 fn a_chart_shows_timers_of_jobs_and_a_story_does_not() {
     let dir = TestDir::new(OFFICE);
-    let busy = "--set fax57.busy=1 --job 1";
+    let options = "--set fax57.busy=1 --job 1";
     let trace_as = |format: &str| {
-        dir.faxsim(&format!("trace office.toml {busy} --format {format}")).expect_success()
+        dir.faxsim(&format!("trace office.toml {options} --format {format}")).expect_success()
     };
     let timer_text = "The timer of server14 for the next dial of job 1 runs out.";
     let chart = trace_as("text");
@@ -332,14 +344,16 @@ fn a_chart_shows_timers_of_jobs_and_a_story_does_not() {
     assert!(!trace_as("story").contains("The timer of"));
 }
 
+/// A call hold is a server keeping a remote fax machine waiting, with the T.30 signal RNR.
 #[test]
 fn chart_omits_a_call_hold_that_ends_at_once() {
     let dir = TestDir::new(OFFICE);
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/scenarios/hardened/");
-    let short = dir.faxsim(&format!("trace {folder}server-gone.toml --job 1")).expect_success();
-    assert!(!short.contains("waiting"), "{short}");
-    let long = dir.faxsim(&format!("trace {folder}nobody-has-room.toml")).expect_success();
-    assert!(long.contains("keeps the facsimile of job 2 waiting (RNR)"), "{long}");
+    let instant_hold =
+        dir.faxsim(&format!("trace {folder}server-gone.toml --job 1")).expect_success();
+    assert!(!instant_hold.contains("waiting"), "{instant_hold}");
+    let long_hold = dir.faxsim(&format!("trace {folder}nobody-has-room.toml")).expect_success();
+    assert!(long_hold.contains("keeps the facsimile of job 2 waiting (RNR)"), "{long_hold}");
 }
 
 #[test]
@@ -368,6 +382,7 @@ fn svg_shows_calls_outages_and_time_gaps() {
     let svg = dir
         .faxsim(&format!("trace {PATENT_SCENARIOS}embodiment-2.toml --format svg"))
         .expect_success();
+    // The CSS class `out` marks the bar of an outage.
     assert_eq!(svg.matches("class=\"out\"").count(), 3, "two servers and the legend: {svg}");
     assert_eq!(svg.matches("class=\"call\"").count(), 1, "{svg}");
     assert!(svg.contains(">1 min 33 s</text>"), "{svg}");
@@ -400,8 +415,8 @@ fn a_title_may_have_any_character() {
             .iter()
             .filter(|name| name.contains(".svg") || name.contains(".html"))
         {
-            let svg = fs::read_to_string(dir.path(folder).join(name)).unwrap();
-            assert!(!svg.contains(|c: char| c.is_control() && c != '\n'), "{folder}/{name}");
+            let content = fs::read_to_string(dir.path(folder).join(name)).unwrap();
+            assert!(!content.contains(|c: char| c.is_control() && c != '\n'), "{folder}/{name}");
             files_checked += 1;
         }
     }

@@ -15,7 +15,7 @@ fn is_log(name: &str) -> bool {
 }
 
 #[test]
-fn test_report_leads_with_the_failed_checks() {
+fn report_of_faxsim_test_leads_with_the_failed_checks() {
     let dir = TestDir::new(&office_with_failing_check());
     let output = dir.faxsim("test office.toml --report page");
     let without_report = dir.faxsim("test office.toml");
@@ -59,11 +59,12 @@ fn golden_mismatch_gets_a_sequence_chart() {
     assert_eq!(dir.faxsim("trace office.toml --format svg").stdout, chart);
 }
 
+/// An exact value is a theoretical result that an expectation names after `~`.
 #[test]
 fn exact_values_are_plotted() {
-    let expect = "\n[[expect]]\nthat = [\"offered ~ 7.7\"]\nreplications = 3\n";
+    let expectation = "\n[[expect]]\nthat = [\"offered ~ 7.7\"]\nreplications = 3\n";
     let random_arrivals = OFFICE.replace("at = [\"0 s\", \"1 s\"]", "rate = \"20 /h\"");
-    let dir = TestDir::new(&(random_arrivals + expect));
+    let dir = TestDir::new(&(random_arrivals + expectation));
     dir.faxsim("test office.toml --report page");
     assert!(dir.path("page/exact-values.svg").exists());
     let values = fs::read_to_string(dir.path("page/exact-values.csv")).unwrap();
@@ -74,8 +75,8 @@ fn exact_values_are_plotted() {
 #[test]
 fn fuzz_report_includes_counterexamples() {
     let dir = TestDir::new(OFFICE);
-    let line = "fuzz office.toml --set rules=seed --runs 60";
-    let output = dir.faxsim(&format!("{line} --report page"));
+    let command_line = "fuzz office.toml --set rules=seed --runs 60";
+    let output = dir.faxsim(&format!("{command_line} --report page"));
     assert_eq!(output.code, 1, "{output:?}");
     assert!(!dir.path("found").exists(), "all files belong in the report folder");
     let files = file_names(&dir.path("page"));
@@ -93,7 +94,7 @@ fn fuzz_report_includes_counterexamples() {
     }
     let coverage = fs::read_to_string(dir.path("page/marks.csv")).unwrap();
     assert!(coverage.contains("\ndocument accepted,"), "{coverage}");
-    assert_eq!(dir.faxsim(&format!("{line} --report page --out other")).code, 2);
+    assert_eq!(dir.faxsim(&format!("{command_line} --report page --out other")).code, 2);
 }
 
 #[test]
@@ -123,15 +124,17 @@ fn check_report_includes_shortest_counterexamples() {
         assert_eq!(dir.faxsim(&format!("replay page/{log}")).code, 1, "{log}");
     }
     let depths = fs::read_to_string(dir.path("page/depths.csv")).unwrap();
-    let states = output
+    let printed_state_count = output
         .stdout
         .split(" states (search complete)")
         .next()
         .and_then(|it| it.rsplit('\n').next());
-    let last = depths.lines().last().and_then(|row| row.rsplit(',').next());
-    assert_eq!(last, states, "the last row has all states");
+    let state_count_in_last_row = depths.lines().last().and_then(|row| row.rsplit(',').next());
+    assert_eq!(state_count_in_last_row, printed_state_count, "the last row has all states");
 }
 
+/// An invariant that the report does not know gets a generic heading, which contains the word
+/// "invariant".
 #[test]
 fn each_known_invariant_has_a_specific_heading() {
     use faxsim::report::origin::Command;
@@ -148,7 +151,7 @@ fn each_known_invariant_has_a_specific_heading() {
         invariant_names::NO_RESOURCE_LEAKED,
         DETERMINISM,
     ];
-    let heading = |invariant| {
+    let heading_for = |invariant| {
         let counterexample = ViolationReport {
             law: invariant,
             what: String::new(),
@@ -171,8 +174,8 @@ fn each_known_invariant_has_a_specific_heading() {
         let page = search::html(&search, &[counterexample], &[], (&command, &[]));
         page.split("<h1>").nth(1).unwrap().split("</h1>").next().unwrap().to_owned()
     };
-    assert_eq!(heading("another"), "An invariant can be violated: another.");
+    assert_eq!(heading_for("another"), "An invariant can be violated: another.");
     for invariant in known {
-        assert!(!heading(invariant).contains("invariant"), "{invariant}");
+        assert!(!heading_for(invariant).contains("invariant"), "{invariant}");
     }
 }

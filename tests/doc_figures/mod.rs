@@ -9,29 +9,32 @@ use std::{env, fs};
 /// page.
 static PAGE_LOCK: Mutex<()> = Mutex::new(());
 
-/// Returns whether expected outputs should be rewritten instead of compared. Always false under CI.
+/// Returns whether the tests are "blessing": rewriting the expected outputs instead of comparing
+/// with them. Always false under CI.
 pub(super) fn is_blessing() -> bool {
     env::var_os("FAXSIM_BLESS").is_some() && env::var_os("CI").is_none()
 }
 
-/// Compares `text` with the section of `page` between the comment markers called `name`, or
-/// rewrites the section when blessing.
+/// Compares `text` with the section `name` of the Markdown file `page`, or rewrites the section
+/// when blessing. A pair of HTML comments marks the section's start and end.
 pub(super) fn check_section(page: &str, name: &str, text: &str) {
     let _lock = PAGE_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     let content = fs::read_to_string(page).unwrap_or_else(|error| panic!("{page}: {error}"));
     let start_marker = format!("<!-- {name}: ");
     let end_marker = format!("<!-- end of {name} -->");
-    let from =
+    let marker_offset =
         content.find(&start_marker).unwrap_or_else(|| panic!("{page} has no section {name}"));
-    let from = from + content[from..].find('\n').expect("the marker is followed by a newline") + 1;
-    let to =
+    let section_start = marker_offset
+        + content[marker_offset..].find('\n').expect("the marker is followed by a newline")
+        + 1;
+    let section_end =
         content.find(&end_marker).unwrap_or_else(|| panic!("{page}: {name} has no end marker"));
     let text = format!("\n{text}\n");
     if is_blessing() {
-        let updated = format!("{}{text}{}", &content[..from], &content[to..]);
+        let updated = format!("{}{text}{}", &content[..section_start], &content[section_end..]);
         return fs::write(page, updated).unwrap_or_else(|error| panic!("{page}: {error}"));
     }
-    let committed = &content[from..to];
+    let committed = &content[section_start..section_end];
     assert!(
         committed == text,
         "{page}, {name}, is stale; run reports/regenerate. It says\n{committed}\nMeasured now:\n{text}"

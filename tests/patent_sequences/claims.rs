@@ -1,5 +1,7 @@
 //! Variants of embodiment 5 and of claims 4 and 5: several shortages in one run, servers that help
-//! each other at the same time, and a LAN that is congested from the start.
+//! each other at the same time, and a LAN that is congested from the start. The three shortages are
+//! a full disk, a busy line and a failed fax unit. Setting a server's `low-water` mark to 20 MiB
+//! makes its disk count as full.
 
 use super::golden::sequences;
 
@@ -18,8 +20,8 @@ sequences! {
             "telephone14.part=server16.line", "unit14.part=server16.unit"],
         detects: [LastOfferTaken, NotEncodedFirst],
     }
-    /// Server 15 has no disk space. Later its fax unit fails, which makes its line unusable
-    /// (**i**).
+    /// Server 15 has no disk space. Later its fax unit fails, so it also answers that its line is
+    /// unusable (message **i**).
     server_16_covers_all_shortages_when_15_cannot {
         scenario: "embodiment-5", change: "server15-unusable",
         set: ["server15.low-water=20 MiB"],
@@ -74,8 +76,8 @@ sequences! {
         append: "[servers.server17]\nlan = \"lan12\"",
         detects: [EveryAnswerPositive, LastOfferTaken],
     }
-    /// Server 14's incoming document fits after all. Server 15's outgoing document waits until its
-    /// own line is free.
+    /// Server 14's incoming document turns out to fit on its own disk. Server 15's outgoing
+    /// document waits until its own line is free.
     both_cope_alone_when_no_peer_can_help {
         scenario: "claim-4", change: "nobody-free",
         set: ["server15.low-water=20 MiB", "server16.low-water=20 MiB", "server14.lines=1",
@@ -91,7 +93,7 @@ sequences! {
         detects: [LastOfferTaken, WaitingPageNotRelayed],
     }
     /// Server 15's outgoing document waits for disk space at server 14. Server 15's answer about
-    /// its own disk overtakes it.
+    /// its own disk overtakes the document.
     control_messages_overtake_a_document_waiting_for_space {
         scenario: "claim-4", change: "document-waits",
         set: [r#"documents.letter.pages=["itu1","itu1","itu1","itu1","itu1","itu1","itu1","itu1",

@@ -1,6 +1,6 @@
 //! The harness for golden message sequences. Runs a variant of a patent scenario through
-//! `faxsim trace` and compares the letters with a golden file. `FAXSIM_BLESS=1` rewrites the files,
-//! except under CI.
+//! `faxsim trace` and compares the message letters (the patent's labels for its messages, such as
+//! **a**) with a golden file. `FAXSIM_BLESS=1` rewrites the files, except under CI.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -8,29 +8,33 @@ use std::{env, fs};
 
 /// A bug in `src/protocol` that a sequence guards against. Each has been introduced by hand and
 /// seen to fail the tests that list it.
+///
+/// A server that cannot handle a fax notifies its peers. Each peer runs a diagnosis (a check of its
+/// own disk, line or fax unit) and answers. A peer that takes over the fax is a helper.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Regression {
     /// The peers are notified in reverse order.
     PeersNotifiedInReverse,
-    /// A peer's notice starts no diagnosis.
+    /// A server that is notified by a peer does not start a diagnosis.
     NoDiagnosisStarted,
     /// Every answer says "usable", whatever the diagnosis found.
     EveryAnswerPositive,
-    /// The first answer ends the collection of answers.
+    /// The requester decides after the first answer, without waiting for the others.
     FirstAnswerConcludes,
     /// The last offer is taken instead of the first.
     LastOfferTaken,
     /// An outgoing document is handed over without being encoded.
     NotEncodedFirst,
-    /// A helper that refuses the line is treated as having agreed.
+    /// A helper that refuses to receive the document over a phone line is treated as having agreed.
     RefusalIgnored,
-    /// After one refusal the LAN is used, and the next helper is not asked.
+    /// After one helper refuses a transfer by phone line, the LAN is used, and the next helper is
+    /// not asked.
     NextHelperNotAsked,
-    /// The server does not diagnose its own line before asking for a helper's.
+    /// The server does not check its own line before asking a helper for a transfer by phone line.
     OwnLineNotDiagnosed,
-    /// A server answers **j** or **p** without having a free line.
+    /// A server offers to help (**j** or **p**) without having a free line.
     HelpsWithoutLine,
-    /// A server answers **j** or **p** without having a working fax unit.
+    /// A server offers to help (**j** or **p**) without having a working fax unit.
     HelpsWithoutUnit,
     /// A helper does not confirm that it has received the document (**d**).
     NoReceptionComplete,
@@ -40,7 +44,7 @@ pub(crate) enum Regression {
     NoTransferComplete,
     /// A page that is waiting when the handover starts is not relayed.
     WaitingPageNotRelayed,
-    /// The peers are asked for disk space at most once per document.
+    /// The peers are asked for disk space only once per document, instead of again for later pages.
     StorageAskedForOnce,
     /// A helper ignores the request for an image (**g**).
     ForwardedRequestIgnored,
@@ -151,8 +155,8 @@ pub(crate) fn trace_letters(scenario: &str, set: &[&str], append: &str) -> Strin
         command.args(["--set", option]);
     }
     let output = command.output().expect("faxsim runs");
-    let errors = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "faxsim trace {scenario}: {errors}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "faxsim trace {scenario}: {stderr}");
     String::from_utf8(output.stdout).expect("letters are UTF-8")
 }
 

@@ -1,6 +1,7 @@
-//! The patent's message sequences, letter by letter: its figures as published, and variants that
-//! the patent calls for ("in every direction") or leaves open. These are black-box tests of the
-//! output of `faxsim trace --format letters`.
+//! The patent's message sequences: its figures as published, and variants that the patent calls for
+//! ("in every direction") or leaves open. These are black-box tests of the output of
+//! `faxsim trace --format letters`. Each line of that output holds a message's sender, its
+//! receiver, the letter by which the patent labels it, and the medium (`lan` or `pstn`).
 //!
 //! Each test lists the regressions in `src/protocol` that it detects: see [`golden::Regression`].
 
@@ -73,8 +74,9 @@ fn embodiment_4_the_lan_is_congested() {
     assert_figure("embodiment-4", expected, &detects);
 }
 
-/// Claim 5: diagnosis results, image data and the processing request bypass the congested LAN.
-/// Messages **d**, **e**, **f** and **h**, and all traffic to the terminal, stay on it.
+/// Claim 5: the questions and answers about disk space and lines, the image data and the request
+/// for the image (**g**) bypass the congested LAN. Messages **d**, **e**, **f** and **h**, and all
+/// traffic to the terminal, stay on the LAN.
 #[test]
 fn claim_5_everything_goes_over_the_pstn() {
     let expected = "fax57 server14 a pstn | server14 server15 b pstn | server14 server16 b pstn

@@ -1,5 +1,6 @@
 //! Variants of embodiments 2 and 3: the line is busy, or the fax unit has failed, when a document
-//! is to be sent.
+//! is to be sent. The requester asks its peers, and one of them, the helper, sends the document
+//! instead. Most variants model a busy line as a line fault.
 
 use super::golden::sequences;
 

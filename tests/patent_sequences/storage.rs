@@ -1,5 +1,6 @@
 //! Variants of embodiments 1 and 4: the disk fills up while a document is being received, and the
-//! document is handed over through the LAN or the PSTN.
+//! document is handed over to a peer (the helper) through the LAN or the PSTN. Setting a server's
+//! `low-water` mark to 20 MiB makes its disk count as full.
 
 use super::golden::sequences;
 
@@ -27,14 +28,15 @@ sequences! {
         append: "[servers.server17]\nlan = \"lan12\"",
         detects: [EveryAnswerPositive, FirstAnswerConcludes],
     }
-    /// Every incoming page starts a new round. The first page that does not fit stalls the caller
-    /// until it gives up. The caller retries once.
+    /// The server asks its peers again for every incoming page. The first page that does not fit
+    /// stalls the caller until it gives up. The caller retries once.
     caller_is_stalled_when_all_servers_are_full {
         scenario: "embodiment-1", change: "nobody-free",
         set: ["server15.low-water=20 MiB", "received.redials=1"],
         detects: [EveryAnswerPositive, StorageAskedForOnce],
     }
-    /// Ten more pages follow the part already received, and only then is **d** sent.
+    /// Ten more pages follow those already received. Only after them does the helper confirm
+    /// reception (**d**).
     remaining_pages_are_relayed_to_the_helper {
         scenario: "embodiment-1", change: "long-document",
         set: [r#"documents.letter.pages=["itu1","itu1","itu1","itu1","itu1","itu1","itu1","itu1",

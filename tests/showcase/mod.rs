@@ -1,12 +1,14 @@
-//! Publishes the showcase reports under `reports/`. A freshly generated report is checked in a
-//! browser. It is not compared with the committed one, which `reports/regenerate` replaces.
+//! Publishes the sample reports that are committed under `reports/`. A freshly generated report is
+//! checked in a browser. It is not compared with the committed one, which `reports/regenerate`
+//! replaces.
 
 use std::fs;
 use std::path::Path;
 
 use super::{browser, doc_figures};
 
-/// Checks the report in `generated` and, when blessing, copies it to `committed`, without journals.
+/// Checks the report in `generated`. With `FAXSIM_BLESS=1`, also copies it to `committed`, except
+/// for the journals (a study's raw results of each run).
 pub(super) fn publish(generated: &Path, committed: &str) {
     browser::assert_readable(generated);
     let committed = Path::new(committed);
