@@ -20,4 +20,5 @@ pub use queue::{EventKey, EventQueue};
 pub use streams::{KeyedStreams, RandomStream, RandomStreams};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::engine::*;

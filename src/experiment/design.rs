@@ -21,6 +21,7 @@ use crate::simulation;
 use crate::units::{Span, Time};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::experiment_design::*;
 
 /// A study that is ready to run: all of its scenarios have been parsed and validated.

@@ -31,6 +31,7 @@ pub use crate::record::study::Variation;
 use crate::statistics::interval::{self, MeanEstimate};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::experiment::*;
 
 /// The number of replications to run, and the number of threads to run them on.

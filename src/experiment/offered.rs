@@ -9,6 +9,7 @@ use crate::simulation::{Observer, Simulation, TraceEvent};
 use crate::units::{Octets, Span, Time};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::experiment_offered::*;
 
 /// A line count that is large enough for no server ever to run out of lines.

@@ -5,6 +5,7 @@ use super::findings::Findings;
 use crate::statistics::interval::MeanEstimate;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::experiment_stopping::*;
 
 /// The required relative precision of a metric's mean.

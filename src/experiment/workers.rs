@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::experiment_workers::*;
 
 /// Applies `work` to each item on at most `threads` threads, and passes the results to `on_result`,

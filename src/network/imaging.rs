@@ -10,6 +10,7 @@ use super::gauge::TimeWeighted;
 use crate::units::{BitRate, Octets, Span, Time};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::network_imaging::*;
 
 /// A server's image processor.

@@ -15,4 +15,5 @@ pub mod storage;
 pub mod transport;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::network::*;

@@ -9,6 +9,7 @@
 use crate::units::Time;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::network_pstn::*;
 
 /// The state of one line.

@@ -9,6 +9,7 @@ pub use crate::storage::{IncomingKey, SpaceLevel};
 use crate::units::{Octets, Time};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::network_storage::*;
 
 /// A server's disk (reference numeral 64 in the patent), with occupancy metrics.

@@ -50,6 +50,7 @@ pub use hardened::{HardenedSettings, Mutant};
 pub use selection::SelectionStrategy;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::protocol::*;
 
 pub use custom_policy::{CustomPolicy, OfferRanking};

@@ -8,6 +8,7 @@ use crate::ordering::StableSort as _;
 use crate::units::{Span, Time};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::record_causes::*;
 
 macro_rules! causes {

@@ -18,6 +18,7 @@ use crate::units::Span;
 use table::METRICS;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::record_metrics::*;
 
 /// A metric's name, unit and definition.

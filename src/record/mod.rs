@@ -25,6 +25,7 @@ pub use results::{ExtendedMetrics, Results};
 use crate::units::{Octets, Span};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::record::*;
 
 /// The summary metrics of one run.

@@ -5,6 +5,7 @@ use crate::statistics::interval::MeanEstimate;
 use crate::units::Span;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::record_sizing::*;
 
 /// The result of a sizing search.

@@ -8,6 +8,7 @@ use crate::statistics::interval::MeanEstimate;
 use crate::statistics::significance::Difference;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::record_study::*;
 
 /// A set of overrides that some runs apply to the scenario file.

@@ -3,6 +3,7 @@
 use super::Record;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::record_time_series::*;
 
 /// The time series of a run after its warm-up, divided into intervals of equal length.

@@ -3,6 +3,7 @@
 //! checked.
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::record_verdict::*;
 
 /// The verdict of a check.

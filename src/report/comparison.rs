@@ -22,6 +22,7 @@ use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 use crate::statistics::significance::PairedVerdict;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_comparison::*;
 
 /// The table label for a metric that has the same value under both policies in every run.

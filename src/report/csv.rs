@@ -13,6 +13,7 @@ use crate::record::metrics::{self, MetricValue};
 use crate::record::time_series::{DeliveryTimeCdf, OutagePeriod, TimeSeries};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_csv::*;
 
 /// Writes the name, value and unit of every metric in `record`.

@@ -11,6 +11,7 @@ use crate::scenario::display_policy_name;
 use crate::units::{Date, Span, Time};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_format::*;
 
 /// The position of an event in a trace: a simulated time or a step number.

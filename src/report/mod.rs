@@ -29,6 +29,7 @@ mod text_table;
 pub mod xferfaxlog;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report::*;
 
 /// Returns a server's results for tests. Its name contains a comma, which CSV must quote.

@@ -4,6 +4,7 @@
 use super::format::Timestamp;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_sequence::*;
 
 /// A message in a chart.

@@ -20,6 +20,7 @@ use crate::record::{
 use crate::units::Span;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_tables::*;
 
 /// Renders the tables of a run, with ANSI bold headings. Names and numbers are never wrapped. If

@@ -12,6 +12,7 @@ use super::tree::{Node, Value};
 use crate::units::{Span, Time};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::scenario_hours::*;
 
 /// A set of time windows that repeats every week.

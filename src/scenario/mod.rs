@@ -135,6 +135,7 @@ use section::{Section, SectionDescription};
 use tree::Table;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::scenario::*;
 
 /// A parsed scenario together with its source file.

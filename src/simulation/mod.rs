@@ -45,6 +45,7 @@ pub(crate) use metrics::timeline::TimelineRecorder;
 pub(crate) use metrics::windows::measure_probes;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::simulation::*;
 
 pub use observer::{

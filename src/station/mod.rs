@@ -58,6 +58,7 @@ use crate::protocol::{CallEnd, DispatcherAction, Input, Mutant, Outbox, Output, 
 use crate::systems::DynNode;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::station::*;
 
 /// A server, or the central node of the `shared-queue` policy. `K` is [`Environment::TimerKey`],

@@ -7,6 +7,7 @@ use statrs::distribution::{ContinuousCDF, Normal};
 use super::moments::Moments;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::statistics_autocorrelation::*;
 
 /// Accumulates the squared differences between consecutive values of one or more sequences.

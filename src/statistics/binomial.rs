@@ -3,6 +3,7 @@
 use statrs::distribution::{Binomial, DiscreteCDF};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::statistics_binomial::*;
 
 /// Returns how many of `checks` independent checks may fail by chance alone, if each fails with

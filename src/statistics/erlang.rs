@@ -2,6 +2,7 @@
 //! Engineers' Journal 10, 189-197).
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::statistics_erlang::*;
 
 /// Erlang B: returns the blocking probability of `offered` erlangs of Poisson traffic on `lines`

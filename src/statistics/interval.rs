@@ -7,6 +7,7 @@ use statrs::distribution::{ContinuousCDF, StudentsT};
 use super::moments::Moments;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::statistics_interval::*;
 
 /// The default confidence level.

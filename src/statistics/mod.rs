@@ -11,4 +11,5 @@ pub mod significance;
 pub mod warm_up;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::statistics::*;

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::statistics_quantiles::*;
 
 /// The maximum number of values that are stored individually. When another value is added, the

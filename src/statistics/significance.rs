@@ -4,6 +4,7 @@ use super::interval::{self, Interval};
 use super::moments::Moments;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::statistics_significance::*;
 
 /// The result of comparing two quantities by their paired differences.

@@ -26,6 +26,7 @@ use crate::protocol::{
 };
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::systems::*;
 
 /// The name and description of a policy.

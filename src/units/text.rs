@@ -16,6 +16,7 @@ use super::{BitRate, Date, Erlangs, EventRate, Octets, Span};
 use crate::ordering::StableSort as _;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::units_text::*;
 
 /// The maximum number of decimals parsed or printed. With this limit, arithmetic stays within 128

@@ -14,6 +14,7 @@ use crate::statistics::interval::{self, DEFAULT_CONFIDENCE, Interval, MeanEstima
 use crate::statistics::quantiles::{MAX_EXACT_VALUES, MAX_RELATIVE_ERROR};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_expect::*;
 
 /// The result of evaluating a [`MetricClaim`].

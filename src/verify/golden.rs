@@ -20,6 +20,7 @@ use crate::simulation::{Observer, TraceEvent};
 use crate::units::Time;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_golden::*;
 
 /// The digest's levels of detail with their names, from coarse to fine.

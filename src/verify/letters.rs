@@ -11,6 +11,7 @@ use crate::scenario::Scenario;
 use crate::simulation::Departure;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_letters::*;
 
 /// One message in an expected sequence.

@@ -13,6 +13,7 @@ use crate::protocol::{Delivery, HardenedSettings, Mutant, Rules};
 use crate::scenario::{self, Overrides};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_mutants::*;
 
 /// A system in which a mutant violates an invariant, kept as small as possible so that the search

@@ -14,6 +14,7 @@ use crate::ids::ServerId;
 use crate::protocol::{Input, Output};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_replay::*;
 
 /// Observes a replay.

@@ -11,6 +11,7 @@ use crate::ids::ServerId;
 use crate::protocol::{Part, Timer};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_walk::*;
 
 /// The relative probability of each kind of action in a random walk. Kinds with no enabled action

@@ -23,6 +23,7 @@ use site::Site;
 pub(crate) use site::{PageInput, self_contained_text};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::what_if::*;
 
 /// A request from the page's script.

@@ -37,6 +37,7 @@ use crate::ids::{BridgeId, LanId, Part};
 use crate::units::{BitRate, Octets, Span, Time};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::network_lan_fluid::*;
 
 /// The longest message that fits in one TCP segment on Ethernet: an MTU of 1,500 bytes minus the IP

@@ -18,6 +18,7 @@ use crate::ids::LanId;
 use crate::units::{BitRate, Span, Time};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::network_lan::*;
 
 /// The configuration of a LAN.

@@ -13,6 +13,7 @@ use crate::report::chart::plotting::{
 use crate::report::chart::series::value_axis;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_figure_curves::*;
 
 /// One curve of the chart.

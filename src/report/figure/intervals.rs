@@ -11,6 +11,7 @@ use crate::report::chart::plotting::{
 };
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_figure_intervals::*;
 
 /// One row of the plot: a value with its confidence interval.

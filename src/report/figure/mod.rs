@@ -17,6 +17,7 @@ pub mod topology;
 pub use super::chart::size::Size;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_figure::*;
 
 /// A rendered figure with its title, caption and data file.

@@ -11,6 +11,7 @@ use crate::report::format;
 use crate::units::Span;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_figure_over_time::*;
 
 /// One time series.

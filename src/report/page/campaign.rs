@@ -13,6 +13,7 @@ use crate::report::invariants;
 use crate::report::origin::Command;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_page_campaign::*;
 
 /// The name of the CSV file with the coverage counts.

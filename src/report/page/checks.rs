@@ -15,6 +15,7 @@ use crate::report::headline::pluralise;
 use crate::report::origin::Command;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_page_checks::*;
 
 /// The name of the CSV file with all checks.

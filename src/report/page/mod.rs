@@ -34,6 +34,7 @@ use super::{format, sequence_svg};
 use crate::record::revision::REVISION;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_page::*;
 
 /// The file name of a report's main page.

@@ -14,6 +14,7 @@ use crate::report::invariants;
 use crate::report::origin::Command;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_page_mutants::*;
 
 /// The name of the CSV file with the results for all mutants.

@@ -25,6 +25,7 @@ use crate::report::origin::Command;
 use crate::units::Span;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_page_run::*;
 
 /// The name of the CSV file with the time series.

@@ -11,6 +11,7 @@ use crate::report::headline::format_thousands;
 use crate::report::origin::Command;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_page_search::*;
 
 /// The name of the CSV file with the number of states by depth.

@@ -9,6 +9,7 @@ use crate::report::headline::Headline;
 use crate::report::origin::Command;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_page_sequence::*;
 
 /// The name of the SVG file with the sequence chart.

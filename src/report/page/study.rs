@@ -21,6 +21,7 @@ use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 use crate::statistics::significance::PairedVerdict;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_page_study::*;
 
 /// The name of the CSV file with the figures' data.

@@ -8,6 +8,7 @@ use crate::ordering::StableSort as _;
 use crate::report::invariants;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_page_violation::*;
 
 /// An invariant violation and its counterexample, prepared for display.

@@ -14,6 +14,7 @@ use super::format::Timestamp;
 use super::sequence::MarkKind;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_sequence_svg::*;
 
 /// The contents of a sequence chart.

@@ -25,6 +25,7 @@ use super::format::{self, Timestamp};
 use crate::units::{Span, Time};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::report_story::*;
 
 /// Width of a timestamp in characters. Timestamps are in seconds, so this is enough for about

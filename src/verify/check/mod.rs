@@ -26,6 +26,7 @@ use super::world::Setting;
 use crate::ordering::StableSort as _;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_check::*;
 
 /// Resource limits for a search.

@@ -13,6 +13,7 @@ use crate::scenario::ScenarioError;
 use crate::verify::invariants::Violation;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_fuzz_campaign::*;
 
 /// A passing run is repeated to check determinism if its seed is a multiple of this. Failing runs

@@ -9,6 +9,7 @@ use crate::simulation::{Departure, Direction, Outcome, Settlement, Takeover, Tra
 use crate::units::{Span, Time};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_fuzz_coverage_points::*;
 
 /// Defines the enum of coverage points and their names.

@@ -16,6 +16,7 @@ use crate::systems::Rules;
 use crate::units::{Span, Time};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_fuzz_generator::*;
 
 /// The simulated time allowed for a run, which ends earlier if it becomes quiescent. Most plans

@@ -26,4 +26,5 @@ pub mod trial;
 pub use observer::InvariantObserver;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_fuzz::*;

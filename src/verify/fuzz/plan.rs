@@ -10,6 +10,7 @@ use crate::scenario::{self, LoadedScenario, NetworkHeader, Overrides, Scenario, 
 use crate::units::Span;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_fuzz_plan::*;
 
 /// The network to which plans are applied: a scenario without its traffic and faults.

@@ -8,6 +8,7 @@ use super::plan::{BaseNetwork, FuzzPlan};
 use super::trial::{self, TrialResult};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_fuzz_shrink::*;
 
 /// A plan that violates an invariant, with the result of its run.

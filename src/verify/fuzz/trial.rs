@@ -15,6 +15,7 @@ use crate::units::{Span, Time};
 use crate::verify::invariants::Violation;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_fuzz_trial::*;
 
 /// A run that makes no progress for this long is stuck. Longer than any timeout in a network.

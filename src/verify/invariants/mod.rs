@@ -16,6 +16,7 @@ use std::fmt;
 use super::world::World;
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_invariants::*;
 
 /// A violated invariant and a description of the violation.

@@ -16,6 +16,7 @@ use super::world::{Action, Budget, JobSpec, Setting};
 use crate::scenario::{ActionLog, LogBudget, LogHeader, LogLine, ScenarioError};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_log::*;
 
 /// The initial conditions of a log.

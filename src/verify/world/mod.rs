@@ -31,6 +31,7 @@ pub(crate) use action::PAUSE;
 pub use action::{Action, ActionKind, CrashPoint, Envelope, Payload, TimerName};
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_world::*;
 
 pub(in crate::verify) use dial_log::DialViolation;

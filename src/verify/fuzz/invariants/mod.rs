@@ -22,6 +22,7 @@ use crate::verify::invariants::{
 };
 
 #[doc(hidden)]
+#[deprecated]
 pub use crate::compat::verify_fuzz_invariants::*;
 
 /// Checks one job and describes the violation, if any.
