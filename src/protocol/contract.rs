@@ -206,8 +206,9 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     // Symmetry reduction: unless `Assumptions::names_matter` is set, the search may swap two
     // servers.
 
-    /// Replaces this node with a copy of `_other` in which every server ID is mapped through
-    /// `_rename`. Implement it together with [`Protocol::terms`].
+    /// Moves this node to the position of `_other`. The node keeps its own state, with every server
+    /// ID in it mapped through `_rename`, and takes only its fixed setup (its ID, peers and limits)
+    /// from `_other`. Implement it together with [`Protocol::terms`].
     fn take_place_of(&mut self, _other: &Self, _rename: &impl Fn(ServerId) -> ServerId) {}
 
     /// Visits the term (ownership number) of each job that this node knows. Between terms with the
