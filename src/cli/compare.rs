@@ -138,7 +138,7 @@ pub(super) struct Compare {
     json: bool,
 }
 
-/// How what was found is printed.
+/// The output format of a study's results.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum OutputFormat {
     /// Human-readable tables

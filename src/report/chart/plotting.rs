@@ -48,7 +48,7 @@ const fn rgb(value: u32) -> RGBColor {
 }
 
 /// The `expect` message for drawing operations, which write to a `String` and so cannot fail.
-pub(in crate::report) const DRAWING_CANNOT_FAIL: &str = "a text takes all";
+pub(in crate::report) const DRAWING_CANNOT_FAIL: &str = "writing to a String cannot fail";
 
 /// Calls `draw` on a canvas of the given `size` and returns the SVG document, with `alt_text` as
 /// its text alternative.
