@@ -131,7 +131,8 @@ fn attempts_of_one_job_are_one_document() {
 #[test]
 fn same_job_id_to_another_number_is_a_separate_document() {
     let other = row("08:01", "SEND", "7", ["anna@host", "556", ""], 1, "");
-    let log = send_row("08:00", "7", 1, "") + &other;
+    // The first call fails, so only the number shows that the second row is not its retry.
+    let log = send_row("08:00", "7", 1, "No answer from remote") + &other;
     assert_eq!(times_and_pages(&log), [(0.0, Some(1)), (60.0, Some(1))]);
 }
 
