@@ -209,7 +209,7 @@ fn published_cost_of_failure_cases_that_the_patent_leaves_open() {
         let case = result.case;
         match result.impact {
             Harmless => {
-                require(result.lost_duplicated_or_stuck(0) == 0.0, case, "`seed` harms no fax")
+                require(result.lost_duplicated_or_stuck(0) == 0.0, case, "`seed` harms no fax");
             }
             HarmsPatent | DestroysOnlyCopy => {
                 require(

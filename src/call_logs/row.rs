@@ -266,7 +266,7 @@ impl<'l> RowParser<'l> {
             CallField::Caller => cells.caller = Some(parse_phone_cell(column, text, interner)?),
             CallField::Callee => cells.callee = Some(parse_phone_cell(column, text, interner)?),
             CallField::LocalNumber => {
-                cells.local_number = Some(parse_phone_cell(column, text, interner)?)
+                cells.local_number = Some(parse_phone_cell(column, text, interner)?);
             }
             CallField::RemoteNumber => {
                 cells.remote_number = Some(parse_phone_cell(column, text, interner)?);

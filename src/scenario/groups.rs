@@ -227,10 +227,10 @@ fn expand_references(node: &mut Node, keys: &[&str], own_name: &str, groups: &Gr
         };
         match &node.value {
             Value::Text(name) if groups.contains_key(name) => {
-                node.value = Value::List(expand_name(node))
+                node.value = Value::List(expand_name(node));
             }
             Value::List(nodes) => {
-                node.value = Value::List(nodes.iter().flat_map(expand_name).collect())
+                node.value = Value::List(nodes.iter().flat_map(expand_name).collect());
             }
             _ => {}
         }

@@ -220,10 +220,10 @@ impl LoadedScenario {
     /// Returns the one-based line number of a claim. `expectation` is the zero-based index of its
     /// `[[expect]]` table, and `claim` its zero-based index in that table.
     pub fn line_of_claim(&self, expectation: usize, claim: usize) -> Option<usize> {
-        let claims_node = self.root.tables("expect").nth(expectation)?.get("that")?;
-        let claim_node = match &claims_node.value {
+        let that_value = self.root.tables("expect").nth(expectation)?.get("that")?;
+        let claim_node = match &that_value.value {
             tree::Value::List(claims) => claims.get(claim)?,
-            _ => claims_node,
+            _ => that_value,
         };
         self.source.line(&claim_node.location)
     }

@@ -177,7 +177,7 @@ impl<K, H> Station<K, H> {
                 context.state.storage.reserve(job, from, octets);
             }
             Event::ReleaseSharedStoreSpace(job, from) => {
-                context.release_shared_store_space(job, from)
+                context.release_shared_store_space(job, from);
             }
             Event::SpaceAvailable => context.on_space_available(),
 

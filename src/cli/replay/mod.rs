@@ -122,9 +122,9 @@ impl Replay {
             Some(ReplayFormat::Trace(format)) => {
                 let violation_text =
                     outcome.broken.as_ref().map(|(_, violation)| describe_violation(violation));
-                let recorded =
+                let recording =
                     RecordedReplay::new(&scenario, recorder.into_entries(), violation_text);
-                self.print_trace(&recorded, format)?;
+                self.print_trace(&recording, format)?;
             }
         }
         match &outcome.broken {
@@ -192,10 +192,10 @@ pub(super) fn chart_and_story(
     let outcome = replay(&start, &lines, None, &mut recorder);
     let violation_text =
         outcome.broken.as_ref().map(|(_, violation)| describe_violation(violation));
-    let recorded = RecordedReplay::new(&scenario, recorder.into_entries(), violation_text);
+    let recording = RecordedReplay::new(&scenario, recorder.into_entries(), violation_text);
     Ok((
-        chart_image::draw_svg(&recorded, None)?.into_complete_text(),
-        story::lines(&recorded, None, None)?,
+        chart_image::draw_svg(&recording, None)?.into_complete_text(),
+        story::lines(&recording, None, None)?,
     ))
 }
 

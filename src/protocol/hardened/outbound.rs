@@ -221,7 +221,7 @@ impl<O: Outbox> StepContext<'_, O> {
         match end {
             CallEnd::Complete => self.end_outbound(id, CallResult::Sent),
             CallEnd::Broken if dropped_call_counts_as_sent => {
-                self.end_outbound(id, CallResult::Sent)
+                self.end_outbound(id, CallResult::Sent);
             }
             _ if job.expired && end != CallEnd::Unconfirmed => {
                 self.end_outbound(id, CallResult::TimedOut);

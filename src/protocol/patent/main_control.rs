@@ -121,9 +121,9 @@ impl<O: Outbox> PatentStep<'_, O> {
         let is_image_requested = fax.phase == FaxPhase::Converting;
         self.out.put(Output::Discard(id));
         if is_image_requested {
-            self.on_image_request(id)
+            self.on_image_request(id);
         } else {
-            self.spooler().notify_received(id)
+            self.spooler().notify_received(id);
         }
     }
 

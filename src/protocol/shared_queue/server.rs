@@ -291,7 +291,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
                 }
             },
             Message::ImageRequest(job) => {
-                self.send_to_queue(Message::ForwardedRequest { job, terminal })
+                self.send_to_queue(Message::ForwardedRequest { job, terminal });
             }
             Message::Search(_) => self.send_to_queue(Message::Search(terminal)),
             _ => {}

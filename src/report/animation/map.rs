@@ -77,10 +77,10 @@ impl MapLayout {
         let card_size = [(available / columns - GAP).min(max_width), card_height];
         let inner_width =
             (columns * (card_size[0] + GAP) - GAP).max(CHIP_SIZE[0] + PSTN_LABEL_WIDTH);
-        let map_width = inner_width + 2 * MARGIN;
+        let total_width = inner_width + 2 * MARGIN;
         let node_count = network.facsimile_node(network.facsimiles.len());
         let map = Self {
-            size: [map_width, 0],
+            size: [total_width, 0],
             is_compact,
             card_size,
             card_margins: if is_compact { [14, 16] } else { [22, 24] },
@@ -89,7 +89,7 @@ impl MapLayout {
             lan_segments: Vec::new(),
             wires: Vec::new(),
             bridge_labels: Vec::new(),
-            pstn_line: ([8, PSTN_Y], [map_width - 8, PSTN_Y]),
+            pstn_line: ([8, PSTN_Y], [total_width - 8, PSTN_Y]),
             backbone_paths: [vec![Vec::new(); node_count], vec![Vec::new(); node_count]],
         };
         map.place_nodes(network, columns)

@@ -19,44 +19,38 @@ pub(crate) fn sentence_for_event<'s>(
     event: &TraceEvent,
 ) -> Option<Sentence<'s>> {
     let scenario = context.scenario;
-    let server_name = |id: ServerId| scenario.name_of(Node::Server(id));
-    let network_sentence = |story_event| Some(Sentence::Network(story_event));
+    let name = |id: ServerId| scenario.name_of(Node::Server(id));
+    let network = |story_event| Some(Sentence::Network(story_event));
     let (job, story_event) = match *event {
         TraceEvent::Departure(ref departure) => return sentence_for_message(context, departure),
         TraceEvent::FaultBegins { part, line } => {
-            return network_sentence(NetworkEvent::Fails(to_component(scenario, part, line)));
+            return network(NetworkEvent::Fails(to_component(scenario, part, line)));
         }
         TraceEvent::Repaired { part, line } => {
-            return network_sentence(NetworkEvent::Works(to_component(scenario, part, line)));
+            return network(NetworkEvent::Works(to_component(scenario, part, line)));
         }
         TraceEvent::GoesSlow(id) => {
-            return network_sentence(NetworkEvent::GoesSlow(server_name(id)));
+            return network(NetworkEvent::GoesSlow(name(id)));
         }
         TraceEvent::SlowNoMore(id) => {
-            return network_sentence(NetworkEvent::SlowNoMore(server_name(id)));
+            return network(NetworkEvent::SlowNoMore(name(id)));
         }
         TraceEvent::DrainBegins(id) => {
-            return network_sentence(NetworkEvent::DrainBegins(server_name(id)));
+            return network(NetworkEvent::DrainBegins(name(id)));
         }
         TraceEvent::DrainEnds(id) => {
-            return network_sentence(NetworkEvent::DrainEnds(server_name(id)));
+            return network(NetworkEvent::DrainEnds(name(id)));
         }
-        TraceEvent::Drained(id) => return network_sentence(NetworkEvent::Drained(server_name(id))),
+        TraceEvent::Drained(id) => return network(NetworkEvent::Drained(name(id))),
         TraceEvent::Reach { server: id, peer, way: medium, .. } => {
-            return network_sentence(NetworkEvent::Reach(
-                server_name(id),
-                server_name(peer),
-                to_reachability(medium),
-            ));
+            return network(NetworkEvent::Reach(name(id), name(peer), to_reachability(medium)));
         }
         TraceEvent::Heartbeat { from, to, way: Medium::Pstn } => {
-            return network_sentence(NetworkEvent::Calls(server_name(from), server_name(to)));
+            return network(NetworkEvent::Calls(name(from), name(to)));
         }
-        TraceEvent::WarmUpOver => return network_sentence(NetworkEvent::WarmUpOver),
+        TraceEvent::WarmUpOver => return network(NetworkEvent::WarmUpOver),
         TraceEvent::NotAnswered { job, .. } if context.was_blocked_by_trunk(job) => return None,
-        TraceEvent::NotAnswered { server: id, job } => {
-            (job, JobEvent::NotAnswered(server_name(id)))
-        }
+        TraceEvent::NotAnswered { server: id, job } => (job, JobEvent::NotAnswered(name(id))),
         TraceEvent::TurnedAway { trunk, server: id, job, is_down, waits } => {
             let trunk = &*scenario.trunks[trunk.index()].name;
             let outcome = match (waits, context.is_incoming(job)) {
@@ -64,43 +58,40 @@ pub(crate) fn sentence_for_event<'s>(
                 (false, true) => BlockedCallOutcome::HearsBusy,
                 (false, false) => BlockedCallOutcome::Rejected,
             };
-            (job, JobEvent::TurnedAway(server_name(id), trunk, is_down, outcome))
+            (job, JobEvent::TurnedAway(name(id), trunk, is_down, outcome))
         }
-        TraceEvent::Accepted { server: id, job } => (job, JobEvent::Accepted(server_name(id))),
+        TraceEvent::Accepted { server: id, job } => (job, JobEvent::Accepted(name(id))),
         TraceEvent::Unhelped { asker: requester, job } => {
-            (job, JobEvent::Unhelped(server_name(requester)))
+            (job, JobEvent::Unhelped(name(requester)))
         }
-        TraceEvent::Reserved { server: id, asker: requester, job, parts } => (
-            job,
-            JobEvent::SetAside(server_name(id), reservable_parts(parts), server_name(requester)),
-        ),
+        TraceEvent::Reserved { server: id, asker: requester, job, parts } => {
+            (job, JobEvent::SetAside(name(id), reservable_parts(parts), name(requester)))
+        }
         TraceEvent::Released { server: id, asker: requester, job } => {
-            (job, JobEvent::FreeAgain(server_name(id), server_name(requester)))
+            (job, JobEvent::FreeAgain(name(id), name(requester)))
         }
-        TraceEvent::Moved { job, from, to } => {
-            (job, JobEvent::Moved(server_name(from), server_name(to)))
-        }
+        TraceEvent::Moved { job, from, to } => (job, JobEvent::Moved(name(from), name(to))),
         TraceEvent::TransferBroken { from, to, job } => {
-            (job, JobEvent::TransferBroken(server_name(from), server_name(to)))
+            (job, JobEvent::TransferBroken(name(from), name(to)))
         }
         TraceEvent::Disturbed { from, to, message, effect } => {
             let (from, to) = (scenario.name_of(from), scenario.name_of(to));
             (message.job()?, JobEvent::Disturbed(from, to, message.letter(), effect))
         }
         TraceEvent::Confirmed { server: id, job, page } => {
-            (job, JobEvent::PageConfirmed(server_name(id), page))
+            (job, JobEvent::PageConfirmed(name(id), page))
         }
         TraceEvent::Held { server: id, job } => {
-            (job, JobEvent::Held(server_name(id), context.has_error_correction(id, job)))
+            (job, JobEvent::Held(name(id), context.has_error_correction(id, job)))
         }
-        TraceEvent::HeldNoMore { server: id, job } => (job, JobEvent::HeldNoMore(server_name(id))),
+        TraceEvent::HeldNoMore { server: id, job } => (job, JobEvent::HeldNoMore(name(id))),
         TraceEvent::CallBroken { job, .. } if context.was_blocked_by_trunk(job) => return None,
         TraceEvent::CallBroken { server: id, job, end } => {
-            (job, JobEvent::CallFailed(server_name(id), to_call_failure(end)?))
+            (job, JobEvent::CallFailed(name(id), to_call_failure(end)?))
         }
-        TraceEvent::Expired { server: id, job } => (job, JobEvent::Expired(server_name(id))),
-        TraceEvent::InDoubt { server: id, job } => (job, JobEvent::InDoubt(server_name(id))),
-        TraceEvent::Adopted { server: id, job } => (job, JobEvent::TakenOver(server_name(id))),
+        TraceEvent::Expired { server: id, job } => (job, JobEvent::Expired(name(id))),
+        TraceEvent::InDoubt { server: id, job } => (job, JobEvent::InDoubt(name(id))),
+        TraceEvent::Adopted { server: id, job } => (job, JobEvent::TakenOver(name(id))),
         TraceEvent::Doubled(job) => (job, JobEvent::Doubled),
         TraceEvent::Settled(ref settlement) => (settlement.job, settlement_event(now, settlement)),
         // Messages or the job's settlement already cover these events, and LAN heartbeats would

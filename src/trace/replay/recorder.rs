@@ -271,7 +271,11 @@ impl<'s> ReplayRecorder<'s> {
         let (server, node) = (self.server_name(id), Node::Server(id));
         match (timer.job(), timer) {
             (Some(job), _) => {
-                self.add_job_event(node, job, JobEvent::TimerOver(server, timer_description(timer)))
+                self.add_job_event(
+                    node,
+                    job,
+                    JobEvent::TimerOver(server, timer_description(timer)),
+                );
             }
             (None, Timer::Silence(peer)) => {
                 self.add_network_event(node, NetworkEvent::Silence(server, self.server_name(peer)));

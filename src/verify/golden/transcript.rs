@@ -184,7 +184,7 @@ impl Observer for TranscriptRecorder<'_> {
                         );
                     }
                     None => {
-                        self.add_line(at, DigestLevel::Messages, format_args!("{message_line}"))
+                        self.add_line(at, DigestLevel::Messages, format_args!("{message_line}"));
                     }
                 }
             }
