@@ -147,10 +147,13 @@ impl<O: Outbox> StepContext<'_, O> {
         if is_owned || is_former_owner {
             // If this server remains the owner, it does not tell the claimant so until the
             // claimant's copy is no longer needed.
-            if !(is_owned && self.try_defend_ownership(id, link, term)) {
-                self.send_void(id, link, HandoverSide::Taker);
+            if is_owned && self.try_defend_ownership(id, link, term) {
+                return;
             }
-            return;
+            if !is_former_owner && !is_self_claim {
+                return self.on_rival_claim(id, link, term);
+            }
+            return self.send_void(id, link, HandoverSide::Taker);
         }
         let is_older_round =
             |old_link: HandoverLink| old_link.peer == link.peer && old_link.round < link.round;
@@ -168,5 +171,27 @@ impl<O: Outbox> StepContext<'_, O> {
             }
         }
         self.answer_sender(id, link);
+    }
+
+    /// Handles a claim on a job that both this server and the claimant own, if the claimant cannot
+    /// be sent a takeover notice. The server with the earlier term must end up without the job or
+    /// as the other's mirror.
+    fn on_rival_claim(&mut self, id: JobId, link: HandoverLink, term: Term) {
+        let is_mirroring = self.is_mirroring();
+        let Some(job) = self.job(id) else { return };
+        if is_mirroring && job.has_document() && !job.suspended && !job.is_ended() {
+            if job.term > term {
+                // A negative reply would let the claimant send the fax. Without one, it waits for
+                // this server's second copy or takeover notice.
+                return;
+            }
+            let has_other_mirror = job.copy_link().is_some_and(|copy| copy.peer != link.peer);
+            if has_other_mirror && job.claimed_from.is_none() && job.helper_link().is_none() {
+                // The claimant does not know of this owner. A second copy carries the term, so the
+                // claimant responds with a takeover notice as soon as that is safe.
+                self.move_copy_to(id, link.peer);
+            }
+        }
+        self.send_void(id, link, HandoverSide::Taker);
     }
 }

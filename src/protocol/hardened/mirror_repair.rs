@@ -100,6 +100,18 @@ impl<O: Outbox> StepContext<'_, O> {
         self.start_mirroring(id);
     }
 
+    /// Sends the second copy to `peer` instead of the current mirror. A confirmed copy stays at that
+    /// mirror until the new one is confirmed.
+    pub(super) fn move_copy_to(&mut self, id: JobId, peer: ServerId) {
+        let Some(job) = self.job(id) else { return };
+        job.has_former_mirror = true;
+        match job.copy {
+            CopyState::StoredAt(link) => job.former_copy = Some(link),
+            _ => self.drop_copy(id),
+        }
+        self.send_copy_to(id, peer, 0);
+    }
+
     /// Makes a former mirror the job's helper. Called when the local document is lost before a new
     /// mirror has stored it. Returns whether a former mirror exists.
     pub(super) fn try_assign_to_former_mirror(&mut self, id: JobId) -> bool {

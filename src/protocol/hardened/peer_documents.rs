@@ -26,8 +26,8 @@ enum CopyVerdict {
     KeepOwnership,
     /// The peer has to find another mirror.
     Refused,
-    /// The peer took this server's job over while this server was down or unreachable. This server
-    /// becomes the mirror.
+    /// The peer took this server's job over, or owns it in a later term. This server becomes the
+    /// mirror.
     SwapRoles,
     /// The copy is accepted. If the document is already stored here, it also serves as the copy.
     Accepted,
@@ -37,11 +37,17 @@ impl Job {
     /// Returns whether this server, as owner, gives the job up to `peer`, which claims ownership
     /// with `term`.
     fn should_yield_to(&self, peer: ServerId, term: Term) -> bool {
-        let is_idle = match &self.task {
-            Task::Send(outbound) => matches!(outbound.phase, SendPhase::WaitingFor(_)),
+        // Every state that can last must yield, or the job would keep two owners. That includes
+        // `Calling`, in which the dial may be waiting for the send window.
+        let is_waiting = match &self.task {
+            Task::Send(outbound) => matches!(
+                outbound.phase,
+                SendPhase::WaitingFor(_) | SendPhase::AwaitingDial | SendPhase::Calling
+            ),
             Task::Receive(_) => self.is_idle(),
         };
-        let may_yield = self.suspended || self.accepted && is_idle;
+        let may_yield =
+            self.suspended || self.accepted && (is_waiting || self.claimed_from.is_some());
         let peer_has_later_term = self.term < term;
         // A peer that has not confirmed a handover may have refused it, because the peer already
         // had the document from the terminal. The peer's copy then stems from that submission and
@@ -140,6 +146,9 @@ impl<O: Outbox> StepContext<'_, O> {
             self.send_void(id, displaced, HandoverSide::Taker);
         }
         if verdict == CopyVerdict::SwapRoles {
+            if self.job(id).is_some_and(|job| !job.suspended) {
+                self.cancel_call(id);
+            }
             let has_no_copy_at_peer = |job: &mut Job| {
                 !matches!(
                     job.copy,
