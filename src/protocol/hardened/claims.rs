@@ -74,7 +74,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.on_inbound_lost(id);
             };
         }
-        self.out.put(Output::InDoubt(id));
+        self.mark_in_doubt(id);
         match self.settings.delivery {
             Delivery::AtMostOnce if self.has_mutant(Mutant::MirrorSendsAgain) => {
                 self.start_sending(id);

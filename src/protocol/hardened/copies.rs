@@ -243,7 +243,7 @@ impl<O: Outbox> StepContext<'_, O> {
             CopyState::StoredAt(link) if link.peer == peer && job.suspended && job.is_owner => {
                 if job.as_outbound().is_some() {
                     // The mirror may have taken the job over and sent the fax.
-                    self.out.put(Output::InDoubt(id));
+                    self.mark_in_doubt(id);
                     if self.settings.delivery == Delivery::AtMostOnce {
                         return;
                     }

@@ -147,7 +147,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         if job.has_former_mirror {
             // The former mirror may have taken the job over, and cannot be asked.
-            self.out.put(Output::InDoubt(id));
+            self.mark_in_doubt(id);
             let should_abandon = self.settings.delivery == Delivery::AtMostOnce;
             if should_abandon {
                 self.end_outbound(id, CallResult::Unknown);
@@ -211,7 +211,7 @@ impl<O: Outbox> StepContext<'_, O> {
             Task::Send(_) if is_in_transit => self.on_handover_failed(id),
             Task::Send(outbound) => {
                 let should_wait = should_await_dead_helper(outbound, settings);
-                self.out.put(Output::InDoubt(id));
+                self.mark_in_doubt(id);
                 if !should_wait {
                     self.on_handover_failed(id);
                 }

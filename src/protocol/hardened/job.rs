@@ -124,6 +124,9 @@ pub(super) struct OutboundState {
     /// a call.
     #[serde(default)]
     pub(super) calls: u32,
+    /// The fax may have been delivered, so it must not be reported as not sent.
+    #[serde(default)]
+    pub(super) in_doubt: bool,
     pub(super) phase: SendPhase,
     /// While the job is queued for a line: the number of `ask-again-after` intervals to skip before
     /// it asks the peers again.
@@ -421,6 +424,7 @@ impl Job {
             stored: true,
             failures,
             calls,
+            in_doubt: false,
             phase,
             intervals_to_skip,
             has_queued,

@@ -236,7 +236,7 @@ impl<O: Outbox> StepContext<'_, O> {
             CallEnd::NoAnswer => self.redial_or_give_up(id, CallResult::NoAnswer),
             CallEnd::Broken => self.redial_or_give_up(id, CallResult::Broken),
             CallEnd::Unconfirmed => {
-                self.out.put(Output::InDoubt(id));
+                self.mark_in_doubt(id);
                 match self.settings.delivery {
                     Delivery::AtLeastOnce => self.redial_or_give_up(id, CallResult::Broken),
                     Delivery::AtMostOnce => self.end_outbound(id, CallResult::Unknown),
@@ -383,6 +383,14 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
+    /// Records that the fax may have been delivered.
+    pub(super) fn mark_in_doubt(&mut self, id: JobId) {
+        if let Some(outbound) = self.outbound(id) {
+            outbound.in_doubt = true;
+        }
+        self.out.put(Output::InDoubt(id));
+    }
+
     /// Ends an outbound job. The result (**m**) is resent until the client confirms it. If the fax
     /// was sent, its document is deleted at once, unless it is also a peer's second copy. Any other
     /// document is kept until that confirmation.
@@ -402,6 +410,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let keeps_document = job.replica_of.is_some();
         let Some(outbound) = job.as_outbound() else { return };
+        // A failure says nothing about an earlier attempt that may have delivered the fax.
+        let is_unknown = std::mem::take(&mut outbound.in_doubt) && result != CallResult::Sent;
+        let result = if is_unknown { CallResult::Unknown } else { result };
         outbound.phase = SendPhase::Ended(result);
         if result == CallResult::Sent && !keeps_document {
             self.out.put(Output::Discard(id));
@@ -494,7 +505,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let in_doubt = job.claimed_from.take().is_some();
         if in_doubt {
             // The former owner may have sent the fax.
-            self.out.put(Output::InDoubt(id));
+            self.mark_in_doubt(id);
             if self.settings.delivery == Delivery::AtMostOnce {
                 return self.end_outbound(id, CallResult::Unknown);
             }

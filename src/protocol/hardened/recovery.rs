@@ -147,7 +147,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 SendPhase::Ended(_) => self.report_result(id),
                 SendPhase::Calling if forgets_call => self.start_sending(id),
                 SendPhase::Calling => {
-                    self.out.put(Output::InDoubt(id));
+                    self.mark_in_doubt(id);
                     if at_most_once || self.has_reached_dial_limit(id) {
                         self.end_outbound(id, CallResult::Unknown);
                     } else {
@@ -334,7 +334,7 @@ impl<O: Outbox> StepContext<'_, O> {
                     SendPhase::HandingOver(handover) if handover.transferred => return,
                     SendPhase::Calling => {
                         self.out.put(Output::HangUp(id));
-                        self.out.put(Output::InDoubt(id));
+                        self.mark_in_doubt(id);
                         if self.settings.delivery == Delivery::AtMostOnce {
                             return self.end_outbound(id, CallResult::Unknown);
                         }
