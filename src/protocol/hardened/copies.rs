@@ -169,8 +169,13 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn on_copy_confirmed(&mut self, id: JobId, link: HandoverLink) {
         let Some(job) = self.job(id) else { return };
         let is_prompt = matches!(job.copy, CopyState::Sending { timeouts: 0, .. });
-        (job.copy, job.former_copy, job.aborted_copies) = (CopyState::StoredAt(link), None, 0);
+        (job.copy, job.aborted_copies, job.unanswered_polls) = (CopyState::StoredAt(link), 0, 0);
         let was_suspended = std::mem::take(&mut job.suspended);
+        let former_copy = job.former_copy.take().filter(|it| it.peer != link.peer);
+        if let Some(former_copy) = former_copy.filter(|it| !self.is_dead(it.peer)) {
+            // The former mirror's own status requests may be getting lost.
+            self.send_void(id, former_copy, HandoverSide::Giver);
+        }
         if let Some(peer) = self.peer(link.peer).filter(|_| is_prompt) {
             peer.is_slow = false;
         }

@@ -89,14 +89,18 @@ pub(super) struct Job {
     /// job over.
     #[serde(default)]
     pub(super) has_former_mirror: bool,
-    /// The confirmed copy at a dead mirror, until a replacement is confirmed. The mirror may
-    /// restart with that copy.
+    /// The confirmed copy at a replaced mirror, until the replacement is confirmed. A dead mirror
+    /// may restart with that copy.
     #[serde(default)]
     pub(super) former_copy: Option<HandoverLink>,
     /// The number of transfers of the second copy that were aborted as too slow since a copy was
     /// last confirmed.
     #[serde(default)]
     pub(super) aborted_copies: u8,
+    /// The number of consecutive polls that the mirror has not answered while another peer could
+    /// have replaced it.
+    #[serde(default)]
+    pub(super) unanswered_polls: u8,
     /// The delay of the retry timer, while that timer is armed.
     #[serde(rename = "armed")]
     pub(super) armed_retry: Option<Span>,
@@ -405,6 +409,7 @@ impl Job {
             has_former_mirror: false,
             former_copy: None,
             aborted_copies: 0,
+            unanswered_polls: 0,
             armed_retry: None,
         }
     }

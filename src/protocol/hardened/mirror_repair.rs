@@ -14,6 +14,9 @@ use crate::protocol::message::HandoverSide;
 /// After this many aborted transfers of a second copy, the next transfer has no time limit.
 const MAX_ABORTED_COPIES: u8 = 16;
 
+/// After this many consecutive unanswered polls, a mirror is replaced.
+const MAX_UNANSWERED_POLLS: u8 = 2;
+
 /// How an accepted job gets its second copy back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CopyRepair {
@@ -84,6 +87,25 @@ impl<O: Outbox> StepContext<'_, O> {
             && self.is_mirroring()
             && !self.is_dead(link.peer))
         .then_some(link)
+    }
+
+    /// Asks the mirror at `link` whether it still has the copy, or replaces it if it has stopped
+    /// answering.
+    pub(super) fn poll_mirror(&mut self, id: JobId, link: HandoverLink) {
+        let helper = self.job(id).and_then(|job| job.helper_link()).map(|link| link.peer);
+        let replacement = self.next_mirror(link.peer, helper).map(|peer| peer.id);
+        let Some(job) = self.job(id) else { return };
+        if let Some(replacement) = replacement.filter(|_| job.has_document()) {
+            if job.unanswered_polls >= MAX_UNANSWERED_POLLS {
+                job.unanswered_polls = 0;
+                if let Some(peer) = self.peer(link.peer) {
+                    peer.is_slow = true;
+                }
+                return self.move_copy_to(id, replacement);
+            }
+            job.unanswered_polls += 1;
+        }
+        self.request_status(id, link, HandoverSide::Giver);
     }
 
     /// Makes a new second copy if the mirror is dead.

@@ -201,7 +201,7 @@ impl<O: Outbox> StepContext<'_, O> {
             CopyState::Needed(_) => self.send_copy(id),
             CopyState::None | CopyState::StoredAt(_) => {
                 match self.server.jobs.get(id).and_then(|job| self.mirror_to_poll(job)) {
-                    Some(link) => self.request_status(id, link, HandoverSide::Giver),
+                    Some(link) => self.poll_mirror(id, link),
                     None => self.replace_dead_mirror(id),
                 }
             }
