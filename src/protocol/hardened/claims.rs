@@ -33,17 +33,21 @@ impl<O: Outbox> StepContext<'_, O> {
         if peers.is_empty() {
             return self.finish_claim_without_helper(id);
         }
-        self.send_claim(id);
+        self.send_claim(id, false);
     }
 
-    /// Sends the claim to every peer that has not answered yet.
-    pub(super) fn send_claim(&mut self, id: JobId) {
+    /// Sends the claim to every peer that has not answered yet. The LAN may be losing this server's
+    /// messages even though a peer's heartbeats arrive, so a repeated claim also goes over the PSTN.
+    pub(super) fn send_claim(&mut self, id: JobId, is_repeated: bool) {
         let Some(job) = self.job(id) else { return };
         let Some(inquiry) = &job.inquiry else { return };
         let (round, peers, term) = (inquiry.round, inquiry.awaited.clone(), job.term);
         let Some(former_owner) = job.claimed_from else { return };
         self.out.put(Output::Arm { timer: Timer::Answers(id), span: self.settings.confirm_after });
         for peer in peers {
+            if is_repeated {
+                self.pstn_fallback_peer = Some(peer);
+            }
             self.send(peer, Message::Claim { job: id, of: former_owner, round, term });
         }
     }

@@ -173,7 +173,7 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn on_answer_timeout(&mut self, id: JobId) {
         match self.inquiry(id).map(|inquiry| inquiry.stage) {
             Some(InquiryStage::CollectingOffers) => self.on_answers_collected(id),
-            Some(InquiryStage::Claiming) => self.send_claim(id),
+            Some(InquiryStage::Claiming) => self.send_claim(id, true),
             _ => {}
         }
     }
