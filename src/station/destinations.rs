@@ -1,6 +1,6 @@
-//! Limits a server's concurrent calls to each destination number to the number of lines at that
-//! destination. HylaFAX does the same with `MaxConcurrentCalls`, which defaults to 1. Further
-//! documents wait until a call ends, and occupy no line in the meantime.
+//! Ensures that a server makes no more concurrent calls to a destination than that destination has
+//! lines. HylaFAX does the same with `MaxConcurrentCalls`, which defaults to 1. Further documents
+//! wait until a call ends, and occupy no line in the meantime.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +17,7 @@ pub struct DestinationQueues<W = ServerId> {
     /// Waiting documents, keyed by destination, priority (lower goes first) and job. Older jobs
     /// have lower IDs.
     waiting: BTreeMap<(FacsimileId, u8, JobId), W>,
-    /// Destinations whose next document could be dialled but found no idle line.
+    /// Destinations that can take another call, but for which the server had no idle line.
     awaiting_line: BTreeSet<FacsimileId>,
 }
 
@@ -63,19 +63,19 @@ impl<W> DestinationQueues<W> {
         self.waiting.remove(&key)
     }
 
-    /// Removes the next document for `to`, and returns it with its stored value.
+    /// Removes the next document for `to`, and returns its job and its stored value.
     pub fn next(&mut self, to: FacsimileId) -> Option<(JobId, W)> {
         let key = self.waiting_for(to).next()?;
         self.waiting.remove(&key).map(|waiter| (key.2, waiter))
     }
 
-    /// Returns the next document for `to`, without removing it.
+    /// Returns the job of the next document for `to`, without removing it.
     pub fn first(&self, to: FacsimileId) -> Option<JobId> {
         self.waiting_for(to).next().map(|(.., job)| job)
     }
 
     /// Like [`Self::first`], but also returns the value stored with the document.
-    pub(super) fn peek(&self, to: FacsimileId) -> Option<(JobId, &W)> {
+    pub(super) fn first_with_waiter(&self, to: FacsimileId) -> Option<(JobId, &W)> {
         self.waiting_for(to).next().map(|key| (key.2, &self.waiting[&key]))
     }
 
@@ -100,7 +100,8 @@ impl<W> DestinationQueues<W> {
         matching.map(|(&(.., job), _)| job).collect()
     }
 
-    /// Clears the mark set by [`Self::mark_awaiting_line`], when destination `to` is served.
+    /// Clears the mark that [`Self::mark_awaiting_line`] set for destination `to`. Call this before
+    /// trying to dial `to` again.
     pub fn clear_awaiting_line(&mut self, to: FacsimileId) {
         self.awaiting_line.remove(&to);
     }

@@ -1,6 +1,6 @@
 //! Diagnosis (reference numeral 17 in the patent): a server's check of its parts, which are its
 //! disk, lines, fax modem and image processing. It determines which parts are unusable and how much
-//! capacity is free, and reserves the parts that a peer requests.
+//! capacity is free. If a peer has requested disk space or a line, it also reserves them.
 
 use super::{
     DiagnosisRequest, Environment, EventContext, Reservation, ResourceReadings, ServerState,
@@ -45,9 +45,9 @@ pub struct ResourceStatus {
 }
 
 impl ResourceStatus {
-    /// Returns the findings for `parts`. `subject` is the reason for the diagnosis. If a peer asks
-    /// for help because it lacks a part, the lines that this server keeps for its own clients count
-    /// as unavailable.
+    /// Returns the result of a diagnosis of `parts`: which of them are unusable, and the free
+    /// capacity. `subject` is the reason for the diagnosis. If a peer asks for help because it
+    /// lacks a part, the lines that this server keeps for its own clients count as unavailable.
     pub fn findings(&self, parts: Parts, subject: &DiagnosisReason) -> DiagnosisResult {
         let available_lines = match subject {
             DiagnosisReason::Peer { about: RequestTopic::Trouble(_), .. } => {
@@ -80,15 +80,17 @@ impl ResourceStatus {
 }
 
 impl<W: Environment> EventContext<'_, W> {
-    /// Completes a diagnosis and sends the findings to the node. If a peer asked for a reservation,
-    /// it replaces the peer's earlier one for the same job and topic, provided that all requested
-    /// parts are usable.
+    /// Completes a diagnosis and sends the result to the server's protocol node. If a peer asked
+    /// for a reservation, its earlier one for the same job and topic is released first. The new
+    /// reservation is made only if all requested parts are usable.
     pub(super) fn on_diagnosed(&mut self, diagnosis: DiagnosisRequest, readings: ResourceReadings) {
         let DiagnosisRequest { parts, subject, reserve } = diagnosis;
         let (Some(space), DiagnosisReason::Peer { asker: requester, about: topic, job, .. }) =
             (reserve, subject)
         else {
             let findings = self.inspect(diagnosis, readings);
+            // The server is about to ask the shared queue for work. If space is short, the node
+            // needs to be notified when some is freed.
             if subject == DiagnosisReason::Work {
                 self.state.was_short_of_space = findings.unusable.has(Part::Storage);
             }
@@ -113,6 +115,7 @@ impl<W: Environment> EventContext<'_, W> {
         self.notify_node(Input::Diagnosed { subject, findings });
     }
 
+    /// Checks the parts named in `diagnosis` and returns the result. Reserves nothing.
     fn inspect(
         &mut self,
         diagnosis: DiagnosisRequest,
@@ -130,7 +133,7 @@ impl<W: Environment> EventContext<'_, W> {
             reserve.map(|space| space.saturating_sub(W::SIZE_ROUNDING)).or(page_size);
         let space_level =
             storage.space_level_after(needed_space.unwrap_or_default() + readings.withheld_space);
-        let stored_size = |job| storage.size(self.env.document(job).image, job);
+        let document_size = |job| storage.size(self.env.document(job).image, job);
         let status = ResourceStatus {
             storage_is_short: space_level != SpaceLevel::Plenty,
             fits: fits_shared_store
@@ -142,7 +145,7 @@ impl<W: Environment> EventContext<'_, W> {
             lines_in_all: readings.lines_in_service,
             memory: storage.free().saturating_sub(readings.withheld_space),
             memory_in_all: storage.capacity(),
-            size: subject.own_job().map_or(Octets::ZERO, stored_size)
+            size: subject.own_job().map_or(Octets::ZERO, document_size)
                 + page_size.unwrap_or_default(),
         };
         status.findings(parts, &subject)

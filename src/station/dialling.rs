@@ -1,14 +1,15 @@
 //! Outbound calls to remote fax machines, made by the fax modem (reference numeral 63 in the
 //! patent). A document waits until its destination is free, and then takes the line reserved for
-//! it, or else an unreserved line.
+//! it, or else an unreserved line. Results are reported to the server's node (its protocol state
+//! machine).
 
 use super::{DocumentInfo, Environment, EventContext, Station, StationEffect};
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{CallEnd, Input, Part, Timer};
 
 impl<K, H> Station<K, H> {
-    /// Clears the flag that marks destination `to` as waiting for an idle line. The exhaustive
-    /// search does not need the flag, because it may serve a destination at any time.
+    /// Clears the flag that marks destination `to` as waiting for an idle line. The model checker
+    /// does not need the flag, because it may try to dial a destination at any time.
     pub(crate) fn clear_line_wait(&mut self, to: FacsimileId) {
         self.state.destinations.clear_awaiting_line(to);
     }
@@ -37,6 +38,8 @@ impl<W: Environment> EventContext<'_, W> {
     /// made. Returns whether the call was placed.
     fn try_call(&mut self, job: JobId, to: FacsimileId) -> bool {
         let idle_lines = self.env.idle_lines();
+        // If no line is idle, go on regardless of the trunks, so that the job's reservation is
+        // consumed.
         let may_try = self.state.can_call() && (idle_lines == 0 || !self.env.trunks_are_full(job));
         // A reservation does not guarantee an idle line, because the line may have failed since.
         let has_line = may_try
@@ -86,12 +89,15 @@ impl<W: Environment> EventContext<'_, W> {
     }
 
     /// Dials the next document queued for destination `to`, unless the document has expired or is
-    /// outside its send window. If the call cannot be placed, the node is notified, and the
-    /// destination is marked as waiting for a line.
+    /// outside its send window (the hours in which it may be sent). If the call cannot be placed,
+    /// the node is notified, and the destination is marked as waiting for a line.
     pub(super) fn on_destination_available(&mut self, to: FacsimileId) {
         self.state.destinations.clear_awaiting_line(to);
-        let next = self.state.destinations.peek(to).filter(|_| !self.is_destination_busy(to));
+        let next =
+            self.state.destinations.first_with_waiter(to).filter(|_| !self.is_destination_busy(to));
         let Some((job, &(server, _))) = next else { return };
+        // The document can belong to another server only if one dispatcher controls all servers.
+        // That server then dials it on `DialNext`.
         if server == self.env.server() {
             self.state.destinations.next(to);
             if self.env.document(job).is_overdue {
@@ -130,8 +136,9 @@ impl<W: Environment> EventContext<'_, W> {
         }
     }
 
-    /// Hands a delayed dial back to the node as an elapsed `Timer::Redial`, which means that no
-    /// call was made for `job`. If the server is down, this waits for its restart.
+    /// Hands a dial that was waiting (for its destination or its send window) back to the node. The
+    /// node receives an elapsed `Timer::Redial`, which here means that no call was made for `job`.
+    /// If the server is down, the node receives it at the restart.
     pub(super) fn return_dial(&mut self, job: JobId) {
         if self.state.is_up {
             self.notify_node(Input::Elapsed(Timer::Redial(job)));

@@ -1,4 +1,5 @@
-//! Adds documents to the server's disk (reference numeral 64 in the patent) and removes them.
+//! Adds documents to the server's disk (reference numeral 64 in the patent) and removes them. An
+//! `IncomingKey` identifies a document in transfer by its job and its sending server.
 
 use super::{DocumentInfo, Environment, EventContext, IncomingKey, ServerState, StationEffect};
 use crate::ids::{JobId, ServerId};
@@ -21,7 +22,8 @@ impl<W: Environment> EventContext<'_, W> {
     }
 
     /// Replaces the job's stored data with the completed document. If another job already stores
-    /// the same image, as in a broadcast, this job keeps only a small header and shares that image.
+    /// the same image, as in a broadcast, this job shares that image and keeps only a small header
+    /// with its metadata.
     #[inline]
     pub(super) fn on_transfer_complete(&mut self, document: IncomingKey, is_encoded: bool) {
         let (job, _) = document;
@@ -71,8 +73,8 @@ impl<W: Environment> EventContext<'_, W> {
         self.emit(StationEffect::UsageChanged(job));
     }
 
-    /// Releases the space that this station, as the shared store, reserved for data of server
-    /// `from`.
+    /// Releases the space that was reserved for data of `job` from server `from`. Applies only to
+    /// the shared store, the central disk of the `shared-queue` policy.
     pub(super) fn release_shared_store_space(&mut self, job: JobId, from: ServerId) {
         if self.state.storage.release_reservation(job, from) > Octets::ZERO {
             self.emit(StationEffect::SpaceFreed);

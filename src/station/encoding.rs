@@ -1,6 +1,6 @@
 //! Tracks the page images that are being encoded for transmission. Documents may share an image, as
-//! in a broadcast. Such an image is encoded once, for all jobs that request it in the meantime. An
-//! image is identified by the ID of the first job that has it.
+//! in a broadcast. Such an image is encoded once, for all jobs that request it before that encoding
+//! ends. An image is identified by the ID of the first job that has it.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,8 @@ use crate::protocol::Input;
 use crate::units::Octets;
 
 /// For each image being encoded, the jobs that are waiting for the result, not counting the job
-/// that started the encoding. Cleared when the server crashes.
+/// that started the encoding. Cleared when the server crashes. `J` is the value stored for each
+/// waiting job, usually just its ID.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PendingEncodings<J = JobId>(BTreeMap<JobId, SmallVec<[J; 4]>>);
 
@@ -60,7 +61,8 @@ impl<W: Environment> EventContext<'_, W> {
     /// on the server's own disk.
     pub(super) fn encode(&mut self, job: JobId, is_encoded: Option<bool>) {
         let DocumentInfo { image, is_shared, is_outgoing, .. } = self.env.document(job);
-        // Inbound images are decoded separately for each terminal.
+        // Only outgoing faxes share the work. An incoming image is decoded separately for each
+        // client terminal.
         let shares_encoding = is_shared && is_outgoing;
         if !self.env.imaging_works() {
             self.notify_node(Input::CodingFailed(job));
@@ -87,8 +89,9 @@ impl<W: Environment> EventContext<'_, W> {
         }
     }
 
-    /// Notifies the node of the result for `jobs`, and then for the jobs that were waiting for the
-    /// same images.
+    /// Notifies the protocol node that the encoding of `jobs` has ended, and then does the same for
+    /// the jobs that were waiting for the same images. `make_input` builds the notification, of
+    /// success or failure.
     pub(super) fn on_encoding_ended(
         &mut self,
         jobs: &[JobId],
@@ -114,6 +117,8 @@ mod tests {
 
     #[test]
     fn concurrent_requests_share_one_encoding() {
+        // An image has the ID of its first job, so `image` also stands for that job. `other` is a
+        // second job with the same image, and `third` has an image of its own.
         let [image, other, third] = [1, 2, 3].map(JobId);
         let mut encodings = PendingEncodings::default();
         assert!(encodings.request(image, image) && !encodings.request(image, other));

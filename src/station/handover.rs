@@ -1,4 +1,5 @@
-//! Identifies a document transfer between two servers, and builds the inputs that notify both ends.
+//! Identifies a document transfer between two servers, and builds the inputs that notify the
+//! protocol state machines at both ends.
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{HandoverId, HandoverPurpose, HandoverSide, Input};
@@ -35,8 +36,8 @@ impl TransferKey {
     ) -> impl Iterator<Item = (ServerId, Input)> + use<> {
         let Self { from, to, job, round, .. } = *self;
         let ended = |peer, side| Input::TransferEnded { peer, job, round, side, whole: complete };
-        let receiver = (started && !complete).then(|| (to, ended(from, HandoverSide::Taker)));
-        [(from, ended(to, HandoverSide::Giver))].into_iter().chain(receiver)
+        let receiver_input = (started && !complete).then(|| (to, ended(from, HandoverSide::Taker)));
+        [(from, ended(to, HandoverSide::Giver))].into_iter().chain(receiver_input)
     }
 }
 

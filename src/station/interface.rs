@@ -1,8 +1,9 @@
 //! The interface of a station (one server: its protocol node plus its resources): the events it
 //! handles, the effects it emits, and the queries it makes of its environment.
 //!
-//! A helper is a peer that takes over a fax. An ideal pool is a policy in which one dispatcher node
-//! operates all servers. The shared store is the central disk of the `shared-queue` policy.
+//! A facsimile is a remote fax machine. A helper is a peer that takes over a fax. An ideal pool is
+//! a policy in which one dispatcher node operates all servers. The shared store is the central disk
+//! of the `shared-queue` policy. A pending page has been received in a call but not confirmed yet.
 
 use super::IncomingKey;
 use crate::ids::{FacsimileId, JobId, ServerId};
@@ -17,14 +18,15 @@ use crate::units::{Octets, Span};
 pub(crate) enum Event<'a, K = ()> {
     /// Steps the node with an input. The outputs go to [`Environment::queue_output`].
     Input(&'a Input),
-    /// Warns the dispatcher of an ideal pool that a part is about to fail. `None` means the whole
-    /// server.
+    /// Warns the dispatcher of an ideal pool that a part of the server (such as its disk) is about
+    /// to fail. `None` means the whole server.
     FaultImminent(Option<Part>),
     /// Executes an output of the node.
     Output(&'a Output),
     /// The environment has set a timer. `K` is the key by which the timer can be cancelled.
     TimerArmed(Timer, K),
     TimerElapsed(Timer),
+    /// The requested check of the server's parts has finished.
     Diagnosed(DiagnosisRequest, ResourceReadings),
 
     /// A chunk of a document has arrived. The document counts as stored only once it is complete.
@@ -72,7 +74,7 @@ pub(crate) enum Event<'a, K = ()> {
         job: JobId,
         is_encoded: bool,
     },
-    /// The encoded image, of the given size, replaces the stored bitmap.
+    /// The encoded image, of the given size, replaces the unencoded bitmap on the disk.
     ImageReplaced(JobId, Octets),
     /// Image processing (reference numeral 62 in the patent) has finished with a document.
     Encoded(JobId),
@@ -103,6 +105,7 @@ pub(crate) enum Event<'a, K = ()> {
     /// The storage has failed. Incoming transfers must be aborted before this event.
     StorageFailed,
     StorageRepaired,
+    /// The fax modem has failed.
     UnitFailed,
     /// The fax modem works again. The node is notified of each line that is idle and not reserved.
     UnitRepaired,
@@ -190,7 +193,7 @@ pub(crate) enum StationEffect<K = ()> {
         job: JobId,
         is_overdue: bool,
     },
-    /// The document was queued because the server is already calling its destination.
+    /// The document was queued because the server's own calls occupy all lines of its destination.
     QueuedForDestination(JobId),
     /// The document's send window closed while it was queued for its destination.
     /// [`Event::Postponed`] follows.
@@ -229,8 +232,8 @@ pub(crate) struct ResourceReadings {
     /// Idle lines that the server keeps for its own clients.
     pub(crate) client_only_lines: u32,
     /// Space in the shared store that must not count as free, because it is held for data that
-    /// servers have received. Zero if the environment reserves that space with
-    /// [`Event::ReserveSharedStoreSpace`] instead.
+    /// servers have received and will forward to the store. Zero if the environment reserves that
+    /// space with [`Event::ReserveSharedStoreSpace`] instead.
     pub(crate) withheld_space: Octets,
 }
 
@@ -243,6 +246,7 @@ pub(crate) struct DocumentInfo {
     pub(crate) is_shared: bool,
     /// Whether the document is addressed to a facsimile.
     pub(crate) is_outgoing: bool,
+    /// The destination, if the document is outgoing.
     pub(crate) to: FacsimileId,
     /// Lower values are dialled first.
     pub(crate) priority: u8,
@@ -257,11 +261,14 @@ pub(crate) trait Environment {
     type TimerKey;
     /// Keeps a job's record alive in the environment while the station refers to the job.
     type JobHandle;
-    /// The stored size of a document whose image is stored under another job.
+    /// The disk space that a document takes for its metadata alone, when its image is stored under
+    /// another job.
     const HEADER_SIZE: Octets;
-    /// The amount by which the environment rounds document sizes up. A diagnosis subtracts it from
-    /// the space to reserve, because it grants a reservation only if some space stays free. Without
-    /// this, a disk that holds exactly one page could not reserve one page.
+    /// The amount by which the environment rounds document sizes up.
+    ///
+    /// A diagnosis subtracts it from the requested space before checking that space. The reason is
+    /// that a reservation is granted only if some space stays free. Without the subtraction, a disk
+    /// that holds exactly one page could not reserve one page.
     const SIZE_ROUNDING: Octets;
 
     /// Queues an effect.
@@ -287,8 +294,9 @@ pub(crate) trait Environment {
     /// Returns the number of idle lines, including reserved ones.
     fn idle_lines(&self) -> u32;
 
-    /// Returns whether a delayed dial is handed back to the node if the server can no longer call.
-    /// See [`Assumptions::takes_back_dials`](crate::protocol::Assumptions::takes_back_dials).
+    /// Returns whether a waiting dial is handed back to the node, as a call that was never made, if
+    /// the server can no longer call. See
+    /// [`Assumptions::takes_back_dials`](crate::protocol::Assumptions::takes_back_dials).
     fn takes_back_dials(&self) -> bool {
         false
     }

@@ -1,10 +1,10 @@
-//! A fax server as a sans-IO state machine (the patent's figure 1). A `Station` combines a protocol
-//! node with the server's resource state. It handles one `Event` at a time and emits
-//! `StationEffect`s. The simulator surrounds it with timed models of the hardware, and the
-//! exhaustive search with an untimed environment.
+//! A fax server as a sans-IO state machine (the patent's figure 1). A `Station` combines a node
+//! (the protocol's state machine for one server) with the state of the server's resources. It
+//! handles one `Event` at a time and emits `StationEffect`s. The simulator surrounds it with timed
+//! models of the hardware, and the model checker with an untimed environment.
 //!
 //! The node decides what happens next to each fax. Each of its outputs comes back as an event,
-//! which the submodules execute:
+//! which the submodules execute. A part is a server's disk, lines, fax modem or image processing.
 //!
 //! | Module | Responsibility |
 //! |---|---|
@@ -16,9 +16,10 @@
 //! | `handover` | [Transfers](TransferKey) of documents to peers |
 //! | `outages` | Crashes, restarts and failures of parts |
 //!
-//! A station has no clock, no transfer rates and no metrics. It never steps its node directly: it
-//! emits each input as an effect, which waits in the environment's single queue. This preserves the
-//! order of events within an instant.
+//! A station has no clock, no transfer rates and no metrics. When it has an input for its node, it
+//! does not step the node at once. It emits the input as an effect, which waits in the
+//! environment's single queue and comes back as an event. This preserves the order of events within
+//! an instant.
 
 mod destinations;
 mod diagnosis;
@@ -97,8 +98,8 @@ pub(crate) struct ServerState<K, H> {
     was_short_of_space: bool,
     /// Jobs whose acceptance was interrupted by a crash in the same step.
     interrupted_accepts: Vec<JobId>,
-    /// Jobs whose dials were still delayed when the server crashed. They are handed back to the
-    /// node at the restart.
+    /// Jobs that were still waiting to be dialled when the server crashed. They are handed back to
+    /// the node at the restart.
     returned_dials: Vec<JobId>,
 }
 
@@ -126,7 +127,8 @@ impl<K, H> Deref for Station<K, H> {
 }
 
 impl<K, H> Station<K, H> {
-    /// Creates a server that is up. `mutant` is a bug to inject.
+    /// Creates a server that is up. `mutant` is a deliberate bug to inject, for testing the
+    /// invariant checks.
     pub(crate) fn new(node: Option<DynNode>, storage: Storage, mutant: Option<Mutant>) -> Self {
         let state = ServerState {
             storage,
@@ -222,13 +224,14 @@ impl<K, H> Station<K, H> {
         self.node.as_ref().expect("the station holds a node")
     }
 
-    /// Returns the node mutably, so that the exhaustive search can canonicalize it.
+    /// Returns the node mutably, so that the model checker can canonicalize it.
     pub(crate) const fn node_mut(&mut self) -> &mut DynNode {
         self.node.as_mut().expect("the station holds a node")
     }
 
-    /// Swaps the node and the destination queues with `other`. All servers of an ideal pool share
-    /// these, so a station must acquire them before it handles an event.
+    /// Swaps the node and the destination queues with `other`. An ideal pool has only one node and
+    /// one set of queues for all its servers, so a station must acquire them before it handles an
+    /// event.
     pub(crate) const fn swap_dispatcher(&mut self, other: &mut Self) {
         std::mem::swap(&mut self.node, &mut other.node);
         std::mem::swap(&mut self.state.destinations, &mut other.state.destinations);

@@ -1,11 +1,15 @@
-//! Handles crashes and restarts of a server, and failures and repairs of its parts.
+//! Handles crashes and restarts of a server, and failures and repairs of its disk and its fax modem
+//! (called the unit).
 
 use super::{Environment, EventContext, PendingEncodings, StationEffect};
 use crate::protocol::{CallEnd, Input, Timer};
 
-/// Returns the inputs that a protocol node receives, in order, when its server restarts. If the
-/// disk failed while the server was down, the node must be notified of that before these inputs.
-/// Otherwise it would resume work on documents that are lost.
+/// Returns the inputs that a protocol node receives, in order, when its server restarts.
+/// `congested` says whether the LAN is congested, and `draining` whether the server is being
+/// drained.
+///
+/// If the disk failed while the server was down, the node must be notified of the failure before
+/// these inputs. Otherwise it would resume work on documents that are lost.
 pub const fn restart_inputs(congested: bool, draining: bool) -> [Input; 3] {
     [Input::Restarted, Input::Congestion(congested), Input::Drain(draining)]
 }
@@ -36,9 +40,11 @@ impl<W: Environment> EventContext<'_, W> {
 
     pub(super) fn on_restarted(&mut self, congested: bool, draining: bool) {
         self.state.is_up = true;
+        // The clients of these jobs may have missed the acceptance, because of the crash.
         for job in std::mem::take(&mut self.state.interrupted_accepts) {
             self.emit(StationEffect::QueueInputFirst(Input::Unheard(job)));
         }
+        // Here, an elapsed redial timer tells the node that no call was made for the job.
         for job in std::mem::take(&mut self.state.returned_dials) {
             self.emit(StationEffect::QueueInputFirst(Input::Elapsed(Timer::Redial(job))));
         }

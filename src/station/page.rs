@@ -27,13 +27,14 @@ pub enum PageState {
 }
 
 impl PageState {
-    /// Returns whether the page is not in this server's storage, so that the server can still
-    /// choose where it goes.
+    /// Returns whether the page is not in this server's own storage. This includes a page that is
+    /// being relayed or that a helper has stored.
     pub const fn is_unstored(self) -> bool {
         !matches!(self, Self::Stored)
     }
 
-    /// Marks the page as being relayed to a helper, unless it is stored locally.
+    /// Marks the page as being relayed to a helper, unless it is stored locally. If `confirm` is
+    /// true, the page is to be confirmed as soon as its transfer starts.
     pub const fn relay(&mut self, confirm: bool) {
         if self.is_unstored() {
             *self = Self::Relaying { confirm };
@@ -41,7 +42,8 @@ impl PageState {
     }
 
     /// Records that the helper has stored the page. Returns whether the protocol node must be
-    /// notified, which is the case if it has held back the confirmation until now.
+    /// notified, which is the case if the node has been waiting for this before confirming the
+    /// page.
     pub const fn complete_relay(&mut self) -> bool {
         let is_awaited = matches!(self, Self::Relaying { confirm: false });
         if is_awaited {
@@ -99,8 +101,9 @@ impl<W: Environment> EventContext<'_, W> {
         (!is_stored && !self.env.has_page(job)).then_some(pending.octets)
     }
 
-    /// Returns whether the shared store, if there is one, has space for `octets`. If not, emits
-    /// [`StationEffect::SharedStoreFull`].
+    /// Returns whether the shared store (the central disk of the `shared-queue` policy) has space
+    /// for `octets`. If not, emits [`StationEffect::SharedStoreFull`]. Returns `true` if there is
+    /// no shared store.
     pub(super) fn check_shared_store_space(&mut self, octets: Octets) -> bool {
         let fits = self.env.shared_store_space().is_none_or(|space| octets <= space);
         if !fits {
@@ -109,8 +112,8 @@ impl<W: Environment> EventContext<'_, W> {
         fits
     }
 
-    /// Stores the job's pending page. If the space has been used up since the node's diagnosis, the
-    /// node is notified of the page again.
+    /// Stores the job's pending page, and confirms it if `confirm` is set. If the space has been
+    /// used up since the protocol node checked it, the node is notified of the page again instead.
     pub(super) fn store_page(&mut self, job: JobId, confirm: bool) {
         let Some(&pending) = self.state.pages.get(&job) else { return };
         if let Some(octets) = self.unstored_page_size(job) {

@@ -1,6 +1,7 @@
 //! Resources that a server has reserved for its peers' jobs: storage space, a line for sending the
 //! document, and a line for the call that hands the document over. Each reservation is for one job
-//! of one requester, and lasts until it is used or released, or the server crashes.
+//! of one requester (the peer that asked for it). It lasts until it is used or released, or the
+//! server crashes. A disk failure ends the reservation of space.
 
 use std::collections::BTreeMap;
 
@@ -29,12 +30,13 @@ impl Reservation {
         u32::from(self.to_dial) + u32::from(self.to_be_called)
     }
 
-    /// Removes and returns the part of the reservation that concerns `topic`. This is the first
-    /// step of a renewal: when the peer repeats a request, the removed resources can be reserved
-    /// again.
+    /// Removes and returns the part of the reservation that concerns `topic`. This is only the
+    /// first step of a renewal: when the peer repeats a request, the removed resources can be
+    /// reserved again.
     ///
-    /// For [`RequestTopic::LineUse`], that part is the inbound line. For a request for help, it is
-    /// the space and the outbound line.
+    /// For [`RequestTopic::LineUse`] (the peer wants to call this server), that part is the inbound
+    /// line. For [`RequestTopic::Trouble`] (the peer asks for help), it is the space and the
+    /// outbound line.
     #[must_use]
     pub fn renew(&mut self, topic: RequestTopic) -> Self {
         let remaining = match topic {
@@ -51,7 +53,8 @@ impl Reservation {
     }
 
     /// Adds `space` to the reservation. If `line` is true, also adds a line: an inbound one for
-    /// [`RequestTopic::LineUse`], and an outbound one for a request for help.
+    /// [`RequestTopic::LineUse`], and an outbound one for a request for help
+    /// ([`RequestTopic::Trouble`]).
     pub fn add(&mut self, topic: RequestTopic, space: Octets, line: bool) {
         self.room += space;
         match topic {
@@ -189,6 +192,8 @@ mod tests {
 
     const REQUESTER: ServerId = ServerId(3);
     const JOB: JobId = JobId(7);
+    /// A request for help, which reserves space and an outbound line. `LineUse` reserves an inbound
+    /// line.
     const SHORTAGE: RequestTopic = RequestTopic::Trouble(Part::Line);
 
     #[test]

@@ -1,5 +1,8 @@
 //! Tests of a single station (a server's protocol node plus its resources): events go in, and the
 //! emitted effects are checked.
+//!
+//! In the protocol's names, `Code` and `Coded` refer to encoding a document, and `Unit` is the fax
+//! modem.
 
 use super::*;
 use crate::ids::{FacsimileId, TerminalId};
@@ -94,7 +97,7 @@ impl Environment for TestEnvironment {
 }
 
 /// A server with one line and space for two and a half pages. Its policy is `conventional`, which
-/// has no load sharing.
+/// has no load sharing. The destination `FAX` accepts one call at a time.
 struct Fixture {
     station: Station<u32>,
     env: TestEnvironment,
@@ -176,6 +179,7 @@ fn fax_is_stored_encoded_dialled_reported_and_deleted() {
         effects.contains(&StationEffect::Send { to: from, message, medium: Medium::Lan }),
         "{effects:?}"
     );
+    // Once the terminal has acknowledged the result, nothing of the fax remains.
     fixture.handle(Event::Input(&Input::Told(JOB)));
     assert_eq!(fixture.station.state, Fixture::new().station.state);
 }
@@ -212,7 +216,7 @@ fn node_is_notified_of_a_released_line() {
 }
 
 #[test]
-fn queued_document_waits_until_destination_is_free_or_expiry() {
+fn queued_document_waits_until_its_destination_is_free_or_it_expires() {
     let mut fixture = Fixture::new();
     fixture.execute(Output::Dial { job: JOB, to: FAX });
     for job in [OTHER_JOB, JobId(3)] {
@@ -240,6 +244,7 @@ fn page_without_space_keeps_the_caller_waiting() {
     let page_notification =
         fixture.handle(Event::PageReceived { job: JOB, octets: PAGE_SIZE, last: true });
     let store_page = Output::Store { job: JOB, confirm: true };
+    // The page does not fit, so the node is only notified of it again.
     assert_eq!(fixture.execute(store_page), page_notification);
     assert_eq!(
         fixture.execute(Output::Discard(OTHER_JOB)),
@@ -299,6 +304,7 @@ fn relayed_page_becomes_unsafe_to_confirm_when_no_handover_remains() {
             [StationEffect::RelayPage(JOB, PAGE_SIZE)]
         );
         assert_eq!(fixture.handle(Event::RelayComplete(JOB)), [queued_input(Input::Relayed(JOB))]);
+        // One handover is aborted. `is_handing_over` says whether another is still in progress.
         fixture.env.is_handing_over = is_handing_over;
         fixture.handle(Event::HandoverAborted(JOB));
         let confirm = StationEffect::Confirm { job: JOB, is_safe: is_handing_over };
@@ -332,6 +338,7 @@ fn crash_clears_everything_except_documents() {
     let before = fixture.station.clone();
     fixture.reserve(OTHER_JOB);
     fixture.handle(Event::PageReceived { job: JobId(3), octets: PAGE_SIZE, last: true });
+    // 7 and 8 are timer keys. Arming the same timer again cancels the earlier one.
     fixture.handle(Event::TimerArmed(Timer::Heartbeat, 7));
     assert_eq!(
         fixture.handle(Event::TimerArmed(Timer::Heartbeat, 8)),
@@ -376,7 +383,7 @@ fn failure_of_an_empty_disk_is_reported_only_with_a_pending_page() {
 }
 
 #[test]
-fn unit_repair_announces_idle_lines() {
+fn modem_repair_announces_idle_lines() {
     let mut fixture = Fixture::new();
     assert_eq!(
         fixture.handle(Event::UnitFailed),
@@ -396,6 +403,7 @@ fn remapping_covers_queues_reservations_and_timers() {
     fixture.execute(Output::Dial { job: OTHER_JOB, to: FAX });
     fixture.reserve(JobId(3));
     fixture.handle(Event::TimerArmed(Timer::Silence(PEER), 1));
+    // Swap `LOCAL` and `PEER`.
     fixture.station.remap_servers(&|id| ServerId(1 - id.0));
     assert_eq!(
         fixture.station.destinations.jobs_where(|(dialler, ())| *dialler == PEER),

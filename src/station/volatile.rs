@@ -17,7 +17,7 @@ pub struct VolatileState<K = ()> {
     pub promises: Reservations,
     /// Armed timers.
     pub timers: BTreeMap<Timer, K>,
-    /// An injected bug, used only to test the invariant checks.
+    /// A deliberately injected bug, used only to test the invariant checks.
     mutant: Option<Mutant>,
     /// Whether the next timer for a job will be dropped. Set only by
     /// [`Mutant::TimerLostAtRestart`].
@@ -53,8 +53,8 @@ impl<K> VolatileState<K> {
     }
 
     /// Releases the part of a job's reservation that concerns `topic`, and returns that part. This
-    /// is the first step of a renewal: a repeated request of `requester` can then reserve the same
-    /// resources again.
+    /// is only the first step of a renewal: a repeated request of `requester` (the peer that holds
+    /// the reservation) can then reserve the same resources again.
     pub fn renew(
         &mut self,
         storage: &mut Storage,
@@ -68,7 +68,8 @@ impl<K> VolatileState<K> {
         previous
     }
 
-    /// Reserves `space` and, if `line` is true, a line for a job of `requester`.
+    /// Reserves `space` and, if `line` is true, a line for a job of `requester`. `topic` determines
+    /// whether the line is inbound or outbound; see [`Reservation::add`].
     pub fn reserve(
         &mut self,
         storage: &mut Storage,
