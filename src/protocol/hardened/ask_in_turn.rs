@@ -1,25 +1,27 @@
 //! Implements the `ask-in-turn` setting: faxes queued for a line take turns asking the peers for
-//! help, so that the number of messages does not grow with the length of the queue.
+//! help, so that the number of messages does not grow with the length of the queue. An *inquiry* is
+//! one round of asking.
 
 use super::{Server, StepContext};
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::units::Span;
 
-/// A long queue as a whole asks about as often as this many faxes would if each asked in every
-/// interval. With a smaller value, idle lines at peers are found late. A larger value causes more
-/// messages and barely shortens the waits.
+/// A long queue as a whole sends about as many inquiries as this number of faxes would if each
+/// asked once per `ask-again-after` interval. With a smaller value, idle lines at peers are found
+/// late. A larger value causes more messages and barely shortens the waits.
 const EFFECTIVE_REQUESTERS: u32 = 10;
 
 impl<O: Outbox> StepContext<'_, O> {
     /// Returns how many `ask-again-after` intervals a fax skips between inquiries if it joins the
     /// queue now.
     pub(super) fn intervals_to_skip(&self) -> u32 {
-        let waiting = self.server.waiting_for_line.len() as u32;
-        if self.settings.ask_in_turn { waiting / EFFECTIVE_REQUESTERS } else { 0 }
+        let queue_length = self.server.waiting_for_line.len() as u32;
+        if self.settings.ask_in_turn { queue_length / EFFECTIVE_REQUESTERS } else { 0 }
     }
 
-    /// Makes the first queued fax ask the peers at once. Called when a peer has just offered to
-    /// take over a fax or has finished one, because that peer may have another idle line.
+    /// Makes the first queued fax ask the peers at once, by setting its retry timer to zero. Called
+    /// when a peer has just offered to take over a fax or has finished one, because that peer may
+    /// have another idle line.
     pub(super) fn trigger_next_inquiry(&mut self) {
         if !self.settings.ask_in_turn {
             return;

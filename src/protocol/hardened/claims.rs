@@ -1,9 +1,13 @@
-//! Claims (message **u**). A mirror, the holder of a job's second copy, takes the job over when its
-//! owner dies. The mirror then sends a claim to ask all live peers whether one of them is
-//! processing the job as its helper. Such a helper continues, and reports to the mirror from then
-//! on.
+//! Claims (message **u** in traces). A job's *owner* is the server that deals with its client. When
+//! the owner dies, its *mirror*, the peer that holds the job's second copy, takes the job over. The
+//! mirror then sends a *claim* to all live peers, to ask whether one of them is a *helper* that was
+//! processing the job for the dead owner. Such a helper continues, and reports to the new owner
+//! from then on.
 //!
-//! A *term* is a job's ownership number; the latest term wins.
+//! In a *self-claim*, a restarted server claims a job that it already owns. Its client may have
+//! missed the acceptance and submitted the job to another server.
+//!
+//! A *term* is a job's ownership epoch; the latest term wins.
 
 use super::job::{HandoverLink, InquiryStage, Job, PeerInquiry, SendPhase, Task};
 use super::{Mutant, StepContext};
@@ -15,7 +19,7 @@ use crate::protocol::parts::Part;
 use crate::protocol::selection::Peers;
 
 impl<O: Outbox> StepContext<'_, O> {
-    /// Asks the live peers which of them is processing a job of `former_owner`.
+    /// Asks the live peers whether one of them is processing the job, which `former_owner` owned.
     pub(super) fn start_claim(&mut self, id: JobId, former_owner: ServerId) {
         if self.has_mutant(Mutant::ClaimNotMade) {
             return self.start_sending(id);
@@ -61,13 +65,13 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Continues a claimed job that no peer is processing. An outbound fax is then in doubt,
-    /// because its former owner may already have sent it.
+    /// Continues a claimed job that no peer is processing. An outbound fax is then in doubt: its
+    /// former owner may or may not have sent it.
     pub(super) fn finish_claim_without_helper(&mut self, id: JobId) {
         self.cancel_inquiry(id);
         if self.job(id).and_then(|job| job.claimed_from.take()) == Some(self.server.setup.id) {
-            // This server claimed its own job. In that case `send_copy` postpones the second copy
-            // until all peers have answered, so send it now.
+            // This was a self-claim. `send_copy` postpones the second copy until all peers have
+            // answered such a claim, so send the copy now.
             self.send_copy(id);
         }
         let Some(job) = self.job(id) else { return };
@@ -88,13 +92,11 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles a peer's claim (**u**). If this server is processing the job, it reports to that
-    /// peer from now on.
+    /// Handles a claim (**u**) from the peer at `link`, the *claimant*. If this server is
+    /// processing the job, it reports to the claimant from now on.
     ///
-    /// The peer has taken the job over from `former_owner`, which it considers dead and which may
-    /// be this server. In a *self-claim*, `former_owner` is the peer itself. The job is then the
-    /// peer's own, but its client may have missed the acceptance and submitted the job to another
-    /// server.
+    /// The claimant has taken the job over from `former_owner`, which it considers dead and which
+    /// may be this server. In a self-claim, `former_owner` is the claimant itself.
     pub(super) fn on_claim(
         &mut self,
         id: JobId,
@@ -119,20 +121,20 @@ impl<O: Outbox> StepContext<'_, O> {
             && job.claimed_from != Some(own_id)
         {
             if job.is_transferred_to(former_owner) {
-                // The claim is stale: the peer has received the reply and has since become this
-                // job's helper.
+                // The claim is stale: the peer has already received this server's reply to it, and
+                // has since become this job's helper.
                 return;
             }
-            // The client missed the peer's acceptance and failed over to this server, which keeps
-            // the job with a later term.
+            // The client missed the peer's acceptance and failed over to this server. This server
+            // keeps the job, and gives it a later term than the peer's.
             job.term = job.term.max(term.after(own_id));
         }
         let is_former_owner = former_owner == own_id;
         let is_superseded = |job: &mut Job| {
-            let has_earlier_term = job.suspended && job.term < term;
+            let is_suspended_with_earlier_term = job.suspended && job.term < term;
             job.is_owner
                 && !is_former_owner
-                && (job.is_transferred_to(former_owner) || has_earlier_term)
+                && (job.is_transferred_to(former_owner) || is_suspended_with_earlier_term)
         };
         if self.job(id).is_some_and(is_superseded) {
             // This server's mirror or helper took the job over and then died. The claimant has
@@ -143,9 +145,9 @@ impl<O: Outbox> StepContext<'_, O> {
         if is_self_claim && self.unreported_result(id).is_some() {
             // The client has failed over to this server, and must get the result from this server
             // only.
-            let term = Term::over(own_id);
-            self.queue_takeover_notice(id, link.peer, term);
-            return self.send(link.peer, Message::Adopted { job: id, term });
+            let final_term = Term::over(own_id);
+            self.queue_takeover_notice(id, link.peer, final_term);
+            return self.send(link.peer, Message::Adopted { job: id, term: final_term });
         }
         let is_owned = self.job(id).is_some_and(|job| job.is_owner && job.accepted);
         if is_owned || is_former_owner {
@@ -161,6 +163,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let is_older_round =
             |old_link: HandoverLink| old_link.peer == link.peer && old_link.round < link.round;
+        // If this server is processing the job for the former owner, or for the claimant in an
+        // earlier round, it works for the claimant in this round from now on.
         if let Some(job) = self.job(id)
             && job.delegator.is_some_and(|old_link| {
                 old_link.peer == former_owner && !is_self_claim || is_older_round(old_link)

@@ -1,7 +1,8 @@
 //! Second copies of this server's jobs. The peer that holds a job's second copy is its *mirror*. A
-//! job is accepted once a mirror also has its document and header on disk.
+//! job is accepted once a mirror also has its document and metadata on disk.
 //!
-//! A mirror only stores the job, unlike a *helper*, which processes it for this server.
+//! A mirror only stores the job, unlike a *helper*, which processes it for this server. A
+//! *terminal* is a client PC.
 
 use super::job::{
     CopyState, Handover, HandoverLink, PageState, ReceptionState, RetrievalState, SendPhase, Task,
@@ -32,17 +33,17 @@ impl<O: Outbox> StepContext<'_, O> {
         is_needed && !self.has_mutant(Mutant::AcceptedBeforeMirrored)
     }
 
-    /// Sends a second copy to the next candidate in the ring of peers, which starts after this
-    /// server. Skips dead peers and the job's helper. Peers that are slow or unreachable on the LAN
-    /// come last.
+    /// Sends a second copy to the next candidate in the *ring* of peers: the peer list, read
+    /// cyclically from the first peer with a higher ID than this server's. Skips dead peers and the
+    /// job's helper. Peers that are slow or unreachable on the LAN are tried after the others.
     pub(super) fn send_copy(&mut self, id: JobId) {
         let own_id = self.server.setup.id;
         let Some(job) = self.job(id) else { return };
         let CopyState::Needed(next_position) = job.copy else { return };
         if job.claimed_from == Some(own_id) {
-            // This server is still asking its peers whether the client has failed over to one of
-            // them. A mirror holds a job for only one owner, so a copy sent now could displace that
-            // peer's copy.
+            // This server has restarted, and is still asking its peers whether the client has
+            // failed over to one of them. Such a peer would own the job too. A mirror holds a job
+            // for only one owner, so a copy sent now could displace that peer's copy.
             return;
         }
         let helper = job.helper_link().map(|link| link.peer);
@@ -83,7 +84,7 @@ impl<O: Outbox> StepContext<'_, O> {
         self.send_copy_to(id, peer, position + 1);
     }
 
-    /// Returns the index of the first peer to ask for a copy.
+    /// Returns the index in the peer list at which the ring starts.
     fn ring_start(&self) -> usize {
         self.server.peers.iter().position(|peer| peer.id > self.server.setup.id).unwrap_or(0)
     }
@@ -91,13 +92,13 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Returns the search position at which [`Self::send_copy`] continues after `slow_peer`. Slow
     /// peers have rank 1, so this position lies in the second pass round the ring.
     pub(super) fn position_after_slow_peer(&self, slow_peer: ServerId) -> usize {
-        let count = self.server.peers.len();
+        let peer_count = self.server.peers.len();
         let index = self.server.peers.iter().position(|peer| peer.id == slow_peer).unwrap_or(0);
-        count + (index + count - self.ring_start()) % count + 1
+        peer_count + (index + peer_count - self.ring_start()) % peer_count + 1
     }
 
-    /// Sends a second copy to `peer` in a new round. If `peer` refuses, the search continues at
-    /// `next_position` in the ring.
+    /// Sends a second copy to `peer` under a new round number, which identifies the transfer. If
+    /// `peer` refuses, the search continues at `next_position` in the ring.
     pub(super) fn send_copy_to(&mut self, id: JobId, peer: ServerId, next_position: usize) {
         let round = self.next_round();
         let Some(job) = self.job(id) else { return };
@@ -134,9 +135,9 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles a second copy that was refused, lost or not delivered, by trying the next peer.
     pub(super) fn on_copy_failed(&mut self, id: JobId) {
-        let sent_once = self.has_mutant(Mutant::CopySentOnce);
+        let has_no_resend_bug = self.has_mutant(Mutant::CopySentOnce);
         let Some(job) = self.job(id) else { return };
-        if sent_once {
+        if has_no_resend_bug {
             return job.copy = CopyState::None;
         }
         let was_suspended = std::mem::take(&mut job.suspended);
@@ -220,8 +221,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Called when no peer has taken the second copy of a job. If the job is a fresh submission and
-    /// a peer is alive, refuses the job with probability 1/2.
+    /// Called when no peer has taken the second copy of a job. If a peer is alive, and a terminal
+    /// has just submitted the job and no work on it has started, refuses the job with probability
+    /// 1/2.
     ///
     /// Two servers can deadlock if each has a full disk because of a document that its terminal has
     /// just submitted: neither has space for the other's copy. The random refusal breaks the
@@ -274,12 +276,13 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Makes the mirror at `link` the job's helper, reusing its copy, because the local document is
-    /// lost.
+    /// Makes the mirror at `link` the job's helper, which works from the copy that it already has.
+    /// Called when the document is no longer on the local disk.
     pub(super) fn assign_to_mirror(&mut self, id: JobId, link: HandoverLink) {
         let purpose = HandoverPurpose::Help;
-        // Without mirroring, the "mirror" is a former helper that was declared dead after it had
-        // received the document. That handover continues in its original round.
+        // If the settings require no second copies, the "mirror" is a former helper that was
+        // declared dead after it had received the document. That handover continues in its original
+        // round.
         let reused_copy = self.is_mirroring().then_some(link.round);
         let round = if reused_copy.is_some() { self.next_round() } else { link.round };
         let link = HandoverLink { round, ..link };
@@ -322,9 +325,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// If no retrieval is in progress, marks it as uncertain whether the terminal has the image.
-    /// Another server may have delivered the image, or the terminal may not know which server to
-    /// ask.
+    /// Records that the terminal may or may not have the image of this inbound fax, unless a
+    /// retrieval is already under way or done. Another server may have delivered the image, or the
+    /// terminal may not know which server to ask.
     pub(super) fn mark_retrieval_unconfirmed(&mut self, id: JobId) {
         if let Some(inbound) = self.inbound(id)
             && inbound.retrieval == RetrievalState::NotRequested

@@ -1,8 +1,9 @@
 //! Dispatches each message from a peer server or a terminal (a client PC) to its handler. The
 //! patent calls this "other-terminal information reception" (reference numeral 19).
 //!
-//! In messages about a handover, `HandoverSide::Giver` is the server that sends the document and
-//! `HandoverSide::Taker` the one that receives it.
+//! In a *handover*, one server (`HandoverSide::Giver`) transfers a job's document to another
+//! (`HandoverSide::Taker`). The `side` of a message about a handover is the side that sent the
+//! message, and its `round` number identifies the handover.
 
 use super::job::HandoverLink;
 use super::{Mutant, StepContext};
@@ -92,7 +93,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.on_heartbeat(peer);
                 self.release_offers_before(peer, open_from);
             }
-            // `Wanted` from the receiver means that the document is still in transit, so keep
+            // `Wanted` from the receiver means that the handover is not complete yet, so keep
             // waiting. The next three messages are exchanged only with terminals.
             Message::Wanted { side: HandoverSide::Taker, .. }
             | Message::ImageReceived(_)

@@ -21,10 +21,10 @@ impl<O: Outbox> StepContext<'_, O> {
         self.rearm_retry_timers();
     }
 
-    /// Returns whether a drain requires `job` to move to a peer. An inbound fax with a second copy
-    /// stays, because its mirror (the peer with that copy) takes over when the server stops. An
-    /// outbound fax moves, because after such a takeover the mirror could not tell whether the fax
-    /// had been sent.
+    /// Returns whether a drain requires `job` to move to a peer. If jobs have second copies, an
+    /// inbound fax that this server owns stays, because its mirror (the peer with that copy) takes
+    /// over when the server stops. An outbound fax moves, because after such a takeover the mirror
+    /// could not tell whether the fax had been sent.
     pub(super) fn should_evacuate(&self, job: &Job) -> bool {
         let is_left_to_mirror =
             || self.is_mirroring() && job.is_owner && matches!(job.task, Task::Receive(_));
@@ -37,9 +37,9 @@ impl<O: Outbox> StepContext<'_, O> {
             && self.server.jobs.get(id).is_some_and(|job| self.should_evacuate(job))
     }
 
-    /// If a drain requires the job to move, asks the peers to adopt it. Does nothing if the job is
-    /// busy. A fax that this server is holding for a peer until its `send-at` time is offered back
-    /// to that peer.
+    /// If a drain requires the job to move, asks the peers to adopt it. Does nothing while the job
+    /// is in the middle of an operation, such as a call or a transfer. A fax that this server is
+    /// holding for a peer until its `send-at` time is offered back to that peer.
     pub(super) fn evacuate(&mut self, id: JobId) {
         let has_discard_bug = self.has_mutant(Mutant::DrainDrops);
         if !self.should_evacuate_by_id(id) {
@@ -77,18 +77,19 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Asks the delegator (the peer that handed the fax over) to take it back, with a notice to
-    /// that peer only. The fax stays here until the peer withdraws it, because this may be the only
-    /// copy.
+    /// Asks the delegator (the peer that handed the fax over) to take the fax back, by reporting a
+    /// shortage of the fax modem to that peer only. The fax stays here until the peer withdraws it,
+    /// because this may be the only copy.
     pub(super) fn offer_back(&mut self, id: JobId, link: HandoverLink) {
         let Some(size) = self.job(id).map(|job| job.size) else { return };
         let round = self.next_round();
         self.send(link.peer, Message::Notice { trouble: Part::Unit, job: id, round, room: size });
     }
 
-    /// Asks the helper at `link`, which is processing the job, to become its owner (message **v**).
+    /// Asks the helper at `link`, the peer that is processing the job, to become its owner (message
+    /// **v** in traces).
     pub(super) fn request_adoption(&mut self, id: JobId, link: HandoverLink) {
-        let (copy, round, purpose) = (link.round, link.round, HandoverPurpose::Adopt);
-        self.send(link.peer, Message::Assigned { job: id, copy, round, purpose });
+        let (document_round, round, purpose) = (link.round, link.round, HandoverPurpose::Adopt);
+        self.send(link.peer, Message::Assigned { job: id, copy: document_round, round, purpose });
     }
 }

@@ -1,8 +1,10 @@
-//! Hands documents over to helpers and handles their results. The local document is frozen from the
-//! start of a handover until the helper confirms, refuses or dies.
+//! Hands documents over to helpers and handles their results. From the start of a handover until
+//! the helper confirms, refuses or dies, this server keeps the document but does not work on it.
 //!
-//! A *helper* is a peer that processes a job for this server, and a *mirror* is a peer that holds
-//! its second copy. An outbound fax is *in doubt* if it may or may not have been sent. Bold letters
+//! A job's *owner* deals with the client's PC, the *terminal*. A *helper* is a peer that processes
+//! a job for this server, and a *mirror* is a peer that holds its second copy. If this server is
+//! itself a helper, it works for its *delegator*. An *inquiry* is one round of asking the peers for
+//! offers of help. An outbound fax is *in doubt* if it may or may not have been sent. Bold letters
 //! such as **m** name messages.
 
 use super::job::{
@@ -19,12 +21,13 @@ use crate::protocol::options::Delivery;
 impl<O: Outbox> StepContext<'_, O> {
     /// Sends the document to `helper`, with a header that says what to do with it.
     pub(super) fn hand_over(&mut self, id: JobId, helper: ServerId, medium: Medium) {
-        // With mirroring, a helper adopts a job (becomes its owner) only after it has started
-        // processing the job. That way the handover never waits for a mirror.
+        // Even on a drain, a job with a second copy is first handed over only for processing, and
+        // the helper adopts it (becomes its owner) later. An adoption has to wait for a new mirror,
+        // which would delay the handover.
         let should_adopt = self.should_evacuate_by_id(id) && !self.is_mirroring();
         self.server.selection_state.record_helper(self.settings.choose, helper);
-        // If this server took the job over from `helper`, no takeover notice is needed any more: a
-        // peer that has made an offer for the job already knows.
+        // If this server took the job over from `helper`, no takeover notice is needed any more. A
+        // peer that has offered to help with the job already knows that it no longer owns the job.
         self.clear_takeover_notice(id, helper);
         let Some(job) = self.job(id) else { return };
         let Some(inquiry) = &mut job.inquiry else { return };
@@ -134,8 +137,9 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Handles a helper's report that it does not have an outbound document that was transferred to
-    /// it. This server's mirror may have taken the job over and told the helper to drop it, so
-    /// suspends the job and asks the mirror. Returns whether the job is now suspended or abandoned.
+    /// it. This server's mirror may have taken the job over and told the helper to drop it. This
+    /// function therefore suspends the job and asks the mirror. Returns whether the job is now
+    /// suspended or abandoned.
     pub(super) fn try_consult_mirror(&mut self, id: JobId, helper_link: HandoverLink) -> bool {
         let Some(job) = self.job(id).filter(|job| job.is_owner) else { return false };
         let is_transferred =
@@ -184,7 +188,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.query_helper(id);
     }
 
-    /// Continues the job locally after a failed handover that has no inquiry to return to.
+    /// Continues the job locally after a failed handover, when there is no inquiry with further
+    /// offers to try.
     fn retry_job(&mut self, id: JobId) {
         match self.job(id).map(|job| &job.task) {
             Some(Task::Send(_)) => self.retry_sending(id),
@@ -231,8 +236,8 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Records the document at the dead helper as the job's second copy, in case the local disk
-    /// fails and the helper restarts. Does nothing with mirroring, because the job then has a
-    /// second copy already.
+    /// fails and the helper restarts. Does nothing if the transfer was incomplete, or with
+    /// mirroring, where the job has a second copy already.
     fn count_dead_helper_as_copy(&mut self, id: JobId, handover: Handover) {
         let is_mirroring = self.is_mirroring();
         if let Some(job) = self.job(id)
@@ -243,7 +248,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles the loss of the document in a disk failure at the helper.
+    /// Handles a document that is no longer available at the helper, for example because the
+    /// helper's disk has failed.
     pub(super) fn on_helper_lost_document(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let copy = job.copy;
@@ -269,22 +275,22 @@ impl<O: Outbox> StepContext<'_, O> {
     fn try_swap_helper_and_mirror(&mut self, id: JobId) -> bool {
         let Some(job) = self.job(id) else { return false };
         let CopyState::StoredAt(mirror_link) = job.copy else { return false };
-        let helper = job.helper_link();
+        let helper_link = job.helper_link();
         let is_remote_only =
             job.accepted && job.as_inbound().is_some_and(|inbound| !inbound.stored);
-        let Some(helper) = helper.filter(|_| is_remote_only) else { return false };
-        if !self.is_dead(helper.peer) || self.is_dead(mirror_link.peer) {
+        let Some(helper_link) = helper_link.filter(|_| is_remote_only) else { return false };
+        if !self.is_dead(helper_link.peer) || self.is_dead(mirror_link.peer) {
             return false;
         }
         self.assign_to_mirror(id, mirror_link);
         if let Some(job) = self.job(id) {
-            job.copy = CopyState::StoredAt(helper);
+            job.copy = CopyState::StoredAt(helper_link);
         }
         true
     }
 
-    /// Handles a result (**m**) from a peer. A successful result counts even if its handover was
-    /// abandoned as in doubt.
+    /// Handles the result (**m**) of an outbound fax, received from a peer. A report that the fax
+    /// was sent counts even if this server has given up on that handover.
     pub(super) fn on_result(&mut self, id: JobId, link: HandoverLink, result: CallResult) {
         let is_mirroring = self.is_mirroring();
         let has_live_mirror = self.live_mirror(id).is_some();
@@ -296,8 +302,8 @@ impl<O: Outbox> StepContext<'_, O> {
             self.send(link.peer, Message::Acknowledged { job: id, round: link.round });
         }
         let Some(job) = self.job(id) else { return };
-        // A result that an owner passes to its mirror or helper has round 0, and so is matched by
-        // peer only.
+        // An owner passes a result to its mirror or helper with round 0 instead of the round of
+        // their link. Such a result is therefore matched by peer only.
         let is_from_owner =
             |owner_link: &HandoverLink| link.round == 0 && owner_link.peer == link.peer;
         if job.is_only_mirror() && job.replica_of.as_ref().is_some_and(is_from_owner) {
@@ -326,8 +332,8 @@ impl<O: Outbox> StepContext<'_, O> {
                 job.accepted = true;
                 self.out.put(Output::Accept(id));
             }
-            // A former owner may answer a second copy with the result while this server is in a
-            // call.
+            // This server may be in a call for the job: a former owner that is sent a second copy
+            // can answer with the job's result at any time.
             self.cancel_call(id);
             self.end_outbound(id, result);
             return self.trigger_next_inquiry();
@@ -354,16 +360,17 @@ impl<O: Outbox> StepContext<'_, O> {
         self.cancel_inquiry(id);
         let Some(job) = self.job(id) else { return };
         if job.is_owner {
+            // The final term (ownership epoch), which no takeover can supersede.
             job.term = Term::over(own_id);
         }
-        let (delegator, keeps_document) = (job.delegator, job.replica_of.is_some());
+        let (delegator, is_also_mirror) = (job.delegator, job.replica_of.is_some());
         let is_awaiting_acceptance = job.is_awaiting_acceptance();
         let Some(inbound) = job.as_inbound() else { return };
         inbound.retrieval = RetrievalState::Done;
         inbound.reception = ReceptionState::Complete;
         inbound.location = DocumentLocation::Local;
         if let Some(link) = delegator {
-            if !keeps_document {
+            if !is_also_mirror {
                 self.out.put(Output::Discard(id));
             }
             return self.send(link.peer, Message::TransferComplete { job: id, round: link.round });

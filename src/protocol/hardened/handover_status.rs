@@ -1,9 +1,12 @@
-//! Status requests for handovers, and their replies. The sender of a document
-//! (`HandoverSide::Giver`) and its receiver (`HandoverSide::Taker`) may each ask, and the other
-//! side answers from its durable state. Replies about an earlier handover are ignored.
+//! Status requests for handovers, and their replies. In a *handover*, a sender
+//! (`HandoverSide::Giver`) transfers a job's document to a receiver (`HandoverSide::Taker`). Either
+//! side may ask, and the other answers from its durable state. Replies about an earlier handover
+//! are ignored.
 //!
-//! The receiver is either a *helper*, which processes the job, or a *mirror*, which holds its
-//! second copy. Bold letters such as **v** name messages.
+//! The receiver is either a *helper*, which processes the job for the sender (its *delegator*), or
+//! a *mirror*, which holds the job's second copy. The job's *owner* deals with the client's PC, the
+//! *terminal*. A server that has taken over a dead owner's job sends a *claim* to ask which peer is
+//! processing it. Bold letters such as **v** name messages.
 
 use super::job::{
     CopyState, DocumentLocation, Handover, HandoverLink, InquiryStage, Job, OutboundState,
@@ -61,11 +64,11 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Tells the peer to drop its document. While the job lacks a second copy, sends nothing, so
-    /// that the peer keeps the document and asks again later.
+    /// Tells the peer to drop its document. However, if this server owns the job and still lacks a
+    /// second copy, it sends nothing, so that the peer keeps the document and asks again later.
     fn release_peer_copy(&mut self, id: JobId, link: HandoverLink) {
-        let is_owned = |job: &mut Job| job.is_owner && job.accepted && !job.is_ended();
-        if !self.job(id).is_some_and(is_owned) || self.has_enough_copies(id) {
+        let is_owned_and_active = |job: &mut Job| job.is_owner && job.accepted && !job.is_ended();
+        if !self.job(id).is_some_and(is_owned_and_active) || self.has_enough_copies(id) {
             self.send_void(id, link, HandoverSide::Giver);
         }
     }
@@ -120,8 +123,9 @@ impl<O: Outbox> StepContext<'_, O> {
             job.replica_of = None;
             if !job.is_owner && job.delegator.is_none() {
                 if !job.is_ended() {
-                    // Undo any takeover by this server. Keep notices of a later owner's takeover,
-                    // because that owner may have sent the fax.
+                    // Undo any takeover by this server, by dropping the notices that announce it.
+                    // Keep the notices that announce a later takeover by another server, because
+                    // that server may have sent the fax.
                     let own_id = self.server.setup.id;
                     self.server
                         .takeover_notices
@@ -150,6 +154,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
+    /// Releases the reservation for a handover that its sender has withdrawn. If the transfer has
+    /// not started, `check_in_transit` itself releases the reservation.
     fn release_withdrawn_reservation(&mut self, id: JobId, link: HandoverLink) {
         if self.check_in_transit(id, link) {
             // The sender withdrew the document during the transfer.
@@ -256,7 +262,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles the acknowledgement (**y**) of a result, retrieval report or takeover notice.
+    /// Handles a peer's acknowledgement (**y**) of a result, of a report that an image was
+    /// retrieved, or of a takeover notice.
     pub(super) fn on_acknowledged(&mut self, id: JobId, link: HandoverLink) {
         self.clear_takeover_notice(id, link.peer);
         if self.job(id).is_some_and(|job| job.delegator == Some(link) && job.is_ended()) {

@@ -2,9 +2,10 @@
 //! pages of a dropped call, and delivers them to the terminal on request. This is part of the
 //! patent's main control (reference numeral 59).
 //!
-//! A *terminal* is a client PC. A *helper* is a peer that stores or decodes a fax for this server,
-//! and a *mirror* is a peer that holds its second copy. A *diagnosis* is a check of this server's
-//! parts, here its disk. Bold letters such as **e** name messages.
+//! A *terminal* is a client PC, and a job's *owner* is the server that deals with it. A *helper* is
+//! a peer that stores or decodes a fax for this server, and a *mirror* is a peer that holds its
+//! second copy. A *diagnosis* is a check of this server's parts, here its disk. An *inquiry* is one
+//! round of asking the peers for help. Bold letters such as **e** name messages.
 
 use super::job::{
     CopyState, DocumentLocation, InboundState, Job, PageState, PeerInquiry, ReceptionState,
@@ -94,12 +95,12 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Relays the pending page, if any, to the helper.
     pub(super) fn relay_pending_page(&mut self, id: JobId) {
-        let confirm = self.has_mutant(Mutant::LastPageConfirmedEarly);
+        let has_early_confirm_bug = self.has_mutant(Mutant::LastPageConfirmedEarly);
         if let Some(inbound) = self.inbound(id)
             && inbound.page == PageState::Pending
         {
             inbound.page = PageState::Relaying;
-            self.out.put(Output::Relay { job: id, confirm });
+            self.out.put(Output::Relay { job: id, confirm: has_early_confirm_bug });
         }
     }
 
@@ -119,11 +120,12 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles the disk diagnosis for a pending page or for a document from a peer.
+    /// Handles the disk diagnosis for a pending page or for a complete document.
     pub(super) fn on_inbound_diagnosed(&mut self, id: JobId, diagnosis: DiagnosisResult) {
         let is_space_low = diagnosis.unusable.has(Part::Storage);
         let Some(job) = self.job(id) else { return };
-        // Late offers from the last round may still arrive.
+        // Late offers from the last inquiry may still arrive. They are worth waiting for as long as
+        // the pending page fits on the disk.
         let expects_offers = |inquiry: &PeerInquiry| !inquiry.awaited.is_empty() && diagnosis.fits;
         let has_open_inquiry =
             job.is_asking_peers() || job.inquiry.as_deref().is_some_and(expects_offers);
@@ -165,8 +167,9 @@ impl<O: Outbox> StepContext<'_, O> {
     fn free_up_space(&mut self) {
         let can_move = |job: &&Job| {
             let is_in_transition = job.suspended || job.inquiry.is_some();
-            // If this server is a helper and the job has no mirror, the document stays. The job's
-            // owner would not know the next helper, and so would not notice if that helper died.
+            // If this server is a helper and the job has no mirror, the document stays. If it moved
+            // on, the job's owner would not know the peer that then holds it, and so would not
+            // notice if that peer died.
             let must_stay =
                 self.is_mirroring() && !job.is_owner && !matches!(job.copy, CopyState::StoredAt(_));
             job.is_idle()
@@ -230,8 +233,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.on_reception_dropped(id);
     }
 
-    /// Handles a dropped inbound call. Keeps the pages for the caller's retry only if all of them
-    /// are stored locally, and otherwise discards the job.
+    /// Handles a dropped inbound call. Keeps the pages for the caller's retry only if there are any
+    /// and all of them are stored locally. Otherwise discards the job.
     pub(super) fn on_reception_dropped(&mut self, id: JobId) {
         self.cancel_inquiry(id);
         self.drop_copy(id);
@@ -267,9 +270,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Notifies the terminal (**e**) if the document is ready, repeating an earlier notification if
-    /// the image is not known to be on its way. A terminal that already has the image replies that
-    /// it does.
+    /// Notifies the terminal (**e**) if the document is ready. Repeats an earlier notification
+    /// unless the image is already being prepared, on its way or delivered. A terminal that has the
+    /// image says so in its reply.
     pub(super) fn notify_terminal(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let (is_ready, terminal) = (job.is_ready_for_retrieval(), job.terminal);
@@ -301,7 +304,8 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles a terminal's request for its image (**f**). Also forwards the request to all live
     /// peers (**g**) if another server may own the job now. That is the case if the job is unknown
-    /// here, is suspended or is only a second copy, or if its only copy is at a dead peer.
+    /// here, is suspended, or is held only as a peer's second copy, or if its only copy is at a
+    /// dead peer.
     pub(super) fn on_terminal_request(&mut self, terminal: TerminalId, id: JobId) {
         self.handle_image_request(id);
         let may_have_other_owner = |job: &mut Job| job.suspended || job.is_only_mirror();
@@ -429,18 +433,19 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Handles the expiry of an inbound document. If the terminal may be retrieving the document,
-    /// keeps it until the outcome is known.
+    /// keeps it until it is known whether the retrieval succeeded.
     pub(super) fn on_inbound_expired(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let is_owned = job.is_owner && job.delegator.is_none();
-        let was_expired = std::mem::replace(&mut job.expired, true);
+        let was_already_expired = std::mem::replace(&mut job.expired, true);
         let Some(inbound) = job.as_inbound() else { return };
         let is_unretrieved = match inbound.retrieval {
             RetrievalState::NotRequested
             | RetrievalState::Requested
             | RetrievalState::WaitingForImaging => true,
-            // The first expiry only notifies the terminal, in case it has the image.
-            RetrievalState::Unconfirmed => was_expired,
+            // The terminal may have the image. The first call of this function only notifies the
+            // terminal to find out, and a later call ends the job.
+            RetrievalState::Unconfirmed => was_already_expired,
             RetrievalState::Decoding | RetrievalState::Sent | RetrievalState::Done => false,
         };
         if !is_owned || inbound.reception != ReceptionState::Complete {
@@ -450,7 +455,7 @@ impl<O: Outbox> StepContext<'_, O> {
             self.out.put(Output::Expired(id));
             self.withdraw_and_complete(id);
         } else {
-            // Find out whether the terminal has the image. If it does, it replies that it does.
+            // Notify the terminal to find out whether it has the image. If it has, it says so.
             // Otherwise it just acknowledges the notification.
             self.notify_terminal(id);
         }

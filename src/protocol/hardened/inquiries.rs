@@ -1,9 +1,10 @@
 //! The requester's side of an *inquiry*: one round of asking the peers for help with a job, up to
 //! the choice of a *helper*, the peer that will process the job.
 //!
-//! The requester sends the peers a *notice* of the part that it lacks (reference numeral 18 in the
-//! patent), collects their offers, selects one ([`crate::protocol::SelectionStrategy`]), and
-//! chooses between LAN and PSTN. A late offer still counts while the job waits for the next round.
+//! The requester sends the peers a *notice* (reference numeral 18 in the patent) of its *shortage*:
+//! the part, such as a line or the disk, that it lacks. It collects their offers, selects one
+//! ([`crate::protocol::SelectionStrategy`]), and chooses between LAN and PSTN for the transfer. A
+//! late offer still counts while the job waits for the next round.
 
 use smallvec::SmallVec;
 
@@ -31,8 +32,8 @@ impl<O: Outbox> StepContext<'_, O> {
             return self.on_no_helper(id, shortage);
         }
         if let Some(link) = self.job(id).and_then(|job| job.delegator) {
-            // This server is itself a helper for the job, but cannot provide the resources that it
-            // reserved for the peer that delegated it.
+            // This server is itself a helper for the job, but cannot do the work. Release the
+            // resources that it reserved for its delegator, the peer that handed the job over.
             self.release_reservation(link.peer, id);
         }
         let round = self.next_round();
@@ -65,8 +66,8 @@ impl<O: Outbox> StepContext<'_, O> {
         Some(inquiry.stage)
     }
 
-    /// Sends the inquiry's notice to `peers` and starts the answer timer. Peers that were still
-    /// awaited count as late from now on.
+    /// Sends the inquiry's notice to `peers` and starts the answer timer. Any peers that were asked
+    /// earlier and have not answered count as late from now on.
     fn send_notices(&mut self, id: JobId, peers: Peers) {
         let Some(job) = self.job(id) else { return };
         let size = job.size;
@@ -148,8 +149,8 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.out.put(Output::Disarm(Timer::Answers(id)));
                 self.on_answers_collected(id);
             }
-            // A late offer counts while the job waits for the next round, unless it offers a slot
-            // in the peer's queue (`places`).
+            // A late offer counts while the job waits for the next round, unless it offers only a
+            // slot in the peer's queue for a line (`places` is the number of free slots).
             InquiryStage::NoHelper
                 if is_offer && free.places == 0 && self.can_use_late_offer(id) =>
             {
@@ -159,6 +160,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
+    /// Returns whether the job is only waiting for a local part, so that it can still be handed
+    /// over.
     fn can_use_late_offer(&mut self, id: JobId) -> bool {
         self.job(id).is_some_and(|job| match &job.task {
             Task::Send(outbound) => matches!(outbound.phase, SendPhase::WaitingFor(_)),
@@ -254,7 +257,8 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.server.congested || !self.has_lan_to(peer) { Medium::Pstn } else { Medium::Lan }
     }
 
-    /// Handles the diagnosis of the local line for a call to the helper.
+    /// Handles the diagnosis (check) of the local line and fax modem for a call to a helper. If
+    /// both are usable, asks the helper for a line.
     pub(super) fn on_line_diagnosed(&mut self, id: JobId, is_usable: bool) {
         let Some(inquiry) = self.inquiry(id) else { return };
         if inquiry.stage != InquiryStage::DiagnosingLine {
@@ -300,7 +304,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Marks the helper as having no line and tries the next offer. If no offer with a line is
-    /// left, the LAN is used.
+    /// left, the LAN is used for a helper that it reaches.
     fn on_helper_line_unavailable(&mut self, id: JobId, helper: ServerId) {
         let Some(inquiry) = self.inquiry(id) else { return };
         inquiry.stage = InquiryStage::HandingOver;

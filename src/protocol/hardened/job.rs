@@ -1,8 +1,11 @@
 //! The state of a job (one fax): where its document is and what the job is waiting for. The
-//! transitions are in the sibling modules.
+//! transitions are in the sibling modules, and [`Job`] describes the roles of owner, helper and
+//! mirror.
 //!
 //! A *terminal* is a client PC. An *inquiry* is one round of asking the peers for help, and a
-//! *diagnosis* is a server's check of its own parts. Bold letters such as **d** name messages.
+//! *diagnosis* is a server's check of its own parts, such as its disk and lines. In a *handover*, a
+//! server transfers a document to a peer. A server that has taken over a dead server's job *claims*
+//! it: it asks which peer is processing the job. Bold letters such as **d** name messages.
 
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -58,7 +61,7 @@ pub(super) struct Job {
     pub(super) terminal: TerminalId,
     #[serde(rename = "handling")]
     pub(super) options: JobOptions,
-    /// The job expired during an operation that has to finish first.
+    /// The job expired during an operation that has to finish before the job can time out.
     #[serde(rename = "overdue")]
     pub(super) expired: bool,
     /// This server deals with the client.
@@ -72,10 +75,11 @@ pub(super) struct Job {
     pub(super) replica_of: Option<HandoverLink>,
     /// The submitter has been told that the job is accepted.
     pub(super) accepted: bool,
-    /// The dead former owner, while the peers are asked which of them is processing the job.
+    /// While the job is being claimed: its former owner. This is either a dead server, or this
+    /// server itself if a crash interrupted its acceptance of the job.
     pub(super) claimed_from: Option<ServerId>,
-    /// The job is on hold until the peer that it is shared with confirms that this server may
-    /// continue. This happens, for example, after a restart.
+    /// The job is on hold until a peer (its mirror, or the server that sent it here) confirms that
+    /// this server may continue. This happens, for example, after a restart.
     #[serde(rename = "checking")]
     pub(super) suspended: bool,
     pub(super) task: Task,
@@ -93,8 +97,8 @@ pub(super) struct Job {
     /// may restart with that copy.
     #[serde(default)]
     pub(super) former_copy: Option<HandoverLink>,
-    /// The number of transfers of the second copy that were aborted as too slow since a copy was
-    /// last confirmed.
+    /// The number of transfers of the second copy that were aborted for being too slow. A confirmed
+    /// copy resets it.
     #[serde(default)]
     pub(super) aborted_copies: u8,
     /// The number of consecutive polls that the mirror has not answered while another peer could
@@ -137,8 +141,8 @@ pub(super) struct OutboundState {
     #[serde(default)]
     #[serde(rename = "left_out")]
     pub(super) intervals_to_skip: u32,
-    /// The job has queued for a line under the `shortest-queue` setting, which lets it choose a
-    /// queue only once.
+    /// The job has already joined a queue for a line. Set only under the `shortest-queue` setting,
+    /// which lets a job choose its queue only once.
     #[serde(default)]
     #[serde(rename = "has_waited")]
     pub(super) has_queued: bool,
@@ -174,9 +178,9 @@ pub(super) enum SendPhase {
     AtHelper(HandoverLink),
     /// Waiting for this local part to become usable, or for the next inquiry.
     ///
-    /// [`Part::Unit`] is a special case: the driver has handed back a delayed dial without making a
-    /// call. That dial is retried at once, unless this server is a draining helper that has offered
-    /// the fax back.
+    /// [`Part::Unit`] (the fax modem) is a special case: the driver had delayed a dial, and has
+    /// cancelled it without making a call. That dial is retried at once, unless this server is a
+    /// draining helper that has asked its delegator to take the fax back.
     #[serde(rename = "Waiting")]
     WaitingFor(Part),
     /// The job has ended, and its result is being reported.
@@ -286,7 +290,8 @@ pub(super) struct Handover {
     pub(super) reused_copy: Option<HandoverId>,
 }
 
-/// One round of asking the peers for help, from the notice to the helper's confirmation (**d**).
+/// One round of asking the peers for help, from the request to the helper's confirmation (**d**). A
+/// claim uses the same state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct PeerInquiry {
     pub(super) round: HandoverId,
@@ -294,7 +299,7 @@ pub(super) struct PeerInquiry {
     #[serde(rename = "trouble")]
     pub(super) shortage: Part,
     pub(super) stage: InquiryStage,
-    /// Peers to ask next, one at a time, until one makes an offer.
+    /// Peers that have not been asked yet. They are asked one at a time, until one makes an offer.
     pub(super) unasked: Peers,
     /// Peers that missed the answer timeout. An offer from one of them still counts.
     pub(super) late: Peers,
@@ -455,7 +460,8 @@ impl Job {
         Self::new(id, terminal, options, Task::Receive(inbound))
     }
 
-    /// Creates the receiver's job from a document message. Returns `None` for any other message.
+    /// Creates the receiver's job from a message that carries a document. An outbound job starts in
+    /// `phase`. Returns `None` for any other message.
     pub(super) fn from_message(message: Message, phase: SendPhase) -> Option<Self> {
         let (id, request, encoded, header) = message.as_document()?;
         let Header { terminal, handling, term, .. } = header;
@@ -523,13 +529,14 @@ impl Job {
     }
 
     /// Returns whether the job has a `send-at` time and is waiting for the redial timer, which also
-    /// serves for that time.
+    /// signals that time.
     pub(super) const fn is_awaiting_send_time(&self) -> bool {
         self.options.deferred
             && matches!(self.task, Task::Send(OutboundState { phase: SendPhase::AwaitingDial, .. }))
     }
 
-    /// Whether a drain can move the job now. A fax that is being sent for a peer is finished here.
+    /// Whether the job can be moved off a draining server now. A fax that is being sent for a peer
+    /// cannot, because it is finished here.
     pub(super) fn is_movable(&self) -> bool {
         let sends_for_peer = self.delegator.is_some() && matches!(self.task, Task::Send(_));
         let is_in_transition = self.suspended || self.is_asking_peers() || !self.accepted;
@@ -607,7 +614,8 @@ impl Job {
     }
 
     /// Returns the link to the peer that may have made a decision about the job while this server
-    /// was down, and this server's side of that link.
+    /// was down, and this server's side of that link. For an owner, that peer is its mirror.
+    /// Otherwise it is the server that sent the job here.
     pub(super) fn recovery_link(&self) -> Option<(HandoverLink, HandoverSide)> {
         if self.is_owner {
             self.copy_link().map(|link| (link, HandoverSide::Giver))
@@ -659,16 +667,16 @@ impl Job {
             && matches!(&self.task, Task::Receive(inbound) if is_inactive(inbound))
     }
 
-    /// Returns whether this is an inbound document that a helper or mirror holds, so that it
-    /// remains available if this server stops.
+    /// Returns whether this is an inbound document that remains available if this server stops.
+    /// Either a helper holds it, or it is idle and a mirror holds it.
     pub(super) fn is_held_by_peer(&self) -> bool {
         let is_idle_and_mirrored = matches!(self.copy, CopyState::StoredAt(_)) && self.is_idle();
         matches!(self.task, Task::Receive(_))
             && (is_idle_and_mirrored || self.confirmed_helper().is_some())
     }
 
-    /// Returns whether an inquiry is still looking for a helper. In its later stages, an inquiry
-    /// only keeps offers in reserve.
+    /// Returns whether an inquiry is actively looking for a helper. An inquiry that has started a
+    /// handover, or has found no helper, only keeps or collects spare offers.
     pub(super) fn is_asking_peers(&self) -> bool {
         let is_passive =
             |stage| matches!(stage, InquiryStage::HandingOver | InquiryStage::NoHelper);
@@ -715,6 +723,7 @@ impl Job {
         let is_claiming = stage == Some(InquiryStage::Claiming);
         let has_role = self.is_owner || self.delegator.is_some() || self.replica_of.is_some();
         let needs_copy = matches!(self.copy, CopyState::Needed(_));
+        // Each entry is a condition that must hold, and the description of its violation.
         let common_violation = first_violation(&[
             (has_role, "the server has no role in the job"),
             (

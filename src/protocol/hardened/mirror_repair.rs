@@ -1,8 +1,9 @@
 //! Maintains a job's second copy by replacing its mirror (the peer that holds the copy) if that
 //! peer is dead, slow or unresponsive.
 //!
-//! Only a job's owner, the server that deals with its client, makes copies. An owner that does not
-//! have the document passes ownership to its helper, the peer that is processing the job.
+//! Only a job's owner, the server that deals with its client, makes copies. If a new copy is needed
+//! but the owner no longer has the document, it passes ownership to its helper, the peer that is
+//! processing the job.
 
 use super::StepContext;
 use super::job::{CopyState, HandoverLink, Job, SendPhase, Task};
@@ -22,7 +23,7 @@ const MAX_UNANSWERED_POLLS: u8 = 2;
 pub(super) enum CopyRepair {
     /// The owner copies the document to another peer.
     NewMirror,
-    /// Only the helper has the document, so it becomes the owner.
+    /// Only the helper has the document, so the helper becomes the owner and makes the copy.
     NewOwner,
 }
 
@@ -67,9 +68,9 @@ impl<O: Outbox> StepContext<'_, O> {
             && (self.should_evacuate(job) || self.copy_repair(job) == Some(CopyRepair::NewOwner))
     }
 
-    /// Returns the mirror of a job that may stay idle for hours. The owner asks that mirror every
-    /// `check-after` whether it still has the copy, because a report of a lost copy can itself be
-    /// lost.
+    /// Returns the link to the job's mirror if the job is in a state that may last for hours. The
+    /// owner asks that mirror every `check-after` whether it still has the copy, because a report
+    /// of a lost copy can itself be lost.
     pub(super) fn mirror_to_poll(&self, job: &Job) -> Option<HandoverLink> {
         let CopyState::StoredAt(link) = job.copy else { return None };
         let is_long_lived = match &job.task {
@@ -108,7 +109,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.request_status(id, link, HandoverSide::Giver);
     }
 
-    /// Makes a new second copy if the mirror is dead.
+    /// Makes a new second copy if the job's mirror is dead or missing, and another peer can take
+    /// its place.
     pub(super) fn replace_dead_mirror(&mut self, id: JobId) {
         if self.server.jobs.get(id).and_then(|job| self.copy_repair(job))
             != Some(CopyRepair::NewMirror)
@@ -170,6 +172,8 @@ impl<O: Outbox> StepContext<'_, O> {
         if let Some(peer) = self.peer(link.peer) {
             peer.is_slow = true;
         }
+        // Switch after one unanswered query if the copy was fully transferred and the candidate is
+        // not known to be slow. Otherwise, wait for the time limit.
         let should_switch_to = |peer: &&PeerState| match (transferred, peer.is_slow) {
             (true, false) => was_queried,
             (true, true) => is_long_overdue,
@@ -190,8 +194,9 @@ impl<O: Outbox> StepContext<'_, O> {
             job.aborted_copies += u8::from(!transferred);
         }
         if let Some(peer) = replacement {
-            // If the replacement refuses, try the other peers before the former mirror again. A
-            // former mirror that is off the LAN comes last anyway.
+            // If the replacement refuses, the search should try the other peers before it returns
+            // to the former mirror. A former mirror that is unreachable on the LAN is ranked after
+            // them anyway.
             let are_equally_ranked = self.peer(peer).is_some_and(|peer| peer.is_slow)
                 && self.peer(link.peer).is_some_and(|mirror| mirror.is_on_lan());
             let next_position =
@@ -205,14 +210,15 @@ impl<O: Outbox> StepContext<'_, O> {
             self.send_copy_to(id, peer, next_position);
         } else {
             // Resend, because the copy may have been lost in a crash. A status request would not be
-            // enough, because only a copy carries the term (the ownership number). Without the
-            // term, two servers that took the job over from each other would deadlock.
+            // enough, because unlike a copy it does not carry the term (the ownership epoch). Two
+            // servers that took the job over from each other need the term to decide which is the
+            // owner, and would otherwise deadlock.
             self.send_copy_to(id, link.peer, next_position);
         }
     }
 
-    /// Returns the next peer after `mirror` that is reachable on the LAN and is not the `helper`,
-    /// preferring peers that are not slow.
+    /// Returns the next peer after `mirror`, in cyclic order, that is reachable on the LAN and is
+    /// not the `helper`. Prefers peers that are not slow.
     fn next_mirror(&self, mirror: ServerId, helper: Option<ServerId>) -> Option<&PeerState> {
         let is_candidate =
             |peer: &&PeerState| peer.is_on_lan() && peer.id != mirror && Some(peer.id) != helper;

@@ -96,10 +96,11 @@ pub(crate) struct Server {
     waiting_for_line: LineQueue,
     /// Whether the LAN interface currently reports congestion.
     congested: bool,
-    /// The last round number issued for a handover, second copy or claim.
+    /// The last round number issued. Each request for help, second copy and claim gets a new one.
     #[serde(rename = "round")]
     last_round: HandoverId,
-    /// The round numbers of the jobs' open inquiries, in ascending order.
+    /// The round numbers of the jobs' open inquiries (requests for help or claims), in ascending
+    /// order.
     #[serde(rename = "open")]
     open_rounds: VecDeque<HandoverId>,
     draining: bool,
@@ -113,8 +114,8 @@ pub(crate) struct Server {
     takeover_notices: Vec<TakeoverNotice>,
 }
 
-/// A pending notice to a former owner of a job that the job has been taken over. This server is
-/// either the new owner, or has itself lost the job to a later takeover.
+/// A pending notice that tells a job's former owner of a takeover. This server either is the new
+/// owner, or has itself lost the job to a later takeover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct TakeoverNotice {
     job: JobId,
@@ -159,7 +160,8 @@ impl Server {
     }
 }
 
-/// The context for handling one input: the server, its settings and the outbox.
+/// The context for one step, which is the handling of one input: the server, its settings and the
+/// outbox.
 struct StepContext<'a, O> {
     server: &'a mut Server,
     settings: &'a Settings,
@@ -190,7 +192,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Sends `message` to `peer`. If `peer` is the `pstn_fallback_peer`, a control message (one
-    /// without a document header) that goes over the LAN is repeated over the PSTN.
+    /// that carries no document) that goes over the LAN is repeated over the PSTN.
     fn send(&mut self, peer: ServerId, message: Message) {
         let medium = self.medium_for(peer, &message);
         let to = Node::Server(peer);
@@ -242,8 +244,8 @@ impl<O: Outbox> StepContext<'_, O> {
         });
     }
 
-    /// Under the gossip strategy, starts a report of this server's state to its peers and schedules
-    /// the next one.
+    /// Under the gossip strategy for selecting helpers, starts a report of this server's state to
+    /// its peers and schedules the next one.
     fn gossip_state(&mut self) {
         if let SelectionStrategy::Gossip(interval) = self.settings.choose {
             selection::start_state_report(interval, &self.server.setup, self.out);
@@ -256,7 +258,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Removes the job, along with its timers, reservation and place in the line queue.
+    /// Removes the job, along with its timers, reservation and place in the line queue. Its
+    /// document stays on the disk.
     fn remove_job(&mut self, id: JobId) {
         self.cancel_inquiry(id);
         self.leave_queue(id);

@@ -1,6 +1,8 @@
 //! Implements [`Protocol`] for the `hardened` server: dispatches each input to its handler, and
 //! gives the simulator and the checkers access to the server's state. The trait documents each
 //! method.
+//!
+//! A *round* number identifies one request for help, handover or second copy.
 
 use super::job::CopyState;
 use super::peers::{self, Reachability};
@@ -20,56 +22,61 @@ impl Protocol for Server {
     }
 
     fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
-        let mut step = StepContext { server: self, settings, out, pstn_fallback_peer: None };
+        let mut context = StepContext { server: self, settings, out, pstn_fallback_peer: None };
         match input {
-            Input::Received { from, message } => step.receive(from, message),
-            Input::Ringing { job, terminal } => step.on_ringing(job, terminal),
-            Input::Page { job, last } => step.on_page_received(job, last),
-            Input::Relayed(job) => step.on_page_relayed(job),
-            Input::CallEnded { job, end } => step.on_call_ended(job, end),
+            Input::Received { from, message } => context.receive(from, message),
+            Input::Ringing { job, terminal } => context.on_ringing(job, terminal),
+            Input::Page { job, last } => context.on_page_received(job, last),
+            Input::Relayed(job) => context.on_page_relayed(job),
+            Input::CallEnded { job, end } => context.on_call_ended(job, end),
             Input::Diagnosed { subject, findings } => match subject {
-                DiagnosisReason::Job(job) => step.on_job_diagnosed(job, findings),
+                DiagnosisReason::Job(job) => context.on_job_diagnosed(job, findings),
                 DiagnosisReason::WayOf(job) => {
-                    step.on_line_diagnosed(job, findings.unusable.is_empty());
+                    context.on_line_diagnosed(job, findings.unusable.is_empty());
                 }
                 DiagnosisReason::Peer { asker: requester, about, job, round } => {
-                    step.on_reservation_diagnosed(requester, about, job, round, findings);
+                    context.on_reservation_diagnosed(requester, about, job, round, findings);
                 }
                 DiagnosisReason::State => {
-                    let Server { setup, waiting_for_line, .. } = &*step.server;
-                    selection::broadcast_state(setup, waiting_for_line.len(), &findings, step.out);
+                    let Server { setup, waiting_for_line, .. } = &*context.server;
+                    selection::broadcast_state(
+                        setup,
+                        waiting_for_line.len(),
+                        &findings,
+                        context.out,
+                    );
                 }
                 // Only the `shared-queue` policy requests this diagnosis.
                 DiagnosisReason::Work => {}
             },
-            Input::Coded(job) => step.on_image_processed(job),
-            Input::CodingFailed(job) => step.on_image_processing_failed(job),
-            Input::Shown(_) if step.has_mutant(Mutant::ShownIgnored) => {}
-            Input::Shown(job) => step.on_image_retrieved(job),
-            Input::Told(job) => step.on_terminal_ack(job),
+            Input::Coded(job) => context.on_image_processed(job),
+            Input::CodingFailed(job) => context.on_image_processing_failed(job),
+            Input::Shown(_) if context.has_mutant(Mutant::ShownIgnored) => {}
+            Input::Shown(job) => context.on_image_retrieved(job),
+            Input::Told(job) => context.on_terminal_ack(job),
             Input::Arriving { from, job, round } => {
-                step.on_incoming_transfer_started(from, job, round);
+                context.on_incoming_transfer_started(from, job, round);
             }
             Input::TransferEnded { peer, job, round, side, whole: is_complete } => match side {
                 HandoverSide::Giver => {
-                    step.on_outgoing_transfer_ended(peer, job, round, is_complete);
+                    context.on_outgoing_transfer_ended(peer, job, round, is_complete);
                 }
                 HandoverSide::Taker => {
-                    step.end_incoming_transfer(peer, job, round);
+                    context.end_incoming_transfer(peer, job, round);
                 }
             },
-            Input::PeerCalled { peer, end } => step.on_probe_ended(peer, end),
-            Input::Usable(part) => step.on_part_usable(part),
-            Input::StorageFailed if step.has_mutant(Mutant::StorageLossIgnored) => {}
-            Input::StorageFailed => step.on_storage_failed(),
-            Input::Congestion(congested) => step.server.congested = congested,
-            Input::Elapsed(timer) => step.on_timer(timer),
-            Input::Unheard(job) => return step.on_accept_interrupted(job),
-            Input::Restarted => step.on_restarted(),
-            Input::Drain(draining) => step.set_draining(draining),
+            Input::PeerCalled { peer, end } => context.on_probe_ended(peer, end),
+            Input::Usable(part) => context.on_part_usable(part),
+            Input::StorageFailed if context.has_mutant(Mutant::StorageLossIgnored) => {}
+            Input::StorageFailed => context.on_storage_failed(),
+            Input::Congestion(congested) => context.server.congested = congested,
+            Input::Elapsed(timer) => context.on_timer(timer),
+            Input::Unheard(job) => return context.on_accept_interrupted(job),
+            Input::Restarted => context.on_restarted(),
+            Input::Drain(draining) => context.set_draining(draining),
         }
         if let Some(job) = input.job() {
-            step.rearm_retry_timer(job);
+            context.rearm_retry_timer(job);
         }
     }
 
@@ -103,6 +110,7 @@ impl Protocol for Server {
         self.waiting_for_line.peek()
     }
 
+    /// Returns the job's mirror: the peer that has confirmed that it holds the second copy.
     fn counts_on(&self, id: JobId) -> Option<ServerId> {
         match self.jobs.get(id)?.copy {
             CopyState::StoredAt(link) => Some(link.peer),
@@ -115,10 +123,12 @@ impl Protocol for Server {
     }
 
     fn heartbeat(&self) -> Option<Message> {
+        // The earliest round that is still open, or the next round if none is.
         let open_from = self.open_rounds.front().copied().unwrap_or(self.last_round + 1);
         Some(Message::Heartbeat { open_from })
     }
 
+    /// Returns whether the heartbeat would do more than restart the peer's silence timer.
     fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool {
         let Message::Heartbeat { open_from } = *heartbeat else { return false };
         // A heartbeat has an effect if the peer was not considered reachable on the LAN, or if it
@@ -150,6 +160,7 @@ impl Protocol for Server {
         self.clear_volatile_state();
     }
 
+    /// Returns the round of the latest request for help from the peer `id`.
     fn heard(&self, id: ServerId) -> HandoverId {
         self.peers.iter().find(|peer| peer.id == id).map_or(0, |peer| peer.last_notice_round)
     }

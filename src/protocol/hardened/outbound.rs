@@ -1,10 +1,12 @@
 //! The life cycle of an outbound fax: submission, encoding, calling, redialling, queueing for a
 //! line and reporting the result. This is the outbound half of the patent's main control (reference
-//! numeral 59).
+//! numeral 59). Inputs that occur for both directions also start here, and are passed on to the
+//! `inbound` module if necessary.
 //!
-//! A job's *owner* deals with the client's terminal. A *helper* processes the job for another
-//! server, its *delegator*, and a *mirror* holds the job's second copy. Bold letters name
-//! [messages](Message).
+//! A job's *owner* deals with the client's PC, the *terminal*. A *helper* processes the job for
+//! another server, its *delegator*, and a *mirror* holds the job's second copy. A *diagnosis* is a
+//! check of this server's parts, such as its lines, and an *inquiry* is one round of asking the
+//! peers for help. Bold letters name [messages](Message).
 
 use super::job::{
     CopyState, DocumentLocation, InquiryStage, Job, OutboundState, ReceptionState, SendPhase, Task,
@@ -88,11 +90,11 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Chooses the next step towards sending the fax: ends an expired job, moves the job off a
-    /// draining server, waits for a deferred send time, or diagnoses (checks) the parts needed to
-    /// send it. Skips the diagnosis if no live peer could help.
+    /// Chooses the next step towards sending the fax: ends an expired job, recovers a lost
+    /// document, moves the job off a draining server, waits for a deferred send time, or diagnoses
+    /// the parts needed to send it. Skips the diagnosis if there is no live peer to ask for help.
     pub(super) fn start_sending(&mut self, id: JobId) {
-        let has_no_peers = self.live_peers().next().is_none();
+        let has_no_live_peers = self.live_peers().next().is_none();
         let should_evacuate = self.should_evacuate_by_id(id);
         self.leave_queue(id);
         let Some(job) = self.job(id) else { return };
@@ -111,7 +113,7 @@ impl<O: Outbox> StepContext<'_, O> {
             self.evacuate(id);
         } else if deferred {
             self.await_send_time(id);
-        } else if has_no_peers {
+        } else if has_no_live_peers {
             self.send_locally(id);
         } else {
             self.diagnose(id);
@@ -127,22 +129,22 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles the diagnosis of a job's parts. If one is unusable, asks the peers for help, unless
     /// they have already been asked in vain.
-    pub(super) fn on_job_diagnosed(&mut self, id: JobId, findings: DiagnosisResult) {
+    pub(super) fn on_job_diagnosed(&mut self, id: JobId, diagnosis: DiagnosisResult) {
         let Some(job) = self.job(id).filter(|job| !job.suspended) else { return };
-        job.size = findings.size;
+        job.size = diagnosis.size;
         let inquiry_failed = job.has_failed_inquiry();
         let Some(outbound) = job.as_outbound() else {
-            return self.on_inbound_diagnosed(id, findings);
+            return self.on_inbound_diagnosed(id, diagnosis);
         };
         if outbound.phase != SendPhase::Diagnosing {
             return;
         }
-        match findings.unusable.primary_shortage() {
+        match diagnosis.unusable.primary_shortage() {
             None => self.send_locally(id),
             Some(_) if inquiry_failed => self.send_locally(id),
             Some(shortage) => {
                 self.request_help(id, shortage);
-                self.record_local_resources(id, &findings);
+                self.record_local_resources(id, &diagnosis);
             }
         }
     }
@@ -214,7 +216,7 @@ impl<O: Outbox> StepContext<'_, O> {
             outbound.calls = outbound.calls.saturating_sub(1);
         }
         let dropped_call_counts_as_sent = self.has_mutant(Mutant::BrokenCallCounts);
-        let has_no_peers = self.live_peers().next().is_none();
+        let has_no_live_peers = self.live_peers().next().is_none();
         let uses_shortest_queue = self.is_shortest_queue_enabled();
         let Some(job) = self.job(id) else { return };
         let must_queue_here = uses_shortest_queue && job.delegator.is_some();
@@ -226,7 +228,9 @@ impl<O: Outbox> StepContext<'_, O> {
             _ if job.expired && end != CallEnd::Unconfirmed => {
                 self.end_outbound(id, CallResult::TimedOut);
             }
-            CallEnd::NotDialled if has_no_peers || must_queue_here || job.has_failed_inquiry() => {
+            CallEnd::NotDialled
+                if has_no_live_peers || must_queue_here || job.has_failed_inquiry() =>
+            {
                 self.wait_for_line(id);
             }
             // A part has become unusable since the diagnosis.
@@ -245,11 +249,11 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Queues the job for a line. If the queue is full, a job of this server fails, but a peer's
-    /// job is still queued.
+    /// Queues the job for a line. If the queue is full, the job fails, unless this server is
+    /// processing it for a peer. Such a job is queued regardless.
     fn wait_for_line(&mut self, id: JobId) {
         let Server { setup, waiting_for_line, .. } = &*self.server;
-        let skipped_rounds = self.intervals_to_skip();
+        let intervals_to_skip = self.intervals_to_skip();
         let uses_shortest_queue = self.is_shortest_queue_enabled();
         let is_full =
             setup.waiting_room.is_some_and(|capacity| waiting_for_line.len() >= capacity as usize);
@@ -259,7 +263,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let Some(outbound) = job.as_outbound() else { return };
         outbound.phase = SendPhase::WaitingFor(Part::Line);
-        (outbound.intervals_to_skip, outbound.has_queued) = (skipped_rounds, uses_shortest_queue);
+        (outbound.intervals_to_skip, outbound.has_queued) =
+            (intervals_to_skip, uses_shortest_queue);
         let priority = job.options.priority;
         self.server.waiting_for_line.insert(priority, id);
     }
@@ -278,9 +283,9 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(outbound) = self.outbound(id) else { return };
         match outbound.failures.record(result, &retries).filter(|_| outbound.calls < retries.dials)
         {
-            Some(span) => {
+            Some(redial_delay) => {
                 outbound.phase = SendPhase::AwaitingDial;
-                self.out.put(Output::Arm { timer: Timer::Redial(id), span });
+                self.out.put(Output::Arm { timer: Timer::Redial(id), span: redial_delay });
             }
             None => self.end_outbound(id, result),
         }
@@ -295,9 +300,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles the redial timer, which also signals a deferred job's send time. If the job is in a
-    /// call, the input instead means that the driver has [returned the
-    /// dial](crate::protocol::Assumptions::takes_back_dials) without making a call.
+    /// Handles the redial timer, which also signals a deferred job's send time. If the job is in
+    /// the `Calling` phase, the input instead means that the driver had delayed the dial and has
+    /// now [returned it](crate::protocol::Assumptions::takes_back_dials) without making a call.
     pub(super) fn on_redial_timer(&mut self, id: JobId) {
         if self.job(id).is_some_and(|job| job.is_only_mirror()) {
             self.on_copy_send_time(id);
@@ -306,8 +311,8 @@ impl<O: Outbox> StepContext<'_, O> {
             outbound.phase = SendPhase::WaitingFor(Part::Unit);
             let delegator = self.job(id).and_then(|job| job.delegator);
             if let Some(link) = delegator.filter(|_| self.server.draining) {
-                // Dialling again could mean waiting for the fax's send window, which would block
-                // the drain. So ask the delegator to take the fax back.
+                // Dialling again could mean waiting for the hours in which the fax may be sent,
+                // which would block the drain. So ask the delegator to take the fax back.
                 self.offer_back(id, link);
             }
         } else if self.outbound_in_phase(id, SendPhase::AwaitingDial).is_some() {
@@ -392,8 +397,8 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Ends an outbound job. The result (**m**) is resent until the client confirms it. If the fax
-    /// was sent, its document is deleted at once, unless it is also a peer's second copy. Any other
-    /// document is kept until that confirmation.
+    /// was sent, its document is deleted at once, unless it is also a peer's second copy. In all
+    /// other cases, the document is kept until that confirmation.
     pub(super) fn end_outbound(&mut self, id: JobId, result: CallResult) {
         let own_id = self.server.setup.id;
         self.cancel_inquiry(id);
@@ -405,16 +410,16 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.job(id) else { return };
         job.claimed_from = None;
         if job.is_owner {
-            // The final term, which no takeover can supersede.
+            // The final term (ownership epoch), which no takeover can supersede.
             job.term = Term::over(own_id);
         }
-        let keeps_document = job.replica_of.is_some();
+        let is_also_mirror = job.replica_of.is_some();
         let Some(outbound) = job.as_outbound() else { return };
         // A failure says nothing about an earlier attempt that may have delivered the fax.
         let is_unknown = std::mem::take(&mut outbound.in_doubt) && result != CallResult::Sent;
         let result = if is_unknown { CallResult::Unknown } else { result };
         outbound.phase = SendPhase::Ended(result);
-        if result == CallResult::Sent && !keeps_document {
+        if result == CallResult::Sent && !is_also_mirror {
             self.out.put(Output::Discard(id));
         }
         let copy = self.job(id).map(|job| job.copy);
@@ -466,7 +471,8 @@ impl<O: Outbox> StepContext<'_, O> {
         if job.is_ended() {
             return self.finish_job(id);
         }
-        // While reception is incomplete, the acknowledgement refers to an earlier call.
+        // If a call is still delivering the document, the acknowledgement is for a notification
+        // about an earlier call, and is ignored.
         if let Some(inbound) =
             job.as_inbound().filter(|it| it.reception == ReceptionState::Complete)
         {

@@ -1,9 +1,10 @@
 //! Handles documents that peers send for processing or as second copies: decides which to accept,
 //! and answers status requests about them.
 //!
-//! A job's *owner* deals with the client. A *helper* processes the job for another server, its
-//! *delegator*, and a *mirror* holds the job's second copy. A [`Term`] numbers the job's owners,
-//! and a *round* number identifies one transfer.
+//! A job's *owner* deals with the client's PC, the *terminal*. A *helper* processes the job for
+//! another server, its *delegator*, and a *mirror* holds the job's second copy. A [`Term`] is an
+//! ownership epoch, of which the latest wins. A *round* number identifies one transfer. Bold
+//! letters such as **w** name messages.
 
 use super::StepContext;
 use super::job::{
@@ -18,8 +19,8 @@ use crate::protocol::message::{HandoverPurpose, HandoverSide, Message, Term};
 enum CopyVerdict {
     /// The copy is already stored, and is confirmed again.
     Duplicate,
-    /// The job was taken over from the peer. The peer is told so, with this term of the current
-    /// owner.
+    /// The job has been taken over from the peer, which is told so. The value is the current
+    /// owner's term.
     TakenOver(Term),
     /// This server owns the job and remains its owner. The peer is told so, unless the job still
     /// needs the document on the peer's disk, which the peer would delete in response.
@@ -49,10 +50,10 @@ impl Job {
         let may_yield =
             self.suspended || self.accepted && (is_waiting || self.claimed_from.is_some());
         let peer_has_later_term = self.term < term;
-        // A peer that has not confirmed a handover may have refused it, because the peer already
-        // had the document from the terminal. The peer's copy then stems from that submission and
-        // does not imply a takeover. It does imply one if the peer was asked to adopt the job, or
-        // was the job's mirror.
+        // If the peer has not confirmed the handover, it may have refused it because it already had
+        // the document from the terminal. The peer's claim to the job then stems from that
+        // submission, and does not imply a takeover. An unconfirmed handover does imply a takeover
+        // if the peer was asked to adopt the job, or was the job's mirror.
         let implies_takeover =
             |it: Handover| it.purpose == HandoverPurpose::Adopt || it.reused_copy.is_some();
         let peer_took_over =
@@ -80,9 +81,9 @@ impl<O: Outbox> StepContext<'_, O> {
         term: Term,
         was_in_transit: bool,
     ) -> CopyVerdict {
-        // Copies from rounds up to `last_copy_round` are stale. The exception is a copy that was
-        // tracked in transit: it was new when its transfer started, even if that counter has passed
-        // its round since.
+        // Copies from rounds up to `last_copy_round` are stale. The exception is a copy whose
+        // transfer this server saw start (`was_in_transit`). That copy was new at the time, even if
+        // `last_copy_round` has passed its round since.
         let is_new = was_in_transit
             || self.peer(link.peer).is_some_and(|peer| peer.last_copy_round < link.round);
         let can_accept = is_new && !self.server.draining;
@@ -139,11 +140,11 @@ impl<O: Outbox> StepContext<'_, O> {
         // If the terminal also submitted the job here, the job is now on two disks, the peer's and
         // this server's. So that submission can be accepted.
         self.accept_if_submitted(id);
-        if let Some(displaced) =
+        if let Some(displaced_link) =
             self.job(id).and_then(|job| job.replica_of).filter(|it| it.peer != link.peer)
         {
             // The displaced owner must stop relying on this mirror.
-            self.send_void(id, displaced, HandoverSide::Taker);
+            self.send_void(id, displaced_link, HandoverSide::Taker);
         }
         if verdict == CopyVerdict::SwapRoles {
             if self.job(id).is_some_and(|job| !job.suspended) {
@@ -180,8 +181,9 @@ impl<O: Outbox> StepContext<'_, O> {
         if !self.server.jobs.insert(incoming_job)
             && let Some(job) = self.job(id)
         {
-            // The job already exists here: this server is processing it, or mirrors it for a server
-            // that the terminal considered dead. The stored document also serves as the new copy.
+            // The job already exists here: this server is processing it, or is the mirror of
+            // another server, one that the terminal considered dead. The stored document also
+            // serves as the new copy.
             job.replica_of = Some(link);
             job.term = job.term.max(term);
             job.mark_stored();
@@ -272,9 +274,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Tells the sender of a handover or second copy its status, in reply to a status request or a
-    /// duplicate document. If this server does not know the handover, it becomes void, and the
-    /// document is refused should it arrive later.
+    /// Reports the status of a handover or second copy to its sender, in reply to a status request
+    /// or a duplicate document. If this server does not know the handover, it declares the handover
+    /// void, and refuses the document should it arrive later.
     pub(super) fn answer_sender(&mut self, id: JobId, link: HandoverLink) {
         let (round, side) = (link.round, HandoverSide::Taker);
         let wanted = Message::Wanted { job: id, round, side };
@@ -319,8 +321,9 @@ impl<O: Outbox> StepContext<'_, O> {
         let is_in_transit = self.check_in_transit(id, link);
         let must_mark_stale = self.is_mirroring() && !is_in_transit;
         if let Some(peer) = self.peer(link.peer).filter(|_| must_mark_stale) {
-            // A second copy needs no reservation, so mark the round as stale to refuse a late
-            // arrival.
+            // A late handover is refused because its reservation is gone, but a second copy needs
+            // no reservation. So mark the round as stale, in order to refuse a copy that arrives
+            // later.
             peer.last_copy_round = peer.last_copy_round.max(link.round);
         }
         self.send(link.peer, if is_in_transit { wanted } else { void });

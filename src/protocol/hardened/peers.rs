@@ -1,8 +1,11 @@
-//! The failure detector: tracks which peers are reachable, and over which medium.
+//! The failure detector: tracks which peers are reachable, and over which medium (LAN or PSTN).
 //!
-//! When a peer's heartbeats stop, the peer is probed with a PSTN call. If it answers, its LAN or a
-//! bridge is down; otherwise it is dead. Other messages do not count as signs of life, because they
-//! may be delayed.
+//! When a peer's heartbeats stop, the peer is probed with a PSTN call. If it answers or its lines
+//! are busy, its LAN or a bridge is down; otherwise it is dead. Other messages do not count as
+//! signs of life, because they may be delayed.
+//!
+//! A job's *owner* deals with the client, a *helper* processes the job for another server, and a
+//! *mirror* holds its second copy.
 
 use serde::{Deserialize, Serialize};
 
@@ -31,7 +34,8 @@ pub(super) struct PeerState {
     /// Copies with this or an earlier number are stale.
     #[serde(rename = "mirrored")]
     pub(super) last_copy_round: HandoverId,
-    /// A second copy to this peer has timed out, and none has been confirmed promptly since.
+    /// The transfer of a second copy to this peer has timed out, and the peer has not confirmed any
+    /// copy promptly since.
     #[serde(default)]
     pub(super) is_slow: bool,
 }
@@ -108,7 +112,8 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Chooses the medium for `message`. Uses the PSTN if the LAN path to `peer` is down, or if the
-    /// LAN is congested and the patent diverts this kind of message (embodiment 4 and claim 5).
+    /// LAN is congested and this kind of message is then diverted. The diversion follows embodiment
+    /// 4 and claim 5 of the patent.
     pub(super) fn medium_for(&self, peer: ServerId, message: &Message) -> Medium {
         let avoids_congestion = match message {
             Message::Image { .. } | Message::CodedData { .. } => true,
@@ -125,7 +130,8 @@ impl<O: Outbox> StepContext<'_, O> {
         if is_diverted || !self.has_lan_to(peer) { Medium::Pstn } else { Medium::Lan }
     }
 
-    /// Arms each peer's silence timer and sends the first heartbeats.
+    /// Arms each peer's silence timer, which fires when its heartbeats are overdue, and sends the
+    /// first heartbeats.
     pub(super) fn start_failure_detector(&mut self) {
         let span = self.settings.silence_timeout();
         for index in 0..self.server.peers.len() {
@@ -220,14 +226,15 @@ impl<O: Outbox> StepContext<'_, O> {
             // A server whose lines are all busy is not dead.
             (_, CallEnd::Complete | CallEnd::Busy) => Reachability::Pstn,
             (_, CallEnd::Broken) | (Reachability::Dead, _) => Reachability::Dead,
+            // The remaining cases are inconclusive probes, such as one that could not be dialled.
             (Reachability::Silent(undialled_probes), _)
                 if silence_timeout * u64::from(undialled_probes) < check_after =>
             {
                 Reachability::Silent(undialled_probes + 1)
             }
             // No probe could be dialled for the whole `check-after` interval, so the missing
-            // heartbeats alone mark the peer as dead. But a server that hears no peer at all may
-            // itself be partitioned, and keeps probing.
+            // heartbeats alone mark the peer as dead. But a server that gets no heartbeats from any
+            // peer may itself be cut off, so it keeps probing instead.
             (Reachability::Silent(_), _) if !is_isolated => Reachability::Dead,
             (Reachability::Silent(_) | Reachability::Pstn, _) => {
                 peer.probe_pending = true;
@@ -245,8 +252,8 @@ impl<O: Outbox> StepContext<'_, O> {
             self.out.put(Output::Reach { peer: id, way: medium });
         }
         match current {
-            // Run this even if the peer already counted as dead: it may have been up since the
-            // previous probe and left jobs here.
+            // Run this even if the peer already counted as dead: it may have been up for a while
+            // since the previous probe, and have sent jobs to this server.
             Reachability::Dead => self.on_peer_dead(id),
             _ if previous == Reachability::Dead => self.on_peer_recovered(id),
             _ => self.on_lan_path_down(id),
@@ -254,7 +261,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.rearm_retry_timers();
     }
 
-    /// Cancels the LAN transfers to `peer`, so that they can be retried over the PSTN.
+    /// Cancels the unfinished handovers to `peer` over the LAN, so that they can be retried over
+    /// the PSTN.
     fn on_lan_path_down(&mut self, peer: ServerId) {
         for id in self.job_ids() {
             let Some(job) = self.job(id) else { continue };
@@ -263,7 +271,8 @@ impl<O: Outbox> StepContext<'_, O> {
                 && handover.medium == Medium::Lan
                 && !handover.transferred
             {
-                // This voids the helper's reservation for the round, so the peers are asked again.
+                // Withdrawing the handover voids the peer's reservation, so its offer cannot be
+                // reused and a retry has to ask it again.
                 self.withdraw_handover(id);
                 self.on_handover_failed(id);
             }
@@ -280,8 +289,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles the return of a dead peer. Both sides query the handovers and copies that they
-    /// share.
+    /// Handles the return of a dead peer: tells it which of its jobs were taken over, and queries
+    /// it about the jobs and second copies that the two servers share.
     fn on_peer_recovered(&mut self, peer: ServerId) {
         self.send_takeover_notices(|it| it.former_owner == peer);
         for id in self.job_ids() {

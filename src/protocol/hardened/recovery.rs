@@ -1,9 +1,9 @@
 //! Recovery after a restart, a disk failure or a retry timeout. The *journal* is the server's state
 //! as saved after each step.
 //!
-//! A job's *owner* deals with the client. A *helper* processes the job for another server, its
-//! *delegator*, and a *mirror* holds the job's second copy. After a takeover, the new owner
-//! *claims* the job: it asks the peers which of them is processing it.
+//! A job's *owner* deals with the client's PC, the *terminal*. A *helper* processes the job for
+//! another server, its *delegator*, and a *mirror* holds the job's second copy. After a takeover,
+//! the new owner *claims* the job: it asks the peers which of them is processing it.
 
 use super::job::{
     CopyState, DocumentLocation, Job, PageState, ReceptionState, RetrievalState, SendPhase, Task,
@@ -18,8 +18,8 @@ use crate::protocol::options::Delivery;
 use crate::protocol::selection::HelperSelector;
 
 impl Server {
-    /// Clears the state that a crash loses: reservations, the line queue and information about
-    /// peers. All peers count as alive until their silence timers fire.
+    /// Clears the state that a crash loses: the congestion flag, reservations, the line queue and
+    /// information about peers. All peers count as alive until their heartbeats are overdue.
     pub(super) fn clear_volatile_state(&mut self) {
         self.congested = false;
         self.waiting_for_line.clear();
@@ -50,7 +50,8 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Handles a crash that interrupted the acceptance of a job. The client may have missed the
-    /// acceptance and failed over to a peer, so the job is claimed before it resumes.
+    /// acceptance and failed over to a peer. This server therefore claims its own job before it
+    /// resumes that job.
     pub(super) fn on_accept_interrupted(&mut self, id: JobId) {
         let (own_id, has_peers) = (self.server.setup.id, !self.server.peers.is_empty());
         if let Some(job) = self.job(id).filter(|job| has_peers && job.is_owned_active_outbound()) {
@@ -73,11 +74,13 @@ impl<O: Outbox> StepContext<'_, O> {
             // The restart has ended the transfer.
             (*transferred, *timeouts) = (true, 0);
         }
-        // The send time or expiry time may have passed during the downtime. Treating a job that can
-        // expire as deferred makes it wait for a timer, which checks the clock before any call.
+        // The send time or expiry time may have passed during the downtime. A job that can expire
+        // is therefore treated as deferred. It then waits for the send-time timer, so that the
+        // clock is checked before any call.
         job.options.deferred |= job.options.expires;
         if job.is_ended() {
-            // The restart aborted any resubmission by the terminal, which gets the result instead.
+            // If the terminal was resubmitting the job, the restart aborted that upload. The
+            // terminal gets the result instead of an acceptance.
             job.accepted |= job.is_awaiting_acceptance();
         }
         if job.is_awaiting_acceptance() && job.delegator.is_none() {
@@ -171,8 +174,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Repeats the request or attempt that the job is waiting for. Has a case for each wait in
-    /// [`super::job::Job::retry_delay`].
+    /// Repeats the request or attempt that the job is waiting for. Each wait for which
+    /// [`super::job::Job::retry_delay`] returns a delay has a case here.
     pub(super) fn on_retry_timeout(&mut self, id: JobId) {
         let settings = self.settings;
         let delegator = self.job(id).and_then(|job| job.delegator);
@@ -229,6 +232,7 @@ impl<O: Outbox> StepContext<'_, O> {
             },
             Task::Receive(_) => self.on_inbound_retry_timeout(id),
         }
+        // As a helper or mirror, ask the server that sent the document whether it is still needed.
         let has_ended_here = |job: &mut Job| job.is_ended() && !is_only_mirror;
         let Some(link) = sender_link.filter(|_| !self.job(id).is_some_and(has_ended_here)) else {
             return;

@@ -1,9 +1,9 @@
 //! Visits every round number in a server's state, together with the server that issued it. A round
 //! number identifies one request for help, handover or second copy.
 //!
-//! Servers only compare round numbers and increment their own counter, so the exhaustive search can
-//! renumber the rounds to merge otherwise equal states. The protocol itself does not use this
-//! module.
+//! Servers only compare round numbers and increment their own counter. The exhaustive search (the
+//! model checker) can therefore renumber the rounds, to merge states that differ only in these
+//! numbers. The protocol itself does not use this module.
 
 use super::Server;
 use super::job::{CopyState, DocumentLocation, Handover, Job, SendPhase, Task};
@@ -53,6 +53,7 @@ macro_rules! define_round_visitors {
             own_id: ServerId,
             visit: &mut impl FnMut(ServerId, $($reference)+ HandoverId),
         ) {
+            // The peer issued the rounds of these two links. This server issued all the others.
             let links = [$($reference)+ job.delegator, $($reference)+ job.replica_of];
             for link in links.into_iter().flatten() {
                 visit(link.peer, $($reference)+ link.round);

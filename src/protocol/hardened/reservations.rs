@@ -1,6 +1,8 @@
-//! The helper's side of a request for help. A peer that has a *shortage* (an unusable part, such as
-//! a line or its disk) sends a notice with a new *round* number. This server diagnoses (checks) its
-//! own parts, and offers help by reserving them under a lease.
+//! The helping side of a request for help. A peer that has a *shortage* (an unusable part, such as
+//! a line or its disk) is the *requester*, and sends a notice with a new *round* number. This
+//! server diagnoses (checks) its own parts, and offers help by reserving them under a lease. The
+//! *driver*, the simulator or live server that runs the protocol, performs the diagnosis and holds
+//! the resources.
 //!
 //! Each round has one reservation, which can be used once, so a late or duplicate document is
 //! refused.
@@ -30,8 +32,8 @@ pub(super) struct Reservation {
 }
 
 impl Reservation {
-    /// Returns whether this is an unused offer to `requester` from a round before `open_from`,
-    /// which the requester has closed.
+    /// Returns whether this is an unused offer to `requester` from a round that is over.
+    /// `open_from` is the requester's earliest round that is still open.
     pub(super) fn is_obsolete(&self, requester: ServerId, open_from: HandoverId) -> bool {
         self.requester == requester
             && self.round < open_from
@@ -107,8 +109,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Releases the unused offers for rounds before `open_from`, which the requester has closed. A
-    /// reservation whose document is in transit or has arrived is kept.
+    /// Releases the unused offers for rounds before `open_from`, the requester's earliest round
+    /// that is still open. A reservation whose document is in transit or has arrived is kept.
     pub(super) fn release_offers_before(&mut self, requester: ServerId, open_from: HandoverId) {
         let is_obsolete =
             |reservation: &&Reservation| reservation.is_obsolete(requester, open_from);
@@ -125,7 +127,7 @@ impl<O: Outbox> StepContext<'_, O> {
         shortage: Part,
         job: JobId,
         round: HandoverId,
-        space: Octets,
+        document_size: Octets,
     ) {
         if let Some(&mut reservation) = self.find_reservation(requester, job)
             && reservation.round == round
@@ -143,9 +145,13 @@ impl<O: Outbox> StepContext<'_, O> {
         let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round };
         if self.can_offer(requester, shortage, job) {
             let parts = topic.required_parts().with(Part::Storage);
-            self.out.put(Output::Reserve { parts, subject, room: space });
+            self.out.put(Output::Reserve { parts, subject, room: document_size });
         } else if self.can_offer_queue_slot(requester, shortage, job) {
-            self.out.put(Output::Reserve { parts: parts_for_queueing(), subject, room: space });
+            self.out.put(Output::Reserve {
+                parts: parts_for_queueing(),
+                subject,
+                room: document_size,
+            });
         } else {
             let free = FreeCapacity::default();
             self.send(
@@ -155,23 +161,24 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Takes a job back from a helper that reports a shortage, if the document is stored locally
-    /// and has enough copies without the helper's. The helper replies whether it has given the job
-    /// back.
+    /// Takes an outbound job back from a helper (the peer that is processing it) that reports a
+    /// shortage. This requires that the document is stored locally and has enough copies without
+    /// the helper's. The helper replies whether it has given the job back.
     ///
     /// A helper that is draining, or whose fax modem has failed, reports a shortage of `Part::Unit`
     /// and must get rid of the job. If this server owns the job and cannot take it back, the helper
     /// is asked to become the owner. If this server merely passed the job on for another owner, it
-    /// always takes the job back, because keeping enough copies is the owner's task.
+    /// always takes the job back from such a helper, because keeping enough copies is the owner's
+    /// task.
     fn reclaim_from_helper(&mut self, helper: ServerId, shortage: Part, id: JobId) {
-        let lacks_copy = self.is_mirroring() && self.live_mirror(id).is_none();
+        let lacks_second_copy = self.is_mirroring() && self.live_mirror(id).is_none();
         let Some(job) = self.job(id) else { return };
         let link = job.confirmed_helper().filter(|link| link.peer == helper);
         let (Some(link), Task::Send(OutboundState { stored, .. })) = (link, &job.task) else {
             return;
         };
         let must_move = shortage == Part::Unit;
-        if *stored && !lacks_copy || must_move && !job.is_owner {
+        if *stored && !lacks_second_copy || must_move && !job.is_owner {
             self.send_void(id, link, HandoverSide::Giver);
         } else if must_move && job.is_movable() {
             self.request_adoption(id, link);
@@ -185,8 +192,9 @@ impl<O: Outbox> StepContext<'_, O> {
         !has_queued_jobs && self.can_help_with(requester, shortage, job)
     }
 
-    /// Like [`Self::can_offer`], but ignores the local line queue. A server that already has the
-    /// job may help only as the requester's mirror, and not with a shortage of disk space.
+    /// Like [`Self::can_offer`], but ignores the local line queue. A draining server does not help.
+    /// A server that already has the job helps only if its sole role is to hold the requester's
+    /// second copy, and the shortage is not of disk space.
     pub(super) fn can_help_with(
         &mut self,
         requester: ServerId,
@@ -200,9 +208,9 @@ impl<O: Outbox> StepContext<'_, O> {
             })
     }
 
-    /// Handles a peer's request for a line (message **n** in the patent's embodiment 4). The peer
-    /// wants to transfer a document over the PSTN, which is granted only if the document has a
-    /// reservation here.
+    /// Handles a peer's request for a line, over which it wants to transfer a document by a PSTN
+    /// call (message **n** in the patent's embodiment 4). The request is granted only if the
+    /// document has a reservation here.
     pub(super) fn on_line_request(&mut self, requester: ServerId, job: JobId, round: HandoverId) {
         let has_reservation = self
             .find_reservation(requester, job)
@@ -221,17 +229,17 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Answers a peer's request once the parts that it needs have been diagnosed. If all are
-    /// usable, the driver has already reserved them, so they are freed again unless the request is
-    /// granted.
+    /// usable, the driver has already reserved them. They therefore have to be freed again if the
+    /// request is refused for another reason.
     pub(super) fn on_reservation_diagnosed(
         &mut self,
         requester: ServerId,
         topic: RequestTopic,
         job: JobId,
         round: HandoverId,
-        findings: DiagnosisResult,
+        diagnosis: DiagnosisResult,
     ) {
-        let mut usable = findings.unusable.is_empty();
+        let mut usable = diagnosis.unusable.is_empty();
         match topic {
             RequestTopic::LineUse => {
                 let has_reservation =
@@ -244,15 +252,15 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             RequestTopic::Trouble(shortage) => {
                 let can_offer_slot = self.can_offer_queue_slot(requester, shortage, job);
-                if can_offer_slot && findings.unusable == Parts::of(&[Part::Line]) {
-                    // Offer a queue slot instead. Disk space is allocated when the document
-                    // arrives.
+                if can_offer_slot && diagnosis.unusable == Parts::of(&[Part::Line]) {
+                    // Only an idle line is missing, so offer a slot in the queue for a line
+                    // instead. Disk space is allocated when the document arrives.
                     let subject =
                         DiagnosisReason::Peer { asker: requester, about: topic, job, round };
                     let (parts, space) = (parts_for_queueing(), Octets::ZERO);
                     return self.out.put(Output::Reserve { parts, subject, room: space });
                 }
-                let is_slot_offer = can_offer_slot && findings.free.lines == 0;
+                let is_slot_offer = can_offer_slot && diagnosis.free.lines == 0;
                 if usable && !is_slot_offer && !self.can_offer(requester, shortage, job) {
                     self.out.put(Output::Free { asker: requester, job });
                     usable = false;
@@ -261,8 +269,9 @@ impl<O: Outbox> StepContext<'_, O> {
                     let state = ReservationState::Offered;
                     let reservation = Reservation { requester, job, round, state };
                     match self.find_reservation(requester, job) {
-                        // A notice from a later round has overtaken this one, and its document
-                        // already uses the resources reserved for that round.
+                        // A notice from a later round has overtaken this one, so this one is not
+                        // answered. If that round's document is in transit or has arrived, it needs
+                        // no more resources, so those just reserved are freed.
                         Some(later) if later.round > round => {
                             if later.state != ReservationState::Offered {
                                 self.out.put(Output::Free { asker: requester, job });
@@ -275,7 +284,7 @@ impl<O: Outbox> StepContext<'_, O> {
                     let timer = Timer::Lease { asker: requester, job };
                     self.out.put(Output::Arm { timer, span: self.settings.lease });
                 }
-                let free = self.advertised_resources(&findings, shortage);
+                let free = self.advertised_resources(&diagnosis, shortage);
                 self.send(
                     requester,
                     Message::Answer { trouble: shortage, usable, job, round, free },
@@ -292,8 +301,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Free { asker: requester, job });
     }
 
-    /// Handles the start of a transfer from a peer. A matching offer no longer expires. A transfer
-    /// without a reservation is tracked as a second copy, unless its round is stale.
+    /// Handles the start of a transfer from a peer. This stops the lease of a matching offer. A
+    /// transfer without a reservation is tracked as a second copy, unless its round is stale.
     pub(super) fn on_incoming_transfer_started(
         &mut self,
         requester: ServerId,

@@ -2,8 +2,9 @@
 //! or attempt that the job is waiting for. The timer is updated after each step, so no job waits
 //! forever.
 //!
-//! A *helper* processes a job for another server, its *delegator*, and a *mirror* holds the job's
-//! second copy.
+//! A job's *owner* deals with the client. A *helper* processes the job for another server, its
+//! *delegator*, and a *mirror* holds the job's second copy. The *driver* is the simulator or live
+//! server that runs the protocol.
 
 use super::Settings;
 use super::job::{
@@ -22,7 +23,7 @@ use crate::units::Span;
 pub(super) struct RetryContext {
     /// The server is draining, and the job has to move to a peer.
     pub(super) should_evacuate: bool,
-    /// The peers are asked again while the job is queued for a line.
+    /// A job that is queued for a line keeps asking the peers for help.
     pub(super) asks_while_queued: bool,
     /// The job needs a new mirror or a new owner.
     pub(super) needs_repair: bool,
@@ -78,6 +79,8 @@ impl Job {
             }
             Task::Receive(inbound) => self.inbound_retry_delay(inbound, settings, should_evacuate),
         };
+        // With nothing else to wait for, a helper or mirror asks now and then whether it is still
+        // needed.
         let poll_delay = self.delegator.or(self.replica_of).map(|_| settings.check_after);
         [copy_delay, task_delay].into_iter().flatten().min().or(poll_delay)
     }
@@ -148,9 +151,10 @@ fn outbound_retry_delay(
     is_dead: impl Fn(ServerId) -> bool,
 ) -> Option<Span> {
     match outbound.phase {
-        // The driver returned the dial without making a call, so dial again at once.
+        // The driver had delayed the dial and has now cancelled it without making a call, so dial
+        // again at once.
         SendPhase::WaitingFor(Part::Unit) => Some(Span::ZERO),
-        // The driver reports each line that becomes idle.
+        // No timer is needed, because the driver reports each line that becomes idle.
         SendPhase::WaitingFor(Part::Line) if !asks_while_queued => None,
         SendPhase::WaitingFor(Part::Line) => {
             Some(settings.ask_again_after * u64::from(1 + outbound.intervals_to_skip))

@@ -1,7 +1,9 @@
 //! Settings of the `hardened` policy. To add a setting, add a field to [`Settings`].
 //!
-//! The protocol runs on [`Settings`], which has every setting. The public types cannot gain fields:
-//! [`Section`] has all but the newest settings, and [`HardenedSettings`] has a smaller subset.
+//! The protocol runs on [`Settings`], which has every setting. Two public types hold subsets,
+//! because adding a field to them would break downstream code. [`Section`] (the policy's section of
+//! a scenario) lacks only `accept_one_copy`. [`HardenedSettings`] also lacks `ask_in_turn` and
+//! `waits_at`.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,8 +12,7 @@ use crate::protocol::{Delivery, SelectionStrategy, WaitsAt, WhenCongested};
 use crate::settings::settings;
 use crate::units::Span;
 
-/// Defines a struct with the settings of the stable public API, plus the additional fields given in
-/// braces.
+/// Defines a struct with the settings of [`Section`], plus the additional fields given in braces.
 macro_rules! hardened_settings {
     ($vis:vis struct $name:ident { $($extra_fields:tt)* }) => {
         settings! {
@@ -114,23 +115,25 @@ impl From<HardenedSettings> for Section {
     }
 }
 
-/// Settings of the `hardened` policy.
+/// The public subset of the settings of the `hardened` policy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
 pub struct HardenedSettings {
-    /// How long a requester waits for its peers to answer.
+    /// How long a server that has asked its peers for help waits for their answers.
     pub answer_time: Span,
     /// Which traffic goes over the PSTN while the LAN is congested.
     pub when_congested: WhenCongested,
-    /// The strategy that selects a helper (the peer that a job is handed over to). It is part of
-    /// the policy name.
+    /// The strategy that selects a helper (the peer that a job is handed over to). It is not
+    /// serialized, because a scenario gives it in the policy name, as in `hardened/most-free`.
     #[serde(skip)]
     pub choose: SelectionStrategy,
-    /// How long an offer reserves its resources if the transfer of the document does not start.
+    /// How long a server keeps a line or disk space reserved after offering it to a peer, unless
+    /// the peer starts to transfer the document.
     pub lease: Span,
     /// Retry interval after a round of requests in which no peer offered help.
     pub ask_again_after: Span,
-    /// How long to wait for a confirmation before querying the other side.
+    /// How long either side of a handover waits for a confirmation before it asks the other side
+    /// for the status.
     pub confirm_after: Span,
     /// How often a server that holds a job for a peer checks that the peer still needs it.
     pub check_after: Span,
@@ -155,9 +158,9 @@ pub struct HardenedSettings {
 }
 
 impl Default for HardenedSettings {
-    /// The answer timeout is that of the `patent` policy. The lease is long enough to collect the
-    /// answers, encode the document and make a short call. A dead peer is detected after 15 s and
-    /// one probe call.
+    /// The answer timeout is the same as in the `patent` policy. The lease is long enough to
+    /// collect the answers, encode the document and make a short call. A peer is declared dead
+    /// after 15 s without a heartbeat, followed by one failed telephone call to it.
     fn default() -> Self {
         Settings::default().public_subset()
     }
@@ -171,7 +174,8 @@ pub struct AllSettings {
 }
 
 impl Settings {
-    /// Returns how long a peer may go without a heartbeat before it is probed.
+    /// Returns how long a peer may go without a heartbeat before this server probes it with a
+    /// telephone call.
     pub(crate) fn silence_timeout(&self) -> Span {
         self.heartbeat * u64::from(self.misses)
     }
@@ -181,13 +185,13 @@ impl Settings {
         self.mutant == Some(mutant)
     }
 
-    /// Returns these settings with all durations equal, so that states in an untimed search do not
-    /// differ in durations alone. Also sets `misses` to 1 and turns `ask_in_turn` off, because both
-    /// only scale delays.
+    /// Returns these settings with all durations equal. The model checker has no clock, so it need
+    /// not distinguish states that differ only in durations. Also sets `misses` to 1 and turns
+    /// `ask_in_turn` off, because both only scale delays.
     ///
-    /// Two counters in a server's state are limited by a ratio of durations, so they stay small
-    /// too: the number of status queries during a stalled transfer, and the number of probes that
-    /// could not be dialled.
+    /// Equal durations also keep two counters in a server's state small, because each is limited by
+    /// a ratio of durations. One counts the status queries during a stalled transfer. The other
+    /// counts the probe calls to a silent peer that could not be dialled.
     pub(crate) const fn with_uniform_durations(self) -> Self {
         let span = Span::from_secs(30);
         Self {

@@ -1,9 +1,9 @@
 //! Decides where a fax queues when no server has an idle line: at its own server, or at the server
 //! with the shortest queue.
 //!
-//! A peer that lacks only an idle line offers a slot in its queue. Such an offer reports zero idle
-//! lines, and the number of free slots in `places`. A fax joins one queue and stays there, unless a
-//! line becomes idle elsewhere.
+//! A peer that could send the fax but has no idle line offers a slot in its queue instead. Such an
+//! offer reports zero idle lines, and the number of free slots in `FreeCapacity::places`. A fax
+//! joins one queue and stays there, unless a line becomes idle elsewhere.
 
 use super::job::{HelpOffer, InquiryStage, Job, SendPhase};
 use super::{Server, StepContext};
@@ -14,7 +14,8 @@ use crate::protocol::message::FreeCapacity;
 use crate::protocol::options::WaitsAt;
 use crate::protocol::parts::{Part, Parts};
 
-/// Returns the parts that a peer needs in order to queue a fax for a line.
+/// Returns the parts (server components) that a peer needs in order to queue a fax for a line: the
+/// disk and the fax modem.
 pub(super) fn parts_for_queueing() -> Parts {
     Parts::of(&[Part::Storage, Part::Unit])
 }
@@ -40,7 +41,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.settings.waits_at == WaitsAt::ShortestQueue
     }
 
-    /// Returns whether the requester's job may join the local queue, if all it lacks is a line.
+    /// Returns whether this server can offer a slot in its queue for the requester's `job`. That
+    /// requires `shortage`, the part that the requester lacks, to be a line.
     pub(super) fn can_offer_queue_slot(
         &mut self,
         requester: ServerId,
@@ -53,15 +55,16 @@ impl<O: Outbox> StepContext<'_, O> {
             && self.can_help_with(requester, shortage, job)
     }
 
-    /// Returns the free resources to report in an answer. An offer of a queue slot includes the
-    /// queue length.
+    /// Returns the free resources to report in an answer to a request for help, given this server's
+    /// `diagnosis` (the check of its own parts). An offer of a queue slot also reports the number
+    /// of free slots and the queue length.
     pub(super) fn advertised_resources(
         &self,
-        findings: &DiagnosisResult,
+        diagnosis: &DiagnosisResult,
         shortage: Part,
     ) -> FreeCapacity {
         let waiting = self.server.waiting_for_line.len();
-        let free = self.settings.choose.advertised_capacity(findings.free, waiting);
+        let free = self.settings.choose.advertised_capacity(diagnosis.free, waiting);
         if shortage == Part::Line && free.lines == 0 && self.is_shortest_queue_enabled() {
             FreeCapacity { places: self.server.free_queue_slots(), waiting: waiting as u32, ..free }
         } else {
@@ -69,21 +72,20 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Records this server's free resources, as diagnosed before it asked the peers. The fax joins
-    /// a peer's queue only if the selection strategy rates that peer's offer higher than these
-    /// resources.
-    pub(super) fn record_local_resources(&mut self, id: JobId, findings: &DiagnosisResult) {
+    /// Records the free resources that this server had before it asked the peers. A custom
+    /// selection strategy may use them to compare the local queue with the peers' queues.
+    pub(super) fn record_local_resources(&mut self, id: JobId, diagnosis: &DiagnosisResult) {
         if self.is_shortest_queue_enabled()
             && let Some(inquiry) = self.inquiry(id)
             && inquiry.stage == InquiryStage::CollectingOffers
         {
-            inquiry.local_free = findings.free;
+            inquiry.local_free = diagnosis.free;
         }
     }
 
-    /// Filters the job's offers, preferring idle lines to queue slots. If all offers are queue
-    /// slots, keeps the best one, provided that it beats the local queue and the fax has not joined
-    /// a queue yet.
+    /// Filters the job's offers, preferring idle lines to queue slots. All offers of queue slots
+    /// are dropped if some peer offers an idle line, or if the fax has already joined a queue.
+    /// Otherwise the best one is kept, provided that it beats the local queue.
     pub(super) fn filter_queue_offers(&mut self, id: JobId) {
         let Server { jobs, selection_state, setup, waiting_for_line, .. } = &mut *self.server;
         let Some(job) = jobs.get_mut(id) else { return };
@@ -116,6 +118,7 @@ impl<O: Outbox> StepContext<'_, O> {
 impl Job {
     /// Returns whether the job is or was queued for a line, here or at a peer.
     pub(super) fn has_joined_queue(&mut self) -> bool {
+        // A peer handed the job over to this server, so it has already chosen this server's queue.
         let is_delegated = self.delegator.is_some();
         self.as_outbound().is_some_and(|outbound| {
             is_delegated

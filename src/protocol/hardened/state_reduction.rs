@@ -1,17 +1,21 @@
-//! State-space reduction for the exhaustive search: identifies messages that can no longer have any
+//! State-space reduction for the model checker: identifies messages that can no longer have any
 //! effect (dead variables: Bozga, Fernandez and Ghirvu, SAS 1999). The protocol itself does not use
 //! this module.
 //!
-//! A *round* number identifies one request for help or one handover, and a *void* message cancels a
-//! handover. In the table, "sender" and "receiver" are the two sides of that handover. If one of
-//! these messages has no effect now, it never will:
+//! A *round* number identifies one request for help or one handover. A *void* message cancels a
+//! handover, and a *wanted* message says that it is still valid. In a *claim*, a server that has
+//! taken over a dead server's job asks which peer is processing it. An *assignment* gives a new
+//! role to a peer that already has the document.
+//!
+//! If one of the messages below has no effect now, it never will. "Sender" and "receiver" are the
+//! two sides of the handover, not of the message.
 //!
 //! | Message | Reason |
 //! |---|---|
 //! | notice (a request for help) | This server has seen that round or a later one, and its last seen round only increases. |
 //! | answer to a notice or a line request | An answer counts once, in its own round, and only while that peer's answer is awaited. No peer is asked twice in a round, and round numbers are never reused. |
-//! | void, from the receiver | The sender has no handover, copy or claim with that round and peer, and will never have one: a round number is issued once, and a peer is tried at most once per round. If a handover inherits another's round, it does so in the same step that ends the other. |
-//! | void, from the sender | The receiver would reply that it does not know the round, and no document, assignment (**v**) or claim (**u**) for that round is in transit to it. The sender aborts any transfer before it sends the void. |
+//! | void, from the receiver | The sender has no handover, second copy or claim with that round and peer. It will never have one, because a round number is issued once, and a peer is tried at most once per round. A new handover can inherit the round of an old one, but only in the step that ends the old one. |
+//! | void, from the sender | This requires that the receiver does not know the round, and that no document, assignment or claim for that round is in transit to it. The sender aborts any transfer before it sends the void, so the receiver cannot learn of the round later. |
 //! | wanted, from the receiver | This message is always ignored. |
 
 use super::{Server, Settings};
@@ -22,8 +26,8 @@ use crate::protocol::message::{HandoverSide, Message};
 
 impl Server {
     /// Returns whether a peer's `message` will never have an effect, given that it has none now.
-    /// For a void message, `has_related_message_in_transit` says whether another message on its way
-    /// to this server refers to the same handover.
+    /// `has_related_message_in_transit` matters only for a void from the handover's sender. It says
+    /// whether another message on its way to this server refers to the same handover.
     pub(super) fn is_permanently_ignored(
         &self,
         settings: &Settings,

@@ -1,5 +1,5 @@
-//! Renames server IDs throughout a server's state, for symmetry reduction in the exhaustive search.
-//! The protocol itself does not use this module.
+//! Renames server IDs throughout a server's state, for symmetry reduction in the model checker. The
+//! protocol itself does not use this module.
 
 use std::sync::Arc;
 
@@ -8,8 +8,8 @@ use super::job::{CopyState, DocumentLocation, InquiryStage, Job, SendPhase, Task
 use crate::ids::ServerId;
 
 impl Server {
-    /// Applies `map_id` to every server ID in the state. Takes the setup from `other`, the server
-    /// whose ID this one assumes.
+    /// Applies `map_id` to every server ID in the state. This server thereby gets the ID of
+    /// `other`, so its fixed configuration (`setup`) is replaced by that of `other`.
     pub(super) fn rename_servers(&mut self, other: &Self, map_id: &impl Fn(ServerId) -> ServerId) {
         let rename = |id: &mut ServerId| *id = map_id(*id);
         self.setup = Arc::clone(&other.setup);
@@ -24,6 +24,9 @@ impl Server {
     }
 }
 
+/// Applies `rename` to every server ID in the job. The inquiry's `unasked` list is skipped:
+/// symmetry reduction is used only with a strategy that asks all peers at once, so that list is
+/// empty.
 fn rename_in_job(job: &mut Job, rename: &impl Fn(&mut ServerId)) {
     rename(&mut job.term.server);
     job.claimed_from.iter_mut().for_each(rename);

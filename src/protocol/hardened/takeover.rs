@@ -2,8 +2,10 @@
 //! a peer has taken over one of its jobs. The former owner is notified until it acknowledges.
 //!
 //! A job's *owner* deals with the client. A *helper* processes the job for another server, its
-//! *delegator*, and a *mirror* holds the job's second copy. Each takeover starts a new [`Term`]. To
-//! *claim* a job is to ask the peers which of them is processing it.
+//! *delegator*, and a *mirror* holds the job's second copy. To *adopt* a job is to take it over
+//! from a live owner that gives it up. Each takeover starts a new [`Term`], a numbered period of
+//! ownership. To *claim* a job is to ask the peers which of them is processing it. Bold letters
+//! such as **z** name [messages](Message).
 
 use super::job::{
     CopyState, HandoverLink, InboundState, Job, OutboundState, PageState, ReceptionState,
@@ -30,24 +32,28 @@ impl<O: Outbox> StepContext<'_, O> {
                 return;
             }
             if is_postponed {
+                // The redial timer fires at the job's `send-at` time, which starts the takeover.
                 job.suspended = false;
                 return self.out.put(Output::Await(Timer::Redial(id)));
             }
+            // No peer needs to be asked if this server is itself the helper, or the job has ended.
             let needs_no_claim = job.delegator.is_some() || job.is_ended();
             self.take_over(id, owner);
             if !needs_no_claim {
                 self.start_claim(id, owner);
             }
         } else if !is_mirroring || job.is_owner {
-            // If `is_owner` is set, this server was in the middle of adopting the job anyway.
+            // A helper that already has `is_owner` set was in the middle of adopting the job, so it
+            // takes the job over even with mirroring.
             self.take_over_as_helper(id, owner);
         }
     }
 
     /// Returns whether a takeover has to wait for the job's `send-at` (its earliest send time).
+    ///
     /// With at-most-once delivery, a takeover abandons the fax, because the owner may have sent it.
-    /// Before `send-at`, the owner cannot have done so. The mirror therefore gives the owner until
-    /// then to restart.
+    /// The owner cannot have sent it before `send-at`, so the mirror gives the owner until then to
+    /// restart.
     fn should_postpone_takeover(&self, id: JobId) -> bool {
         let is_deferred_copy = |job: &Job| {
             job.is_only_mirror() && job.options.deferred && matches!(job.task, Task::Send(_))
@@ -66,7 +72,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Disarms the `send-at` timer of a second copy that is being deleted or reassigned.
+    /// Disarms the `send-at` timer that a postponed takeover may have armed. Called when the second
+    /// copy is deleted or gets another role.
     pub(super) fn cancel_postponed_takeover(&mut self, id: JobId) {
         if self.should_postpone_takeover(id) {
             self.out.put(Output::Disarm(Timer::Redial(id)));
@@ -155,14 +162,16 @@ impl<O: Outbox> StepContext<'_, O> {
         notices.retain(|notice| notice.job != job || notice.former_owner != notice.term.server);
     }
 
-    /// Returns the term of the takeover that `former_owner` does not know about yet.
+    /// Returns the term in the job's pending takeover notice for `former_owner`, if there is such a
+    /// notice.
     pub(super) fn pending_takeover_term(&self, job: JobId, former_owner: ServerId) -> Option<Term> {
         let mut notices = self.server.takeover_notices.iter();
         notices.find(|it| (it.job, it.former_owner) == (job, former_owner)).map(|it| it.term)
     }
 
-    /// Sends the pending takeover notices (**z**) that match `filter`, to former owners that are
-    /// alive and whose copies are no longer needed.
+    /// Sends the pending takeover notices (**z**) that match `filter`. A notice is held back while
+    /// the former owner is dead. It is also held back while the job has too few copies elsewhere,
+    /// because the former owner deletes its copy in response.
     pub(super) fn send_takeover_notices(&mut self, filter: impl Fn(&TakeoverNotice) -> bool) {
         let notices = self.server.takeover_notices.clone();
         for TakeoverNotice { job, former_owner, term } in notices.into_iter().filter(filter) {
@@ -173,17 +182,21 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Defends the ownership of a job against the peer at `link`, which considers itself the owner
-    /// in `term`. Returns whether the peer was sent a reply.
+    /// in `peer_term`. Returns whether the peer was sent a reply (also `true` if the job is
+    /// unknown).
     ///
-    /// If the peer's term is earlier, the peer gets a takeover notice. It deletes its document in
-    /// response, so the notice waits until that document is no longer needed as a copy. The job's
-    /// helper may already regard the peer as the owner, so the job is claimed again. If the job has
-    /// ended but its client lacks the result, the peer is sent the result instead.
+    /// If the peer's term is later, nothing happens. Otherwise the peer gets a takeover notice. The
+    /// peer deletes its document in response, so the notice waits until that document is no longer
+    /// needed as a copy. The job's helper may already regard the peer as the owner, so this server
+    /// also claims the job again.
+    ///
+    /// With mirroring, if the job has ended but its client lacks the result, the peer is sent the
+    /// result instead of the notice.
     pub(super) fn try_defend_ownership(
         &mut self,
         id: JobId,
         link: HandoverLink,
-        term: Term,
+        peer_term: Term,
     ) -> bool {
         let HandoverLink { peer, round } = link;
         let result = self.unreported_result(id).filter(|_| self.is_mirroring());
@@ -192,7 +205,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let is_peer_the_mirror = job.copy_link().is_some_and(|link| link.peer == peer);
         let is_ended = job.is_ended();
         let outbound_helper = job.as_outbound().is_some().then(|| job.confirmed_helper()).flatten();
-        if own_term < term {
+        if own_term < peer_term {
             return false;
         }
         self.queue_takeover_notice(id, peer, own_term);
@@ -211,8 +224,9 @@ impl<O: Outbox> StepContext<'_, O> {
         can_notify
     }
 
-    /// Handles a takeover notice (**z**). This server gives the job up, unless it knows of a later
-    /// term.
+    /// Handles a takeover notice (**z**) by giving the job up, unless the notice is stale. It is
+    /// stale if this server knows of a later term, or owns the job in the same term. A notice that
+    /// names the job's own helper as the owner is never stale.
     pub(super) fn on_takeover_notice(&mut self, id: JobId, peer: ServerId, term: Term) {
         let is_notice_stale = |job: &mut Job| {
             let knows_later_term = job.term > term || job.term == term && job.is_owner;
@@ -229,7 +243,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.send(peer, Message::Acknowledged { job: id, round: 0 });
     }
 
-    /// Gives the job up to its new owner: drops it, or keeps it as the new owner's second copy.
+    /// Gives the job up to its new owner, the server named in `term`. This server drops the job,
+    /// unless it is the new owner's helper or some server's mirror.
     pub(super) fn relinquish(&mut self, id: JobId, term: Term) {
         let new_owner = term.server;
         self.update_takeover_notices(id, term);
@@ -284,8 +299,8 @@ impl<O: Outbox> StepContext<'_, O> {
         match &job.task {
             Task::Send(_) => self.cancel_call(id),
             Task::Receive(inbound) => match (inbound.reception, inbound.page) {
-                // The call is still delivering pages. It is therefore a later call than the one
-                // whose document the peer took over.
+                // The call is still delivering pages, so it cannot be the call whose document the
+                // peer took over. It must be a later call for the same job.
                 (ReceptionState::InProgress, _)
                 | (ReceptionState::LastPage, PageState::Relaying) => {
                     self.out.put(Output::HangUp(id));

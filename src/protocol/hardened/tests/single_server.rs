@@ -1,9 +1,13 @@
 //! Feeds scripted inputs to one server and checks its outputs. Each test covers a case that the
-//! patent leaves unspecified.
+//! patent leaves unspecified. The tested server, `node`, is server 0, and its peers are servers 1
+//! and 2.
 //!
 //! A job's *owner* deals with the client. A *helper* processes the job for another server, its
-//! *delegator*, and a *mirror* holds the job's second copy. A *round* number identifies a handover,
-//! and a *term* numbers the job's owners. The tests compare sent messages by letter:
+//! *delegator*, and a *mirror* holds the job's second copy. A *term* numbers the job's owners. A
+//! *round* number identifies a request for help and its handover, a second copy, or a claim. Each
+//! server numbers its own rounds from 1.
+//!
+//! Each message type has a one-letter code, and the tests compare the codes of the messages sent:
 //!
 //! | Letter | Message |
 //! |---|---|
@@ -14,12 +18,12 @@
 //! | `i` | no line: a request for help, or a negative answer |
 //! | `j` | offer of a line |
 //! | `m` | result |
-//! | `n` | request for help, for a failed part or a drain |
+//! | `n` | request for help, for a failed modem or image processor, or for a drain |
 //! | `r` | status request |
 //! | `t` | heartbeat |
 //! | `u` | claim: which peer is processing this dead server's job? |
 //! | `v` | assignment of a new role to a mirror or helper |
-//! | `x` | the handover is void |
+//! | `x` | the handover is void: refused, withdrawn or unknown |
 //! | `y` | acknowledgement |
 //! | `z` | takeover notice |
 
@@ -36,6 +40,7 @@ const TERMINAL: TerminalId = TerminalId(0);
 const TERMINAL_NODE: Node = Node::Terminal(TERMINAL);
 const REMOTE_FAX: FacsimileId = FacsimileId(0);
 const PEER_1: ServerId = ServerId(1);
+/// The metadata of a document that a peer hands over in round 1.
 const HEADER: Header = Header { round: 1, ..Header::of_client(TERMINAL) };
 const ONE_IDLE_LINE: FreeCapacity = FreeCapacity {
     memory: Octets::ZERO,
@@ -74,6 +79,7 @@ impl TestServer {
         node
     }
 
+    /// Creates a server that keeps each job on `copies` disks; 2 turns mirroring on.
     fn with_copies(copies: u32, delivery: Delivery) -> Self {
         Self::new(HardenedSettings { copies, delivery, ..HardenedSettings::default() })
     }
@@ -96,14 +102,16 @@ impl TestServer {
         self.step(Input::Received { from: TERMINAL_NODE, message })
     }
 
-    /// Completes the check of the parts that `JOB` needs, reporting the `unusable` ones.
+    /// Completes the server's check of the parts (line, modem and so on) that `JOB` needs,
+    /// reporting the `unusable` ones.
     fn finish_diagnosis(&mut self, unusable: &[Part]) -> Vec<Output> {
-        let findings = DiagnosisResult { unusable: Parts::of(unusable), ..ALL_USABLE };
-        self.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings })
+        let diagnosis = DiagnosisResult { unusable: Parts::of(unusable), ..ALL_USABLE };
+        self.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings: diagnosis })
     }
 
-    /// Delivers both peers' answers to the notice of a line shortage. Each flag says whether that
-    /// peer offers a line. Returns the outputs for the second answer.
+    /// Delivers both peers' answers to the request for help in round 1, which was made for lack of
+    /// a line. Each flag says whether that peer offers a line. Returns the outputs for the second
+    /// answer.
     fn receive_answers(&mut self, peer_1_offers: bool, peer_2_offers: bool) -> Vec<Output> {
         let answer = |usable| Message::Answer {
             trouble: Part::Line,
@@ -138,7 +146,8 @@ impl TestServer {
         self.step(Input::PeerCalled { peer: PEER_1, end: CallEnd::Broken })
     }
 
-    /// Makes server 1 request help with its job, so that the tested server reserves a line for it.
+    /// Makes server 1 request help with `JOB` in `round`, so that the tested server reserves a line
+    /// for it. Returns the outputs that include the offer.
     fn reserve_line(&mut self, round: HandoverId) -> Vec<Output> {
         let (shortage, job, space) = (Part::Line, JOB, Octets::ZERO);
         self.receive(1, Message::Notice { trouble: shortage, job, round, room: space });
@@ -148,7 +157,8 @@ impl TestServer {
     }
 }
 
-/// Returns the letters of the sent messages, in order; see `docs/protocols.md`.
+/// Returns the one-letter codes of the sent messages, in order; see the table at the top of this
+/// file.
 fn sent_letters(outputs: &[Output]) -> String {
     let letter = |output: &Output| match output {
         Output::Send { message, .. } => Some(message.letter()),
@@ -168,6 +178,7 @@ fn takeover_notice(server: u32, number: u32) -> Message {
     Message::Adopted { job: JOB, term: Term { number, server: ServerId(server) } }
 }
 
+/// The document of `JOB`, as a peer hands it over in round 1 to be sent.
 const ENCODED_FAX: Message = Message::CodedData { job: JOB, to: REMOTE_FAX, header: HEADER };
 
 #[test]
@@ -232,7 +243,7 @@ fn refusal_tries_next_offer_then_starts_new_round() {
     let outputs = node.receive(2, void);
     assert!(
         outputs.contains(&Output::Dial { job: JOB, to: REMOTE_FAX }),
-        "the server dials locally"
+        "the server dials locally" // No line is idle, so the dial fails and the job queues.
     );
     let after_queueing = node.step(Input::CallEnded { job: JOB, end: CallEnd::NotDialled });
     assert!(is_armed(&after_queueing, Timer::Retry(JOB)), "a queued job has a retry timer");
@@ -249,6 +260,8 @@ fn late_offer_is_used() {
     assert!(outputs.contains(&Output::Unhelped(JOB)));
     node.step(Input::Coded(JOB));
     node.step(Input::CallEnded { job: JOB, end: CallEnd::NotDialled });
+    // Server 1's late offer starts the handover at once. The outputs checked are those for server
+    // 2's answer.
     assert_eq!(
         sent_letters(&node.receive_answers(true, false)),
         "",
@@ -264,7 +277,7 @@ fn at_least_once_resends_job_of_dead_helper() {
     let outputs = node.kill_peer_1();
     assert!(outputs.contains(&Output::InDoubt(JOB)));
     assert!(outputs.iter().any(|output| matches!(output, Output::Diagnose { .. })));
-    // The helper restarts, and is told not to send the fax again.
+    // The helper restarts and asks for the status. The void tells it not to send the fax.
     let side = HandoverSide::Taker;
     let outputs = node.receive(1, Message::StatusRequest { job: JOB, round: 1, side });
     assert_eq!(sent_letters(&outputs), "x");
@@ -315,11 +328,13 @@ fn mirror_takes_over_and_notifies_restarted_owner() {
     let outputs = node.kill_peer_1();
     assert!(outputs.contains(&Output::TakenOver(JOB)));
     assert_eq!(sent_letters(&outputs), "au", "a new second copy and a claim");
+    // Server 2 answers the claim (round 2): it is not processing the job.
     let side = HandoverSide::Taker;
     let outputs = node.receive(2, Message::Void { job: JOB, round: 2, side });
     assert!(outputs.contains(&Output::InDoubt(JOB)));
     let after_heartbeat = node.receive(1, Message::Heartbeat { open_from: 0 });
     assert_eq!(sent_letters(&after_heartbeat), "", "no notice until a new second copy exists");
+    // Server 2 confirms the new second copy (round 1).
     assert_eq!(
         sent_letters(&node.receive(2, Message::ReceptionComplete { job: JOB, round: 1 })),
         "z"
@@ -357,6 +372,7 @@ fn draining_server_refuses_work_and_evacuates_jobs() {
 
 #[test]
 fn late_offer_from_previously_asked_peer_is_used() {
+    // This strategy asks the two peers one at a time.
     let strategy = SelectionStrategy::Threshold(2);
     let mut node =
         TestServer::new(HardenedSettings { choose: strategy, ..HardenedSettings::default() });
@@ -378,7 +394,8 @@ fn late_offer_from_previously_asked_peer_is_used() {
     );
 }
 
-/// Returns a server whose job has server 1 as its mirror and server 2 as its helper.
+/// Returns a server whose job has server 1 as its mirror (round 1) and server 2 as its helper
+/// (round 2).
 fn server_with_mirror_and_helper() -> TestServer {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
     let helper = ServerId(2);
@@ -403,9 +420,9 @@ fn owner_consults_mirror_when_helper_has_dropped_job() {
     let after_void = node.receive(2, void);
     assert_eq!(sent_letters(&after_void), "r");
     assert!(!after_void.iter().any(|output| matches!(output, Output::Diagnose { .. })));
-    let after_notice = node.receive(1, takeover_notice(1, 2));
+    let after_takeover_notice = node.receive(1, takeover_notice(1, 2));
     assert_eq!(
-        sent_letters(&after_notice),
+        sent_letters(&after_takeover_notice),
         "y",
         "the mirror took over, and the helper sent the fax for it"
     );
@@ -425,7 +442,8 @@ fn owner_consults_mirror_when_helper_has_dropped_job() {
     );
 }
 
-/// Builds a second copy from server 1, using `round` as both the round and the term number.
+/// Builds a second copy of `JOB` whose term names server 1 as the owner. `round` serves as both the
+/// round and the term number.
 fn second_copy(request: Request, round: HandoverId) -> Message {
     let term = Term { number: round, server: PEER_1 };
     let header = Header { purpose: HandoverPurpose::Mirror, round, term, ..HEADER };
@@ -454,7 +472,9 @@ fn withdrawn_copy_cancels_earlier_takeover_by_mirror() {
 fn assigned_mirror_becomes_owner_after_client_failover() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
     node.receive(1, second_copy(Request::Send(REMOTE_FAX), 1));
+    // The terminal fails over from server 1 and submits the job here.
     assert_eq!(sent_letters(&node.submit()), "a");
+    // Server 1 then assigns its mirror, the tested server, to be the job's helper.
     let (purpose, copy_round) = (HandoverPurpose::Help, 1);
     let after_assignment =
         node.receive(1, Message::Assigned { job: JOB, copy: copy_round, round: 2, purpose });
@@ -470,11 +490,13 @@ fn partial_fax_retrieved_elsewhere_is_discarded_without_acceptance() {
     node.step(Input::Ringing { job: JOB, terminal: TERMINAL });
     node.step(Input::Page { job: JOB, last: false });
     node.finish_diagnosis(&[]);
+    // The terminal has got the image from another server.
     assert_eq!(node.step(Input::Shown(JOB)), [Output::Discard(JOB)]);
 }
 
-/// The image is only at a dead server. Another server may have taken the job over from it, and can
-/// deliver the image or has already done so.
+/// After the local disk fails, only server 1 has the image, and it then dies. Another server may
+/// have taken the job over from server 1. That server can deliver the image, or has already done
+/// so.
 #[test]
 fn request_for_image_at_dead_peer_goes_to_live_peers() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
@@ -499,6 +521,8 @@ fn helper_notifies_delegator_of_takeover_until_acknowledged() {
     let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
     node.reserve_line(1);
     node.receive(1, ENCODED_FAX);
+    // Server 2 has taken the job over. The tested server informs its delegator, server 1, and
+    // acknowledges the notice.
     assert_eq!(sent_letters(&node.receive(2, takeover_notice(2, 2))), "zy");
     assert_eq!(node.server.view().jobs, 0);
     let status_request = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
@@ -547,8 +571,8 @@ fn job_taken_over_by_helper_is_dropped() {
     assert_eq!(node.server.view().jobs, 0);
 }
 
-/// Returns a mirror that has taken over a job of the dead server 1, and is waiting for server 2 to
-/// answer the claim.
+/// Returns a mirror that has taken over a job of the dead server 1. It has sent server 2 a new
+/// second copy (round 1) and a claim (round 2), and is waiting for both answers.
 fn server_with_open_claim(request: Request) -> TestServer {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
     node.receive(1, second_copy(request, 1));
@@ -562,6 +586,7 @@ fn stale_copy_is_voided_only_after_replacement_is_confirmed() {
     let mirror = ServerId(2);
     let (side, is_complete) = (HandoverSide::Giver, true);
     node.step(Input::TransferEnded { peer: mirror, job: JOB, round: 1, side, whole: is_complete });
+    // Server 2 is declared dead before it confirms the copy, and then returns.
     node.step(Input::Elapsed(Timer::Silence(mirror)));
     node.step(Input::PeerCalled { peer: mirror, end: CallEnd::Broken });
     node.receive(2, Message::Heartbeat { open_from: 0 });
@@ -571,6 +596,7 @@ fn stale_copy_is_voided_only_after_replacement_is_confirmed() {
     let confirmation = |round| Message::ReceptionComplete { job: JOB, round };
     assert_eq!(sent_letters(&node.receive(2, status_request)), "");
     assert_eq!(sent_letters(&node.receive(2, confirmation(1))), "");
+    // The retry timer sends the replacement copy, in round 3.
     assert!(sent_letters(&node.step(Input::Elapsed(Timer::Retry(JOB)))).contains('a'));
     node.receive(2, confirmation(3));
     assert_eq!(sent_letters(&node.receive(2, status_request)), "x");
@@ -579,6 +605,7 @@ fn stale_copy_is_voided_only_after_replacement_is_confirmed() {
 #[test]
 fn document_lost_during_claim_survives_if_helper_has_it() {
     let void = Message::Void { job: JOB, round: 2, side: HandoverSide::Taker };
+    // Server 2 answers the claim: either it has the document, or it does not.
     for (answer, expected_job_count) in
         [(Message::ReceptionComplete { job: JOB, round: 2 }, 1), (void, 0)]
     {
@@ -606,6 +633,7 @@ fn image_request_waits_while_lost_document_is_located() {
 #[test]
 fn resubmitted_job_is_accepted_when_helper_confirms() {
     let mut node = server_with_open_claim(Request::Keep(TERMINAL));
+    // Server 2 answers the claim: it does not have the job.
     node.receive(2, Message::Void { job: JOB, round: 2, side: HandoverSide::Taker });
     let header = Header::of_client(TERMINAL);
     let resubmission = Message::Image { job: JOB, request: Request::Keep(TERMINAL), header };
@@ -626,11 +654,14 @@ fn resubmitted_job_is_accepted_when_helper_confirms() {
 
 #[test]
 fn job_is_not_reclaimed_from_helper_without_live_mirror() {
-    let notice = Message::Notice { trouble: Part::Line, job: JOB, round: 1, room: Octets::ZERO };
-    assert_eq!(sent_letters(&server_with_mirror_and_helper().receive(2, notice)), "xi");
+    // The helper, server 2, asks for help with the job itself. The owner takes the job back (`x`)
+    // only while its mirror, server 1, is alive.
+    let help_request =
+        Message::Notice { trouble: Part::Line, job: JOB, round: 1, room: Octets::ZERO };
+    assert_eq!(sent_letters(&server_with_mirror_and_helper().receive(2, help_request)), "xi");
     let mut node = server_with_mirror_and_helper();
     node.kill_peer_1();
-    assert_eq!(sent_letters(&node.receive(2, notice)), "i");
+    assert_eq!(sent_letters(&node.receive(2, help_request)), "i");
 }
 
 #[test]
@@ -658,6 +689,8 @@ fn copy_from_unconfirmed_helper_does_not_imply_takeover() {
 fn failed_over_job_survives_withdrawal_of_assignment() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
     node.receive(1, second_copy(Request::Send(REMOTE_FAX), 1));
+    // The terminal fails over from server 1 and submits the job here. Server 1 then assigns the
+    // tested server to be the job's helper.
     node.submit();
     let (purpose, copy_round) = (HandoverPurpose::Help, 1);
     node.receive(1, Message::Assigned { job: JOB, copy: copy_round, round: 2, purpose });

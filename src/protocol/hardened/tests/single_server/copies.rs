@@ -1,5 +1,5 @@
-//! Tests for second copies (replicas) received from a peer. Each transfer has a round number, and a
-//! `Void` message declares that round cancelled.
+//! Tests for second copies (replicas) that the tested server receives from its peer, server 1. Each
+//! transfer has a round number, and a `Void` message declares that round cancelled.
 
 use super::*;
 
@@ -11,6 +11,8 @@ fn second_copy(job: JobId, round: HandoverId) -> Message {
     Message::Image { job, request: Request::Send(REMOTE_FAX), header }
 }
 
+/// Makes server 1 ask for the status of its transfer in `round`. The tested server voids a round
+/// that it does not know.
 fn request_status(node: &mut TestServer, job: JobId, round: HandoverId) -> Vec<Output> {
     node.receive(1, Message::StatusRequest { job, round, side: HandoverSide::Giver })
 }

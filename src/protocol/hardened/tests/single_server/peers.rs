@@ -1,4 +1,6 @@
-//! Tests for the failure detector.
+//! Tests for the failure detector. When a peer's heartbeats stop, the tested server *probes* it
+//! with a telephone call. A completed call means that the peer is up, and a dropped call that it is
+//! dead.
 
 use super::*;
 
@@ -30,8 +32,9 @@ fn peer_that_answers_probe_is_reached_over_pstn() {
     assert!(outputs.contains(&Output::Reach { peer: PEER_1, way: Some(Medium::Lan) }));
 }
 
-/// If the probe were not retried at once, a peer with a fast clock could keep the line busy with
-/// its own calls, and block the probe forever.
+/// A probe is blocked if no line is idle. Unless the probe is retried as soon as a line becomes
+/// idle, a peer with a fast clock could keep that line busy with its own calls, and block the probe
+/// forever.
 #[test]
 fn blocked_probe_is_retried_when_line_becomes_idle() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);

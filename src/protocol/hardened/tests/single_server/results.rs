@@ -1,5 +1,6 @@
 //! Tests that the result of an outbound fax survives until the client has it. The parent module
-//! explains the roles and the message letters; `m` is the result.
+//! explains the roles (owner, helper, mirror), claims, and the one-letter message codes; `m` is the
+//! result.
 
 use super::*;
 
@@ -18,8 +19,9 @@ fn result_is_kept_until_acknowledged() {
     assert_eq!(node.server.view().jobs, 0);
 }
 
-/// Without the result, the mirror would leave the job to this server, which could die before the
-/// client has the result.
+/// The tested server is the helper of the dead server 1, whose mirror is server 2. If the mirror
+/// were not given the result, it would leave the job to the tested server, which could die before
+/// the client has the result.
 #[test]
 fn helper_reports_result_to_mirror_of_dead_owner() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
@@ -42,7 +44,7 @@ fn helper_reports_result_to_mirror_of_dead_owner() {
     assert_eq!(sent_letters(&after_copy), "m", "a second copy is also answered with the result");
 }
 
-/// The mirror's side of the previous test.
+/// The mirror's side of `helper_reports_result_to_mirror_of_dead_owner`.
 #[test]
 fn mirror_accepts_result_in_reply_to_second_copy() {
     let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
@@ -72,6 +74,7 @@ fn ended_job_does_not_wait_for_aborted_resubmission() {
         node.step(Input::Coded(JOB));
         let after_call = node.step(Input::CallEnded { job: JOB, end: CallEnd::Complete });
         assert!(sent_letters(&after_call).contains('m'));
+        // The terminal resubmits the job, and `fault` aborts that submission.
         assert_eq!(node.submit(), [], "the terminal is about to get the result");
         node.step(fault);
         let after_copy = node.receive(1, second_copy(Request::Send(REMOTE_FAX), 5));
@@ -80,6 +83,7 @@ fn ended_job_does_not_wait_for_aborted_resubmission() {
     }
 }
 
+/// The terminal's request for the image ends the claim, so a restart does not repeat it.
 #[test]
 fn retrieval_cancels_open_claim() {
     let mut node = server_with_open_claim(Request::Keep(TERMINAL));
