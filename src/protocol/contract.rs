@@ -2,8 +2,10 @@
 //! protocol can declare.
 //!
 //! A *node* is the protocol state machine of one server. A *driver* feeds inputs to nodes and
-//! carries out their outputs: the simulator, the exhaustive search (a model checker) or the live
-//! server. A *job* is one fax, and a *round* is one numbered request to peers for help with a job.
+//! carries out their outputs. The drivers are the simulator, the exhaustive search (a model
+//! checker) and the live server. A *job* is one fax, and a *round* is one numbered request to peers
+//! for help with a job. In a *handover*, a server transfers a job's document to a peer. A
+//! *terminal* is a client PC.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -55,8 +57,8 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// Returns the priority and ID of the job that is next in the queue for a line, if known.
     ///
     /// When several servers share a trunk, the next free channel goes to the job that ranks first
-    /// across all their queues. Servers that return `None` take turns, unless their protocol [dials
-    /// by priority](Assumptions::dials_by_priority).
+    /// across all their queues. Servers that return `None` take turns at getting a channel, unless
+    /// their protocol [dials by priority](Assumptions::dials_by_priority).
     fn next_for_line(&self) -> Option<(u8, JobId)> {
         None
     }
@@ -90,8 +92,8 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// server is about to fail. If the part is `None`, the whole server is about to fail.
     fn foresee(&mut self, _: ServerId, _: Option<Part>, _: &mut impl Outbox) {}
 
-    // Methods for protocols with heartbeats (`Assumptions::heartbeat`). These are optimisations:
-    // with the defaults, the outcomes are the same but runs take longer.
+    // Methods for protocols with heartbeats (`Assumptions::heartbeat`). Overriding them is only an
+    // optimisation: with the defaults, the outcomes are the same but runs take longer.
 
     /// Returns the heartbeat that the node would send now.
     ///
@@ -102,8 +104,8 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         None
     }
 
-    /// Whether the node needs to see this [heartbeat](Protocol::heartbeat) from the given peer.
-    /// That is the case if handling it would do more than restart the timer that detects the peer's
+    /// Whether the node needs to see this [heartbeat](Protocol::heartbeat) from the given peer. It
+    /// does if handling the heartbeat would do more than restart the timer that detects the peer's
     /// silence.
     #[doc(alias = "needs_heartbeat")]
     fn heeds(&self, _: ServerId, _: &Message) -> bool {
@@ -128,11 +130,11 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         true
     }
 
-    /// Whether the given message, if it has no effect on this node now, will also have none later.
-    /// The search may then drop the message.
+    /// Whether the given message, assuming that it has no effect on this node now, is sure to have
+    /// none later either. If so, the search may drop the message.
     ///
-    /// For a [`Message::Void`] from the sending side of a handover, the last argument says whether
-    /// another message in flight to this node refers to the same handover.
+    /// `_is_referenced` matters for a [`Message::Void`] from the sending side of a handover. It
+    /// says whether another message in flight to this node refers to the same handover.
     fn stays_idle(
         &self,
         _: &Self::Settings,
@@ -153,8 +155,8 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     #[doc(alias = "clear_volatile_state")]
     fn forget(&mut self) {}
 
-    /// Returns the latest round number seen from a peer, provided that the node keeps it only to
-    /// detect stale requests for help. Otherwise returns 0.
+    /// Returns the latest round number seen from a peer, provided that the node keeps that number
+    /// only to detect stale requests for help. Otherwise returns 0.
     #[doc(alias = "last_seen_round")]
     fn heard(&self, _peer: ServerId) -> HandoverId {
         0
@@ -192,8 +194,8 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         self.clone().rounds_mut(own_id, &mut |issuer, round| visit(issuer, round));
     }
 
-    /// Returns the last round number that this node issued, if [`Protocol::rounds`] omits it
-    /// because it is kept only to generate the next one.
+    /// Returns the last round number that this node issued, if the node keeps that number only to
+    /// generate the next one and [`Protocol::rounds`] therefore omits it.
     fn last_round(&self) -> Option<HandoverId> {
         None
     }
@@ -206,13 +208,15 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     // Symmetry reduction: unless `Assumptions::names_matter` is set, the search may swap two
     // servers.
 
-    /// Moves this node to the position of `_other`. The node keeps its own state, with every server
-    /// ID in it mapped through `_rename`, and takes only its fixed setup (its ID, peers and limits)
-    /// from `_other`. Implement it together with [`Protocol::terms`].
+    /// Turns this node into the node of the server that `_other` represents. This node takes only
+    /// the fixed setup (ID, peers and limits) from `_other`. It keeps the rest of its state, with
+    /// every server ID in that state mapped through `_rename`. Implement this method together with
+    /// [`Protocol::terms`].
     fn take_place_of(&mut self, _other: &Self, _rename: &impl Fn(ServerId) -> ServerId) {}
 
-    /// Visits the term (ownership number) of each job that this node knows. Between terms with the
-    /// same number, the server with the higher ID wins.
+    /// Visits the term of each job that this node knows. A term is an ownership epoch: a number,
+    /// and the ID of the owning server. Between terms with the same number, the one with the higher
+    /// server ID wins.
     fn terms(&self, _visit: &mut impl FnMut(Term)) {}
 }
 
@@ -229,9 +233,9 @@ pub struct NodeView {
     pub asking: usize,
     /// The number of jobs held as replicas for peers.
     pub mirrored: usize,
-    /// The number of received faxes that would stay available if this server stopped. Each is
-    /// either stored at a helper (a peer that has taken it over), or replicated and not in use
-    /// here.
+    /// The number of received faxes that would stay available if this server stopped. Such a fax is
+    /// either stored at a helper (a peer that has taken it over), or has a replica at a peer and is
+    /// not in use here.
     pub safe: usize,
     /// The number of active reservations: offers to peers that still hold resources.
     #[doc(alias = "reserved")]
@@ -244,7 +248,8 @@ pub struct NodeView {
 pub struct ClusterLayout<'a> {
     /// The configuration of each server, in order.
     pub servers: &'a [ServerSetup],
-    /// The home server of each terminal (client PC), indexed by terminal. Empty if unknown.
+    /// The home server (the one that it normally uses) of each terminal, indexed by terminal. Empty
+    /// if unknown.
     pub homes: &'a [ServerId],
     /// Always false.
     #[deprecated(note = "this setting applies only to the `hardened` policy")]
@@ -264,7 +269,8 @@ impl<'a> ClusterLayout<'a> {
 
 /// A protocol's assumptions about its environment, and the invariants that it guarantees.
 ///
-/// The defaults describe modern transport sessions and clients, and decentralised servers.
+/// The defaults describe decentralised servers, transport sessions that report their outcome, and
+/// clients that track their jobs and fail over.
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -300,7 +306,7 @@ pub struct Assumptions {
     /// which a server is considered silent. A server sends the same heartbeat to all its peers.
     pub heartbeat: Option<(Span, u32)>,
     /// The protocol tolerates lost, duplicated and delayed messages between servers, and permanent
-    /// server failures. The fuzzer then injects all of these faults.
+    /// server failures. If this is set, the fuzzer injects all of these faults.
     pub expects_losses: bool,
     /// All servers work from a shared queue and document store, which is an extra node numbered
     /// after the last server.
@@ -315,21 +321,23 @@ pub struct Assumptions {
     /// Every wait ends: each waiting job has a timer, or an operation in progress that will wake
     /// it.
     pub waits_end: bool,
-    /// Behaviour depends on server IDs, for example through the order of peers. If IDs only break
-    /// ties between terms (ownership numbers) that are otherwise equal, set this to `false` so that
-    /// the search can use symmetry reduction.
+    /// Behaviour depends on server IDs, for example through the order of peers. If IDs serve only
+    /// to break ties between [terms](Protocol::terms), set this to `false` so that the exhaustive
+    /// search can use symmetry reduction.
     pub names_matter: bool,
-    /// An idle line goes to the most urgent waiting job, oldest first among equals, and the node
-    /// acts on that job first after [`Input::Usable`]. Servers on a shared trunk then keep this
-    /// order across all their queues, even without [`Protocol::next_for_line`].
+    /// An idle line goes to the most urgent waiting job, oldest first among equals. When
+    /// [`Input::Usable`] reports an idle line, the node acts on that job before any other. If this
+    /// is set, servers on a shared trunk keep this order across all their queues, even without
+    /// [`Protocol::next_for_line`].
     pub dials_by_priority: bool,
-    /// The protocol can take back a [dial](super::Output::Dial) that the driver has delayed until
-    /// the fax's send window opens or its number is free.
+    /// The protocol can take back a [dial](super::Output::Dial) that the driver has delayed. A
+    /// driver delays a dial until the hours in which the fax may be sent, or until its number is
+    /// free.
     ///
     /// If the server stops, is drained or loses the ability to call during the delay, the driver
     /// returns the fax with `Elapsed(Timer::Redial)`, which then means that no call was made. After
-    /// a crash, this input precedes [`Input::Restarted`]. Without this flag, such a fax ends like a
-    /// dropped call.
+    /// a crash, this input precedes [`Input::Restarted`]. Without this flag, the interrupted dial
+    /// ends like a dropped call.
     pub takes_back_dials: bool,
     /// A server without disk space for a client's fax redirects the client to a peer that has
     /// space, as advertised in heartbeats.
@@ -351,12 +359,12 @@ pub struct Guarantees {
     /// sent.
     pub send_times: bool,
     /// A server makes no more calls for a fax than its `dials` setting allows, however often it
-    /// restarts. The count is reset when the server receives the fax again.
+    /// restarts. The count of calls starts afresh if the same fax is given to the server again.
     pub dial_limit: bool,
     /// Draining a server (taking it out of service) finishes, provided that peers can take its
     /// work.
     pub drains_end: bool,
-    /// A lost copy is replaced once a healthy peer has space.
+    /// A lost replica of a job is replaced once a healthy peer has disk space.
     pub restores_copies: bool,
     /// No fax starves for a line, a trunk or disk space that a reachable peer has to spare.
     pub shares_resources: bool,

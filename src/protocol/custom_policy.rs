@@ -1,5 +1,5 @@
 //! Custom policies for selecting a helper, the peer that takes over a fax from a server that lacks
-//! a resource.
+//! a resource. Here, a *policy* is a strategy for that selection, not a whole protocol.
 //!
 //! A scenario defines an expression, which is evaluated for each peer's offer to find the best one.
 //! This module also defines the variables that such expressions can use.
@@ -41,7 +41,8 @@ pub struct CustomPolicy(&'static PolicyDefinition);
 struct PolicyDefinition {
     name: String,
     ranking: OfferRanking,
-    /// The cost of a call at each server, which all servers know in advance.
+    /// The cost of a call from each server, indexed by server. A cost is expressed as the delay
+    /// that a user would accept to avoid it. All servers know these costs in advance.
     call_costs: Vec<Span>,
 }
 
@@ -70,7 +71,8 @@ impl CustomPolicy {
         waiting_index.is_some_and(|index| self.order().expression.uses_variable(index))
     }
 
-    /// Returns the sort key of a candidate's offer. The lowest key wins.
+    /// Returns the sort key of a candidate's offer. The lowest key wins, whether the policy prefers
+    /// low or high values.
     pub(super) fn rank(self, candidate: &Candidate) -> i64 {
         let OfferRanking { expression, is_highest, .. } = self.order();
         let value = expression.evaluate(|index| (POLICY_VARIABLES[index].value)(candidate, self));
@@ -98,7 +100,7 @@ pub(crate) fn intern<T: Ord + ?Sized>(
 pub(super) struct HelpRequest {
     /// The part (disk, line, fax modem or image processor) that the requester lacks.
     pub(super) shortage: Part,
-    /// The size of the document so far.
+    /// The size of the document, or of the pages received so far.
     pub(super) size: Octets,
 }
 
@@ -145,10 +147,10 @@ impl Candidate<'_> {
     }
 
     /// Returns the candidate's position in the peer list, counted cyclically so that the peer after
-    /// the last helper has position 1.
+    /// the most recently chosen helper has position 1.
     pub(super) fn round_robin_position(&self) -> i64 {
-        let last_position = self.last_helper.map_or(0, |helper| self.position_of(helper));
-        let offset = self.position() - last_position;
+        let last_helper_position = self.last_helper.map_or(0, |helper| self.position_of(helper));
+        let offset = self.position() - last_helper_position;
         if offset > 0 { offset } else { offset + self.setup.peers.len() as i64 }
     }
 
@@ -185,8 +187,8 @@ macro_rules! variables {
     };
 }
 
-/// All variables that expressions can use, each as name, unit, description and a function of the
-/// candidate and the policy.
+/// All variables that expressions can use. Each entry gives a name, a unit, a description, and a
+/// function that computes the value from the candidate (`it`) and the policy.
 pub(crate) const POLICY_VARIABLES: [PolicyVariable; 16] = variables![
     lines, "1", "number of working lines on the peer", |it, _| it.free.lines_in_all.into();
     idle_lines, "1", "lines that the peer can offer: idle, not reserved, and not held back for its own clients",
@@ -216,6 +218,8 @@ pub(crate) const POLICY_VARIABLES: [PolicyVariable; 16] = variables![
 mod tests {
     use super::*;
 
+    /// Returns a policy in which the lowest value of the expression `text` wins. A call from server
+    /// 2 costs 2.9 s.
     fn policy(text: &str) -> CustomPolicy {
         let resolve =
             |name: &str| POLICY_VARIABLES.iter().position(|variable| variable.name == name);
@@ -235,6 +239,8 @@ mod tests {
             call_cost: Span::ZERO,
             retries: crate::protocol::RetryPolicy::default(),
         };
+        // The candidate is server 2, third in the peer list. `memory` is its free disk space, and
+        // `memory_in_all` its disk size.
         let (memory, memory_in_all) = (Octets::new(70), Octets::new(100));
         let free = FreeCapacity {
             memory,

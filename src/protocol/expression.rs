@@ -192,6 +192,7 @@ struct Parser<'t> {
     resolve: &'t dyn Fn(&str) -> Option<usize>,
     /// The byte range of the current token, which is empty at the end of the input.
     token: Range<usize>,
+    /// The current nesting depth of `parse_expression` calls.
     depth: u32,
     instructions: Vec<Instruction>,
 }
@@ -205,7 +206,7 @@ fn token_after(text: &str, from: usize) -> Range<usize> {
         None => 0,
         Some('0'..='9') => rest.find(|c| !is_word_char(c) && c != '.').unwrap_or(rest.len()),
         Some(first) if is_word_char(first) => rest.find(|c| !is_word_char(c)).unwrap_or(rest.len()),
-        Some(_) if TWO_CHAR_TOKENS.iter().any(|pair| rest.starts_with(pair)) => 2,
+        Some(_) if TWO_CHAR_TOKENS.iter().any(|token| rest.starts_with(token)) => 2,
         Some(first) => first.len_utf8(),
     };
     start..start + length
@@ -240,7 +241,8 @@ impl<'t> Parser<'t> {
         Ok(())
     }
 
-    /// Consumes the token `expected`, or fails with an error that shows `example`.
+    /// Consumes the token `expected`, or fails with an error that advises the user to write
+    /// `example`.
     fn expect_token(&mut self, expected: &str, example: &str) -> Result<(), ExpressionError> {
         if self.token_text() != expected {
             return Err(self.unsupported_operator_error().unwrap_or_else(|| {
@@ -251,8 +253,8 @@ impl<'t> Parser<'t> {
         Ok(())
     }
 
-    /// Parses an operand and all following operators with at least `min_precedence` (precedence
-    /// climbing).
+    /// Parses an operand, and then infix operators with their right operands for as long as their
+    /// precedence is at least `min_precedence` (precedence climbing).
     fn parse_expression(&mut self, min_precedence: u8) -> Result<(), ExpressionError> {
         self.depth += 1;
         if self.depth > MAX_NESTING_DEPTH {
@@ -280,7 +282,8 @@ impl<'t> Parser<'t> {
         Ok(())
     }
 
-    /// Parses a call with two or more arguments, which are folded with `operator`.
+    /// Parses a call to `min` or `max`, whose two or more arguments are folded with `operator`.
+    /// Error messages show `example` as the correct syntax.
     fn parse_function(&mut self, example: &str, operator: Operator) -> Result<(), ExpressionError> {
         self.advance();
         self.expect_token("(", example)?;
@@ -296,6 +299,8 @@ impl<'t> Parser<'t> {
         self.expect_token(")", example)
     }
 
+    /// Parses a number, a variable, a function call, a conditional, an expression in parentheses,
+    /// or a prefix operator with its argument.
     fn parse_operand(&mut self) -> Result<(), ExpressionError> {
         const IF_SYNTAX: &str = "if ... then ... else ...";
         let token_text = self.token_text();

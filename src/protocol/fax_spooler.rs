@@ -35,8 +35,8 @@ pub struct FaxSpooler {
     spooler: Spooler<Delegator>,
 }
 
-/// The server that permanently handed a fax over to this one, if any. This server then notifies the
-/// terminal itself, rather than through the delegator.
+/// The server that permanently handed a fax over to this one, if any. For such a fax, this server
+/// notifies the terminal directly, rather than through the delegator.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct Delegator(Option<ServerId>);
 
@@ -54,10 +54,12 @@ impl FaxSpooler {
     }
 
     /// Handles one input. Returns the job, if any, that has just found no idle line or no working
-    /// modem. That job is queued for a line, and may be [handed over](FaxSpooler::hand_over).
+    /// modem. That job is queued for a line, and the caller may [hand it
+    /// over](FaxSpooler::hand_over) to a peer.
     pub fn step(&mut self, input: Input, out: &mut impl Outbox) -> Option<JobId> {
         let mut context = self.step_context(out);
         if let Input::Received { from: Node::Server(from), message } = input
+            // A peer has handed over an encoded fax.
             && let Message::CodedData { .. } = message
         {
             context.admit(SpooledFax {
@@ -83,7 +85,7 @@ impl FaxSpooler {
     /// Returns the priority and ID of the job that gets the next line, for
     /// [`Protocol::next_for_line`](super::Protocol::next_for_line).
     pub fn next_for_line(&self) -> Option<(u8, JobId)> {
-        self.spooler.waiting_for_line.peek()
+        self.spooler.waiting_for_line.first_with_priority()
     }
 
     /// Returns the server that handed `job` over to this one, if any.
@@ -96,8 +98,10 @@ impl FaxSpooler {
     /// [`take_back`](FaxSpooler::take_back) on failure.
     pub fn hand_over(&mut self, job: JobId, to: ServerId, out: &mut impl Outbox) {
         if let Some(fax) = self.spooler.faxes.get(job).filter(|_| self.waits_for_line(job)) {
-            // Round 0, because no request for help preceded this handover.
+            // A round number identifies the request for help that led to a handover. There was no
+            // such request, so the round is 0.
             let message = fax.to_message(0);
+            // This only records, for the driver, that the fax is forwarded because it lacks a line.
             out.put(Output::Gives { job, trouble: Some(Part::Line) });
             out.put(Output::Send { to: Node::Server(to), message, way: Medium::Lan });
             self.step_context(out).enter_phase(job, FaxPhase::Delegated);

@@ -1,11 +1,12 @@
-//! The interface between a server's state machine and its driver (the simulator, a checker or the
-//! live server): the events that the state machine handles ([`Input`]) and the actions it requests
-//! ([`Output`]).
+//! The interface between a server's state machine and its driver (the simulator, the model checker
+//! or the live server): the events that the state machine handles ([`Input`]) and the actions it
+//! requests ([`Output`]).
 //!
-//! A *part* is a component of a server that can be unusable, and a *diagnosis* checks parts. A
-//! *helper* is a peer that takes over work on a job, and a *round* number identifies one request
-//! for such help. Numbers such as "ref. 17" are the patent's reference numerals, and bold letters
-//! such as **m** identify [`Message`]s.
+//! A *job* is one fax. A *part* is a component of a server that can be unusable, and a *diagnosis*
+//! checks parts. A *helper* is a peer that takes over work on a job. A *round* number identifies
+//! one request for such help, and the handover that follows. Numbers such as "ref. 17" are the
+//! patent's reference numerals, and "embodiment" also refers to the patent. Bold letters such as
+//! **m** are the one-letter codes of the [`Message`] types.
 
 use serde::{Deserialize, Serialize};
 
@@ -32,7 +33,8 @@ pub enum Node {
 pub enum Medium {
     /// The LANs and the bridge between them.
     Lan,
-    /// The public telephone network. Falls back to the LAN unless both ends have a line available.
+    /// The public telephone network. If either end has no line available, the message goes over the
+    /// LAN instead.
     Pstn,
 }
 
@@ -42,7 +44,8 @@ pub enum Medium {
 pub enum DiagnosisReason {
     /// One of the server's own jobs needs the parts.
     Job(JobId),
-    /// The server is checking whether it can hand this job over by a PSTN call.
+    /// The server is checking its own line and modem, to find out whether it can hand this job over
+    /// by a PSTN call.
     #[doc(alias = "route")]
     WayOf(JobId),
     /// A peer has asked for help, or wants to call this server over the PSTN.
@@ -85,7 +88,8 @@ impl DiagnosisReason {
 /// The topic of a peer's request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum RequestTopic {
-    /// Shortage: this part is unusable on the peer, which asks this server to take over.
+    /// A request for help: this part is unusable on the peer, which asks this server to take a job
+    /// over.
     #[doc(alias = "shortage")]
     Trouble(Part),
     /// The peer wants to call this server over the PSTN (message **n** of embodiment 4).
@@ -93,8 +97,11 @@ pub enum RequestTopic {
 }
 
 impl RequestTopic {
-    /// If a server diagnoses all of its parts together (the patent's embodiment 5), the positive
-    /// answers **j** and **p** both mean that the modem and a line are usable.
+    /// Returns the parts that this server needs in order to answer the request positively.
+    ///
+    /// A line and the modem are always checked together. The patent's embodiment 5 diagnoses all
+    /// parts at once, so its positive answers **j** (line available) and **p** (part usable) both
+    /// mean that a line and the modem are usable.
     pub(super) fn required_parts(self) -> Parts {
         match self {
             Self::Trouble(Part::Storage) => Parts::of(&[Part::Storage]),
@@ -126,7 +133,8 @@ pub struct DiagnosisResult {
 pub enum CallEnd {
     /// Every page has been confirmed.
     Complete,
-    /// Outgoing only: no call was made, because no line was idle or the modem had failed.
+    /// Outgoing only: no call was made, because the fax had expired, or no line, trunk channel or
+    /// working modem was available.
     NotDialled,
     /// The fax modem ([`Part::Unit`]) failed during the call.
     UnitFailed,
@@ -139,7 +147,7 @@ pub enum CallEnd {
     Broken,
     /// Outgoing only: the call was dropped after the last page was sent but before it was
     /// confirmed, so delivery is in doubt. Reported only to protocols that set
-    /// [`has_session_feedback`](super::Assumptions::sessions_tell).
+    /// [`Assumptions::sessions_tell`](super::Assumptions::sessions_tell).
     Unconfirmed,
 }
 
@@ -162,12 +170,13 @@ impl CallEnd {
 pub enum Timer {
     /// Timeout for the peers' answers to this job's request for help.
     Answers(JobId),
-    /// Timeout for the answer to this job's [`Message::LineUse`].
+    /// Timeout for a peer's answer to the request to transfer this job over the PSTN
+    /// ([`Message::LineUse`]).
     LineUse(JobId),
     /// Time to dial this job's number, either for a retry or for a deferred first attempt.
     Redial(JobId),
-    /// Timeout for the event that this job is waiting for. The server then asks for the status or
-    /// retries.
+    /// General timeout for whatever this job is waiting for, such as a confirmation. The server
+    /// then asks for the status or retries.
     Retry(JobId),
     /// The job's expiry time.
     Expiry(JobId),
@@ -249,8 +258,8 @@ pub enum Input {
     /// The image of this job has been delivered to its terminal.
     #[doc(alias = "delivered")]
     Shown(JobId),
-    /// The terminal has acknowledged the latest notification about this job (message **e** or
-    /// **m**).
+    /// The terminal has acknowledged the latest notification about this job: that a fax was
+    /// received for it (message **e**), or the result of its fax (message **m**).
     #[doc(alias = "notified")]
     Told(JobId),
     /// The [relayed](Output::Relay) page has been stored by the helper.
@@ -292,7 +301,7 @@ pub enum Input {
         /// The way the call ended.
         end: CallEnd,
     },
-    /// A line has become idle, or a part has been repaired.
+    /// A line has become idle, a part has been repaired, or disk space has been freed.
     ///
     /// Freed disk space is reported only while a page is pending, or after a
     /// [`DiagnosisReason::Work`] diagnosis found the disk short of space.
@@ -453,7 +462,8 @@ pub enum Output {
     /// Record that this job has expired. No message is sent, because the client tracks the expiry
     /// time itself.
     Expired(JobId),
-    /// Record that the next document sent is forwarded to a peer without a prior request for help.
+    /// Record that this job is forwarded to a peer without a prior request for help. The
+    /// [`Output::Send`] of its document follows.
     #[doc(alias = "forward")]
     Gives {
         /// The document's job.
@@ -467,7 +477,8 @@ pub enum Output {
     /// Record that it is unknown whether the fax machine received this job's document.
     /// [`super::Delivery`] determines whether it is resent.
     InDoubt(JobId),
-    /// Record that this server has taken over the job from a dead server.
+    /// Record that this server has become the job's owner, in place of a server that is dead or has
+    /// given the job up.
     TakenOver(JobId),
     /// Record the failure detector's new verdict on a peer.
     Reach {
@@ -507,9 +518,10 @@ impl Output {
     /// Returns what remains of this output if the server crashes before executing it, or `None` if
     /// the output is lost.
     ///
-    /// These effects are durable as soon as the step is journalled: a page is written to disk
-    /// before the journal, deletions are completed on restart, and the other outputs listed only
-    /// record facts that the journal also contains.
+    /// Some effects are durable as soon as the state after the step has been saved to the journal.
+    /// A page is written to disk before the journal, although its confirmation is lost. Deletions
+    /// are completed on restart. The other outputs listed only record facts that the journal also
+    /// contains.
     pub(crate) const fn durable_effect(self) -> Option<Self> {
         match self {
             Self::Store { job, .. } => Some(Self::Store { job, confirm: false }),
@@ -544,8 +556,8 @@ impl Output {
         }
     }
 
-    /// Whether a client, a caller or a peer can observe this output. Other outputs only start work
-    /// that a crash would cancel.
+    /// Whether this output sends a message, a reply or a page confirmation, which a client, a
+    /// calling fax machine or a peer can observe.
     pub(crate) const fn is_externally_visible(&self) -> bool {
         matches!(
             self,
@@ -592,8 +604,8 @@ pub enum DispatcherAction {
     /// Execute an output at this server.
     At(ServerId, Output),
     /// Move the job's stored data, instantly and at no cost, to the first other server that is up
-    /// and has enough space. [`Input::TransferEnded`] reports which server that was, or that there
-    /// was none.
+    /// and has enough space. [`Input::TransferEnded`] follows, with that server as `peer`, or with
+    /// `whole` set to `false` if there was none.
     Move {
         /// The document's job.
         job: JobId,

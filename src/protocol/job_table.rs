@@ -11,14 +11,14 @@ pub(super) trait JobEntry {
     fn id(&self) -> JobId;
 }
 
-/// Given pairs of (whether an invariant holds, its message), returns the message of the first one
-/// that does not hold.
+/// Returns the message of the first invariant that does not hold. Each entry is (whether the
+/// invariant holds, the message that describes its violation).
 pub(super) fn first_violation(invariants: &[(bool, &'static str)]) -> Option<&'static str> {
     invariants.iter().find(|(holds, _)| !holds).map(|&(_, message)| message)
 }
 
 /// A server's jobs, in a vector sorted by ID. Lookup is a binary search. Apart from that search,
-/// appending and removal take amortised constant time.
+/// removing a job or adding one with the highest ID takes amortised constant time.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct JobTable<J> {
     /// A removed job leaves a tombstone (`None`). The vector is compacted when more than half of
@@ -67,9 +67,9 @@ impl<J> JobTable<J> {
         if self.slots.get(self.cached_index).is_some_and(|&(cached_id, _)| cached_id == id) {
             return Ok(self.cached_index);
         }
-        // Fast path: new jobs have the highest IDs, and most lookups are for recent jobs.
+        // Fast path for an ID above all others, which is the usual case for a new job.
         match self.slots.last() {
-            Some(&(last, _)) if last < id => Err(self.slots.len()),
+            Some(&(last_id, _)) if last_id < id => Err(self.slots.len()),
             _ => self.slots.binary_search_by_key(&id, |&(id, _)| id),
         }
     }
@@ -83,8 +83,8 @@ impl<J> JobTable<J> {
         self.slots[self.cached_index].1.as_mut()
     }
 
-    /// Removes a job and returns the result of calling `extract` on it. Moving the whole job out
-    /// would cost more than the rest of the removal.
+    /// Removes a job and returns the result of calling `extract` on it. The job itself is not
+    /// returned, because moving it out would cost more than the rest of the removal.
     pub(super) fn remove<W>(&mut self, id: JobId, extract: impl FnOnce(&J) -> W) -> Option<W> {
         let index = self.position(id).ok()?;
         let extracted = extract(self.slots[index].1.as_ref()?);
@@ -97,10 +97,10 @@ impl<J> JobTable<J> {
         Some(extracted)
     }
 
-    /// Returns the first job ID after `last`, or the very first for `None`. Lets a step iterate
-    /// over the table while modifying it.
-    pub(super) fn next_id_after(&self, last: Option<JobId>) -> Option<JobId> {
-        let start = last.map_or(0, |id| match self.position(id) {
+    /// Returns the first job ID after `previous`, or the very first for `None`. Lets the caller
+    /// iterate over the table while modifying it.
+    pub(super) fn next_id_after(&self, previous: Option<JobId>) -> Option<JobId> {
+        let start = previous.map_or(0, |id| match self.position(id) {
             Ok(index) => index + 1,
             Err(index) => index,
         });

@@ -12,7 +12,7 @@ use crate::ids::JobId;
 pub(super) struct LineQueue(BTreeSet<(u8, JobId)>);
 
 impl LineQueue {
-    /// Adds a job. A job that is already queued keeps its position.
+    /// Adds a job. Does nothing if the job is already queued with the same priority.
     pub(super) fn insert(&mut self, priority: u8, job: JobId) {
         self.0.insert((priority, job));
     }
@@ -32,7 +32,7 @@ impl LineQueue {
     }
 
     /// Like [`Self::first`], but returns (priority, job).
-    pub(super) fn peek(&self) -> Option<(u8, JobId)> {
+    pub(super) fn first_with_priority(&self) -> Option<(u8, JobId)> {
         self.0.first().copied()
     }
 

@@ -1,11 +1,13 @@
 //! The messages exchanged by servers, terminals (client PCs) and fax machines.
 //!
-//! Each message type has a letter, shown in bold, that identifies it in traces. The letters come
-//! from the patent unless noted otherwise, and "embodiment" and bracketed paragraph numbers also
-//! refer to the patent.
+//! Each message type has a one-letter code, shown in bold, that identifies it in traces. The
+//! letters come from the patent unless noted otherwise, and "embodiment" and bracketed paragraph
+//! numbers also refer to the patent.
 //!
-//! A job's *owner* is the server that deals with its client. In a *handover*, a server transfers
-//! the job's document to a *helper*, which does the work, or to a *mirror*, which keeps a replica.
+//! A job is one fax, and its *owner* is the server that deals with its client. In a *handover*, a
+//! server transfers the job's document to a *helper*, which does the work, or to a *mirror*, which
+//! keeps a replica. A *part* is a component of a server that can be unusable, such as its disk or
+//! its lines.
 
 use std::fmt;
 
@@ -23,7 +25,7 @@ pub type HandoverId = u32;
 pub type Round = HandoverId;
 
 /// The ownership epoch of a job. Each takeover increments the latest term that the new owner knew.
-/// Among several servers that claim a job, the one with the highest term owns it.
+/// If several servers consider themselves the owner, the one with the highest term wins.
 ///
 /// Competing owners arise when a live server is presumed dead, or when the terminal has submitted
 /// the job to two servers. These rules resolve the conflict:
@@ -38,7 +40,7 @@ pub type Round = HandoverId;
 pub struct Term {
     /// The number of takeovers. Accepting the job from the client counts as the first.
     pub number: u32,
-    /// The server that took the job over last.
+    /// The job's owner in this term.
     pub server: ServerId,
 }
 
@@ -98,7 +100,8 @@ impl JobOptions {
     pub const PLAIN: Self = Self { priority: 127, deferred: false, expires: false };
 }
 
-/// The metadata that accompanies a document, in addition to its [`Request`].
+/// The metadata that accompanies a document, in addition to its [`Request`]. It is unrelated to the
+/// header line printed on a fax page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Header {
     /// The client that ultimately receives the result or the image.
@@ -234,16 +237,17 @@ pub enum Message {
     Answer {
         /// The part that the requester lacks.
         trouble: Part,
-        /// Whether the sender can take over.
+        /// Whether the answer is positive: the answering server can take the job over.
         usable: bool,
         /// The requester's job.
         job: JobId,
         /// The requester's round number.
         round: HandoverId,
-        /// The sender's free capacity: disk space for **c**, lines for **j** and **p**.
+        /// The answering server's free capacity: disk space for **c**, lines for **j** and **p**.
         free: FreeCapacity,
     },
-    /// **n** of embodiment 4: the sender wants to call the receiver over the PSTN.
+    /// **n** of embodiment 4: the sender asks for a line at the receiver, in order to transfer a
+    /// document over the PSTN instead of the congested LAN.
     LineUse {
         /// The job whose document is to be transferred.
         job: JobId,
@@ -252,14 +256,14 @@ pub enum Message {
     },
     /// **j** (positive) or **i** (negative): the answer to a [`Message::LineUse`].
     LineUseAnswer {
-        /// Whether the line can be used.
+        /// Whether the answering server has a line for the transfer.
         usable: bool,
         /// The requester's job.
         job: JobId,
         /// The requester's round number.
         round: HandoverId,
     },
-    /// **d**: the sender has received the complete document.
+    /// **d**: confirms to the sender of a document that the complete document has arrived.
     ReceptionComplete {
         /// The document's job.
         job: JobId,
@@ -288,17 +292,17 @@ pub enum Message {
     Result {
         /// The job.
         job: JobId,
-        /// The handover that this result answers, numbered by the receiver of this message. The
-        /// job's owner always sends 0, whether to a terminal, a mirror or a helper.
+        /// From a helper: the ID of the handover by which it got the job. From the job's owner:
+        /// always 0, whether the message goes to a terminal, a mirror or a helper.
         round: HandoverId,
         /// Success, or the reason for the failure.
         result: CallResult,
     },
-    /// **y**: acknowledges a [`Message::Result`], [`Message::TransferComplete`] or
-    /// [`Message::Adopted`], so that its sender can forget it.
+    /// **y**: acknowledges a message that is resent until it is acknowledged, such as
+    /// [`Message::Result`], [`Message::TransferComplete`] or [`Message::Adopted`].
     ///
-    /// This message and those up to [`Message::Heartbeat`] were added for the `hardened` protocol.
-    /// Their letters are not from the patent.
+    /// This message and the following ones up to [`Message::Heartbeat`] were added for the
+    /// `hardened` protocol. Their letters are not from the patent.
     Acknowledged {
         /// The job.
         job: JobId,
@@ -358,7 +362,8 @@ pub enum Message {
         /// The term in which the sender owns the job.
         term: Term,
     },
-    /// **z**: informs a recovered server that one of its jobs has been taken over permanently.
+    /// **z**: a takeover notice. It informs a former owner that one of its jobs has been taken over
+    /// permanently.
     Adopted {
         /// The job.
         job: JobId,
@@ -368,18 +373,19 @@ pub enum Message {
     },
     /// **t**: the sender is up.
     Heartbeat {
-        /// The sender's earliest round of requests for help that is still open. Offers made to the
-        /// sender in earlier rounds can be released.
+        /// The sender's earliest round of requests for help that is still open. The receiver can
+        /// release the resources that it reserved for the sender's earlier rounds.
         open_from: HandoverId,
     },
     /// **s**: the sender's state, broadcast to its peers without a request. The patent's claim 1
     /// lets a server send its "management information" at any time, but the letter is not from the
     /// patent.
     State(StateReport),
-    /// **l**: the number of documents that the sender can currently take from the shared queue.
+    /// **l**: the number of documents that the sender can currently take from the shared queue. The
+    /// built-in servers send [`Message::CanTake`] instead.
     ///
-    /// This message and the next two are used only by `shared-queue`. Their letters are not from
-    /// the patent.
+    /// This message and the next two belong to the `shared-queue` policy. Their letters are not
+    /// from the patent.
     WorkWanted {
         /// The sender's idle lines, minus the documents it holds but has not yet dialled.
         lines: u32,
@@ -393,10 +399,12 @@ pub enum Message {
         lines: u32,
         /// The ID of the latest handover from the shared queue that the sender had seen.
         taken: HandoverId,
-        /// A strictly increasing sequence number.
+        /// A strictly increasing sequence number. Despite its type, it does not identify a
+        /// handover.
         number: HandoverId,
     },
-    /// **o**: the shared queue is up again, and asks the receiver to report its capacity.
+    /// **o**: the shared queue asks the receiver to report its capacity, for example after the
+    /// queue has restarted.
     QueueRuns,
     /// **S**: a terminal asks its server which faxes have been received for it.
     ///
@@ -423,8 +431,8 @@ pub enum Message {
 }
 
 impl Message {
-    /// Returns the handover IDs in this message: first up to two that its sender assigned, then one
-    /// that its receiver assigned.
+    /// Returns the handover IDs in this message, as (those assigned by the message's sender, the
+    /// one assigned by its receiver).
     pub(crate) const fn rounds_mut(
         &mut self,
     ) -> ([Option<&mut HandoverId>; 2], Option<&mut HandoverId>) {
@@ -462,7 +470,8 @@ impl Message {
         }
     }
 
-    /// Returns the letter that identifies this message in the patent and in traces.
+    /// Returns the one-letter code that identifies this type of message in traces. It is the
+    /// patent's letter, if the patent has one.
     pub const fn letter(&self) -> char {
         match self {
             Self::Image { .. } => 'a',
@@ -599,7 +608,7 @@ impl Message {
 }
 
 impl fmt::Display for Message {
-    /// Formats the message type, using the patent's wording.
+    /// Formats the message type, using the patent's wording for the types that the patent defines.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Image { header: Header { purpose: HandoverPurpose::Mirror, .. }, .. } => {

@@ -5,7 +5,7 @@
 //! legal in every state; a stale input changes nothing. The *driver* (the simulator, the model
 //! checker or a live process) executes the outputs. A server has no clock (it arms [`Timer`]s with
 //! a duration) and no random number generator. It learns the size of a document or the state of its
-//! own hardware only by asking the driver for a *diagnosis*.
+//! own hardware by asking the driver for a check, called a *diagnosis*.
 //!
 //! [`Server`] wraps two implementations. `patent` follows the patent's text literally and also
 //! models commercial products. `hardened` is the fault-tolerant version, which closes the gaps in
@@ -14,13 +14,13 @@
 //!
 //! Two more protocols have a central component:
 //!
-//! - `shared_queue`: all servers work from one queue and document store, which runs separately from
-//!   them.
+//! - `shared_queue`: all servers work from one queue and document store, which runs on a separate
+//!   node.
 //! - `ideal_pool`: a dispatcher observes all servers without delay. It is the idealised baseline
 //!   for the other protocols.
 //!
 //! Numbers such as "ref. 17" are the patent's reference numerals, and bold letters such as **m**
-//! identify [`Message`]s.
+//! are the one-letter codes of the [`Message`] types.
 
 mod contract;
 mod custom_policy;
@@ -77,7 +77,7 @@ use crate::ids::{JobId, ServerId};
 
 /// The state machine of one fax server and its jobs.
 ///
-/// The driver saves this value (journals it) after each step, before it executes the step's
+/// The driver saves this value to disk (journals it) after each step, before it executes the step's
 /// outputs. So this value is also the state that a restart recovers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Server(ServerKind);
@@ -118,7 +118,8 @@ impl Server {
         match (&mut self.0, rules.full_hardened_settings()) {
             (ServerKind::Patent(server), _) => server.step(rules, input, out),
             (ServerKind::Hardened(server), Some(settings)) => server.step(&settings, input, out),
-            // A server cannot switch to a different protocol after its creation.
+            // `rules` is not `hardened`, but the server was created as such. It cannot switch
+            // protocols, so the input is ignored.
             (ServerKind::Hardened(_), None) => {}
         }
     }

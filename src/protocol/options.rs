@@ -30,7 +30,7 @@ impl WaitsAt {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WhenCongested {
-    /// Only image data and encoded data (embodiment 4 of the patent).
+    /// Only documents, encoded or not (embodiment 4 of the patent).
     Image,
     /// Control messages as well: requests for help, their answers and forwarded requests (claim 5
     /// of the patent).

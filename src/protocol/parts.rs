@@ -49,10 +49,12 @@ impl Parts {
     }
 
     /// Treats this set as the unusable parts of a server that has a fax to send, and returns the
-    /// one part to name when asking the peers for help.
+    /// one part to name when asking the peers for help. The disk is ignored, because sending needs
+    /// no space.
     ///
     /// The image processor comes first, because the peer that helps must then encode the document
-    /// too. The modem comes before the line, because a failed modem makes the line useless.
+    /// too. The modem (`Unit`) comes before the line, because a failed modem makes the line
+    /// useless.
     pub(super) fn primary_shortage(self) -> Option<Part> {
         [Part::Imaging, Part::Unit, Part::Line].into_iter().find(|&part| self.has(part))
     }

@@ -65,12 +65,13 @@ impl FailedAttempts {
 mod tests {
     use super::*;
 
-    /// Returns the retry delay in seconds after each result, or 0 if there is no retry.
+    /// Returns the retry delay in seconds after each result, or 0 if there is no retry. The policy
+    /// allows three calls in all (`dials`), of which two may be answered (`tries`).
     fn retry_delays(results: &[CallResult]) -> Vec<u64> {
         let policy = RetryPolicy { dials: 3, tries: 2, ..RetryPolicy::default() };
         let mut failures = FailedAttempts::default();
-        let mut record = |&result| failures.record(result, &policy).unwrap_or(Span::ZERO);
-        results.iter().map(|result| record(result).as_nanos() / 1_000_000_000).collect()
+        let mut delay_after = |&result| failures.record(result, &policy).unwrap_or(Span::ZERO);
+        results.iter().map(|result| delay_after(result).as_nanos() / 1_000_000_000).collect()
     }
 
     #[test]

@@ -16,8 +16,8 @@ use crate::units::Span;
 pub enum Rules {
     /// Standalone servers without peers (figures 6 and 7 of the patent).
     Conventional,
-    /// The `patent` policy: a literal implementation of the patent's embodiments 1 to 5 and all
-    /// five of its claims. The name is unrelated to random seeds.
+    /// The `patent` policy, also called `seed`: a literal implementation of the patent's
+    /// embodiments 1 to 5 and all five of its claims. The name is unrelated to random seeds.
     #[doc(alias = "patent")]
     Seed(PatentSettings),
     /// The fault-tolerant version of the patent's protocol, in which a takeover cannot lose a fax.
@@ -88,7 +88,7 @@ impl From<hardened::Section> for Rules {
 }
 
 impl Rules {
-    /// Returns this policy with the selection strategy `choose`. Policies without a strategy are
+    /// Returns this policy with the selection strategy `strategy`. Policies without a strategy are
     /// returned unchanged.
     pub(crate) fn with_strategy(self, strategy: SelectionStrategy) -> Self {
         match self {
@@ -122,8 +122,8 @@ impl Rules {
     /// Returns what the policy assumes about its environment, and what it guarantees.
     ///
     /// The patent does not consider interrupted sessions, terminals that keep unaccepted documents,
-    /// or duplicate jobs. So the assumptions about these are off for its two policies,
-    /// `conventional` and `patent`.
+    /// or duplicate jobs. So `sessions_tell` and `clients_know_jobs`, which cover these cases, are
+    /// false for the two policies that the patent describes: `conventional` and `patent`.
     pub const fn assumptions(&self) -> Assumptions {
         let is_from_patent = matches!(self, Self::Conventional | Self::Seed(_));
         // `heartbeat` is (interval, missed heartbeats until a timeout).
@@ -141,7 +141,9 @@ impl Rules {
         Assumptions {
             sessions_tell: !is_from_patent,
             clients_know_jobs: !is_from_patent,
+            // Clients fail over to another server.
             clients_go_on: is_hardened,
+            // Clients poll for received faxes.
             clients_look: matches!(self, Self::Conventional),
             accepts_at_once: !is_hardened,
             knows_peers: !matches!(self, Self::Conventional),
@@ -151,6 +153,7 @@ impl Rules {
             expects_losses: is_hardened,
             copies,
             at_most_once,
+            // Every waiting job has a timer, or an operation in progress that will wake it.
             waits_end: is_hardened,
             names_matter: server_ids_matter,
             dials_by_priority: true,
@@ -178,7 +181,8 @@ impl Rules {
         matches!(self, Self::StaticProxy | Self::OrderedList | Self::Ranked(_))
     }
 
-    /// Returns the interval between state reports to peers, if the policy sends them.
+    /// Returns the interval between state reports to peers, if the policy sends them. Returns
+    /// `None` for `hardened`, which schedules its own reports.
     pub(super) const fn state_report_interval(&self) -> Option<Span> {
         match self {
             Self::Seed(PatentSettings { choose: SelectionStrategy::Gossip(interval), .. })

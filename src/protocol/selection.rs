@@ -2,8 +2,9 @@
 //! fax over to a peer, its helper. This module decides which peers the server asks, and whose offer
 //! it accepts.
 //!
-//! The patent leaves this open. In a scenario, the strategy's name follows the policy's name, as in
-//! `hardened/most-free`. Shared by `patent` and `hardened`.
+//! The patent leaves this choice open, so the `patent` and `hardened` policies both take a
+//! selection strategy. In a scenario, the strategy's name follows the policy's name, as in
+//! `hardened/most-free`.
 
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -44,7 +45,8 @@ pub enum SelectionStrategy {
     /// Every server broadcasts its state at this interval. Peers whose last report suggests that
     /// they can help are asked one at a time, in order of decreasing free capacity.
     Gossip(Span),
-    /// Ask all peers and rank their offers by an expression defined in the scenario.
+    /// A custom strategy: ask all peers and rank their offers by an expression defined in the
+    /// scenario.
     Policy(CustomPolicy),
 }
 
@@ -58,7 +60,7 @@ impl SelectionStrategy {
     }
 
     /// Returns the capacity to advertise in an offer. The queue length `waiting` is included only
-    /// under a custom policy, which may rank offers by it.
+    /// under a custom strategy, which may rank offers by it.
     pub(super) const fn advertised_capacity(
         self,
         free: FreeCapacity,
@@ -72,7 +74,8 @@ impl SelectionStrategy {
 }
 
 impl FreeCapacity {
-    /// Returns the free amount of `part`: bytes of disk space, or idle lines.
+    /// Returns the free capacity that matters for a shortage of `part`: bytes of disk space for the
+    /// disk, and idle lines for any other part.
     pub(super) fn available(&self, part: Part) -> u64 {
         match part {
             Part::Storage => self.memory.get(),
@@ -80,7 +83,8 @@ impl FreeCapacity {
         }
     }
 
-    /// Returns the utilisation of `part` in thousandths, or 1000 if its total capacity is zero.
+    /// Returns the utilisation in thousandths: of the disk if `part` is the disk, and otherwise of
+    /// the lines. Returns 1000 if the total capacity is zero.
     pub(super) fn utilisation_permille(&self, part: Part) -> u64 {
         let total = match part {
             Part::Storage => self.memory_in_all.get(),
@@ -105,7 +109,8 @@ pub(super) struct HelperSelector {
 }
 
 impl HelperSelector {
-    /// Records that a document is being handed over to `helper`.
+    /// Records that a document is being handed over to `helper`, if `strategy` can depend on the
+    /// previous helper.
     pub(super) fn record_helper(&mut self, strategy: SelectionStrategy, helper: ServerId) {
         if matches!(strategy, SelectionStrategy::RoundRobin | SelectionStrategy::Policy(_)) {
             self.last_helper = Some(helper);
@@ -114,8 +119,8 @@ impl HelperSelector {
 
     pub(super) fn record_state(&mut self, peer: ServerId, state: StateReport) {
         match self.position(peer) {
-            Ok(at) => self.states[at].1 = state,
-            Err(at) => self.states.insert(at, (peer, state)),
+            Ok(index) => self.states[index].1 = state,
+            Err(index) => self.states.insert(index, (peer, state)),
         }
     }
 
@@ -126,7 +131,7 @@ impl HelperSelector {
 
     /// Returns the latest state report of `peer`.
     pub(super) fn state(&self, peer: ServerId) -> Option<&StateReport> {
-        self.position(peer).ok().map(|at| &self.states[at].1)
+        self.position(peer).ok().map(|index| &self.states[index].1)
     }
 
     /// Returns the index of `peer` in `states`, or its insertion point.
@@ -177,41 +182,45 @@ impl HelperSelector {
         (peers, Peers::new())
     }
 
-    /// Sorts `offers` from arrival order into order of preference. `details` returns an offer's
-    /// helper and its free capacity.
+    /// Sorts `offers` from arrival order into order of preference. `helper_and_capacity` returns
+    /// the peer that made an offer, and that peer's free capacity.
     pub(super) fn rank_offers<T>(
         &self,
         strategy: SelectionStrategy,
         setup: &ServerSetup,
         request: HelpRequest,
         offers: &mut SmallVec<[T; 4]>,
-        details: impl Fn(&T) -> (ServerId, FreeCapacity),
+        helper_and_capacity: impl Fn(&T) -> (ServerId, FreeCapacity),
         out: &mut impl Outbox,
     ) {
         if strategy.breaks_ties_randomly() {
             shuffle(offers, out);
         }
+        // The lowest key is the best. A constant key keeps the arrival order, or the shuffled
+        // order.
         offers.stable_sort_by_key(|offer| {
-            let (id, free) = details(offer);
-            let peer = Candidate { setup, request, last_helper: self.last_helper, id, free };
+            let (id, free) = helper_and_capacity(offer);
+            let candidate = Candidate { setup, request, last_helper: self.last_helper, id, free };
             match strategy {
                 SelectionStrategy::FirstOffer
                 | SelectionStrategy::Random
                 | SelectionStrategy::Threshold(_)
                 | SelectionStrategy::Gossip(_) => 0,
-                SelectionStrategy::Nearest => i64::from(!peer.is_on_same_lan()),
-                SelectionStrategy::MostFree | SelectionStrategy::DPeers(_) => -peer.available(),
-                SelectionStrategy::LeastLoaded => peer.load(),
-                SelectionStrategy::RoundRobin => peer.round_robin_position(),
-                SelectionStrategy::ListedOrder => peer.position(),
-                SelectionStrategy::Policy(policy) => policy.rank(&peer),
+                SelectionStrategy::Nearest => i64::from(!candidate.is_on_same_lan()),
+                SelectionStrategy::MostFree | SelectionStrategy::DPeers(_) => {
+                    -candidate.available()
+                }
+                SelectionStrategy::LeastLoaded => candidate.load(),
+                SelectionStrategy::RoundRobin => candidate.round_robin_position(),
+                SelectionStrategy::ListedOrder => candidate.position(),
+                SelectionStrategy::Policy(policy) => policy.rank(&candidate),
             }
         });
     }
 
-    /// Like [`HelperSelector::rank_offers`], for offers of a place in a peer's queue for a line.
-    /// Ranks them by queue length, or by the custom policy if that policy uses queue lengths. Drops
-    /// the offers that rank no better than this server itself, which has `local_capacity`.
+    /// Like [`HelperSelector::rank_offers`], for offers of a slot in a peer's queue for a line.
+    /// Ranks them by queue length, or by the custom strategy if that uses queue lengths. Drops the
+    /// offers that rank no better than this server itself, which has `local_capacity`.
     #[expect(
         clippy::too_many_arguments,
         reason = "the arguments of `rank_offers`, plus the local capacity"
@@ -222,11 +231,11 @@ impl HelperSelector {
         setup: &ServerSetup,
         request: HelpRequest,
         offers: &mut SmallVec<[T; 4]>,
-        details: impl Fn(&T) -> (ServerId, FreeCapacity),
+        helper_and_capacity: impl Fn(&T) -> (ServerId, FreeCapacity),
         local_capacity: FreeCapacity,
         out: &mut impl Outbox,
     ) {
-        self.rank_offers(strategy, setup, request, offers, &details, out);
+        self.rank_offers(strategy, setup, request, offers, &helper_and_capacity, out);
         let rank = |(id, free): (ServerId, FreeCapacity)| match strategy {
             SelectionStrategy::Policy(policy) if policy.compares_queues() => {
                 policy.rank(&Candidate { setup, request, last_helper: self.last_helper, id, free })
@@ -234,8 +243,8 @@ impl HelperSelector {
             _ => free.waiting.into(),
         };
         let local_rank = rank((setup.id, local_capacity));
-        offers.retain(|offer| rank(details(offer)) < local_rank);
-        offers.stable_sort_by_key(|offer| rank(details(offer)));
+        offers.retain(|offer| rank(helper_and_capacity(offer)) < local_rank);
+        offers.stable_sort_by_key(|offer| rank(helper_and_capacity(offer)));
     }
 }
 
@@ -258,9 +267,9 @@ fn shuffle<T>(items: &mut SmallVec<[T; 4]>, out: &mut impl Outbox) {
 
 /// Partial shuffle that randomises only the first `count` positions.
 fn partial_shuffle<T>(count: usize, items: &mut SmallVec<[T; 4]>, out: &mut impl Outbox) {
-    for at in 0..count.min(items.len().saturating_sub(1)) {
-        let chosen = at + out.choose((items.len() - at) as u32) as usize;
-        items[at..=chosen].rotate_right(1);
+    for index in 0..count.min(items.len().saturating_sub(1)) {
+        let chosen = index + out.choose((items.len() - index) as u32) as usize;
+        items[index..=chosen].rotate_right(1);
     }
 }
 
@@ -307,7 +316,8 @@ mod tests {
         }
     }
 
-    const fn free(free_space: u64, idle_lines: u32, total_lines: u32) -> FreeCapacity {
+    /// Returns the capacity of a server whose disk holds 100 bytes.
+    const fn capacity(free_space: u64, idle_lines: u32, total_lines: u32) -> FreeCapacity {
         let (free_space, disk_size) = (Octets::new(free_space), Octets::new(100));
         FreeCapacity {
             memory: free_space,
@@ -319,12 +329,13 @@ mod tests {
         }
     }
 
-    const fn state(unusable: Parts, free: FreeCapacity) -> StateReport {
+    const fn state_report(unusable: Parts, free: FreeCapacity) -> StateReport {
         StateReport { unusable, free, waiting: 0, call_cost: Span::ZERO }
     }
 
-    /// Ranks fixed offers from servers 1, 2 and 3, and returns the server IDs, best first. `draws`
-    /// are the scripted random choices.
+    /// Ranks fixed offers from servers 1, 2 and 3, which arrive in that order, and returns the
+    /// server IDs, best first. The requester lists its peers in the order 3, 1, 2, and shares a LAN
+    /// with server 2. `draws` are the scripted random choices.
     fn ranked_helpers(
         strategy: SelectionStrategy,
         shortage: Part,
@@ -344,9 +355,9 @@ mod tests {
             HelperSelector { last_helper: last_helper.map(ServerId), states: Vec::new() };
         // In order of arrival.
         let mut offers: SmallVec<[(ServerId, FreeCapacity); 4]> = SmallVec::from_slice(&[
-            (ServerId(1), free(30, 2, 8)),
-            (ServerId(2), free(10, 1, 2)),
-            (ServerId(3), free(20, 2, 4)),
+            (ServerId(1), capacity(30, 2, 8)),
+            (ServerId(2), capacity(10, 1, 2)),
+            (ServerId(3), capacity(20, 2, 4)),
         ]);
         let mut outbox = ScriptedOutbox(draws.to_vec());
         let request = HelpRequest { shortage, size: Octets::ZERO };
@@ -380,8 +391,8 @@ mod tests {
         );
     }
 
-    /// Returns which of servers 1 to 4 are asked immediately, and which are asked later, one at a
-    /// time.
+    /// Returns which of servers 1 to 4 are asked for a line immediately, and which are asked later,
+    /// one at a time. `draws` are the scripted random choices.
     fn asked_peers(
         strategy: SelectionStrategy,
         selector: &HelperSelector,
@@ -396,28 +407,35 @@ mod tests {
 
     #[test]
     fn peers_are_asked_at_once_or_one_by_one() {
-        let empty = HelperSelector::default();
+        let without_reports = HelperSelector::default();
         assert_eq!(
-            asked_peers(SelectionStrategy::MostFree, &empty, &[]),
+            asked_peers(SelectionStrategy::MostFree, &without_reports, &[]),
             (vec![1, 2, 3, 4], vec![])
         );
         assert_eq!(
-            asked_peers(SelectionStrategy::DPeers(2), &empty, &[3, 0]),
+            asked_peers(SelectionStrategy::DPeers(2), &without_reports, &[3, 0]),
             (vec![4, 1], vec![])
         );
         assert_eq!(
-            asked_peers(SelectionStrategy::Threshold(3), &empty, &[1, 1, 0]),
+            asked_peers(SelectionStrategy::Threshold(3), &without_reports, &[1, 1, 0]),
             (vec![2], vec![3, 1])
         );
         let gossip = SelectionStrategy::Gossip(Span::from_secs(1));
-        assert_eq!(asked_peers(gossip, &empty, &[]), (vec![], vec![]));
+        assert_eq!(asked_peers(gossip, &without_reports, &[]), (vec![], vec![]));
         let mut selector = HelperSelector::default();
-        selector.record_state(ServerId(3), state(Parts::NONE, free(0, 1, 1)));
-        selector.record_state(ServerId(2), state(Parts::of(&[Part::Line]), free(0, 0, 1)));
-        selector.record_state(ServerId(1), state(Parts::of(&[Part::Storage]), free(0, 4, 9)));
-        selector.record_state(ServerId(4), state(Parts::NONE, free(0, 9, 9)));
+        selector.record_state(ServerId(3), state_report(Parts::NONE, capacity(0, 1, 1)));
+        selector
+            .record_state(ServerId(2), state_report(Parts::of(&[Part::Line]), capacity(0, 0, 1)));
+        selector.record_state(
+            ServerId(1),
+            state_report(Parts::of(&[Part::Storage]), capacity(0, 4, 9)),
+        );
+        selector.record_state(ServerId(4), state_report(Parts::NONE, capacity(0, 9, 9)));
+        // Server 2 has no idle line, so it is not asked. Server 1 lacks only disk space, which is
+        // not needed.
         assert_eq!(asked_peers(gossip, &selector, &[0, 0]), (vec![4], vec![1, 3]));
-        selector.record_state(ServerId(4), state(Parts::of(&[Part::Unit]), free(0, 9, 9)));
+        selector
+            .record_state(ServerId(4), state_report(Parts::of(&[Part::Unit]), capacity(0, 9, 9)));
         assert_eq!(asked_peers(gossip, &selector, &[0]), (vec![1], vec![3]));
     }
 }

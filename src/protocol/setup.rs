@@ -24,7 +24,7 @@ pub struct ServerSetup {
     /// avoid it.
     pub call_cost: Span,
     /// The maximum number of faxes that may wait for a line, or `None` for no limit. A fax that
-    /// finds the queue full is rejected, and its client is notified.
+    /// would have to wait in a full queue is rejected, and its client is notified.
     pub waiting_room: Option<u32>,
     /// The retry policy for failed calls.
     pub retries: RetryPolicy,

@@ -17,6 +17,7 @@ fn evaluate(text: &str, values: [i64; 3]) -> i64 {
 
 #[test]
 fn operators_have_conventional_precedence() {
+    // Each expression is evaluated with a = 5, b = 6 and c = 7.
     let cases = [
         ("1 + 2 * 3", 7),
         ("(1 + 2) * 3", 9),
@@ -42,6 +43,7 @@ fn operators_have_conventional_precedence() {
 #[test]
 fn overflow_and_division_by_zero_have_defined_results() {
     let (max, min) = (i64::MAX, i64::MIN);
+    // Each case is (expression, values of a, b and c, expected result).
     let cases = [
         ("a / 0", [3, 0, 0], max),
         ("a / 0", [-3, 0, 0], -max),
@@ -60,6 +62,7 @@ fn overflow_and_division_by_zero_have_defined_results() {
 
 #[test]
 fn errors_report_message_and_position() {
+    // Each case is (expression, byte range of the error, message).
     let cases = [
         ("", 0..0, "a name or a number is missing at the end"),
         ("a + ", 4..4, "a name or a number is missing at the end"),
@@ -86,8 +89,8 @@ fn errors_report_message_and_position() {
         assert_eq!(parse(text), Err(ExpressionError::Syntax(range, message.to_owned())), "{text}");
     }
     assert_eq!(parse("a + é"), Err(ExpressionError::UnknownVariable(4..6)));
-    let deep = format!("{}a{}", "(".repeat(100_000), ")".repeat(100_000));
-    assert!(matches!(parse(&deep), Err(ExpressionError::Syntax(..))));
+    let deeply_nested = format!("{}a{}", "(".repeat(100_000), ")".repeat(100_000));
+    assert!(matches!(parse(&deeply_nested), Err(ExpressionError::Syntax(..))));
     assert!(matches!(parse(&("a + ".repeat(100_000) + "a")), Err(ExpressionError::Syntax(..))));
 }
 

@@ -107,7 +107,7 @@ impl Protocol for Server {
     }
 
     fn next_for_line(&self) -> Option<(u8, JobId)> {
-        self.waiting_for_line.peek()
+        self.waiting_for_line.first_with_priority()
     }
 
     /// Returns the job's mirror: the peer that has confirmed that it holds the second copy.

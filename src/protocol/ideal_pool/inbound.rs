@@ -1,5 +1,6 @@
 //! Incoming faxes in the `ideal-pool` policy, which runs all servers as one pool. A fax is stored
-//! on any disk with space and decoded by any image processor.
+//! on any disk with space and decoded by any image processor. Bold letters, as in "message **e**",
+//! are the one-letter codes of the message types.
 
 use super::job::{ImageDelivery, InboundFax, InboundPhase, JobTask, PoolJob};
 use super::{DispatcherStep, Outbox};
@@ -34,13 +35,15 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Retries storing the pending pages, those that did not fit, after disk space has been freed.
+    /// Called when disk space has been freed. For each call in progress, asks the driver again to
+    /// store any page that did not fit.
     pub(super) fn retry_pending_pages(&mut self) {
         for (id, server) in self.pool.receiving.clone() {
             self.put(server, Output::Store { job: id, confirm: true });
         }
     }
 
+    /// Handles the end of a call in either direction.
     pub(super) fn on_call_ended(&mut self, server_id: ServerId, id: JobId, end: CallEnd) {
         match self.inbound(id).map(|inbound| inbound.phase) {
             Some(InboundPhase::Receiving(receiver)) if receiver == server_id => {
@@ -84,7 +87,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     }
 
     /// Handles the terminal's acknowledgement of a notification. A received fax then waits to be
-    /// retrieved, and an outgoing fax is deleted, because its result has arrived.
+    /// retrieved. An outgoing fax is deleted, because the terminal now has its result.
     pub(super) fn on_notification_acknowledged(&mut self, id: JobId) {
         match self.inbound(id) {
             Some(inbound) => inbound.phase = InboundPhase::Notified,

@@ -10,7 +10,8 @@ pub(super) struct PoolJob {
     pub(super) id: JobId,
     pub(super) terminal: TerminalId,
     pub(super) options: JobOptions,
-    /// The server that runs the job's send-time and expiry timers, or `None` if no server is up.
+    /// The server that runs the job's send-time and expiry timers. `None` if no server is up, or if
+    /// the timers have not been armed.
     pub(super) timer_server: Option<ServerId>,
     /// The server that stores the document, or will store it.
     pub(super) stored_at: ServerId,
@@ -25,6 +26,7 @@ impl PoolJob {
     }
 }
 
+/// The direction of a job, with the state specific to that direction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum JobTask {
     Send(OutboundFax),
@@ -36,7 +38,7 @@ pub(super) enum JobTask {
 pub(super) struct OutboundFax {
     pub(super) to: FacsimileId,
     /// The failed calls that count towards the retry limits: busy and unanswered ones. Dropped
-    /// calls are attributed to the pool, and do not count.
+    /// calls do not count, because they are blamed on the pool's own equipment.
     pub(super) failures: FailedAttempts,
     /// Whether the fax expired during a call. It then times out if that call fails.
     pub(super) expired_during_call: bool,
@@ -55,7 +57,8 @@ pub(super) enum OutboundPhase {
     Calling(ServerId),
     /// Waiting for the retry timer, which runs on the given server.
     WaitingToRedial(ServerId),
-    /// The given server is notifying the terminal of the result. `None` if no server is up.
+    /// The fax has ended, and the given server is notifying the terminal of the result. The server
+    /// is `None` while all servers are down.
     Notifying(Option<ServerId>, CallResult),
 }
 
@@ -70,8 +73,8 @@ pub(super) struct InboundFax {
 pub(super) enum InboundPhase {
     /// The given server is receiving the call.
     Receiving(ServerId),
-    /// The fax is complete, and the given server is notifying the terminal. `None` if no server is
-    /// up.
+    /// The fax is complete, and the given server is notifying the terminal. The server is `None`
+    /// while all servers are down.
     Notifying(Option<ServerId>),
     /// The terminal has acknowledged the notification.
     Notified,
@@ -81,7 +84,8 @@ pub(super) enum InboundPhase {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum ImageDelivery {
     NotRequested,
-    /// Being decoded, or queued for decoding. The given server received the request.
+    /// Being decoded, or queued for decoding, on any server. The given server will then deliver the
+    /// image.
     Decoding(ServerId),
     /// The given server is transferring the image to the terminal.
     Transferring(ServerId),

@@ -1,14 +1,14 @@
 //! The `ideal-pool` policy: a central dispatcher observes all servers without delay and runs them
 //! as one pool. It is the idealised baseline for the other policies.
 //!
-//! Any idle line or image processor serves any waiting document, by priority and then by age.
+//! Any idle line or image processor serves any waiting job (fax), by priority and then by age.
 //! Documents move between disks instantly and at no cost. They can even escape a fault, because the
 //! dispatcher is warned an instant in advance. The dispatcher itself never fails. The pool is
 //! limited only by dropped calls and by its total capacity of lines, processors and disk space.
 //!
-//! - `job`: the state of each document.
+//! - `job`: the state of each job.
 //! - `sending` and `inbound`: outgoing and incoming faxes.
-//! - `outages`: the handling of server and disk failures.
+//! - `outages`: the handling of failures, repairs and drains.
 
 mod inbound;
 mod job;
@@ -36,7 +36,7 @@ pub(crate) struct Dispatcher {
     receiving: BTreeMap<JobId, ServerId>,
     /// Jobs waiting for an image processor to encode or decode them, as (priority, job).
     conversion_queue: BTreeSet<(u8, JobId)>,
-    /// Jobs waiting for a line, as (priority, job). Non-empty only while all lines are busy.
+    /// Jobs waiting for a line, as (priority, job). Non-empty only while no usable line is idle.
     line_queue: BTreeSet<(u8, JobId)>,
 }
 
@@ -46,6 +46,8 @@ struct PoolServer {
     /// The retry policy for the faxes of this server's clients.
     retries: RetryPolicy,
     is_up: bool,
+    /// Whether the server is being drained. It then places no calls, and its documents move to
+    /// other disks.
     is_drained: bool,
     /// Whether the server may have an idle line. Stays set until a dial attempt shows otherwise.
     may_have_line: bool,
@@ -81,7 +83,7 @@ impl Protocol for Dispatcher {
         vec![Self::new(layout.servers, layout.homes.to_vec())]
     }
 
-    /// Attributes an input without a server ID to the first server.
+    /// Handles `input` as if it had occurred at the first server. `step_for` takes the server's ID.
     fn step(&mut self, (): &(), input: Input, out: &mut impl Outbox) {
         self.handle_input(ServerId(0), input, out);
     }
@@ -99,6 +101,7 @@ impl Protocol for Dispatcher {
         ASSUMPTIONS
     }
 
+    /// Returns `None`, because the servers have no queues of their own.
     fn waiting_for_line(&self) -> Option<usize> {
         None
     }
@@ -183,8 +186,8 @@ impl Dispatcher {
         }
     }
 
-    /// Prepares for the imminent failure or slowdown of `part`, or of the whole server if `part` is
-    /// `None`.
+    /// Prepares for the imminent failure or slowdown of a server's `part` (a component such as its
+    /// disk), or for the crash of the whole server if `part` is `None`.
     fn prepare_for_failure(
         &mut self,
         server_id: ServerId,
@@ -233,6 +236,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
+    /// Removes a job, disarms its expiry timer and deletes its document.
     fn discard(&mut self, id: JobId) {
         self.dequeue(id);
         self.pool.receiving.remove(&id);
@@ -244,6 +248,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
+    /// Removes a job from the queues for an image processor and for a line.
     fn dequeue(&mut self, id: JobId) {
         if let Some(key) = self.pool.jobs.get(&id).map(PoolJob::queue_key) {
             self.pool.conversion_queue.remove(&key);
@@ -253,7 +258,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
 
     // Image processing.
 
-    /// Queues a job for encoding or decoding on any server.
+    /// Queues a job for encoding or decoding on any server, unless the server that stores its
+    /// document is down.
     fn enqueue_conversion(&mut self, id: JobId) {
         let job = self.pool.jobs.get(&id).filter(|job| self.pool.is_accessible(job));
         if let Some(key) = job.map(PoolJob::queue_key) {
@@ -265,7 +271,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     /// Assigns queued jobs to idle image processors.
     fn assign_processors(&mut self) {
         while let Some(&(_, id)) = self.pool.conversion_queue.first()
-            && let Some(server) = self.idle_processor()
+            && let Some(server) = self.server_with_idle_processor()
         {
             self.pool.conversion_queue.pop_first();
             self.pool.servers[server.index()].converting = Some(id);
@@ -273,9 +279,9 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Returns the first idle, healthy processor. Suspect processors are used only if no server
-    /// that is up has a healthy one.
-    fn idle_processor(&self) -> Option<ServerId> {
+    /// Returns the first server that is up and has an idle, healthy image processor. Suspect
+    /// processors are used only if no server that is up has a healthy one, idle or not.
+    fn server_with_idle_processor(&self) -> Option<ServerId> {
         let servers = &self.pool.servers;
         let any_with =
             |health| servers.iter().any(|server| server.is_up && server.processor == health);

@@ -13,22 +13,23 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         self.pool.jobs.values().filter(|job| predicate(job)).map(|job| job.id).collect()
     }
 
-    /// Moves all documents off the server `from`, as far as other disks have space.
+    /// Moves the documents off the server `from`. Those for which no other disk has space stay.
     pub(super) fn evacuate(&mut self, from: ServerId) {
         for job in self.job_ids_where(|job| job.stored_at == from) {
             self.out.act(DispatcherAction::Move { job, from });
         }
     }
 
-    /// Prepares for an imminent disk failure. Image deliveries from that server are interrupted,
-    /// and their terminals will request them again.
+    /// Prepares for the imminent failure of a server's disk, by moving its documents away. Image
+    /// deliveries from that server will be interrupted, and their terminals will request the images
+    /// again.
     pub(super) fn before_storage_failure(&mut self, server_id: ServerId) {
         self.evacuate(server_id);
         let is_being_delivered = |job: &PoolJob| match &job.task {
             JobTask::Receive(inbound) => {
                 matches!(
                     inbound.delivery,
-                    ImageDelivery::Transferring(worker) if worker == server_id
+                    ImageDelivery::Transferring(assigned_server) if assigned_server == server_id
                 )
             }
             JobTask::Send(_) => false,
@@ -38,8 +39,9 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Handles the outcome of a move. If no other disk had space, the document stays in place, and
-    /// is unavailable while its server is down.
+    /// Handles the outcome of moving a document to the server `to`. If no other disk had space,
+    /// `moved` is false. The document then stays in place, and is unavailable while its server is
+    /// down.
     pub(super) fn on_move_ended(&mut self, id: JobId, to: ServerId, moved: bool) {
         let Some(job) = self.pool.jobs.get_mut(&id) else { return };
         if moved {
@@ -96,10 +98,12 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         let contact_server = self.pool.contact_server(job.terminal);
         match &job.task {
             JobTask::Send(outbound) => match outbound.phase {
-                OutboundPhase::WaitingToRedial(worker) if worker == server_id => {
+                OutboundPhase::WaitingToRedial(assigned_server) if assigned_server == server_id => {
                     self.enqueue_for_line(id);
                 }
-                OutboundPhase::Notifying(worker, result) if worker == Some(server_id) => {
+                OutboundPhase::Notifying(assigned_server, result)
+                    if assigned_server == Some(server_id) =>
+                {
                     self.notify_result(id, result);
                 }
                 _ => {}
@@ -110,15 +114,19 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                     self.notify_received(id);
                 }
                 match (delivery, contact_server) {
-                    (ImageDelivery::Decoding(worker), Some(replacement)) if worker == server_id => {
+                    (ImageDelivery::Decoding(assigned_server), Some(replacement))
+                        if assigned_server == server_id =>
+                    {
                         self.set_delivery(id, ImageDelivery::Decoding(replacement));
                     }
-                    (ImageDelivery::Transferring(worker), Some(replacement))
-                        if worker == server_id =>
+                    (ImageDelivery::Transferring(assigned_server), Some(replacement))
+                        if assigned_server == server_id =>
                     {
                         self.deliver_image(id, replacement);
                     }
-                    (ImageDelivery::Transferring(worker), None) if worker == server_id => {
+                    (ImageDelivery::Transferring(assigned_server), None)
+                        if assigned_server == server_id =>
+                    {
                         self.set_delivery(id, ImageDelivery::NotRequested);
                     }
                     _ => {}
@@ -162,7 +170,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         self.assign_processors();
     }
 
-    /// Handles a repaired part, an idle line or freed disk space.
+    /// Handles a repaired part (a server component), an idle line or freed disk space.
     pub(super) fn on_part_usable(&mut self, server_id: ServerId, part: Part) {
         match part {
             Part::Line => self.on_line_idle(server_id),
@@ -199,13 +207,15 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                 JobTask::Send(outbound) => {
                     match outbound.phase {
                         OutboundPhase::Notifying(..) => continue,
-                        OutboundPhase::Calling(worker) => self.put(worker, Output::HangUp(id)),
-                        OutboundPhase::WaitingToRedial(worker) => {
-                            self.put(worker, Output::Disarm(Timer::Redial(id)));
+                        OutboundPhase::Calling(assigned_server) => {
+                            self.put(assigned_server, Output::HangUp(id))
+                        }
+                        OutboundPhase::WaitingToRedial(assigned_server) => {
+                            self.put(assigned_server, Output::Disarm(Timer::Redial(id)));
                         }
                         OutboundPhase::Deferred => {
-                            if let Some(worker) = self.pool.jobs[&id].timer_server {
-                                self.put(worker, Output::Disarm(Timer::Redial(id)));
+                            if let Some(assigned_server) = self.pool.jobs[&id].timer_server {
+                                self.put(assigned_server, Output::Disarm(Timer::Redial(id)));
                             }
                         }
                         OutboundPhase::Encoding | OutboundPhase::Ready => {}
@@ -213,8 +223,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                     self.finish(id, CallResult::StorageFailed);
                 }
                 JobTask::Receive(inbound) => {
-                    if let InboundPhase::Receiving(worker) = inbound.phase {
-                        self.put(worker, Output::HangUp(id));
+                    if let InboundPhase::Receiving(assigned_server) = inbound.phase {
+                        self.put(assigned_server, Output::HangUp(id));
                     }
                     self.discard(id);
                 }

@@ -22,11 +22,11 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         server_id: ServerId,
         id: JobId,
         request: Request,
-        Header { terminal, handling, .. }: Header,
+        Header { terminal, handling: options, .. }: Header,
     ) {
         let task = match request {
             Request::Send(to) => {
-                let phase = if handling.deferred {
+                let phase = if options.deferred {
                     OutboundPhase::Deferred
                 } else {
                     OutboundPhase::Encoding
@@ -45,19 +45,12 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         };
         self.pool.jobs.insert(
             id,
-            PoolJob {
-                id,
-                terminal,
-                options: handling,
-                timer_server: None,
-                stored_at: server_id,
-                task,
-            },
+            PoolJob { id, terminal, options, timer_server: None, stored_at: server_id, task },
         );
         self.put(server_id, Output::Accept(id));
         self.arm_timers(id);
         match request {
-            Request::Send(_) if handling.deferred => {}
+            Request::Send(_) if options.deferred => {}
             Request::Send(_) => self.enqueue_conversion(id),
             Request::Keep(_) => self.notify_received(id),
         }
@@ -80,8 +73,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Handles the expiry of a job. A fax in a call expires only if that call fails, and an image
-    /// that the terminal has requested is kept until it is delivered.
+    /// Handles the expiry of a job. An outgoing fax whose call is in progress expires only if that
+    /// call fails. An image that the terminal has requested is kept until it is delivered.
     pub(super) fn on_expired(&mut self, id: JobId) {
         let Some(job) = self.pool.jobs.get_mut(&id) else { return };
         let (stored_at, timer_server) = (job.stored_at, job.timer_server);
@@ -110,7 +103,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Queues an encoded fax for the next line, for its first attempt or a retry.
+    /// Queues an encoded fax for the next idle line, for its first attempt or a retry. If the
+    /// server that stores the document is down, the fax is only marked as ready.
     pub(super) fn enqueue_for_line(&mut self, id: JobId) {
         let Some(outbound) = self.outbound(id) else { return };
         outbound.phase = OutboundPhase::Ready;
@@ -154,20 +148,20 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     /// Gives a newly idle line to the first queued fax.
     pub(super) fn on_line_idle(&mut self, server: ServerId) {
         let first_queued = self.pool.line_queue.first().map(|&(_, id)| id);
-        let state = &mut self.pool.servers[server.index()];
+        let pool_server = &mut self.pool.servers[server.index()];
         // If a fax is queued, it takes this line, so none remains idle.
-        state.may_have_line = first_queued.is_none();
+        pool_server.may_have_line = first_queued.is_none();
         if let Some(id) = first_queued
-            && state.is_up
-            && !state.is_drained
+            && pool_server.is_up
+            && !pool_server.is_drained
         {
             self.dial(server, id);
         }
     }
 
     /// Handles the end of an outgoing call. A dropped call is blamed on the pool's own equipment,
-    /// so it does not count as an attempt. If the call dropped after the last page was sent, the
-    /// fax counts as delivered.
+    /// so it does not count towards the retry limits. If the call dropped after the last page was
+    /// sent, the fax counts as delivered.
     pub(super) fn on_outgoing_call_ended(&mut self, server_id: ServerId, id: JobId, end: CallEnd) {
         if end == CallEnd::NotDialled {
             self.pool.servers[server_id.index()].may_have_line = false;
@@ -177,10 +171,10 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         else {
             return;
         };
-        let overdue = outbound.expired_during_call;
+        let has_expired = outbound.expired_during_call;
         match end {
             CallEnd::Complete | CallEnd::Unconfirmed => self.finish(id, CallResult::Sent),
-            _ if overdue => self.finish(id, CallResult::TimedOut),
+            _ if has_expired => self.finish(id, CallResult::TimedOut),
             CallEnd::NotDialled | CallEnd::UnitFailed | CallEnd::Broken => {
                 self.enqueue_for_line(id);
                 self.arm_timers(id);
@@ -190,6 +184,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
+    /// Schedules a redial after a busy or unanswered call, or ends the job if the retry policy of
+    /// the terminal's home server allows no more.
     fn redial_or_give_up(&mut self, server_id: ServerId, id: JobId, result: CallResult) {
         let terminal = self.pool.jobs[&id].terminal;
         let home = self.pool.homes.get(terminal.index()).copied().unwrap_or(server_id);
@@ -203,6 +199,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         self.arm_timers(id);
     }
 
+    /// Handles the redial timer, which marks either the time of a retry or the earliest send time.
     pub(super) fn on_redial_timer(&mut self, id: JobId) {
         match self.outbound(id).map(|outbound| &mut outbound.phase) {
             Some(OutboundPhase::WaitingToRedial(_)) => self.enqueue_for_line(id),
@@ -214,8 +211,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Ends a job and reports `result` to the terminal (message **m**). The document is kept until
-    /// the terminal acknowledges.
+    /// Ends a job and reports `result` to the terminal. The document is kept until the terminal
+    /// acknowledges.
     pub(super) fn finish(&mut self, id: JobId, result: CallResult) {
         self.dequeue(id);
         self.notify_result(id, result);

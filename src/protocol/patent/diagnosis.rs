@@ -10,8 +10,8 @@ use crate::protocol::selection::{self, SelectionStrategy};
 use crate::protocol::spooler::FaxPhase;
 
 impl<O: Outbox> PatentStep<'_, O> {
-    /// Starts a diagnosis for a PSTN transfer or for a peer's request. Does nothing for any other
-    /// `reason`.
+    /// Starts a diagnosis for a handover over the PSTN (`WayOf`) or for a peer's request. Does
+    /// nothing for any other `reason`.
     pub(super) fn diagnose(&mut self, reason: DiagnosisReason) {
         let parts = match reason {
             // A handover over the PSTN needs a line and the modem.
@@ -22,8 +22,8 @@ impl<O: Outbox> PatentStep<'_, O> {
         self.out.put(Output::Diagnose { parts, subject: reason });
     }
 
-    /// Dispatches the result of a diagnosis according to its `reason`. A diagnosis for one of this
-    /// server's faxes goes to [`Self::on_job_diagnosed`] instead.
+    /// Dispatches the result of a diagnosis according to its `reason`. A result for
+    /// `DiagnosisReason::Job` goes to [`Self::on_job_diagnosed`] instead.
     pub(super) fn on_diagnosed(&mut self, reason: DiagnosisReason, diagnosis: DiagnosisResult) {
         match reason {
             DiagnosisReason::WayOf(job) => {
@@ -46,7 +46,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     }
 
     /// Passes the result of a diagnosis for a fax to the spooler, unless the fax is forwarded to a
-    /// cheaper peer.
+    /// peer that can send it more cheaply (the `ranked` policy).
     pub(super) fn on_job_diagnosed(&mut self, id: JobId, diagnosis: DiagnosisResult) {
         // Only a custom selection strategy can use the document's size.
         let needs_size = self

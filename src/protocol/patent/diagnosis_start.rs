@@ -1,6 +1,7 @@
-//! Handles a peer's request by starting a diagnosis, a check of this server's own parts. An answer
-//! to a request never starts one. The patent calls this component "diagnosis start" (reference
-//! numeral 20).
+//! Handles a peer's request by starting a diagnosis, a check of this server's own parts (disk,
+//! lines, modem, image processor). Only requests start a diagnosis here; the peers' answers to this
+//! server's requests do not. The patent calls this component "diagnosis start" (reference numeral
+//! 20).
 
 use super::PatentStep;
 use crate::ids::{JobId, ServerId};
@@ -25,8 +26,8 @@ impl<O: Outbox> PatentStep<'_, O> {
         }
     }
 
-    /// Handles a peer's request to call this server over the PSTN (message **n** in the patent's
-    /// embodiment 4).
+    /// Handles a peer's request to transfer a document to this server by a PSTN call (message **n**
+    /// in the patent's embodiment 4).
     pub(super) fn on_line_request(&mut self, requester: ServerId, job: JobId, round: HandoverId) {
         if self.rules.patent_settings().is_some() {
             self.diagnose(DiagnosisReason::Peer {

@@ -8,9 +8,9 @@
 //!   money, based on the peers' state reports. The server itself is a candidate as long as it can
 //!   send.
 //!
-//! Forwarding fails, and the sender learns of that, if the peer is down, or has no idle line and a
-//! full queue. If the peer crashes while holding the fax, the sender waits for it to restart. A
-//! full disk never causes forwarding.
+//! Forwarding fails if the peer is down, or if it has no idle line and a full queue. The sender
+//! learns of such a failure. If the peer crashes while holding the fax, the sender waits for the
+//! peer to restart. A full disk never causes forwarding.
 
 use super::PatentStep;
 use super::sharing::Fax;
@@ -28,8 +28,8 @@ impl<O: Outbox> PatentStep<'_, O> {
         self.rules.forward_without_asking()
     }
 
-    /// Forwards a fax for which the local part `shortage` is unusable, if the policy has a peer for
-    /// it. Returns whether the fax was forwarded.
+    /// Forwards a fax that this server cannot send because `shortage` (its line, modem or another
+    /// part) is unusable, if the policy has a peer for it. Returns whether the fax was forwarded.
     pub(super) fn try_forward(&mut self, id: JobId, shortage: Part) -> bool {
         let helper = match self.rules {
             Rules::StaticProxy => self.server.setup.proxy,
@@ -41,8 +41,8 @@ impl<O: Outbox> PatentStep<'_, O> {
         target.is_some_and(|helper| self.forward_to(id, helper, Some(shortage)))
     }
 
-    /// Under `ranked`, forwards a fax that this server could send itself if a peer is cheaper.
-    /// Returns whether the fax was forwarded.
+    /// Under `ranked`, forwards a fax to a cheaper peer, if there is one, although this server
+    /// could send the fax itself. Returns whether the fax was forwarded.
     pub(super) fn try_forward_to_cheaper_peer(&mut self, id: JobId) -> bool {
         let Rules::Ranked(settings) = self.rules else { return false };
         let local_cost = self.server.setup.call_cost;
@@ -68,7 +68,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     }
 
     /// Returns the lowest cost among the peers, and the first peer with that cost. Returns `None`
-    /// if no peer can send the fax, or if the fax is not outgoing (it has no destination `to`).
+    /// if no peer can send the fax, or if the fax is not outgoing.
     fn cheapest_peer(&mut self, settings: &RankedSettings, id: JobId) -> Option<(Span, ServerId)> {
         let is_encoded = self.fax(id).filter(|fax| fax.destination.is_some())?.encoded;
         // An idle line is not required, because the fax can queue for one.
@@ -98,8 +98,8 @@ impl<O: Outbox> PatentStep<'_, O> {
         true
     }
 
-    /// Handles a failed forward to `helper`: tries the next peer, or falls back to this server's
-    /// own parts.
+    /// Handles a failed forward to `helper`: tries the next peer, or continues on this server. The
+    /// fax fails instead if it has expired or its local document has been lost.
     pub(super) fn on_forward_failed(&mut self, id: JobId, helper: ServerId) {
         let is_at_helper =
             |fax: &&mut Fax| fax.destination.is_some() && fax.location == FaxLocation::At(helper);

@@ -1,10 +1,10 @@
 //! Passes inputs to the spooler, which does the local work on faxes, and asks the peers for help
-//! when the spooler reports a *shortage* (an unusable part). Also tracks the faxes held by
-//! *helpers*, the peers that took them over. The patent calls this component the main control
-//! (reference numeral 59).
+//! when the spooler reports a *shortage*: an unusable part, such as a line or the disk. Also tracks
+//! the faxes held by *helpers*, the peers that took them over. The patent calls this component the
+//! main control (reference numeral 59).
 //!
-//! A fax is outgoing if it has a destination (`to`), and incoming otherwise. Bold letters name
-//! [messages](Message).
+//! A fax is outgoing if it has a `destination`, and incoming otherwise. Bold letters are the
+//! one-letter codes of the [messages](Message).
 
 use super::PatentStep;
 use super::sharing::InquiryStage;
@@ -22,10 +22,10 @@ impl<O: Outbox> PatentStep<'_, O> {
         let diagnoses_before_sending = self.config.precheck != PrecheckPolicy::Never;
         let Some(fax) = self.fax(id) else { return };
         match shortage {
-            // A dial found no idle line, even if an earlier diagnosis did. Start over, so that the
-            // peers can be asked. Queue the fax locally instead if the policy makes no diagnosis,
-            // the fax came from a peer, or the peers have already been tried (its round number is
-            // not 0).
+            // A dial found no idle line, although an earlier diagnosis (a check of the parts) may
+            // have found one. Start over, so that the peers can be asked. Queue the fax locally
+            // instead if the policy makes no diagnosis, the fax came from a peer, or the peers have
+            // already been tried (its round number is not 0).
             Part::Line if fax.phase == FaxPhase::Calling => {
                 if diagnoses_before_sending && fax.requester.is_none() && fax.sharing.round == 0 {
                     self.spooler().start_sending(id);
@@ -49,9 +49,9 @@ impl<O: Outbox> PatentStep<'_, O> {
         }
     }
 
-    /// Continues without a helper although the local part `shortage` is unusable. The fax waits for
-    /// the image processor if that is the part. Otherwise it is sent, or announced to its terminal,
-    /// as usual.
+    /// Continues without a helper although the local part `shortage` is unusable. If that part is
+    /// the image processor, the fax waits for its repair. Otherwise the fax is sent, or announced
+    /// to its terminal, as usual.
     pub(super) fn continue_locally(&mut self, id: JobId, shortage: Part) {
         let Some(fax) = self.fax(id) else { return };
         if shortage == Part::Imaging {
@@ -76,14 +76,14 @@ impl<O: Outbox> PatentStep<'_, O> {
                     .is_some_and(|it| it.stage == InquiryStage::Encoding) =>
             {
                 fax.encoded = true;
-                self.choose_medium(id);
+                self.start_handover(id);
             }
             _ => self.run_spooler(Input::Coded(id)),
         }
     }
 
-    /// Handles the repair of the image processor. Faxes that are still collecting offers because of
-    /// its failure cancel their requests for help and stay local.
+    /// Handles the repair of the image processor. Faxes that are still collecting offers because
+    /// the processor had failed cancel their requests for help and stay local.
     pub(super) fn on_imaging_repaired(&mut self) {
         for fax in self.server.spooler.faxes.iter_mut() {
             let inquiry = fax.sharing.inquiry.as_ref();
@@ -110,8 +110,9 @@ impl<O: Outbox> PatentStep<'_, O> {
         self.run_spooler(Input::Restarted);
     }
 
-    /// Handles the helper's confirmation that it has the complete document (message **d**), and
-    /// deletes the local copy.
+    /// Handles the helper's confirmation that it has the complete document of an incoming fax
+    /// (message **d**). Deletes the local copy, and then notifies the terminal or forwards its
+    /// waiting image request.
     pub(super) fn on_reception_complete(&mut self, id: JobId, helper: ServerId) {
         let Some(fax) = self.fax(id).filter(|fax| fax.location == FaxLocation::MovingTo(helper))
         else {
@@ -151,10 +152,12 @@ impl<O: Outbox> PatentStep<'_, O> {
         }
     }
 
-    /// Forwards a helper's result (message **m**) to the terminal.
+    /// Forwards a helper's result (message **m**) to the terminal. Under the policies that forward
+    /// without asking, the result "no line" counts as a failed forward instead.
     ///
-    /// This happens even if the server forgot the handover in a crash and restarted the job. Any
-    /// call it has placed since then continues, so the fax machine receives the document twice.
+    /// The result is forwarded even if this server forgot the handover in a crash and restarted the
+    /// job. Any call that this server has placed since then continues, so the fax machine receives
+    /// the document twice.
     pub(super) fn on_helper_result(&mut self, id: JobId, helper: ServerId, result: CallResult) {
         if self.forwards_without_asking() && result == CallResult::NoLine {
             self.on_forward_failed(id, helper);

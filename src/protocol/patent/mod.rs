@@ -1,12 +1,12 @@
 //! A literal implementation of the patent, including its gaps. It provides the policies
 //! `conventional` (the patent's figures 6 and 7) and `patent` (its embodiments 1 to 5 and claims 1
-//! to 5; [`Rules::Seed`] in code). `forwarding` adds the commercial products that forward faxes
-//! without asking.
+//! to 5; [`Rules::Seed`] in code). The `forwarding` module adds policies that model commercial
+//! products, which forward a fax to a peer without asking that peer first.
 //!
 //! The [`spooler`] does the work that needs no peers. The submodules implement cooperation between
-//! servers and follow the patent's components, listed with their reference numerals: `diagnosis`
-//! (17), `notice` (18), `reception` (19), `diagnosis_start` (20), `main_control` (59) and
-//! `lan_interface` (61).
+//! servers. Most are named after the patent's components, listed here with their reference
+//! numerals: `diagnosis` (17), `notice` (18), `reception` (19), `diagnosis_start` (20),
+//! `main_control` (59) and `lan_interface` (61).
 
 mod diagnosis;
 mod diagnosis_start;
@@ -99,8 +99,13 @@ impl Protocol for PatentServer {
             Input::Told(_) => {}
             _ => step.run_spooler(input),
         }
-        let fax = || self.spooler.faxes.get(input.job()?);
-        debug_assert_eq!(fax().and_then(Fax::invariant_violation), None, "{:?}", fax());
+        let affected_fax = || self.spooler.faxes.get(input.job()?);
+        debug_assert_eq!(
+            affected_fax().and_then(Fax::invariant_violation),
+            None,
+            "{:?}",
+            affected_fax()
+        );
     }
 
     fn view(&self) -> NodeView {
@@ -123,13 +128,14 @@ impl Protocol for PatentServer {
     }
 
     fn next_for_line(&self) -> Option<(u8, JobId)> {
-        self.spooler.waiting_for_line.peek()
+        self.spooler.waiting_for_line.first_with_priority()
     }
 
     fn begin_anew(&mut self) {
         *self = Self::new(ServerSetup::clone(&self.setup));
     }
 
+    /// Returns `true`, because these policies never probe a peer with a telephone call.
     fn ignores_call_to(&self, _: ServerId) -> bool {
         true
     }
@@ -156,8 +162,8 @@ impl Protocol for PatentServer {
 }
 
 /// Returns the spooler configuration for a policy. A `patent` server without peers skips the
-/// precheck (the diagnosis of its parts before it uses them), because it has nobody to ask for
-/// help.
+/// precheck (checking its line, disk and other components before it uses them), because it has
+/// nobody to ask for help.
 const fn spooler_config(rules: &Rules, has_peers: bool) -> &'static SpoolerConfig {
     const CONVENTIONAL: SpoolerConfig = SpoolerConfig {
         sends_accept: false,

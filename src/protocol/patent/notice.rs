@@ -1,10 +1,11 @@
-//! Asks the peers for help when a part of this server is unusable (a *shortage*), collects their
-//! offers, and hands the document over to the selected peer, the *helper*. One such request is a
-//! *round*. The patent calls this component "internal information notice" (reference numeral 18).
+//! Asks the peers for help when a part of this server, such as a line or the disk, is unusable (a
+//! *shortage*). Collects their offers, and hands the document over to the selected peer, the
+//! *helper*. One such request is a *round*, and its state is an `Inquiry`. The patent calls this
+//! component "internal information notice" (reference numeral 18).
 //!
 //! The patent does not say which offer to accept. Here the requester waits until all peers have
-//! answered or the timeout fires, and takes the first positive answer to arrive, unless another
-//! [`crate::protocol::SelectionStrategy`] is configured.
+//! answered or the timeout fires, and then takes the positive answer that arrived first, unless
+//! another [`crate::protocol::SelectionStrategy`] is configured.
 
 use smallvec::SmallVec;
 
@@ -35,9 +36,10 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         rules.patent_settings().filter(|_| has_peers && is_own_job)
     }
 
-    /// Handles a job for which the part `shortage` is unusable: asks the peers if possible, and
-    /// otherwise forwards the job or waits for the local part. A job that only lacks a line stays
-    /// local while the queue is shorter than `waiting_threshold`.
+    /// Handles a job for which the part `shortage` is unusable. Asks the peers for help if that is
+    /// possible. Otherwise forwards the job without asking if the policy does so, or else continues
+    /// locally. A job that only lacks a line stays local while the queue is shorter than
+    /// `waiting_threshold`.
     pub(super) fn on_shortage(&mut self, id: JobId, shortage: Part) {
         let Some(settings) = self.settings_if_may_ask_peers(id) else {
             return match shortage {
@@ -160,8 +162,9 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
     /// Selects a peer at which to queue the job when no server has an idle line, or `None` to queue
     /// it locally.
     ///
-    /// With `shortest-queue`, this is the peer with the shortest queue. Otherwise a peer is used
-    /// only if the local queue is full, and the selection strategy picks it.
+    /// With `waits-at = shortest-queue`, this is the peer with the shortest queue, provided that
+    /// the local queue is longer or full. Otherwise a peer is used only if the local queue is full,
+    /// and the selection strategy decides which.
     fn select_remote_queue(&mut self, id: JobId) -> Option<(ServerId, FreeCapacity)> {
         let settings = self.rules.patent_settings()?;
         let PatentServer { spooler, selector, setup, .. } = &mut *self.server;
@@ -194,8 +197,8 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         queue_offers.first().copied()
     }
 
-    /// Handles a peer's answer to a request for help. Late and duplicate answers, and those for
-    /// another round, are ignored.
+    /// Handles a peer's answer to a request for help. Duplicate answers, answers for another round,
+    /// and answers that arrive after the round has concluded are ignored.
     pub(super) fn on_answer(
         &mut self,
         responder: ServerId,
@@ -214,7 +217,8 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
             return;
         }
         inquiry.answered.push(responder);
-        // A peer that was asked earlier may answer while another one is awaited.
+        // When peers are asked one at a time, a peer that has timed out may answer while the next
+        // one is awaited.
         let was_awaited = inquiry.awaited.contains(&responder);
         inquiry.awaited.retain(|peer| *peer != responder);
         let all_have_answered = was_awaited && inquiry.awaited.is_empty();
@@ -236,8 +240,8 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         }
     }
 
-    /// Continues once the peers asked have answered or timed out: asks the next peer if there is no
-    /// offer yet, and otherwise concludes the round.
+    /// Continues once the peers asked have answered or timed out. Asks the next peer if there is no
+    /// offer yet and an unasked peer remains, and otherwise concludes the round.
     fn ask_next_or_conclude(&mut self, id: JobId) {
         let inquiry = self.inquiry(id);
         match inquiry {
@@ -274,17 +278,17 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         }
         if fax.destination.is_some() && !fax.encoded && inquiry.shortage != Part::Imaging {
             inquiry.stage = InquiryStage::Encoding;
-            // This only encodes the document. The inquiry's stage then leads to the handover
-            // instead of a call.
+            // The document is not encoded yet, so `send_locally` only starts the encoding. When
+            // that finishes, the inquiry's stage leads to the handover instead of a call.
             self.spooler().send_locally(id);
         } else {
-            self.choose_medium(id);
+            self.start_handover(id);
         }
     }
 
-    /// Hands the document over to the best offer (index 0) on the LAN. If the LAN is congested,
-    /// first checks whether this server has a line for a PSTN transfer.
-    pub(super) fn choose_medium(&mut self, id: JobId) {
+    /// Hands the document over to the peer with the best offer (index 0), using the LAN. If the LAN
+    /// is congested, checks instead whether this server has a line for a PSTN transfer.
+    pub(super) fn start_handover(&mut self, id: JobId) {
         if self.document_medium() == Medium::Lan {
             return self.hand_over(id, 0, Medium::Lan);
         }
@@ -304,8 +308,9 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         if usable { self.ask_for_line(id, 0) } else { self.hand_over(id, 0, Medium::Lan) }
     }
 
-    /// Asks the peer at `offer_index` in the ranked offers for a line. When no offer is left, hands
-    /// the document over to the best one on the LAN.
+    /// Asks the peer at `offer_index` in the ranked offers for a line on which to receive the
+    /// document over the PSTN. When no offer is left, uses the congested LAN to hand the document
+    /// over to the peer with the best offer.
     fn ask_for_line(&mut self, id: JobId, offer_index: usize) {
         let Some(settings) = self.rules.patent_settings() else { return };
         let Some(fax) = self.server.spooler.faxes.get_mut(id) else { return };
@@ -321,7 +326,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         self.out.put(Output::Send { to: Node::Server(helper), message, way: medium });
     }
 
-    /// Handles a helper's answer to a request for a line.
+    /// Handles a helper's answer to a request for a line for a PSTN transfer.
     pub(super) fn on_line_answer(
         &mut self,
         helper: ServerId,

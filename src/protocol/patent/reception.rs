@@ -42,7 +42,7 @@ impl<O: Outbox> PatentStep<'_, O> {
             Message::ForwardedRequest { job, .. } => self.on_image_request(job),
             Message::TransferComplete { job, .. } => self.on_transfer_complete(job),
             Message::Result { job, result, .. } => self.on_helper_result(job, peer, result),
-            // Messages that pass only between a server and a terminal.
+            // Messages that, under these policies, pass only between a server and a terminal.
             Message::ImageReceived(_)
             | Message::ImageRequest(_)
             | Message::Search(_)

@@ -16,6 +16,7 @@ use crate::units::Octets;
 /// A spooled fax together with its load-sharing state.
 pub(super) type Fax = spooler::SpooledFax<FaxSharing>;
 
+/// The load-sharing state of one fax.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct FaxSharing {
     /// The number of the latest round of asking the peers or forwarding to one, or 0 before the
@@ -23,11 +24,13 @@ pub(super) struct FaxSharing {
     pub(super) round: HandoverId,
     /// The round in progress, if any.
     pub(super) inquiry: Option<Box<Inquiry>>,
-    /// The part that was unusable when the fax was last forwarded without asking.
+    /// The part (such as a line or the modem) that was unusable when the fax was last forwarded
+    /// without asking. `None` if it was forwarded only because the peer is cheaper, or never
+    /// forwarded.
     #[serde(rename = "given_for")]
     pub(super) forwarded_for: Option<Part>,
-    /// The document's size at the last diagnosis. Recorded only under a custom selection strategy,
-    /// whose expression may use it.
+    /// The document's size when the server last checked its parts for this fax. Recorded only under
+    /// a custom selection strategy, whose expression may use it.
     pub(super) size: Octets,
 }
 
@@ -64,8 +67,8 @@ pub(super) enum InquiryStage {
     /// The LAN is congested, so the server is checking its own line and modem for a PSTN transfer.
     #[serde(rename = "DiagnosingWay")]
     CheckingOwnLine,
-    /// The peer at index `offer_index` in `offers` has been asked for a line (message **n** in the
-    /// patent's embodiment 4).
+    /// The peer at index `offer_index` in `offers` has been asked for a line on which to receive
+    /// the document over the PSTN (message **n** in the patent's embodiment 4).
     #[serde(rename = "AskingLine")]
     RequestingLine {
         #[serde(rename = "offer")]
@@ -92,8 +95,8 @@ impl Fax {
     ///
     /// - A fax received from a peer stays here, and no help is requested for it.
     /// - The document is stored locally unless a helper has it.
-    /// - No request for help is open for an outgoing fax (one with a destination `to`) that a
-    ///   helper has.
+    /// - No request for help is open for an outgoing fax (one with a `destination`) that a helper
+    ///   has.
     /// - A fax is encoded before it is dialled or queued for a line.
     /// - A fax is in the `Delegated` phase only while a request for help is open or a helper has
     ///   it.

@@ -1,5 +1,5 @@
-//! The `shared-queue` policy, which models products with a shared services server: one node holds
-//! the queue and the document store, and the fax servers work from it.
+//! The `shared-queue` policy, which models products in which one central node holds the queue and
+//! the document store, and the fax servers work from that node.
 //!
 //! - `server` uploads submitted and received faxes to the queue, and fetches as many outgoing faxes
 //!   as it has idle lines.
@@ -8,8 +8,8 @@
 //!   faxes.
 //!
 //! The queue monitors the servers' heartbeats and reassigns the work of a silent server. The queue
-//! itself has no standby, so its jobs wait while it is down. Its node ID is one higher than the
-//! last server's.
+//! itself has no standby, so its jobs wait while it is down. The queue is addressed like a server,
+//! with an ID one higher than the last fax server's.
 
 mod queue;
 mod server;
@@ -49,9 +49,11 @@ impl SharedQueueSettings {
 
 /// The policy's assumptions about its environment.
 pub(crate) const ASSUMPTIONS: Assumptions = Assumptions {
+    // Clients do not fail over to another server.
     clients_go_on: false,
     peers_are_mutual: true,
     has_queue: true,
+    // Every waiting job has a timer, or an operation in progress that will wake it.
     waits_end: true,
     ..Assumptions::DEFAULT
 };
@@ -67,8 +69,8 @@ impl Protocol for SharedQueueNode {
     type Settings = SharedQueueSettings;
 
     fn nodes(_: &SharedQueueSettings, layout: &ClusterLayout<'_>) -> Vec<Self> {
-        let queue = ServerId::from(layout.servers.len());
-        let servers = layout.servers.iter().map(|_| Self::Server(WorkerNode::new(queue)));
+        let queue_id = ServerId::from(layout.servers.len());
+        let servers = layout.servers.iter().map(|_| Self::Server(WorkerNode::new(queue_id)));
         servers.chain([Self::Queue(QueueNode::new(layout.servers))]).collect()
     }
 
@@ -95,7 +97,7 @@ impl Protocol for SharedQueueNode {
         None
     }
 
-    /// Normalises the settings for the exhaustive search, which has no clock.
+    /// Normalises the settings for the model checker, which has no clock.
     fn timeless(_: SharedQueueSettings) -> SharedQueueSettings {
         let span = Span::from_secs(30);
         SharedQueueSettings { heartbeat: span, misses: 1, retry_after: span }
@@ -105,7 +107,8 @@ impl Protocol for SharedQueueNode {
         matches!(self, Self::Server(_)).then_some(HEARTBEAT)
     }
 
-    /// Whether a heartbeat from `peer` would do more than restart its silence timer.
+    /// Whether a heartbeat from `peer` would do more than restart the timer that detects that
+    /// peer's silence.
     fn heeds(&self, peer: ServerId, _: &Message) -> bool {
         match self {
             Self::Server(_) => false,

@@ -1,10 +1,11 @@
 //! The node that holds the shared queue and the document store.
 //!
 //! It keeps each document until the terminal (the client PC) has acknowledged the result or fetched
-//! the image. All its state is journalled, so a crash loses nothing.
+//! the image. All its state is journalled (saved to disk after each step), so a crash loses
+//! nothing.
 //!
 //! Each assignment of a job to a server has a unique number, its round, by which stale replies are
-//! recognised. Bold letters, as in "message **m**", are the patent's names for messages.
+//! recognised. Bold letters, as in "message **m**", are the one-letter codes of the message types.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
@@ -31,8 +32,9 @@ pub(crate) struct QueueNode {
     /// The last round number issued.
     #[serde(rename = "round")]
     last_round: HandoverId,
-    /// Whether the node has been started before.
-    has_run: bool,
+    /// Whether the node has been started before, so that the next start is a restart.
+    #[serde(rename = "has_run")]
+    has_started_before: bool,
 }
 
 /// The queue's record of one server.
@@ -40,7 +42,8 @@ pub(crate) struct QueueNode {
 struct ServerRecord {
     /// The retry policy for the faxes of this server's clients.
     retries: RetryPolicy,
-    /// The number of additional faxes that the server can take.
+    /// The number of additional faxes that the server can take: the capacity that it last reported,
+    /// minus the faxes assigned to it since.
     #[serde(rename = "lines")]
     free_lines: u32,
     /// The sequence number of the server's latest capacity report.
@@ -99,8 +102,8 @@ enum SendPhase {
         /// Whether the server has received the whole document.
         transferred: bool,
     },
-    /// Waiting for the earliest send time (with a zero delay), or for a retry after the given
-    /// delay.
+    /// Waiting for the earliest send time, or for a redial after a failed call. The `Span` is the
+    /// redial delay, or zero in the first case.
     #[serde(rename = "Redialling")]
     WaitingToDial(Span),
     /// The terminal is being notified of the result.
@@ -117,7 +120,8 @@ struct InboundJob {
     /// Whether the terminal has acknowledged the notification.
     #[serde(rename = "told")]
     notified: bool,
-    /// The server that forwarded the terminal's request, while the image is being delivered.
+    /// While the image is being decoded or delivered: the server that forwarded the terminal's
+    /// request for it.
     #[serde(rename = "shown_for")]
     requested_via: Option<ServerId>,
 }
@@ -131,18 +135,18 @@ struct QueueStep<'a, O> {
 
 impl QueueNode {
     pub(super) fn new(setups: &[ServerSetup]) -> Self {
-        let server = |setup: &ServerSetup| ServerRecord {
+        let new_record = |setup: &ServerSetup| ServerRecord {
             retries: setup.retries,
             free_lines: 0,
             last_report_number: 0,
             liveness: Liveness::Unknown,
         };
         Self {
-            servers: setups.iter().map(server).collect(),
+            servers: setups.iter().map(new_record).collect(),
             jobs: BTreeMap::new(),
             waiting: BTreeSet::new(),
             last_round: 0,
-            has_run: false,
+            has_started_before: false,
         }
     }
 
@@ -154,13 +158,14 @@ impl QueueNode {
         }
     }
 
-    /// Whether a heartbeat from `server` would do more than restart its silence timer.
+    /// Whether a heartbeat from `server` would do more than restart the timer that detects its
+    /// silence.
     pub(super) fn needs_heartbeat(&self, server: ServerId) -> bool {
         self.servers[server.index()].liveness != Liveness::Alive
     }
 
-    /// Visits every stored round number, together with the node that issued it. `own_id` is the
-    /// queue's ID.
+    /// Visits every stored round number and report sequence number, together with the node that
+    /// issued it. `own_id` is the queue's ID.
     pub(super) fn rounds_mut(
         &mut self,
         own_id: ServerId,
@@ -313,9 +318,9 @@ impl<O: Outbox> QueueStep<'_, O> {
         }
     }
 
-    /// Handles the expiry of a job. A fax that a server already has in full is left to finish its
-    /// call; if the server returns it, the expiry timer is armed again. A received image is kept
-    /// while it is being delivered.
+    /// Handles the expiry of a job. A fax that a server has completely downloaded is left to finish
+    /// its call; if the server returns the fax, the expiry timer is armed again. A received image
+    /// is kept while it is being delivered.
     fn on_expired(&mut self, id: JobId) {
         match self.queue.jobs.get(&id) {
             Some(QueuedJob::Send(OutboundJob {
@@ -366,9 +371,9 @@ impl<O: Outbox> QueueStep<'_, O> {
     /// Assigns waiting jobs, by priority and then by age. Each goes to the server with the most
     /// free lines.
     fn assign_waiting_jobs(&mut self) {
-        let mut last = Bound::Unbounded;
-        while let Some(&key) = self.queue.waiting.range((last, Bound::Unbounded)).next() {
-            last = Bound::Excluded(key);
+        let mut lower_bound = Bound::Unbounded;
+        while let Some(&key) = self.queue.waiting.range((lower_bound, Bound::Unbounded)).next() {
+            lower_bound = Bound::Excluded(key);
             let (_, id) = key;
             if self.queue.servers.iter().all(|server| server.free_lines == 0) {
                 return;
@@ -405,9 +410,10 @@ impl<O: Outbox> QueueStep<'_, O> {
         self.send(to, message);
     }
 
-    /// Handles a server's report that it can take `lines` more faxes. The server had received the
-    /// assignments up to `last_received_round`, so later ones are still in transit and are
-    /// deducted. A report with an old `sequence_number` is ignored.
+    /// Handles a server's report that it can take `lines` more faxes. When it made the report, the
+    /// server had received the assignments up to `last_received_round`. Later assignments are still
+    /// in transit, so they are deducted from `lines`. A report with an old `sequence_number` is
+    /// ignored.
     fn on_capacity_report(
         &mut self,
         from: ServerId,
@@ -434,10 +440,11 @@ impl<O: Outbox> QueueStep<'_, O> {
         self.assign_waiting_jobs();
     }
 
+    /// Handles the end of the transfer of an assigned job to the server `to`.
     fn on_transfer_ended(&mut self, to: ServerId, id: JobId, round: HandoverId, is_complete: bool) {
         if !is_complete && self.queue.servers[to.index()].liveness == Liveness::Alive {
-            // The line meant for this fax is probably still idle, so ask the server for a new
-            // capacity report.
+            // The line meant for this fax is probably still idle, but the queue has deducted it. So
+            // ask the server for a new capacity report (`QueueRuns`).
             self.queue.servers[to.index()].free_lines = 0;
             self.send(to, Message::QueueRuns);
         }
@@ -479,6 +486,7 @@ impl<O: Outbox> QueueStep<'_, O> {
         )
     }
 
+    /// Handles a job that a server has returned unsent.
     fn on_job_returned(&mut self, from: ServerId, id: JobId, round: HandoverId) {
         self.send(from, Message::Acknowledged { job: id, round });
         if self.is_assigned_to(id, from, round) {
@@ -498,6 +506,7 @@ impl<O: Outbox> QueueStep<'_, O> {
         if matches!(phase, SendPhase::Finished(_)) || !is_assignee && result != CallResult::Sent {
             return;
         }
+        // A former assignee has sent the fax, so withdraw the job from the current one.
         if let (false, SendPhase::Assigned { to, round, .. }) = (is_assignee, phase) {
             let void = Message::Void { job: id, round, side: HandoverSide::Giver };
             self.out.put(Output::Abort { job: id, to });
@@ -605,6 +614,8 @@ impl<O: Outbox> QueueStep<'_, O> {
 
     // Failures of servers and of the queue itself.
 
+    /// Records a sign of life from a server. If the server was presumed dead, asks it for a
+    /// capacity report.
     fn mark_alive(&mut self, from: ServerId) {
         let timeout = self.settings.silence_timeout();
         self.out.put(Output::Arm { timer: Timer::Silence(from), span: timeout });
@@ -617,28 +628,28 @@ impl<O: Outbox> QueueStep<'_, O> {
 
     /// Handles missed heartbeats by reassigning the server's jobs, although the server may already
     /// have sent some of them.
-    fn on_silence_timeout(&mut self, id: ServerId) {
-        let Some(server) = self.queue.servers.get_mut(id.index()) else { return };
+    fn on_silence_timeout(&mut self, server_id: ServerId) {
+        let Some(server) = self.queue.servers.get_mut(server_id.index()) else { return };
         server.liveness = Liveness::Silent;
         server.free_lines = 0;
-        self.out.put(Output::Reach { peer: id, way: None });
-        let id_if_assigned = |(&job, state): (&JobId, &QueuedJob)| match state {
+        self.out.put(Output::Reach { peer: server_id, way: None });
+        let job_id_if_assigned = |(&job_id, job_state): (&JobId, &QueuedJob)| match job_state {
             QueuedJob::Send(OutboundJob { phase: SendPhase::Assigned { to, .. }, .. })
-                if *to == id =>
+                if *to == server_id =>
             {
-                Some(job)
+                Some(job_id)
             }
             _ => None,
         };
-        for job in self.queue.jobs.iter().filter_map(id_if_assigned).collect::<Vec<_>>() {
-            self.out.put(Output::Abort { job, to: id });
-            self.out.put(Output::InDoubt(job));
-            self.requeue(job, id);
+        for job_id in self.queue.jobs.iter().filter_map(job_id_if_assigned).collect::<Vec<_>>() {
+            self.out.put(Output::Abort { job: job_id, to: server_id });
+            self.out.put(Output::InDoubt(job_id));
+            self.requeue(job_id, server_id);
         }
     }
 
-    /// Handles the loss of all stored documents. Faxes that a server already has in full may still
-    /// be sent.
+    /// Handles the loss of all stored documents. Faxes that a server has completely downloaded may
+    /// still be sent.
     fn on_storage_failed(&mut self) {
         for id in self.queue.jobs.keys().copied().collect::<Vec<_>>() {
             match self.queue.jobs.get_mut(&id) {
@@ -679,7 +690,7 @@ impl<O: Outbox> QueueStep<'_, O> {
                 None => {}
             }
         }
-        if std::mem::replace(&mut self.queue.has_run, true) {
+        if std::mem::replace(&mut self.queue.has_started_before, true) {
             self.poll_servers();
         }
     }

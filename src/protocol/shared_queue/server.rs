@@ -17,9 +17,11 @@ use crate::protocol::{
     Parts, Request, Timer,
 };
 
-/// The state of one fax server. Each step is journalled before its outputs are executed.
+/// The state of one fax server, a worker of the queue. It is journalled (saved to disk) after each
+/// step, before the step's outputs are executed.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) struct WorkerNode {
+    /// The ID of the queue node.
     queue: ServerId,
     jobs: BTreeMap<JobId, WorkerJob>,
     /// The last number issued as the round of an upload, or as the sequence number of a capacity
@@ -54,7 +56,8 @@ enum WorkerJob {
     /// Being uploaded to the queue's store.
     #[serde(rename = "Passing")]
     Uploading {
-        document: UploadInfo,
+        #[serde(rename = "document")]
+        info: UploadInfo,
         #[serde(rename = "passage")]
         progress: UploadProgress,
     },
@@ -67,7 +70,7 @@ enum WorkerJob {
     /// Being sent to the fax machine.
     Calling { round: HandoverId },
     /// The call `result` is being resent until the queue acknowledges it. A `result` of `None`
-    /// returns the job to the queue unsent.
+    /// means that the job is returned to the queue, because this server could not complete a call.
     #[serde(rename = "Telling")]
     Reporting { round: HandoverId, result: Option<CallResult> },
 }
@@ -92,7 +95,8 @@ struct UploadInfo {
     #[serde(rename = "handling")]
     options: JobOptions,
     request: Request,
-    /// Whether a terminal submitted the document, and so will resubmit it unless it is accepted.
+    /// Whether a terminal submitted the document, as opposed to a fax machine sending it. A
+    /// terminal resubmits its document until the document is accepted.
     is_submitted: bool,
 }
 
@@ -105,7 +109,7 @@ impl UploadInfo {
 }
 
 impl WorkerJob {
-    /// Whether the job will need a line but does not have one yet.
+    /// Whether the job will need a line but has not been dialled yet.
     const fn needs_line(&self) -> bool {
         matches!(self, Self::Downloading | Self::Encoding { .. })
     }
@@ -276,13 +280,13 @@ impl<O: Outbox> WorkerStep<'_, O> {
             Message::Image { job, request, header } => match self.server.jobs.get(&job) {
                 Some(WorkerJob::Uploading { .. }) | None => {
                     let Header { terminal, handling: options, .. } = header;
-                    let document = UploadInfo { terminal, options, request, is_submitted: true };
+                    let info = UploadInfo { terminal, options, request, is_submitted: true };
                     if options.expires {
                         self.out.put(Output::Await(Timer::Expiry(job)));
                     }
-                    self.upload(job, document);
+                    self.upload(job, info);
                 }
-                // The queue already has this job.
+                // In any other state, the job came from the queue, so the queue already has it.
                 Some(&existing) => {
                     self.out.put(Output::Accept(job));
                     if matches!(existing, WorkerJob::Reporting { .. }) {
@@ -319,8 +323,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
         self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Job(id) });
     }
 
-    /// Stores the pending page if it fits. Otherwise the page stays pending, which stalls the
-    /// caller.
+    /// Stores the pending page if it fits. Otherwise the page stays pending and unconfirmed, which
+    /// stalls the calling fax machine.
     fn on_page_diagnosed(&mut self, reason: DiagnosisReason, diagnosis: &DiagnosisResult) {
         let DiagnosisReason::Job(id) = reason else { return };
         if let Some(WorkerJob::Receiving { page_pending, .. }) = self.server.jobs.get_mut(&id)
@@ -332,13 +336,13 @@ impl<O: Outbox> WorkerStep<'_, O> {
     }
 
     /// Uploads a complete document to the queue's store.
-    fn upload(&mut self, id: JobId, document: UploadInfo) {
+    fn upload(&mut self, id: JobId, info: UploadInfo) {
         self.server
             .jobs
-            .insert(id, WorkerJob::Uploading { document, progress: UploadProgress::InTransit });
+            .insert(id, WorkerJob::Uploading { info, progress: UploadProgress::InTransit });
         self.out.put(Output::Disarm(Timer::Retry(id)));
         self.server.last_round += 1;
-        let UploadInfo { terminal, options, request, .. } = document;
+        let UploadInfo { terminal, options, request, .. } = info;
         let (round, purpose) = (self.server.last_round, HandoverPurpose::Help);
         let header = Header { round, purpose, handling: options, ..Header::of_client(terminal) };
         self.send_to_queue(Message::Image { job: id, request, header });
@@ -347,8 +351,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
     fn on_transfer_ended(&mut self, id: JobId, side: HandoverSide, is_complete: bool) {
         match (side, self.server.jobs.get_mut(&id)) {
             // The queue will confirm a complete upload, so only a failed one needs the retry timer.
-            // If the queue crashes before it confirms, it announces its restart, which triggers a
-            // retry.
+            // If the queue crashes before it confirms, it announces its restart, and that
+            // announcement triggers a retry.
             (HandoverSide::Giver, Some(WorkerJob::Uploading { progress, .. })) => {
                 *progress =
                     if is_complete { UploadProgress::Unconfirmed } else { UploadProgress::Failed };
@@ -372,7 +376,9 @@ impl<O: Outbox> WorkerStep<'_, O> {
     /// Handles the expiry of a document that is still being uploaded. Once the queue has stored a
     /// document, the queue handles its expiry.
     fn on_expired(&mut self, id: JobId) {
-        let Some(WorkerJob::Uploading { document, .. }) = self.server.jobs.get(&id) else { return };
+        let Some(WorkerJob::Uploading { info: document, .. }) = self.server.jobs.get(&id) else {
+            return;
+        };
         let (to, terminal) = (self.server.queue, document.terminal);
         self.out.put(Output::Abort { job: id, to });
         self.out.put(Output::Disarm(Timer::Retry(id)));
@@ -384,18 +390,21 @@ impl<O: Outbox> WorkerStep<'_, O> {
         self.discard(id);
     }
 
+    /// Repeats a job's upload, or its report to the queue.
     fn retry(&mut self, id: JobId) {
         match self.server.jobs.get(&id) {
-            Some(&WorkerJob::Uploading { document, .. }) => self.upload(id, document),
+            Some(&WorkerJob::Uploading { info: document, .. }) => self.upload(id, document),
             Some(&WorkerJob::Reporting { round, result }) => self.report_result(id, round, result),
             _ => {}
         }
     }
 
-    /// Completes an upload that the queue has stored, and notifies the submitting terminal. If the
-    /// confirmation came so late that the upload is being repeated, aborts the repeat.
+    /// Completes an upload that the queue has stored, and sends the acceptance if a terminal
+    /// submitted the document. If the confirmation came so late that the upload is being repeated,
+    /// aborts the repeat.
     fn complete_upload(&mut self, id: JobId) {
-        if let Some(&WorkerJob::Uploading { document, progress }) = self.server.jobs.get(&id) {
+        if let Some(&WorkerJob::Uploading { info: document, progress }) = self.server.jobs.get(&id)
+        {
             if document.is_submitted {
                 self.out.put(Output::Accept(id));
             }
@@ -420,7 +429,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
             Message::Acknowledged { job, round } => {
                 if matches!(
                     self.server.jobs.get(&job),
-                    Some(WorkerJob::Reporting { round: current, .. }) if *current == round
+                    Some(WorkerJob::Reporting { round: reported_round, .. }) if *reported_round == round
                 ) {
                     self.out.put(Output::Disarm(Timer::Retry(job)));
                     self.server.jobs.remove(&job);
@@ -447,8 +456,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
         }
     }
 
-    /// Whether the server is already working on the job. The queue may assign the same job again if
-    /// it has missed the server's heartbeats.
+    /// Whether the server is already working on the job, or is reporting the result of its call.
+    /// The queue may assign the same job again if it has missed the server's heartbeats.
     fn is_working_on(&self, id: JobId) -> bool {
         matches!(
             self.server.jobs.get(&id),
@@ -500,7 +509,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
         }
     }
 
-    /// Cancels a job that the queue has withdrawn, for example because another server has sent it.
+    /// Cancels a job that the queue has withdrawn, for example because another server has already
+    /// sent the fax.
     fn on_job_withdrawn(&mut self, id: JobId, withdrawn_round: HandoverId) {
         match self.server.jobs.get(&id) {
             Some(WorkerJob::Encoding { round, .. }) if *round == withdrawn_round => {
@@ -550,7 +560,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     }
 
     /// Deletes the local document and reports `result` to the queue. A `result` of `None` returns
-    /// the job unsent.
+    /// the job to the queue for reassignment.
     fn finish(&mut self, id: JobId, round: HandoverId, result: Option<CallResult>) {
         self.out.put(Output::Discard(id));
         self.report_result(id, round, result);
@@ -604,7 +614,9 @@ impl<O: Outbox> WorkerStep<'_, O> {
                     self.upload(id, UploadInfo::received(terminal));
                 }
                 WorkerJob::Receiving { .. } => self.discard(id),
-                WorkerJob::Uploading { document, .. } if document.is_submitted => self.discard(id),
+                WorkerJob::Uploading { info: document, .. } if document.is_submitted => {
+                    self.discard(id)
+                }
                 WorkerJob::Downloading => {
                     self.server.jobs.remove(&id);
                 }

@@ -1,5 +1,5 @@
-//! The spooler, which handles a server's own faxes. It accepts outgoing faxes, encodes them, dials,
-//! retries and notifies the client. It receives, stores and delivers incoming faxes. It also
+//! The spooler, which does a server's local work on faxes. It accepts outgoing faxes, encodes them,
+//! dials, retries and notifies the client. It receives, stores and delivers incoming faxes. It also
 //! recovers both kinds after a crash.
 //!
 //! The `patent` module and [`FaxSpooler`](super::FaxSpooler) are built on it. It does not depend on
@@ -9,8 +9,8 @@
 //! - `sending` handles outgoing faxes, and `receiving` incoming faxes.
 //! - `outages` handles restarts, disk failures and expiry.
 //!
-//! The other protocols share only the [`RetryPolicy`], the queue for a line, and the client
-//! notifications such as [`Output::notify_result`]. The rest does not suit them:
+//! The other protocols do not use the spooler. They share only the [`RetryPolicy`], the queue for a
+//! line, and the client notifications such as [`Output::notify_result`]. The reasons are:
 //!
 //! - `hardened` confirms the last page, or starts a call, only after a replica is stored. It
 //!   identifies messages to helpers by handover ID and resends them until acknowledged, and it uses
@@ -60,11 +60,11 @@ pub(super) struct SpoolerConfig {
 pub(super) enum PrecheckPolicy {
     /// No precheck, because no peer would be asked. A missing line is detected when dialling.
     Never,
-    /// Before sending a fax. The commercial products forward faxes for lack of a line, but not for
-    /// lack of disk space.
+    /// Before sending a fax, but not before storing one. This models the commercial products, which
+    /// forward faxes for lack of a line, but not for lack of disk space.
     BeforeSending,
-    /// Also before storing a fax for a terminal, because the patent's servers share disk space as
-    /// well.
+    /// Before sending a fax, and also before storing one for a terminal, because the patent's
+    /// servers share disk space as well.
     Always,
 }
 
@@ -88,9 +88,9 @@ pub(super) enum ExpiryPolicy {
     /// One timer runs for as long as the fax is on this server. If it fires during a call, that
     /// call is the last attempt.
     ArmOnce,
-    /// The timer is rearmed on every phase change, so an overdue fax expires in its next
-    /// interruptible phase. When a fax is removed, its timers stay armed and later fire without
-    /// effect.
+    /// The timer is rearmed on every phase change. A fax that cannot be interrupted when the timer
+    /// fires therefore expires in its next interruptible phase. When a fax is removed, its timers
+    /// stay armed and later fire without effect.
     RearmEachPhase,
 }
 
@@ -108,7 +108,7 @@ pub(super) trait SharingState: Default {
         false
     }
 
-    /// Returns the timer that is armed for the open request, if any.
+    /// Returns the timer that is armed for the open request for help, if any.
     fn timer(&self, _: JobId) -> Option<Timer> {
         None
     }
@@ -130,7 +130,8 @@ pub(super) struct SpooledFax<H> {
     pub(super) requester: Option<ServerId>,
     #[serde(rename = "handling")]
     pub(super) options: JobOptions,
-    /// Whether the fax expired during a call or while a helper had it.
+    /// Whether the fax expired during a call or while a helper had it. It then times out if that
+    /// attempt fails.
     pub(super) overdue: bool,
     /// Whether the document has been encoded for the fax machine.
     #[serde(rename = "coded")]
@@ -258,8 +259,8 @@ impl<H: SharingState> SpooledFax<H> {
         self.requester.map_or(Node::Terminal(self.terminal), Node::Server)
     }
 
-    /// Whether this is a completely received fax for one of the server's own terminals, with no
-    /// handover in progress.
+    /// Whether this is a completely received fax that no peer handed over to this server, and that
+    /// has no handover in progress.
     fn is_ready_for_pickup(&self) -> bool {
         let is_handover_pending =
             matches!(self.location, FaxLocation::MovingTo(_)) || self.sharing.has_open_request();
@@ -337,15 +338,15 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
 
     /// Calls `action` for each fax. `action` may remove the fax.
     fn for_each_fax(&mut self, action: impl Fn(&mut Self, JobId)) {
-        let mut last = None;
-        while let Some(id) = self.spooler.faxes.next_id_after(last) {
-            last = Some(id);
+        let mut previous = None;
+        while let Some(id) = self.spooler.faxes.next_id_after(previous) {
+            previous = Some(id);
             action(self, id);
         }
     }
 
     /// Moves each fax to the phase that `next_phase` returns for it, if any. The transitions are
-    /// collected first, which is cheap because usually no fax matches.
+    /// collected before any is made. That is cheap, because usually no fax matches.
     fn transition_matching(&mut self, next_phase: impl Fn(&SpooledFax<H>) -> Option<FaxPhase>) {
         let transitions =
             self.spooler.faxes.iter().filter_map(|fax| Some((fax.id, next_phase(fax)?)));
@@ -360,6 +361,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         if !self.insert(fax) {
             return;
         }
+        // A terminal submits unencoded documents.
         if requester.is_none() && !encoded && self.config.sends_accept {
             self.out.put(Output::Accept(id));
         }
@@ -378,7 +380,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     }
 
     /// Adds a fax, and returns whether it was added. An existing fax with the same ID is replaced
-    /// if lost replies are tolerated, and kept otherwise.
+    /// if `tolerates_lost_replies` is set, and kept otherwise.
     fn insert(&mut self, fax: SpooledFax<H>) -> bool {
         if self.config.tolerates_lost_replies {
             self.remove(fax.id);
@@ -469,6 +471,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         }
     }
 
+    /// Resends an unacknowledged notification, by entering the fax's current phase again.
     fn on_notification_timeout(&mut self, id: JobId) {
         if let Some(phase @ (FaxPhase::Ended(_) | FaxPhase::Received)) =
             self.fax(id).map(|fax| fax.phase)
@@ -501,6 +504,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
                     self.send_locally(id);
                 }
             }
+            // Entering the same phase again repeats the disk check for the pending page.
             Part::Storage => self.transition_matching(|fax| match fax.phase {
                 phase @ FaxPhase::Receiving { page_pending: true, .. }
                     if fax.location == FaxLocation::Local =>

@@ -6,10 +6,10 @@ use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::CallResult;
 
 impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
-    /// Handles the expiry of a fax. The expiry does not interrupt a call in progress, a delivery
-    /// that the terminal has requested, or the work of a helper (a peer that has taken over the
-    /// fax). If a helper stores an incoming fax, only the local entry is removed; the helper
-    /// deletes the document when its own timer fires.
+    /// Handles the expiry of a fax. The expiry does not interrupt an outgoing call, a delivery that
+    /// the terminal has requested, or the work of a helper (a peer that has taken over the fax). If
+    /// a helper stores an incoming fax, only the local entry is removed; the helper deletes the
+    /// document when its own timer fires.
     pub(super) fn on_expired(&mut self, id: JobId) {
         let rearms_timer = self.config.expiry == ExpiryPolicy::RearmEachPhase;
         let Some(fax) = self.fax(id) else { return };
@@ -22,6 +22,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
             _ => false,
         };
         if is_uninterruptible {
+            // A rearmed timer fires again in the next phase, so the expiry need not be remembered.
             fax.overdue = is_outgoing && !rearms_timer;
         } else if is_outgoing {
             self.finish(id, CallResult::TimedOut);
@@ -55,6 +56,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         match (fax.phase, fax.location) {
             (FaxPhase::Ended(_), _) => return,
             (_, FaxLocation::At(_)) => {
+                // The helper has the document, so the fax survives. An outgoing fax loses its local
+                // copy.
                 fax.stored &= !is_outgoing;
                 return;
             }
@@ -68,17 +71,18 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         }
     }
 
-    /// Recovers a fax after a restart, which has cancelled all calls, transfers, diagnoses and
-    /// timers. Outgoing faxes start again from the beginning. Incoming faxes that were incomplete
-    /// or partly relayed are deleted.
+    /// Recovers a fax after a restart, which has cancelled all calls, transfers, diagnoses (checks
+    /// of the server's parts) and timers. An outgoing fax starts again from the beginning, unless
+    /// it has ended or only a helper has its document. An incoming fax is deleted if it was
+    /// incomplete or only partly relayed to a helper.
     pub(super) fn recover(&mut self, id: JobId) {
         let config = self.config;
         let Some(fax) = self.fax(id) else { return };
         let (phase, is_outgoing) = (fax.phase, fax.destination.is_some());
         if fax.options.expires && config.expiry == ExpiryPolicy::ArmOnce {
             // The fax may have expired during the outage. Marking it as deferred makes it wait for
-            // its send timer, which gives the expiry timer a chance to fire before the fax is
-            // dialled.
+            // its send-time timer before it is dialled. That gives the expiry timer a chance to
+            // fire first.
             fax.options.deferred = true;
             self.out.put(Output::Await(Timer::Expiry(id)));
         }

@@ -1,6 +1,6 @@
 //! Handles incoming faxes: stores them page by page, notifies the terminal (the client PC), and
-//! delivers the image on request. Bold letters, as in "message **e**", are the patent's names for
-//! messages.
+//! delivers the image on request. The handlers of inputs that concern both directions are also
+//! here. Bold letters, as in "message **e**", are the one-letter codes of the message types.
 
 use super::{FaxLocation, FaxPhase, NotifyPolicy, SharingState, SpooledFax, SpoolerStep};
 use crate::ids::{JobId, TerminalId};
@@ -39,9 +39,9 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         }
     }
 
-    /// Handles the result of a diagnosis, the check of the parts that a fax needs. A pending page
-    /// is stored if it fits; otherwise it stays pending, which stalls the caller. If the fax lacks
-    /// a part, returns the fax and that part.
+    /// Handles the result of a diagnosis, the check of the parts (such as the disk or a line) that
+    /// a fax needs. A pending page is stored if it fits; otherwise it stays pending, which stalls
+    /// the calling fax machine. If the fax lacks a part, returns its ID and that part.
     pub(super) fn on_diagnosed(
         &mut self,
         id: JobId,
@@ -64,13 +64,15 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         } else if fax.destination.is_some() || resends_notifications {
             return None;
         } else if has_space {
+            // This was the disk check for a complete fax that a terminal submitted for another
+            // terminal.
             self.notify_received(id);
         }
         (!has_space).then_some((id, Part::Storage))
     }
 
     /// Handles the end of a call in either direction. If an outgoing call failed for lack of a
-    /// part, returns the fax and that part.
+    /// part, returns the fax's ID and that part.
     pub(super) fn on_call_ended(&mut self, id: JobId, end: CallEnd) -> Option<(JobId, Part)> {
         let keeps_complete_fax = self.config.tolerates_lost_replies;
         let fax = self.fax(id)?;
@@ -88,8 +90,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         None
     }
 
-    /// Notifies the terminal of a received fax (message **e**), provided that the fax is complete
-    /// and no handover is in progress.
+    /// Notifies the terminal of a received fax (message **e**), provided that the notify policy
+    /// covers received faxes, the fax is complete, and no handover is in progress.
     pub(in crate::protocol) fn notify_received(&mut self, id: JobId) {
         if self.config.notify != NotifyPolicy::ResultsOnly
             && let Some(fax) = self.fax(id).filter(|fax| fax.is_ready_for_pickup())

@@ -8,9 +8,9 @@ use crate::protocol::message::{CallResult, Message};
 use crate::protocol::parts::Part;
 
 impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
-    /// Starts an attempt to send a fax. An overdue fax fails, and a deferred fax waits for its send
-    /// time. Any other fax is sent, after a diagnosis (a check of the server's parts) if the
-    /// precheck policy requires one.
+    /// Starts an attempt to send a fax. An overdue (expired) fax fails, and a deferred fax waits
+    /// for its send time. Any other fax is sent. If the precheck policy requires it, a diagnosis (a
+    /// check of the server's parts) comes first, except for a fax that a peer has handed over.
     pub(in crate::protocol) fn start_sending(&mut self, id: JobId) {
         let has_precheck = self.config.precheck != PrecheckPolicy::Never;
         let Some(fax) = self.fax(id) else { return };
@@ -32,8 +32,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         self.enter_phase(id, if is_encoded { FaxPhase::Calling } else { FaxPhase::Converting });
     }
 
-    /// Sends the fax if the diagnosis found all its parts usable. Otherwise returns the fax and the
-    /// part that it lacks.
+    /// Sends the fax if the diagnosis found all the parts that it needs usable. Otherwise returns
+    /// the fax's ID and the part that it lacks.
     pub(super) fn on_outgoing_diagnosed(
         &mut self,
         id: JobId,
@@ -47,7 +47,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     }
 
     /// Handles the end of an outgoing call. If the call failed for lack of a line or a working
-    /// modem, returns the fax and that part.
+    /// modem, returns the fax's ID and that part.
     pub(super) fn on_outgoing_call_ended(
         &mut self,
         id: JobId,
@@ -82,6 +82,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         None
     }
 
+    /// Handles the redial timer, which marks either the time of a retry or the earliest send time.
     pub(super) fn on_redial_timer(&mut self, id: JobId) {
         if let Some(fax) = self.fax(id).filter(|fax| fax.phase == FaxPhase::WaitingToDial) {
             fax.options.deferred = false;

@@ -1,4 +1,5 @@
-//! Proptest strategies for arbitrary inputs that refer to a small set of jobs and peers.
+//! Proptest strategies for arbitrary protocol inputs. Job IDs, server IDs and round (handover)
+//! numbers come from small ranges, so that the inputs often refer to the same job or handover.
 
 use proptest::prelude::*;
 
@@ -12,7 +13,7 @@ pub(super) fn job() -> impl Strategy<Value = JobId> {
 
 /// Generates a peer's ID. Excludes 0, the server under test, because a server never sends to
 /// itself.
-fn server() -> impl Strategy<Value = ServerId> {
+fn peer_id() -> impl Strategy<Value = ServerId> {
     (1..3_u32).prop_map(ServerId)
 }
 
@@ -22,7 +23,7 @@ fn part() -> impl Strategy<Value = Part> {
 
 fn node() -> impl Strategy<Value = Node> {
     prop_oneof![
-        3 => server().prop_map(Node::Server),
+        3 => peer_id().prop_map(Node::Server),
         2 => Just(Node::Terminal(TerminalId(0))),
         1 => Just(Node::Facsimile(FacsimileId(0))),
     ]
@@ -100,7 +101,7 @@ fn message() -> impl Strategy<Value = Message> {
             Message::Assigned { job, copy, round, purpose }
         }),
         1 => (job(), 0..3_u32, 0..3_u32, term())
-            .prop_map(|(job, round, owner, term)| Message::Claim { job, of: ServerId(owner), round, term }),
+            .prop_map(|(job, round, previous_owner, term)| Message::Claim { job, of: ServerId(previous_owner), round, term }),
         1 => (job(), term()).prop_map(|(job, term)| Message::Adopted { job, term }),
         1 => (0..3_u32).prop_map(|open_from| Message::Heartbeat { open_from }),
         1 => parts().prop_map(move |unusable| {
@@ -121,10 +122,10 @@ fn diagnosis_reason() -> impl Strategy<Value = DiagnosisReason> {
     prop_oneof![
         4 => job().prop_map(DiagnosisReason::Job),
         2 => job().prop_map(DiagnosisReason::WayOf),
-        2 => (server(), part(), job(), 0..3_u32).prop_map(|(requester, part, job, round)| {
+        2 => (peer_id(), part(), job(), 0..3_u32).prop_map(|(requester, part, job, round)| {
             DiagnosisReason::Peer { asker: requester, about: RequestTopic::Trouble(part), job, round }
         }),
-        1 => (server(), job(), 0..3_u32).prop_map(|(requester, job, round)| DiagnosisReason::Peer {
+        1 => (peer_id(), job(), 0..3_u32).prop_map(|(requester, job, round)| DiagnosisReason::Peer {
             asker: requester, about: RequestTopic::LineUse, job, round
         }),
         1 => Just(DiagnosisReason::Work),
@@ -133,7 +134,7 @@ fn diagnosis_reason() -> impl Strategy<Value = DiagnosisReason> {
 }
 
 pub(super) fn input() -> impl Strategy<Value = Input> {
-    let end = prop::sample::select(vec![
+    let call_end = prop::sample::select(vec![
         CallEnd::Complete,
         CallEnd::NotDialled,
         CallEnd::UnitFailed,
@@ -141,12 +142,12 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
         CallEnd::NoAnswer,
         CallEnd::Broken,
     ]);
-    let peer_called = (server(), end.clone());
+    let peer_and_call_end = (peer_id(), call_end.clone());
     prop_oneof![
         8 => (node(), message()).prop_map(|(from, message)| Input::Received { from, message }),
         2 => job().prop_map(|job| Input::Ringing { job, terminal: TerminalId(0) }),
         3 => (job(), any::<bool>()).prop_map(|(job, is_last)| Input::Page { job, last: is_last }),
-        3 => (job(), end).prop_map(|(job, end)| Input::CallEnded { job, end }),
+        3 => (job(), call_end).prop_map(|(job, call_end)| Input::CallEnded { job, end: call_end }),
         6 => (diagnosis_reason(), parts(), any::<bool>()).prop_map(move |(reason, unusable, fits)| {
             let (free, size) = (free_capacity(), Octets::new(7));
             let diagnosis = DiagnosisResult { unusable, fits, free, size };
@@ -163,20 +164,20 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
         1 => job().prop_map(|job| Input::Elapsed(Timer::Redial(job))),
         1 => job().prop_map(|job| Input::Elapsed(Timer::Retry(job))),
         2 => job().prop_map(|job| Input::Elapsed(Timer::Expiry(job))),
-        1 => (server(), job())
+        1 => (peer_id(), job())
             .prop_map(|(requester, job)| Input::Elapsed(Timer::Lease { asker: requester, job })),
-        1 => server().prop_map(|peer| Input::Elapsed(Timer::Silence(peer))),
+        1 => peer_id().prop_map(|peer| Input::Elapsed(Timer::Silence(peer))),
         1 => Just(Input::Elapsed(Timer::State)),
         1 => job().prop_map(Input::Told),
         1 => job().prop_map(Input::Relayed),
-        1 => (server(), job(), 0..3_u32)
+        1 => (peer_id(), job(), 0..3_u32)
             .prop_map(|(from, job, round)| Input::Arriving { from, job, round }),
-        2 => (server(), job(), 0..3_u32, side(), any::<bool>()).prop_map(
+        2 => (peer_id(), job(), 0..3_u32, side(), any::<bool>()).prop_map(
             |(peer, job, round, side, is_complete)| {
                 Input::TransferEnded { peer, job, round, side, whole: is_complete }
             }
         ),
-        1 => peer_called.prop_map(|(peer, end)| Input::PeerCalled { peer, end }),
+        1 => peer_and_call_end.prop_map(|(peer, call_end)| Input::PeerCalled { peer, end: call_end }),
         1 => any::<bool>().prop_map(Input::Drain),
         1 => Just(Input::Restarted),
     ]

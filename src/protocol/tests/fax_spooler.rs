@@ -5,7 +5,8 @@ use crate::protocol::*;
 
 const JOB: JobId = JobId(1);
 
-/// Handles `input`, asserts that no fax is left without a line, and returns the outputs.
+/// Handles `input` and returns the outputs. Asserts that the input does not leave a fax waiting for
+/// a line, which `FaxSpooler::step` would report by returning its job.
 fn step(spooler: &mut FaxSpooler, input: Input) -> Vec<Output> {
     let mut outputs = Vec::new();
     assert_eq!(spooler.step(input, &mut outputs), None);
@@ -20,6 +21,7 @@ fn fax_is_encoded_again_only_after_a_failure() {
     let (request, header) = (Request::Send(FacsimileId(0)), Header::of_client(TerminalId(0)));
     let message = Message::Image { job: JOB, request, header };
     let submitted = Input::Received { from: Node::Terminal(TerminalId(0)), message };
+    // `Output::Code` requests that the fax be encoded.
     assert_eq!(step(&mut spooler, submitted), [Output::Accept(JOB), Output::Code(JOB)]);
     assert_eq!(step(&mut spooler, Input::Usable(Part::Imaging)), []);
     assert_eq!(step(&mut spooler, Input::CodingFailed(JOB)), []);

@@ -1,5 +1,5 @@
-//! Black-box tests of the step functions of `FaxSpooler` and of the decentralised policies, mostly
-//! with arbitrary inputs.
+//! Black-box tests of the step functions of `FaxSpooler` and of the decentralised policies (those
+//! in which each server decides for itself). Most of the tests use arbitrary inputs.
 
 mod arbitrary;
 mod fax_spooler;

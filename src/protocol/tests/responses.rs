@@ -17,8 +17,8 @@ const FREE_CAPACITY: FreeCapacity = FreeCapacity {
 /// Appends to `inputs` the inputs that could follow `output`.
 pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
     match *output {
-        Output::Send { to: from @ Node::Server(peer), message, .. } => {
-            let received = |message| Input::Received { from, message };
+        Output::Send { to: responder @ Node::Server(peer), message, .. } => {
+            let received = |message| Input::Received { from: responder, message };
             inputs.extend(peer_replies(message, peer).into_iter().map(received));
             if let (Some(job), Some(Header { round, .. })) = (message.job(), message.header()) {
                 let side = HandoverSide::Giver;
@@ -29,24 +29,26 @@ pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
                     side,
                     whole: is_complete,
                 };
+                // A complete transfer is listed twice, so that it is picked more often.
                 inputs.extend([true, true, false].map(ended));
             }
         }
-        Output::Send { to: from @ Node::Terminal(_), message, .. } => {
+        Output::Send { to: responder @ Node::Terminal(_), message, .. } => {
             if let Some(job) = message.job() {
                 let message = Message::ImageRequest(job);
-                let request = Input::Received { from, message };
+                let request = Input::Received { from: responder, message };
+                // The client has been notified, has received the image, or requests the image.
                 inputs.extend([Input::Told(job), Input::Shown(job), request]);
             }
         }
-        Output::Diagnose { parts, subject: reason }
-        | Output::Reserve { parts, subject: reason, .. } => {
+        Output::Diagnose { parts, subject } | Output::Reserve { parts, subject, .. } => {
             let (line, storage) = (Parts::of(&[Part::Line]), Parts::of(&[Part::Storage]));
             inputs.extend([Parts::NONE, line, storage, parts].map(|unusable| {
+                // The document fits unless all the parts in question are unusable.
                 let fits = unusable != parts;
                 let diagnosis =
                     DiagnosisResult { unusable, fits, free: FREE_CAPACITY, size: Octets::ZERO };
-                Input::Diagnosed { subject: reason, findings: diagnosis }
+                Input::Diagnosed { subject, findings: diagnosis }
             }));
         }
         Output::Arm { timer, .. } | Output::Await(timer) => inputs.push(Input::Elapsed(timer)),
@@ -83,19 +85,20 @@ fn peer_replies(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
         Message::LineUse { job, round } => {
             [true, false].map(|usable| Message::LineUseAnswer { usable, job, round }).to_vec()
         }
-        // The server has offered to help. The peer accepts the offer and sends a document.
+        // The server has offered to help. The peer accepts the offer and sends a document: either
+        // an encoded outbound fax, or a received fax to keep for a client.
         Message::Answer { job, round, usable: true, .. } => {
             let header =
                 |purpose| Header { round, purpose, term, ..Header::of_client(TerminalId(0)) };
             let (to, terminal) = (FacsimileId(0), TerminalId(0));
-            let documents = |purpose| {
+            let document_messages = |purpose| {
                 let header = header(purpose);
                 let incoming_fax = Message::Image { job, request: Request::Keep(terminal), header };
                 [Message::CodedData { job, to, header }, incoming_fax]
             };
             [HandoverPurpose::Help, HandoverPurpose::Adopt]
                 .into_iter()
-                .flat_map(documents)
+                .flat_map(document_messages)
                 .collect()
         }
         Message::Image { job, header: Header { round, .. }, .. }

@@ -1,4 +1,5 @@
-//! Property tests: every input is legal in every state, and leaves the server consistent.
+//! Property tests of a server's step function. It is total (it accepts every input in every state),
+//! leaves the server consistent, and depends only on the state and the input.
 
 use std::collections::BTreeSet;
 
@@ -11,9 +12,9 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::*;
 use crate::units::Span;
 
-/// Returns a custom selection policy whose expression uses every variable, with factors large
+/// Returns a custom selection strategy whose expression uses every variable, with factors large
 /// enough to overflow.
-fn overflowing_policy() -> CustomPolicy {
+fn overflowing_custom_strategy() -> CustomPolicy {
     let text = POLICY_VARIABLES
         .iter()
         .map(|variable| variable.name)
@@ -32,11 +33,12 @@ fn selection_strategy() -> impl Strategy<Value = SelectionStrategy> {
         SelectionStrategy::DPeers(1),
         SelectionStrategy::Threshold(2),
         SelectionStrategy::Gossip(Span::from_secs(30)),
-        SelectionStrategy::Policy(overflowing_policy()),
+        SelectionStrategy::Policy(overflowing_custom_strategy()),
     ])
 }
 
-/// Generates a decentralised policy. `Rules::Seed` is the patent's.
+/// Generates a decentralised policy, one in which each server decides for itself. `Rules::Seed` is
+/// the patent's policy.
 fn rules() -> impl Strategy<Value = Rules> {
     prop_oneof![
         1 => Just(Rules::Conventional),
@@ -60,6 +62,7 @@ fn rules() -> impl Strategy<Value = Rules> {
     ]
 }
 
+/// Returns server 0 of three.
 fn new_server(rules: &Rules) -> Server {
     let setup = ServerSetup {
         id: ServerId(0),
@@ -106,6 +109,8 @@ proptest! {
                 }
             }
             let view = server.view();
+            // A lease timer needs a reservation (`promised` counts these). A job's timer needs its
+            // job.
             for &timer in &armed {
                 let is_needed = match timer {
                     Timer::Lease { .. } => view.promised > 0,
@@ -116,6 +121,7 @@ proptest! {
             prop_assert!(view.waiting_for_line <= view.jobs, "every queued job exists");
             prop_assert!(server.open_rounds_are_consistent(), "heartbeats carry the earliest open round");
             let is_standalone = rules == Rules::Conventional;
+            // `asking` counts the jobs with an open request for help.
             prop_assert!(view.asking == 0 || !is_standalone, "a conventional server must not ask peers");
         }
     }
@@ -147,8 +153,9 @@ proptest! {
             FaxSpooler::new(RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() });
         for input in inputs {
             let mut outputs = Vec::new();
-            let without_line = spooler.step(input, &mut outputs);
-            prop_assert!(without_line.is_none_or(|job| spooler.waits_for_line(job)));
+            let job_without_line = spooler.step(input, &mut outputs);
+            prop_assert!(job_without_line.is_none_or(|job| spooler.waits_for_line(job)));
+            // The arbitrary inputs use only jobs 1 to 4, so this hands over every job.
             for job in (1..5).map(JobId) {
                 spooler.hand_over(job, ServerId(1), &mut outputs);
                 prop_assert!(!spooler.waits_for_line(job));
@@ -162,7 +169,8 @@ proptest! {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
 
-    /// Relies on the debug assertions that check each job's invariants after every step.
+    /// Mostly feeds the server responses to its own outputs. The test has no assertions of its own:
+    /// it relies on the debug assertions that check each job's invariants after every step.
     #[test]
     fn every_response_to_an_output_is_legal(
         rules in rules(),
@@ -171,8 +179,8 @@ proptest! {
         let mut server = new_server(&rules);
         let (mut responses, mut outputs) = (Vec::new(), Vec::new());
         for (input, choice) in inputs {
-            // Pick one of the 40 latest responses. A choice beyond them selects the arbitrary
-            // input.
+            // Four times in five, pick one of the 40 latest responses. Otherwise, or if that
+            // response does not exist yet, use the arbitrary input.
             let recent_response = responses.iter().rev().take(40).nth(usize::from(choice % 50));
             server.step(&rules, recent_response.copied().unwrap_or(input), &mut outputs);
             outputs

@@ -1,11 +1,14 @@
-//! Tests that feed short input sequences to one server and check its outputs. A *round* is one
-//! numbered request for help, and a *helper* is a peer that takes the fax over.
+//! Tests that feed short input sequences to one server and check its outputs. The tested server is
+//! server 0, and its peers are servers 1 and 2. A *round* is one request for help, numbered from 1,
+//! and a *helper* is a peer that takes the fax over. A *diagnosis* is the server's check of its own
+//! parts, such as its lines and modem.
 
 use super::super::PatentServer;
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::*;
 use crate::units::{Octets, Span};
 
+/// The `patent` policy.
 const PATENT: Rules = Rules::Seed(PatentSettings {
     answer_time: Span::from_secs(30),
     when_congested: WhenCongested::Everything,
@@ -27,6 +30,7 @@ const ONE_IDLE_LINE: FreeCapacity = FreeCapacity {
 const ALL_USABLE: DiagnosisResult =
     DiagnosisResult { unusable: Parts::NONE, fits: true, free: ONE_IDLE_LINE, size: Octets::ZERO };
 const HEADER: Header = Header::of_client(TerminalId(0));
+/// The metadata of a document that is handed over in round 1.
 const HANDOVER_HEADER: Header = Header { round: 1, ..HEADER };
 
 fn peer(id: u32) -> Node {
@@ -71,12 +75,12 @@ impl Harness {
             TERMINAL_NODE,
             Message::Image { job: JOB, request: Request::Send(REMOTE_FAX), header: HEADER },
         );
-        let findings = DiagnosisResult { unusable: Parts::of(&[Part::Line]), ..ALL_USABLE };
-        self.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings })
+        let diagnosis = DiagnosisResult { unusable: Parts::of(&[Part::Line]), ..ALL_USABLE };
+        self.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings: diagnosis })
     }
 
-    /// Delivers peer `from`'s answer to the request for a line. `usable` says whether the peer
-    /// offers one.
+    /// Delivers peer `from`'s answer to the request for help in `round`. `usable` says whether the
+    /// peer offers a line to send the fax.
     fn receive_answer(&mut self, from: u32, usable: bool, round: HandoverId) -> Vec<Output> {
         let shortage = Part::Line;
         let message =
@@ -85,9 +89,9 @@ impl Harness {
     }
 }
 
-/// Returns the letters of the messages sent in `outputs` (see [`Message::letter`]). Here `i` asks
-/// for help because no line is idle, `p` offers a working modem, and `n` asks to call the peer over
-/// the PSTN.
+/// Returns the one-letter type codes of the messages sent in `outputs` (see [`Message::letter`]).
+/// Here `i` asks for help because no line is idle, and `p` offers a working modem. `n` asks a
+/// helper for a line on which to receive the document over the PSTN.
 fn sent_letters(outputs: &[Output]) -> String {
     let letter = |output: &Output| match output {
         Output::Send { message, .. } => Some(message.letter()),
@@ -179,6 +183,7 @@ fn request_starts_diagnosis_but_answer_does_not() {
     assert_eq!(harness.receive_answer(1, false, 1), []);
 }
 
+/// The harness allows two dials, so the second busy signal ends the job.
 #[test]
 fn client_is_notified_after_last_attempt() {
     let mut harness = Harness::new(PATENT);
@@ -199,8 +204,10 @@ fn client_is_notified_after_last_attempt() {
     assert_eq!(harness.server.view(), NodeView::default());
 }
 
+/// The LAN is congested, so the server asks each helper in turn to receive the document over the
+/// PSTN. When both refuse, it uses the LAN after all.
 #[test]
-fn refused_line_request_tries_next_helper_then_lan() {
+fn refused_pstn_transfer_tries_next_helper_then_lan() {
     let mut harness = Harness::new(PATENT);
     harness.step(Input::Congestion(true));
     harness.submit_with_lines_busy();
@@ -247,6 +254,7 @@ fn outgoing_fax_starts_over_after_restart() {
     assert_eq!(outputs, [Output::Diagnose { parts, subject: DiagnosisReason::Job(JOB) }]);
 }
 
+/// The `Threshold` strategy asks the peers one at a time.
 #[test]
 fn late_answer_does_not_end_wait_for_next_peer() {
     let mut harness = Harness::new(Rules::Seed(PatentSettings {
