@@ -9,8 +9,8 @@ use crate::units::Time;
 pub(super) struct Availability {
     server_count: u64,
     servers_up: TimeWeighted,
-    /// Pairs of a server count (0, 1 or `server_count`) and an indicator that is 1 while exactly
-    /// that many servers are up.
+    /// Three indicators, for no server up, exactly one up and all up. Each is paired with its
+    /// number of servers, and is 1 while exactly that many are up.
     indicators: [(u64, TimeWeighted); 3],
     /// The first time that all servers were down, since the last reset.
     pub(super) first_total_outage: Option<Time>,
@@ -42,15 +42,15 @@ impl Availability {
     }
 
     /// Records that `server` went down (`delta` is -1) or up (+1). Ignores the shared queue, which
-    /// has the ID after the last server but does not count as one.
+    /// has a `ServerId` (the one after the last server's) but is not a server.
     pub(super) fn record_change(&mut self, now: Time, server: ServerId, delta: i64) {
         if u64::from(server.0) < self.server_count {
             self.set_servers_up(now, self.servers_up.level().wrapping_add_signed(delta));
         }
     }
 
-    /// Returns the total uptime in server-nanoseconds, then the nanoseconds with no server, one
-    /// server and all servers up.
+    /// Returns the total uptime in server-nanoseconds, followed by the nanoseconds during which no
+    /// server, exactly one server and all servers were up.
     pub(super) fn integrals(&self, now: Time) -> [u128; 4] {
         let [none_up, one_up, all_up] =
             self.indicators.each_ref().map(|(_, indicator)| indicator.integral(now));

@@ -17,7 +17,8 @@ pub(super) trait Connection {
 #[derive(Debug)]
 pub(super) struct ConnectionTable<T> {
     slab: Slab<T>,
-    /// The head of each server's doubly linked list, as an index into `links`.
+    /// For each server, the head of the doubly linked list of its connections, as an index into
+    /// `links`.
     heads: Vec<u32>,
     /// List entries, one for each end of a connection: connection `id` owns `2 * id` and
     /// `2 * id + 1`.
@@ -31,7 +32,7 @@ struct ListLink {
     next: u32,
 }
 
-/// Marks the end of a list.
+/// The null index: it marks the end of a list, or an empty list.
 const NONE: u32 = u32::MAX;
 
 impl<T: Connection> ConnectionTable<T> {
@@ -97,11 +98,10 @@ impl<T: Connection> ConnectionTable<T> {
     /// Iterates over the connections of `server` with their IDs, in unspecified order. A connection
     /// appears twice if both of its ends are at `server`.
     pub(super) fn of_server(&self, server: ServerId) -> impl Iterator<Item = (u32, &T)> {
-        let unless_none = |link: u32| (link != NONE).then_some(link);
-        let links =
-            std::iter::successors(unless_none(self.heads[server.index()]), move |&current| {
-                unless_none(self.links[current as usize].next)
-            });
+        let to_option = |link: u32| (link != NONE).then_some(link);
+        let links = std::iter::successors(to_option(self.heads[server.index()]), move |&current| {
+            to_option(self.links[current as usize].next)
+        });
         links.map(|link| (link / 2, &self.slab[link as usize / 2]))
     }
 
@@ -157,6 +157,7 @@ mod tests {
             for (from, to, operation) in steps {
                 // One step in three removes a connection; the others add one.
                 if operation == 0 && !expected.is_empty() {
+                    // `from` and `to` serve only to pick an arbitrary connection here.
                     let (id, ends) = expected.swap_remove((from * to) as usize % expected.len());
                     prop_assert_eq!(table.remove(id), ends);
                 } else {

@@ -1,6 +1,6 @@
-//! Planned maintenance. A draining server accepts no new jobs from clients or callers, and is
-//! stopped once it is empty. Moving its jobs elsewhere is up to its node (the server's protocol
-//! logic).
+//! Drains: planned maintenance of a server. A draining server accepts no new jobs from clients or
+//! callers, and is stopped once it is empty. Moving its jobs elsewhere is up to its node (the
+//! server's protocol logic).
 
 use super::observer::{Observer, TraceEvent};
 use super::{SimEvent, Simulation};
@@ -15,7 +15,7 @@ use crate::units::{Span, Time};
 pub(super) enum DrainStage {
     /// The server stops accepting new jobs.
     Start,
-    /// The administrator checks whether the server is empty, and stops it if so.
+    /// A periodic check of whether the server is empty. If so, the server is stopped.
     Check,
     /// The server returns to service.
     End,
@@ -24,8 +24,8 @@ pub(super) enum DrainStage {
 /// The time between checks of whether a draining server is empty.
 const CHECK_INTERVAL: Span = Span::from_secs(1);
 
-/// Once in this many checks, the faxes that wait for their send window are returned to the node,
-/// which tries again to move them to a peer.
+/// The number of checks between attempts to move postponed faxes, which wait for their send window.
+/// Each attempt returns them to the node, which can then hand them over to a peer.
 const CHECKS_PER_RETRY: u64 = 60;
 
 impl<O: Observer> Simulation<'_, O> {
@@ -39,6 +39,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    /// Carries out `stage` of the scenario's drain number `index`.
     pub(super) fn on_drain_stage(&mut self, index: u32, stage: DrainStage) {
         let drain = &self.scenario.drains[index as usize];
         let (server, ends_at) = (drain.server.id(), drain.at + drain.r#for);
@@ -68,6 +69,8 @@ impl<O: Observer> Simulation<'_, O> {
                 self.schedule_drain_check(index, ends_at);
             }
             DrainStage::End => {
+                // Drains of one server can overlap. It accepts jobs again only when the last one
+                // ends.
                 let site = &mut self.sites[server.index()];
                 site.active_drains -= 1;
                 let is_last_drain = site.active_drains == 0;
@@ -87,6 +90,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    /// Schedules the next check of drain `index`, unless the drain will have ended by then.
     fn schedule_drain_check(&mut self, index: u32, ends_at: Time) {
         let at = self.now + CHECK_INTERVAL;
         if at < ends_at {
@@ -94,8 +98,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Whether `server` is responsive and has no work left. Second copies of its peers' jobs do not
-    /// count as work, nor do received faxes that stay available when the server stops.
+    /// Whether `server` is responsive and has no work left. Second copies of its peers' jobs
+    /// (`mirrored`) do not count as work, nor do received faxes that stay available when the server
+    /// stops (`safe`).
     fn is_server_empty(&self, server: ServerId) -> bool {
         let site = &self.sites[server.index()];
         let view = self.node(server).view_of(server);

@@ -2,8 +2,10 @@
 //!
 //! A part is any component that can fail, such as a server, one of its disks or lines, a LAN or a
 //! trunk. A fault is an entry of the scenario that makes a part fail, and is identified by its
-//! index. A server can also crash in the middle of a step, in which its node (its protocol logic)
-//! handles one input and outputs actions.
+//! index.
+//!
+//! In one step, a server's node (its protocol logic) handles one input and outputs a list of
+//! actions. A fault can also crash a server in the middle of a step, between two of those actions.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -27,7 +29,7 @@ pub(super) struct Faults {
     states: Vec<FaultState>,
     /// For each part, the number of unrepaired failures and drains that keep it switched off.
     switch_off_counts: BTreeMap<scenario::Part, u32>,
-    /// For each drain, whether it has stopped its server.
+    /// For each drain (planned maintenance of a server), whether it has stopped its server.
     stopped_by_drain: Vec<bool>,
     /// The pending mid-step crashes of each server.
     crash_points: BTreeMap<ServerId, CrashPoints>,
@@ -91,7 +93,8 @@ struct FaultState {
     failed_lines: VecDeque<Vec<u32>>,
 }
 
-/// The outputs before which a server is scheduled to crash.
+/// A server's scheduled mid-step crashes. Each happens just before a given output (an action of its
+/// node), counted from the start of the run.
 #[derive(Default)]
 struct CrashPoints {
     /// The number of outputs that the server has executed, excluding those related to heartbeats.
@@ -107,9 +110,9 @@ impl CrashPoints {
     fn find_crash(&mut self, actions: &[DispatcherAction]) -> Option<(usize, u32)> {
         for (position, _) in actions.iter().enumerate().filter(|(_, action)| is_crash_point(action))
         {
-            let next = self.pending.first().copied();
+            let next_crash = self.pending.first().copied();
             if let Some((_, fault)) =
-                next.filter(|(number, _)| u64::from(*number) <= self.outputs_done + 1)
+                next_crash.filter(|(number, _)| u64::from(*number) <= self.outputs_done + 1)
             {
                 self.pending.pop_first();
                 return Some((position, fault));
@@ -120,6 +123,8 @@ impl CrashPoints {
     }
 }
 
+/// The repairs in progress, and those that wait because the scenario limits the number of repair
+/// crews.
 #[derive(Debug, Default)]
 struct RepairCrews {
     /// The number of parts under repair, which equals the number of busy crews.
@@ -154,7 +159,8 @@ impl<O: Observer> Simulation<'_, O> {
                 }
                 FaultSchedule::Random { .. } => self.schedule_next_failure(index),
                 FaultSchedule::Outputs { numbers, .. } => {
-                    // A central dispatcher never fails, so it has no crash points.
+                    // A central dispatcher, which controls all servers as one pool, never fails.
+                    // Such a run therefore has no crash points.
                     if let (scenario::Part::Server(server), false) =
                         (fault.part, self.assumptions.one_dispatcher)
                     {
@@ -166,8 +172,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Whether `part` exists in this run. The shared queue exists only under protocols that use
-    /// one.
+    /// Whether `part` exists in this run. The shared queue, whose ID follows those of the servers,
+    /// exists only under protocols that use one.
     fn has_part(&self, part: scenario::Part) -> bool {
         match part {
             scenario::Part::Server(server) | scenario::Part::Storage(server) => {
@@ -186,8 +192,9 @@ impl<O: Observer> Simulation<'_, O> {
             return self.sites[server.index()].pending_stuck_lines.push_back(index);
         }
         let repair_after = self.sample_repair_time(index);
-        // The central dispatcher of the `ideal-pool` policy cannot be paused. Under that policy, a
-        // fault that would pause a server stops it instead.
+        // A paused server hangs and later resumes without restarting. The central dispatcher of the
+        // `ideal-pool` policy cannot be paused, so under that policy such a fault stops the server
+        // instead.
         if let (Some(server), Some(duration), false) =
             (fault.paused_server(), repair_after, self.assumptions.one_dispatcher)
         {
@@ -198,7 +205,8 @@ impl<O: Observer> Simulation<'_, O> {
             (scenario::Part::Line(server), _) => {
                 let lines = self.fail_lines(server, fault.lines, fault.hangs);
                 if lines.is_empty() {
-                    // No line is left to fail. A random fault will recur later.
+                    // No line is left to fail, so there is nothing to repair. If the fault is
+                    // random, schedule its next occurrence now.
                     return self.schedule_next_failure(index);
                 }
                 self.faults.states[index as usize].failed_lines.push_back(lines);
@@ -287,8 +295,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// Executes the actions of a step, up to a crash point if there is one.
     ///
     /// A step interrupted by a crash is already in the server's journal, the durable log that it
-    /// replays on restart. The step's remaining storage operations would be completed then, so they
-    /// are executed here. All other remaining actions are lost.
+    /// replays on restart. The replay would complete the step's remaining storage operations, so
+    /// they are executed here despite the crash. All other remaining actions are lost.
     pub(super) fn execute_step(
         &mut self,
         server: ServerId,
@@ -298,8 +306,8 @@ impl<O: Observer> Simulation<'_, O> {
         let crash_points = self.faults.crash_points.get_mut(&server);
         let crash = crash_points.and_then(|crash_points| crash_points.find_crash(actions));
         if let Some(choices) = self.step_state.take_choices() {
-            let executed = crash.map_or(actions.len(), |(executed, _)| executed);
-            self.emit_step(server, input, &choices, actions, executed);
+            let executed_count = crash.map_or(actions.len(), |(executed, _)| executed);
+            self.emit_step(server, input, &choices, actions, executed_count);
         }
         let Some((executed, fault)) = crash else { return self.execute_actions(actions) };
         // Once the remaining actions are dropped, the journal may hold the only reference to a job.
@@ -328,8 +336,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.follow_ups.push_front(FollowUp::Crash(fault));
     }
 
-    /// Reports a step to the observer. `choices` are the node's random choices, and `executed` is
-    /// the number of actions that precede a crash, or all of them.
+    /// Reports a step to the observer. `choices` are the node's random choices. `executed` is the
+    /// number of actions that precede a crash, or the total number if there is no crash.
     fn emit_step(
         &mut self,
         server: ServerId,
@@ -343,7 +351,7 @@ impl<O: Observer> Simulation<'_, O> {
         let document_and_page_types =
             job.map_or((0, &[][..]), |job| (job.document, &job.pages[..]));
         let call = job.and_then(|job| job.call).map(|call| &self.telephony[call]);
-        let (page, coding) =
+        let (page_index, coding) =
             call.map_or((0, Coding::Mh), |call| (call.pages_confirmed, call.encoding));
         let step = Step {
             server,
@@ -352,7 +360,7 @@ impl<O: Observer> Simulation<'_, O> {
             acts: actions,
             done: executed,
             kinds: document_and_page_types,
-            page,
+            page: page_index,
             coding,
         };
         self.observer.step(self.now, &step);
@@ -391,7 +399,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.end_outage(part, PartState::Down);
     }
 
-    /// Takes `part` out of service, because of a fault or as planned. Calls nest.
+    /// Takes `part` out of service, because of a fault or a drain. Unlike [`Self::fail_part`], this
+    /// does not record an outage. A part that was switched off twice must be switched on twice.
     pub(super) fn switch_off(&mut self, part: scenario::Part) {
         if let scenario::Part::Server(server) = part {
             self.convert_pause_to_crash(server);
@@ -443,8 +452,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Applies a pending stuck-line fault when a call on `line` ends. Returns whether the line
-    /// stays busy because the far end does not clear.
+    /// Applies a pending stuck-line fault, if there is one, when `call` on `line` ends. Returns
+    /// whether the line is now stuck, that is, stays busy because the far end does not clear the
+    /// call.
     pub(super) fn try_stick_line(&mut self, server: ServerId, line: u32, call: u32) -> bool {
         let site = &mut self.sites[server.index()];
         let Some(index) = site.pending_stuck_lines.pop_front() else { return false };
@@ -478,6 +488,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    /// Fails one line and drops the call on it, if any. See [`Self::fail_lines`] for `hangs`.
     fn fail_line(&mut self, server: ServerId, line: u32, hangs: bool) {
         let lines = &mut self.sites[server.index()].lines;
         let dropped_call = lines.fail_line(self.now, line);
@@ -494,6 +505,7 @@ impl<O: Observer> Simulation<'_, O> {
             scenario::Part::Line(_) | scenario::Part::Hook(_) => {
                 unreachable!("lines fail one by one")
             }
+            // `Unit` is the server's fax modem.
             scenario::Part::Unit(server) => self.dispatch_event(server, station::Event::UnitFailed),
             scenario::Part::Storage(server) => {
                 self.abort_document_transfers(server);
@@ -505,10 +517,10 @@ impl<O: Observer> Simulation<'_, O> {
             }
             scenario::Part::Server(server) => self.stop_server(server),
             scenario::Part::Lan(lan) => {
-                self.with_lans(|lans, now, sink| lans.set_lan_up(now, lan, false, sink));
+                self.with_lan_model(|lans, now, sink| lans.set_lan_up(now, lan, false, sink));
             }
             scenario::Part::Bridge(bridge) => {
-                self.with_lans(|lans, now, sink| lans.set_bridge_up(now, bridge, false, sink));
+                self.with_lan_model(|lans, now, sink| lans.set_bridge_up(now, bridge, false, sink));
             }
             scenario::Part::Trunk(trunk) => self.set_trunk_up(trunk, false),
             scenario::Part::Facsimile(facsimile) => self.set_facsimile_on(facsimile, false),
@@ -527,18 +539,18 @@ impl<O: Observer> Simulation<'_, O> {
                 self.dispatch_event(server, station::Event::StorageRepaired);
             }
             scenario::Part::Imaging(server) => {
-                // No document can start here. The node was notified of the failure immediately, so
-                // it has queued none since.
+                // The repair has no document to start on. The node was notified of the failure
+                // immediately, so it has queued none since.
                 let next_done_at = self.sites[server.index()].imaging.repair(self.now);
                 assert!(next_done_at.is_none(), "a failed image processor accepts no documents");
                 self.notify_if_imaging_healthy(server);
             }
             scenario::Part::Server(server) => self.start_server(server),
             scenario::Part::Lan(lan) => {
-                self.with_lans(|lans, now, sink| lans.set_lan_up(now, lan, true, sink));
+                self.with_lan_model(|lans, now, sink| lans.set_lan_up(now, lan, true, sink));
             }
             scenario::Part::Bridge(bridge) => {
-                self.with_lans(|lans, now, sink| lans.set_bridge_up(now, bridge, true, sink));
+                self.with_lan_model(|lans, now, sink| lans.set_bridge_up(now, bridge, true, sink));
             }
             scenario::Part::Trunk(trunk) => self.set_trunk_up(trunk, true),
             scenario::Part::Facsimile(facsimile) => self.set_facsimile_on(facsimile, true),
@@ -551,12 +563,12 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(key) = site.imaging_event.take() {
             self.queue.cancel(key);
         }
-        let lost = site.imaging.fail(self.now).into_iter();
-        lost.map(|token| site.imaging_jobs.remove(token as usize).id()).collect()
+        let lost_tokens = site.imaging.fail(self.now).into_iter();
+        lost_tokens.map(|token| site.imaging_jobs.remove(token as usize).id()).collect()
     }
 
-    /// Notifies the node that its disk has failed. The lost jobs are released only after that step,
-    /// because the node may still report on them.
+    /// Notifies the node that its disk has failed. The references to the jobs lost with the disk
+    /// are dropped only after the node has handled this, because it may still report on those jobs.
     pub(super) fn notify_storage_failure(&mut self, server: ServerId) {
         let lost_jobs = std::mem::take(&mut self.sites[server.index()].lost_documents);
         self.step_node(server, Input::StorageFailed);
@@ -595,7 +607,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Keeps alive all jobs that the journal of `server` may mention, until the server has replayed
-    /// it.
+    /// it. Does nothing under protocols whose nodes are not told how their transfers and calls
+    /// ended.
     pub(super) fn pin_journal_jobs(&mut self, server: ServerId) {
         if self.has_session_feedback() && self.sites[server.index()].journal_pin.is_none() {
             self.sites[server.index()].journal_pin = Some(self.faxes.pin_for_journal());
@@ -638,8 +651,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    /// Applies the background load at index `stage` of the LAN's `other_traffic` list.
     pub(super) fn on_background_traffic(&mut self, lan: LanId, stage: u32) {
         let load = self.scenario.lans[lan.index()].other_traffic[stage as usize].load;
-        self.with_lans(|lans, now, sink| lans.set_other_traffic(now, lan, load, sink));
+        self.with_lan_model(|lans, now, sink| lans.set_other_traffic(now, lan, load, sink));
     }
 }

@@ -7,8 +7,11 @@
 //! subsystems. The cost of handling an event does not depend on the size of the rest of the
 //! network.
 //!
+//! A job is one fax, a terminal is a client PC, and a facsimile is a remote fax machine.
+//!
 //! The simulation owns the event queue and does no I/O. Work that an event triggers at the same
-//! instant is queued as `FollowUp`s and run in order, so that node steps never nest.
+//! instant is queued as `FollowUp`s and run in order, so that one node's step does not start in the
+//! middle of another's.
 //!
 //! Start with `send_path`, which follows an outgoing fax from submission to result.
 
@@ -75,7 +78,7 @@ use telephony::Telephony;
 /// An entry in the event queue. Holds only IDs.
 #[derive(Clone, Copy, Debug)]
 enum SimEvent {
-    /// The next job of a traffic flow arrives.
+    /// The next batch of jobs arrives from a traffic source, called a flow here.
     Arrival { flow: u32 },
     /// A wake-up requested by the LAN model.
     Lan(LanEvent),
@@ -109,13 +112,15 @@ enum SimEvent {
     Overdue { job: JobId },
     /// The next heartbeats of one or more servers are due.
     HeartbeatsDue,
-    /// A heartbeat reaches a heartbeat group in which some nodes need it as an input.
+    /// A heartbeat reaches a group of peers that receive it together (see
+    /// `lans::failure_detector`).
     HeartbeatReceived { group: u32 },
-    /// The members of a heartbeat group time out waiting for a heartbeat.
+    /// A group of peers times out waiting for a heartbeat.
     HeartbeatMissed,
     /// A server's state announcement reaches some of its peers.
     AnnouncementReceived { announcement: u32 },
-    /// The receiver of a transfer finishes writing the document to disk.
+    /// The receiver of a transfer finishes writing the document to disk, or resumes after a pause
+    /// that held up the delivery.
     TransferWritten { transfer: u32 },
     /// A delayed or duplicated message arrives outside its session.
     DelayedMessage { message: u32 },
@@ -123,11 +128,11 @@ enum SimEvent {
     Fault { fault: u32 },
     /// A part is repaired.
     Repair { fault: u32 },
-    /// The pause caused by `fault` ends.
+    /// A server that `fault` has paused (frozen) resumes.
     PauseEnd { fault: u32 },
     /// A server refers clients to its peers because their faxes do not fit on its disk.
     ReferClients { server: ServerId },
-    /// A drain reaches `stage`.
+    /// A drain, which takes a server out of service gracefully, reaches `stage`.
     Drain { drain: u32, stage: drain::DrainStage },
     /// The warm-up period ends.
     WarmUpOver,
@@ -138,7 +143,8 @@ enum SimEvent {
 enum FollowUp {
     /// A server's node handles an input.
     Step(ServerId, Input),
-    /// The transfer or heartbeat with this token has reached its receiver.
+    /// The transfer or heartbeat that the LAN model identifies by this token has reached its
+    /// receiver.
     Arrived(u32),
     /// A LAN has become congested (`true`) or clear (`false`).
     Congestion(LanId, bool),
@@ -146,14 +152,14 @@ enum FollowUp {
     SpaceFreed(ServerId),
     /// A terminal submits a document again.
     Resubmit(JobId),
-    /// A restarted or resumed server has caught up with its journal (its durable log), so the jobs
-    /// that the journal may mention no longer need to be kept alive.
+    /// A restarted or resumed server has caught up with its journal (its durable log). The jobs
+    /// that the journal may mention no longer need to be kept in memory.
     JournalReplayed(ServerId),
     /// A server may dial the next fax queued for a destination.
     DestinationFree(ServerId, FacsimileId),
     /// A trunk has an idle channel for faxes that may be waiting.
     ChannelIdle(TrunkId),
-    /// The fault with this index crashes a server in the middle of a step.
+    /// The fault with this index crashes a server in the middle of a node's step.
     Crash(u32),
 }
 
@@ -164,15 +170,15 @@ pub struct Simulation<'s, O> {
     assumptions: Assumptions,
     now: Time,
     /// The time limit passed to the latest [`Self::advance`].
-    end: Time,
+    time_limit: Time,
     queue: EventQueue<SimEvent>,
     follow_ups: VecDeque<FollowUp>,
     /// The servers, followed by the shared queue if there is one.
     sites: Vec<Site>,
     peers: PeerTopology<'s>,
     step_state: StepState,
-    /// Diagnoses in progress. Each has the incarnation (the number of stops so far) of its server,
-    /// and a reference that keeps its job alive.
+    /// Diagnoses in progress. Each has its request, the incarnation of its server (the number of
+    /// times that the server has stopped), and a reference that keeps its job in memory.
     diagnoses: Slab<(DiagnosisRequest, u32, Option<JobRef>)>,
     pool_bounds: servers::ideal_pool::PoolSpaceBounds,
     lans: Lans,
@@ -182,6 +188,7 @@ pub struct Simulation<'s, O> {
     outages: Outages,
     /// The number of events handled, excluding [`SimEvent::HeartbeatsDue`].
     event_count: u64,
+    /// The run's fingerprint so far.
     digest: Digest,
     observer: O,
     /// The start of the current measurement period.
@@ -194,7 +201,7 @@ pub struct FinishedRun<O> {
     pub observer: O,
     /// Job counts by outcome.
     pub ledger: Ledger,
-    /// The run's fingerprint.
+    /// The run's digest, a fingerprint for comparing runs.
     pub digest: Digest,
     /// The number of events handled, excluding those that only send heartbeats.
     pub events: u64,
@@ -224,10 +231,12 @@ fn measured_simulation<'s, 'o>(
     Simulation::new(scenario, (MetricsCollector::new(scenario), observer))
 }
 
-/// A callback that periodically receives the simulated time and returns `false` to cancel the run.
+/// A callback that is periodically given the simulated time. If it returns `false`, the run is
+/// cancelled.
 pub type Progress<'a> = &'a mut dyn FnMut(Time) -> bool;
 
-/// The number of events, including heartbeat events, between audits and progress callbacks.
+/// The number of events, including heartbeat events, from one audit and progress callback to the
+/// next.
 const EVENTS_PER_PROGRESS_CHECK: u64 = 65_536;
 
 impl<'s, O: Observer> Simulation<'s, O> {
@@ -245,7 +254,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
         let nodes = build_nodes(scenario, &rules, &setups);
         // Heartbeats can be batched only if every node declares the heartbeat it would send.
         let are_heartbeats_predictable = nodes.iter().all(|node| node.heartbeat().is_some());
-        let batched_heartbeat =
+        let heartbeat_interval_and_misses =
             rules.assumptions().heartbeat.filter(|_| are_heartbeats_predictable);
         let mut nodes = nodes.into_iter();
         let mut sites: Vec<_> =
@@ -258,14 +267,14 @@ impl<'s, O: Observer> Simulation<'s, O> {
         }
         let heartbeats = HeartbeatScheduler::new(
             scenario,
-            batched_heartbeat,
+            heartbeat_interval_and_misses,
             setups.iter().map(|it| &*it.peers),
         );
         let mut simulation = Self {
             scenario,
             assumptions: rules.assumptions(),
             now: Time::ZERO,
-            end: Time::ZERO,
+            time_limit: Time::ZERO,
             queue: EventQueue::new(),
             follow_ups: VecDeque::new(),
             peers,
@@ -295,6 +304,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
         if scenario.warm_up > Span::ZERO {
             simulation.queue.push(Time::ZERO + scenario.warm_up, SimEvent::WarmUpOver);
         }
+        // Nodes get the same input at their first start as after a restart.
         for server in 0..simulation.sites.len() {
             simulation.enqueue_input(server.into(), Input::Restarted);
         }
@@ -302,7 +312,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
         simulation
     }
 
-    /// Whether nodes are told how their transfers and calls ended; see
+    /// Whether nodes get session feedback: they are told how their transfers and calls ended. See
     /// [`Assumptions::sessions_tell`]. Without this feedback, a partly received document counts as
     /// stored.
     const fn has_session_feedback(&self) -> bool {
@@ -350,7 +360,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
     /// Handles the next event and all the work it triggers at the same instant. Returns `false` if
     /// no event is due by `end`.
     pub fn advance(&mut self, end: Time) -> bool {
-        self.end = end;
+        self.time_limit = end;
         if !self.handle_next_event(end) {
             return false;
         }
@@ -363,7 +373,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
     fn handle_next_event(&mut self, end: Time) -> bool {
         let Some((now, event)) = self.queue.pop_until(end) else { return false };
         self.now = now;
-        // The number of heartbeat events depends on the observer, so they are neither counted nor
+        // The number of heartbeat events depends on the observer, because the heartbeats of an idle
+        // period are merged for some observers. These events are therefore neither counted nor
         // included in the digest.
         if !matches!(event, SimEvent::HeartbeatsDue) {
             self.digest.fold(DigestLevel::Timing, now.as_nanos());
@@ -376,7 +387,9 @@ impl<'s, O: Observer> Simulation<'s, O> {
     fn handle_event(&mut self, event: SimEvent) {
         match event {
             SimEvent::Arrival { flow } => self.on_flow_arrival(flow),
-            SimEvent::Lan(event) => self.with_lans(|lans, now, sink| lans.handle(now, event, sink)),
+            SimEvent::Lan(event) => {
+                self.with_lan_model(|lans, now, sink| lans.handle(now, event, sink))
+            }
             SimEvent::BackgroundTraffic { lan, stage } => self.on_background_traffic(lan, stage),
             SimEvent::CallStep { call } => self.on_call_step(call),
             SimEvent::ConfirmationTimeout { call } => self.on_confirmation_timeout(call),
@@ -485,8 +498,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
         self.lans.reset_metrics(self.now);
     }
 
-    /// Ends the run: reports the jobs still in flight to the observer, completes the digest and
-    /// reads the resource metrics.
+    /// Ends the run: settles the jobs that are lost for good, reports the jobs still in flight to
+    /// the observer, completes the digest and reads the resource metrics.
     fn finish(mut self) -> FinishedRun<O> {
         self.settle_lost_jobs();
         let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none());
@@ -510,6 +523,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             "the ledger's in-flight count matches the unsettled jobs"
         );
         for (settlement, breakdown) in in_flight {
+            // A job in flight is reported as a settlement without an outcome.
             self.observer.see(self.now, &TraceEvent::Settled(settlement));
             self.observer.reckon(self.now, &settlement, &breakdown);
         }
@@ -520,7 +534,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
         self.faxes.stats().ledger().audit();
         let fault_streams = self.faults.streams();
         for stream in
-            self.faxes.traffic_streams().chain(fault_streams).chain(self.step_state.streams())
+            self.faxes.traffic_streams().chain(fault_streams).chain(self.step_state.used_streams())
         {
             stream.fold_into(&mut self.digest);
         }
@@ -536,7 +550,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
 }
 
 /// Builds the initial protocol node of `server`, which may be the shared queue. Does not support
-/// the ideal pool.
+/// the ideal pool, where one dispatcher controls all servers.
 pub(crate) fn build_node(scenario: &Scenario, server: ServerId) -> DynNode {
     let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
     let setups = servers::site::node_setups(scenario, &rules, &PeerTopology::new(scenario));

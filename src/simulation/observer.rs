@@ -30,20 +30,22 @@ pub struct Step<'a> {
     /// The number of actions executed: all of them, unless the server crashes during the step.
     #[doc(alias = "executed")]
     pub done: usize,
-    /// The document type and the page types of the input's job, as indices into the scenario. The
-    /// page list is empty if the input concerns no job.
+    /// `(document type, page types)` of the job that the input concerns. The document type is an
+    /// index into the scenario's documents, and each page type is an index into that document's
+    /// pages. The page list is empty if the input concerns no job.
     pub kinds: (u32, &'a [u16]),
-    /// If the input is a page from a facsimile, its zero-based index in the document.
+    /// If the input is a page from a facsimile (a remote fax machine), the zero-based index of that
+    /// page in the document.
     pub page: u32,
-    /// The encoding of that page.
+    /// The encoding of the page that `page` refers to.
     #[doc(alias = "encoding")]
     pub coding: Coding,
 }
 
 impl Step<'_> {
-    /// Returns the number of crash points in this step: the actions just before which a
-    /// [`FaultSchedule::Outputs`](crate::scenario::FaultSchedule) fault can crash the server. All
-    /// actions count except those for heartbeats.
+    /// Returns the number of crash points in this step. A crash point is an action just before
+    /// which a [`FaultSchedule::Outputs`](crate::scenario::FaultSchedule) fault can crash the
+    /// server. Every action is one, except those related to heartbeats.
     pub fn numbered(&self) -> usize {
         self.acts.iter().filter(|action| is_crash_point(action)).count()
     }
@@ -69,7 +71,7 @@ pub trait Observer {
         }
     }
 
-    /// Whether the simulation should call [`Observer::step`].
+    /// Whether the observer wants to see each step of a node, through [`Observer::step`].
     fn follows_steps(&self) -> bool {
         false
     }
@@ -77,23 +79,24 @@ pub trait Observer {
     /// Called after a node has handled an input and before its actions are executed.
     fn step(&mut self, _now: Time, _step: &Step<'_>) {}
 
-    /// Whether each heartbeat must be reported at its own time. If not, all heartbeats of an idle
-    /// period are reported at its start, which is much faster.
+    /// Whether each heartbeat must be reported at the time it is sent. If not, all heartbeats of an
+    /// idle period are reported at the start of that period, which is much faster.
     fn needs_heartbeats_in_order(&self) -> bool {
         true
     }
 
-    /// Called with a job's latency breakdown when the job settles, or at the end of the run if it
-    /// is still in flight.
+    /// Called with a job's latency breakdown when the job settles (reaches its outcome), or at the
+    /// end of the run if it is still in flight.
     #[doc(alias = "on_latency_breakdown")]
     fn reckon(&mut self, _now: Time, _job: &Settlement, _breakdown: &LatencyBreakdown) {}
 
-    /// Called with internal details from which faxsim derives its findings.
+    /// Called with internal details from which faxsim derives its findings, the report of what went
+    /// wrong in a run and why.
     #[doc(hidden)]
     fn annotate(&mut self, _now: Time, _annotation: &Annotation) {}
 
     /// Called after an event and all the work it triggers at the same instant, with the number of
-    /// events so far and their digest.
+    /// events so far and the run's digest (its fingerprint) so far.
     fn after_event(&mut self, _now: Time, _events: u64, _digest: &Digest) {}
 }
 

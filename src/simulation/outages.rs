@@ -9,12 +9,13 @@ use crate::units::{Span, Time};
 
 #[derive(Debug, Default)]
 pub(crate) struct Outages {
-    /// Parts that are down, paused or drained, oldest first. A part appears once for each failed
-    /// line or other cause.
+    /// Parts that are down, paused or drained, oldest first. Slow parts are not included. A part
+    /// appears once for each cause: for example, the lines of a server appear once for each failed
+    /// line.
     down: Vec<Part>,
     /// The part whose failure is currently being applied.
     pub(crate) failing: Option<Part>,
-    /// The part whose outage ended most recently, and the time it ended.
+    /// The part whose impairment ended most recently, and the time it ended.
     last_repair: Option<(Part, Time)>,
     history: BTreeMap<Part, OutageHistory>,
 }
@@ -26,7 +27,9 @@ struct OutageHistory {
     state: PartState,
     /// The number of overlapping causes that currently impair the part.
     active_causes: u32,
+    /// The start of the most recent outage.
     latest_start: Time,
+    /// The start of the first outage in the measurement period.
     first_start: Time,
     /// The number of outages. Overlapping causes count as one outage.
     count: u64,
@@ -37,6 +40,7 @@ struct OutageHistory {
 }
 
 impl Outages {
+    /// Returns the parts that are down, paused or drained, oldest first.
     pub(crate) fn down(&self) -> &[Part] {
         &self.down
     }
@@ -84,15 +88,15 @@ impl Outages {
         }
     }
 
-    /// Returns a part that is down now, or else the part whose outage ended last, if it ended at or
-    /// after `from`.
+    /// Returns the part that has been down, paused or drained for longest. If there is none,
+    /// returns the part whose impairment ended last, provided that it ended at or after `from`.
     pub(crate) fn any_down_since(&self, from: Time) -> Option<Part> {
         let repaired = self.last_repair.filter(|&(_, at)| at >= from).map(|(part, _)| part);
         self.down.first().copied().or(repaired)
     }
 
     /// Whether `part` has been impaired at any time since `from`.
-    pub(crate) fn was_down_since(&self, part: Part, from: Time) -> bool {
+    pub(crate) fn was_impaired_since(&self, part: Part, from: Time) -> bool {
         self.history
             .get(&part)
             .is_some_and(|history| history.active_causes > 0 || history.repaired_at >= from)

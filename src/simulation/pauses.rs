@@ -1,9 +1,9 @@
 //! Process pauses: a server freezes, as in a VM migration or a long garbage collection, and then
 //! resumes with its memory intact.
 //!
-//! Its calls drop, because a frozen modem misses T.30's timeouts. Callers, clients and peers get no
-//! answer during the pause. Messages wait in their sessions, and expired timers fire when the
-//! server resumes.
+//! The server's calls drop, because a frozen modem misses T.30's timeouts. Callers, clients and
+//! peers get no answer during the pause. Messages wait in their sessions, and expired timers fire
+//! when the server resumes.
 
 use super::Simulation;
 use super::faxes::references::JobRef;
@@ -33,6 +33,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
         self.start_outage(Part::Server(server), PartState::Paused, &mut |sim| {
             sim.observer.see(sim.now, &TraceEvent::pause_started(server));
+            // Keep in memory the jobs that the server's journal (its durable log) may mention.
             sim.pin_journal_jobs(server);
             sim.sites[server.index()].pause = Some(Pause { until, deferred_inputs: Vec::new() });
             sim.record_availability(server, false);
@@ -41,8 +42,9 @@ impl<O: Observer> Simulation<'_, O> {
         });
     }
 
-    /// Handles a pause that overlaps a crash. The server has lost its memory, so it restarts once
-    /// the pause has ended and the crash has been repaired.
+    /// Handles a pause that overlaps a crash. The server has lost its memory, so it restarts
+    /// instead of resuming, once the pause has ended and the crash has been repaired. To this end,
+    /// the pause counts as one more failure of the server, which `resume_server` repairs.
     fn keep_down_until(&mut self, server: ServerId, until: Time) {
         let previous = self.sites[server.index()].stays_down_until;
         self.sites[server.index()].stays_down_until = previous.max(Some(until));
@@ -70,14 +72,16 @@ impl<O: Observer> Simulation<'_, O> {
         let Some(pause) = &mut self.sites[server.index()].pause else { return false };
         match input {
             Input::StorageFailed => return false,
-            // Drop this input: the pause broke the call, so its result says nothing about the peer.
+            // This is the result of a heartbeat call. Drop it: the pause broke the call, so the
+            // result says nothing about the peer.
             Input::PeerCalled { .. } => {}
             _ => pause.deferred_inputs.push((input, job_ref)),
         }
         true
     }
 
-    /// Resumes or restarts `server` if its pause is over.
+    /// If the pause of `server` is over, resumes the server. If the server has also crashed, ends
+    /// the pause's share of its downtime instead (see `keep_down_until`).
     pub(super) fn resume_server(&mut self, server: ServerId) {
         let now = self.now;
         if self.sites[server.index()].stays_down_until.take_if(|until| *until <= now).is_some() {

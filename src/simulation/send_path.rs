@@ -1,5 +1,6 @@
 //! The normal path of an outgoing fax, in order: submission, encoding, dialling, delivery and
-//! result.
+//! result. The fax goes from a terminal (a client PC) through a server to a facsimile (a remote fax
+//! machine).
 //!
 //! Between these stages, the [`station`] (a server's protocol node plus its resources) decides what
 //! happens next; see [`effects`](super::servers::effects). Messages and documents cross the LANs in
@@ -25,7 +26,9 @@ use crate::units::{Span, Time};
 
 /// Submission: a terminal uploads its document.
 impl<O: Observer> Simulation<'_, O> {
-    /// Schedules the expiry of job `id` and submits its document for the first time.
+    /// Schedules the expiry of job `id` and submits its document for the first time. A terminal
+    /// that tracks jobs holds the document until a server accepts it. Any other releases it at
+    /// once.
     pub(super) fn start_submission(&mut self, id: JobId) {
         if let Some(at) = self.faxes.get(id).expires {
             let key = self.queue.push_cancellable(at, SimEvent::Overdue { job: id });
@@ -46,10 +49,13 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Uploads the document to `server`, or rejects the job if it could never fit there.
     pub(super) fn submit_document_to(&mut self, server: ServerId, id: JobId) {
-        let home_server =
+        let preferred_server =
             self.scenario.terminals[self.faxes.get(id).submitted_for.index()].servers[0];
-        let diverted_by =
-            self.part_if_down(ids::Part::Server(home_server)).filter(|_| server != home_server);
+        // If the preferred server is down and another one gets the document, record that failure as
+        // the cause.
+        let diverted_by = self
+            .part_if_down(ids::Part::Server(preferred_server))
+            .filter(|_| server != preferred_server);
         let job = self.faxes.get_mut(id);
         (job.home, job.attribution.server) = (server, server);
         job.attribution.affected_by = diverted_by.or(job.attribution.affected_by);
@@ -57,14 +63,14 @@ impl<O: Observer> Simulation<'_, O> {
             Direction::Internal => Request::Keep(job.terminal),
             Direction::Outgoing | Direction::Incoming => Request::Send(job.facsimile),
         };
-        let (terminal, sender, handling) = (job.terminal, job.sender, job.options);
+        let (terminal, sender, options) = (job.terminal, job.sender, job.options);
         let octets = job.raw_size(&self.scenario.documents);
         if octets > self.max_document_size(server) {
             self.set_failure_reason(id, FailureReason::TooLarge);
             self.settle_as_refused(id);
             return self.release_client_copy(id);
         }
-        let header = Header { handling, ..Header::of_client(terminal) };
+        let header = Header { handling: options, ..Header::of_client(terminal) };
         let message = Message::Image { job: id, request, header };
         self.send_document_over_lan(
             Node::Terminal(sender),
@@ -81,6 +87,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.record_complete_copy(server, id);
         self.dispatch_event(
             server,
+            // `None` means that the document came from a terminal rather than a peer.
             station::Event::TransferComplete { document: (id, None), is_encoded: false },
         );
         let client_keeps_document = self.clients_know_jobs();
@@ -112,8 +119,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Whether a peer of `server` holds a second copy. A peer that is down counts only if it is the
-    /// job's mirror (the peer chosen to hold that copy). Any other stopped peer has only an
-    /// unaccepted upload, which it discards on restart.
+    /// job's mirror (the peer chosen to hold that copy). On any other stopped peer, the copy is an
+    /// unaccepted upload, which that peer discards on restart.
     fn has_second_copy(&self, server: ServerId, id: JobId) -> bool {
         let mirror = self.node(server).counts_on(id);
         let mut peers = self.faxes.get(id).holders.iter().filter(|&&holder| holder != server);
@@ -130,9 +137,9 @@ impl<O: Observer> Simulation<'_, O> {
             self.annotate(id, AnnotationKind::OneCopy);
         }
         let job = self.faxes.get_mut(id);
-        // Acceptance cancels the client's expiry event only for an outgoing fax that does not
-        // circulate from one recipient to the next. For other jobs, the client still has work to do
-        // on expiry.
+        // Acceptance cancels the client's expiry event only for a plain outgoing fax, one that does
+        // not circulate from one recipient to the next. For other jobs, the client still has work
+        // to do on expiry.
         let is_plain_outgoing =
             job.direction == Direction::Outgoing && job.circulation == Circulation::Inactive;
         self.emit_if_counted(counted, TraceEvent::Accepted { server, job: id });
@@ -142,7 +149,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 }
 
-/// Encoding: image processing (reference numeral 62 in the patent) converts the bitmap.
+/// Encoding: the image processor (reference numeral 62 in the patent) compresses the bitmap into a
+/// fax format.
 impl<O: Observer> Simulation<'_, O> {
     /// Passes a node's request to encode `job` to the station of `server`.
     pub(super) fn request_encoding(&mut self, server: ServerId, job: JobId) {
@@ -191,8 +199,9 @@ impl<O: Observer> Simulation<'_, O> {
         if job.direction != Direction::Outgoing || job.outcome.is_some() {
             return;
         }
-        // A server records its wait for a line when it tries to dial. A central queue never dials,
-        // so record the wait here.
+        // A server records its wait for a line when it tries to dial. With a central dispatcher or
+        // in the shared queue, there is no such attempt while the job waits, so record the wait
+        // here.
         if self.assumptions.one_dispatcher || self.is_shared_queue(server) {
             self.record_line_wait(server, id);
         }
@@ -204,6 +213,7 @@ impl<O: Observer> Simulation<'_, O> {
             (Some(ready), Some(fetched)) => Some(ready + now.since(fetched)),
             (Some(_), None) => return,
         };
+        // `true` adds one to the number of waiting documents.
         self.faxes.update_waiting(now, true);
     }
 
@@ -213,6 +223,7 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get(id);
         let is_waiting = job.ready_at.is_some() && job.fetched_at.is_none();
         if is_waiting && job.dials == 0 && job.outcome.is_none() {
+            // `false` subtracts one from the number of waiting documents.
             self.faxes.update_waiting(self.now, false);
         }
     }
@@ -229,8 +240,8 @@ impl<O: Observer> Simulation<'_, O> {
 
 /// Dialling: the server calls the facsimile.
 impl<O: Observer> Simulation<'_, O> {
-    /// Handles a dial that did not take place. If a line was idle, checks the trunks so that a
-    /// blocked call is counted.
+    /// Handles a dial that did not take place. If the fax has not expired and a line was idle,
+    /// tries to route the call over the trunks anyway, so that a full trunk counts it as blocked.
     pub(super) fn on_not_dialled(&mut self, server: ServerId, job: JobId, is_overdue: bool) {
         let site = &self.sites[server.index()];
         if !is_overdue && site.can_call() && site.lines.idle() > 0 {
@@ -257,13 +268,14 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let fax = self.faxes.get_mut(job);
         fax.dials += 1;
-        let dials = fax.dials;
+        let dial_count = fax.dials;
         let spec = &self.scenario.facsimiles[to.index()];
         let remote = match route {
             TrunkRoute::Rejected(end) => RemoteEnd::Rejected(end),
             _ if self.telephony.facsimile(to).is_off => RemoteEnd::Absent,
-            _ => match self.sample_far_end_response(job, dials, spec) {
+            _ => match self.sample_far_end_response(job, dial_count, spec) {
                 FarEndResponse::Answer => {
+                    // The flag tells whether the call got one of the facsimile's lines.
                     RemoteEnd::Facsimile(to, self.telephony.facsimile(to).seize_line())
                 }
                 FarEndResponse::Busy => RemoteEnd::Facsimile(to, false),
@@ -286,6 +298,7 @@ impl<O: Observer> Simulation<'_, O> {
             }
             CallKind::Outgoing => {
                 let facsimile = self.faxes.get(call.job()).facsimile;
+                // The server learns the capabilities of a facsimile that is not in its phone book.
                 if !self.scenario.facsimiles[facsimile.index()].in_directory {
                     self.sites[call.server.index()].known_facsimiles.insert(facsimile);
                 }
@@ -293,9 +306,9 @@ impl<O: Observer> Simulation<'_, O> {
             }
             CallKind::Handover(_) => self.start_negotiation(call_id),
             CallKind::Control(_) | CallKind::Heartbeat => {
-                let span = CallTimes::setup_only();
+                let setup_time = CallTimes::setup_only();
                 call.stage = CallStage::Closing { confirmed_at: Time::MAX };
-                self.schedule_call_step(call_id, span);
+                self.schedule_call_step(call_id, setup_time);
             }
         }
     }
@@ -307,15 +320,16 @@ impl<O: Observer> Simulation<'_, O> {
         call.answered_at = Some(self.now);
         call.drop_point = drop_point;
         let page_count = call.try_job().map_or(0, |job| self.faxes.get(job).page_count());
-        let (span, drops) = call.negotiation_time(page_count);
-        call.stage = if drops { CallStage::Dropping } else { CallStage::Negotiating };
+        let (span, will_drop) = call.negotiation_time(page_count);
+        call.stage = if will_drop { CallStage::Dropping } else { CallStage::Negotiating };
         self.schedule_call_step(call_id, span);
     }
 }
 
 /// Transmission: the pages are sent and confirmed.
 impl<O: Observer> Simulation<'_, O> {
-    /// Starts the first page. For a fax call, this is when the trace shows the fax departing.
+    /// Starts the first page. For a call with a facsimile, this is when the trace shows the fax
+    /// departing.
     pub(super) fn start_first_page(&mut self, call_id: u32) {
         let call = &self.telephony[call_id];
         let job = call.job();
@@ -334,7 +348,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.start_page_if_available(call_id, Span::ZERO);
     }
 
-    /// Describes the fax in a call between a server and a facsimile as a message departure.
+    /// Returns the `Departure` that represents, in the trace, the fax that `call` carries between a
+    /// server and a facsimile.
     pub(super) fn fax_departure(&self, call: &Call) -> Departure {
         let (job, server) = (call.job(), Node::Server(call.server));
         let (terminal, facsimile) = (self.faxes.get(job).terminal, self.faxes.get(job).facsimile);
@@ -366,9 +381,9 @@ impl<O: Observer> Simulation<'_, O> {
     /// Starts the next page after `delay`, without checking that the sender has it.
     pub(super) fn transmit_page(&mut self, call_id: u32, delay: Span) {
         let call = &self.telephony[call_id];
-        let (span, drops) = call.page_time(call.times.page(self.page_size(call)));
+        let (span, will_drop) = call.page_time(call.times.page(self.page_size(call)));
         self.telephony[call_id].stage =
-            if drops { CallStage::Dropping } else { CallStage::SendingPage };
+            if will_drop { CallStage::Dropping } else { CallStage::SendingPage };
         self.schedule_call_step(call_id, delay + span);
     }
 
@@ -385,6 +400,8 @@ impl<O: Observer> Simulation<'_, O> {
             }
             CallKind::Incoming => {
                 let is_last = call.pages_confirmed + 1 == self.faxes.get(job).page_count();
+                // The call is a duplicate if it carries the whole fax although the client has
+                // already been notified of that fax.
                 self.telephony[call_id].is_duplicate =
                     is_last && call.pages_from_earlier_calls == 0 && self.faxes.get(job).has_result;
                 self.await_confirmation(call_id);
@@ -411,18 +428,19 @@ impl<O: Observer> Simulation<'_, O> {
         call.pages_confirmed += 1;
         let (confirmation_time, disconnect_time) =
             (call.times.confirmation(), call.times.disconnect());
-        let (kind, server, page, job) = (call.kind, call.server, call.pages_confirmed, call.job());
+        let (kind, server, page_number, job) =
+            (call.kind, call.server, call.pages_confirmed, call.job());
         let fax = self.faxes.get_mut(job);
-        let is_last = page == fax.page_count();
+        let is_last = page_number == fax.page_count();
         match kind {
             CallKind::Incoming => {
                 fax.pages_received += 1;
-                self.emit_for_job(job, TraceEvent::Confirmed { server, job, page });
+                self.emit_for_job(job, TraceEvent::Confirmed { server, job, page: page_number });
             }
             CallKind::Outgoing => {
-                self.emit_for_job(job, TraceEvent::Confirmed { server, job, page });
+                self.emit_for_job(job, TraceEvent::Confirmed { server, job, page: page_number });
             }
-            CallKind::Handover(_) => self.on_handover_page_confirmed(server, job, page),
+            CallKind::Handover(_) => self.on_handover_page_confirmed(server, job, page_number),
             CallKind::Control(_) | CallKind::Heartbeat => {}
         }
         if !is_last {
@@ -447,6 +465,7 @@ impl<O: Observer> Simulation<'_, O> {
         let (counted, direction, is_duplicate) = (job.counted, job.direction, job.deliveries > 1);
         let latency = now.since(job.arrived);
         if is_duplicate {
+            // `false` means that the fax is duplicated, not just its result.
             self.record_duplicate(id, false);
         } else {
             self.emit_if_counted(counted, TraceEvent::Delivered(direction, latency));
@@ -477,7 +496,8 @@ impl<O: Observer> Simulation<'_, O> {
             (CallKind::Incoming, Some(job), _) => {
                 self.emit_call_record(&call, end);
                 if call.is_duplicate && end == CallEnd::Complete {
-                    // T.30 has no document IDs, so the recipient sees this as a second fax.
+                    // T.30 has no document IDs, so the recipient sees this as a second fax. `false`
+                    // means that the fax is duplicated, not just its result.
                     self.record_duplicate(job, false);
                 }
                 self.on_incoming_call_ended(call_id, &call, end);
@@ -514,6 +534,7 @@ impl<O: Observer> Simulation<'_, O> {
         job.reports.push(result);
         let (counted, is_duplicate) = (job.counted, job.reports.len() > 1);
         if is_duplicate {
+            // `true` means that only the result is duplicated.
             self.record_duplicate(id, true);
         } else {
             self.mark_client_notified(id);
@@ -526,6 +547,7 @@ impl<O: Observer> Simulation<'_, O> {
             self.settle(id, Outcome::Abandoned);
         }
         let sender = self.faxes.get(id).sender;
+        // If the document circulates from one recipient to the next, forward it.
         self.advance_circulation(id, sender, result == CallResult::Sent);
         self.release_client_copy(id);
         if self.assumptions.result_ends_upload {

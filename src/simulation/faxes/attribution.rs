@@ -12,7 +12,8 @@ pub(crate) struct Attribution {
     pub(crate) failed: Option<Part>,
     /// The lines or trunk that were working but saturated at the fax's last call.
     pub(crate) saturated: Option<Part>,
-    /// The impaired part that most recently delayed or diverted the fax.
+    /// The failed or slowed part that most recently delayed the fax or diverted it to another
+    /// server.
     pub(crate) affected_by: Option<Part>,
 }
 
@@ -21,7 +22,8 @@ impl Attribution {
         Self { server, failed: None, saturated: None, affected_by: None }
     }
 
-    /// Records the part that made a call fail, or that the call found saturated.
+    /// Records the part that made the latest call fail and the part that the call found saturated,
+    /// replacing those of earlier calls. A failed part also becomes `affected_by`.
     pub(crate) fn record_call(&mut self, failed: Option<Part>, saturated: Option<Part>) {
         (self.failed, self.saturated, self.affected_by) =
             (failed, saturated, failed.or(self.affected_by));

@@ -1,14 +1,16 @@
-//! Estimates a working server's backlog: the queueing delay that the outage of a part (a component
-//! such as a server, line or trunk) adds there.
+//! Estimates a working server's backlog. Here that means the extra queueing delay at the server
+//! that is due to the outage of a part (a component such as a server, line or trunk).
 //!
-//! In a FIFO queue, an outage delays a fax by the extra work that it puts ahead of the fax. Each
-//! call for a postponed or diverted fax therefore adds its duration, divided by the number of busy
-//! lines, to the backlog. Other calls add to it only while some capacity is lost and the rest is
-//! saturated. They add the same amount, multiplied by the fraction of the capacity that is lost.
-//! The backlog is capped at the work that the failed part could have done during the outage.
+//! In a FIFO queue, an outage delays a fax by the extra work that it puts ahead of the fax. If the
+//! outage postponed or diverted a fax, each call for that fax is such extra work. The call adds its
+//! duration, divided by the number of busy lines, to the backlog. Any other call adds to the
+//! backlog only while some capacity is lost and the rest is saturated. Its contribution is computed
+//! in the same way, then multiplied by the fraction of the capacity that is lost. The backlog is
+//! capped at the work that the failed part could have done during the outage.
 //!
-//! A fax's queueing time is attributed to the outage only up to this backlog, so a site that is
-//! overloaded anyway still reports a lack of lines as the cause.
+//! A fax's queueing time is attributed to the outage only up to this backlog. The rest is
+//! attributed to a lack of lines, so a site that is overloaded anyway still reports that as the
+//! cause.
 
 use super::jobs::Direction;
 use crate::ids::{JobId, Part, ServerId};
@@ -31,12 +33,15 @@ impl<O: Observer> Simulation<'_, O> {
     /// `holding_time`.
     pub(crate) fn add_to_backlog(&mut self, server: ServerId, id: JobId, holding_time: Span) {
         let job = self.faxes.get(id);
-        let displacing_part = job.attribution.affected_by.map(|part| (part, 1.0));
-        let Some((part, fraction)) = displacing_part.or_else(|| self.largest_capacity_loss(server))
+        // If an outage affected this fax, its whole call counts as extra work (a fraction of 1).
+        let displacing_part_and_fraction = job.attribution.affected_by.map(|part| (part, 1.0));
+        let Some((part, fraction)) =
+            displacing_part_and_fraction.or_else(|| self.largest_capacity_loss(server))
         else {
             return;
         };
         let (spent, outage) = job.time_account.totals_at(self.now);
+        // The time for which an outage blocked the fax directly, as opposed to through a backlog.
         let postponed_for =
             spent.on(Cause::Down).saturating_sub(outage.map_or(Span::ZERO, |it| it.in_backlog));
         let site = &self.sites[server.index()];
@@ -44,10 +49,10 @@ impl<O: Observer> Simulation<'_, O> {
         if !is_saturated && postponed_for < MIN_NOTICEABLE_DELAY {
             return;
         }
-        let [downtime, latest_downtime] = self.outages.downtime(part, self.now);
+        let [downtime, latest_outage_duration] = self.outages.downtime(part, self.now);
         let backlog_of_same_part = site.backlog.filter(|backlog| backlog.part == part);
         let earlier_downtime = backlog_of_same_part
-            .map_or(downtime.saturating_sub(latest_downtime), |it| it.earlier_downtime);
+            .map_or(downtime.saturating_sub(latest_outage_duration), |it| it.earlier_downtime);
         let lost_work_seconds = downtime.saturating_sub(earlier_downtime).as_secs_f64()
             * self.relative_capacity(part, server);
         let added_seconds =
@@ -74,16 +79,17 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Charges the backlog of `server` to the fax that it is dialling. First clears the backlog if
-    /// no capacity is lost and the fax has neither queued nor been affected by an outage.
+    /// Attributes the queueing time of the fax that `server` is dialling to the server's backlog,
+    /// if it has one. The backlog is cleared first if it has evidently gone: no capacity is lost,
+    /// and the fax has neither queued for a second or more nor been affected by an outage.
     pub(crate) fn update_backlog_on_dial(&mut self, server: ServerId, id: JobId) {
         if self.sites[server.index()].backlog.is_none() {
             return;
         }
         let job = self.faxes.get(id);
         let (spent, outage) = job.time_account.totals_at(self.now);
-        let is_prompt = outage.is_none() && spent.queueing_time() < Span::from_secs(1);
-        if is_prompt
+        let is_undelayed = outage.is_none() && spent.queueing_time() < Span::from_secs(1);
+        if is_undelayed
             && job.attribution.affected_by.is_none()
             && self.largest_capacity_loss(server).is_none()
         {
@@ -93,11 +99,12 @@ impl<O: Observer> Simulation<'_, O> {
         self.charge_backlog(id);
     }
 
-    /// Attributes a fax's queueing time to the outage that caused its server's backlog.
+    /// Attributes a fax's queueing time, up to the size of its server's backlog, to the outage that
+    /// caused that backlog.
     pub(crate) fn charge_backlog(&mut self, id: JobId) {
         let job = self.faxes.get_mut(id);
-        // The shared queue has no lines and so no backlog. For a fax in it, use the fax's home
-        // server.
+        // The shared queue has no lines and so no backlog. For a fax in the queue, use its home
+        // server, the one that received it first.
         let server =
             Some(job.attribution.server).filter(|it| it.index() < self.scenario.servers.len());
         if let Some(Backlog { part, delay, .. }) =
@@ -110,12 +117,14 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns the failed part that removes the largest fraction of the capacity available to
     /// `server`, and that fraction.
     fn largest_capacity_loss(&self, server: ServerId) -> Option<(Part, f64)> {
-        let fractions = self
+        let parts_and_fractions = self
             .outages
             .down()
             .iter()
             .map(|&part| (part, self.lost_capacity_fraction(part, server)));
-        fractions.filter(|(_, fraction)| *fraction > 0.0).max_by(|a, b| a.1.total_cmp(&b.1))
+        parts_and_fractions
+            .filter(|(_, fraction)| *fraction > 0.0)
+            .max_by(|a, b| a.1.total_cmp(&b.1))
     }
 
     /// Returns the fraction of the line or channel capacity available to `server` that the failure
@@ -124,8 +133,8 @@ impl<O: Observer> Simulation<'_, O> {
         let line_count =
             |it: ServerId| self.scenario.servers.get(it.index()).map_or(0, |it| it.lines);
         let working_lines = |it: ServerId| {
-            let group = &self.sites[it.index()].lines;
-            group.in_service().min(group.idle() + group.busy())
+            let lines = &self.sites[it.index()].lines;
+            lines.in_service().min(lines.idle() + lines.busy())
         };
         let (affected_server, lost_lines) = match part {
             Part::Trunk(trunk) => return self.telephony.trunks().channel_fraction(trunk, server),
@@ -140,6 +149,8 @@ impl<O: Observer> Simulation<'_, O> {
         let servers_share_load = self.assumptions.knows_peers
             || self.assumptions.has_queue
             || self.assumptions.one_dispatcher;
+        // Another server's loss matters only if load is shared. It is then measured against all
+        // servers, as if each had as many lines as `server`.
         let total_lines = if affected_server == server {
             line_count(server)
         } else if servers_share_load {
@@ -150,10 +161,12 @@ impl<O: Observer> Simulation<'_, O> {
         (f64::from(lost_lines) / f64::from(total_lines.max(1))).min(1.0)
     }
 
-    /// Returns the failed part to blame for a working server's lack of lines. A failure of its own
-    /// lines or trunks comes first. Otherwise it is a part whose outage has diverted or delayed the
-    /// faxes of its current calls: at least half of them, or any of them while the part is still
-    /// down.
+    /// Returns the failed part to blame for a working server's lack of lines.
+    ///
+    /// A failure of the server's own lines or trunks comes first. Otherwise the current calls are
+    /// checked for faxes that an outage has diverted or delayed. The part that affected the first
+    /// such fax is blamed if these faxes make up at least half of the calls, or if the part is
+    /// still down.
     pub(crate) fn part_causing_line_shortage(&self, server: ServerId) -> Option<Part> {
         let local_failure = self.failed_lines(server);
         let local_failure =
@@ -164,16 +177,18 @@ impl<O: Observer> Simulation<'_, O> {
         let (mut call_count, mut displaced_count, mut first_cause) = (0, 0, None);
         for job in self.telephony.jobs_in_calls(server).map(|id| self.faxes.get(id)) {
             let (spent, outage) = job.time_account.totals_at(self.now);
-            let is_delayed =
+            let is_delayed_by_outage =
                 spent.on(Cause::Down) >= MIN_NOTICEABLE_DELAY.max(spent.queueing_time());
-            let cause =
-                job.attribution.affected_by.or(outage.filter(|_| is_delayed).map(|it| it.part));
+            let cause = job
+                .attribution
+                .affected_by
+                .or(outage.filter(|_| is_delayed_by_outage).map(|it| it.part));
             let cause = cause.filter(|&part| !self.outages.was_only_slow(part));
             // Ignore callers who arrived after the repair. Otherwise each blocked caller would pass
             // the blame to the next indefinitely.
             let cause = cause.filter(|&part| {
                 job.direction != Direction::Incoming
-                    || self.outages.was_down_since(part, job.arrived)
+                    || self.outages.was_impaired_since(part, job.arrived)
             });
             call_count += 1;
             displaced_count += u32::from(cause.is_some());

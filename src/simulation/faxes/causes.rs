@@ -9,8 +9,9 @@ use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Attributes the job's time from now on to `cause`, or to the failed part (a component such as
-    /// a server, disk or line) that blocks the job.
+    /// Attributes the job's time from now on to `cause`. If a failed part (a component such as a
+    /// server, disk or line) blocks the job, the time is attributed to that part instead. Does
+    /// nothing if the job already has an outcome.
     pub(crate) fn set_time_cause(&mut self, id: JobId, cause: Cause) {
         let job = self.faxes.get(id);
         if job.outcome.is_some() {
@@ -19,9 +20,9 @@ impl<O: Observer> Simulation<'_, O> {
         let nothing_has_failed = self.outages.down().is_empty() && job.attribution.failed.is_none();
         let blocker = if nothing_has_failed { None } else { self.blocking_part(job, cause) };
         let job = self.faxes.get_mut(id);
-        // An outage does not necessarily delay a fax that is not due yet or that waits for its
-        // second copy. Such a fax counts as affected only once it has been blocked for a noticeable
-        // time.
+        // An outage does not necessarily delay a fax that is not due yet, or one that waits for a
+        // peer to store its second copy. Such a fax counts as affected only once it has been
+        // blocked for a noticeable time.
         let immediate_blocker =
             blocker.filter(|_| cause != Cause::SecondCopy && job.due <= self.now);
         if let Some(part) =
@@ -38,8 +39,9 @@ impl<O: Observer> Simulation<'_, O> {
         self.set_time_cause(id, cause);
     }
 
-    /// Records that a fax is ready to dial but lacks a line or trunk channel. For a fax in the
-    /// shared queue, the client's server determines which of the two is lacking.
+    /// Records that a fax is ready to dial but lacks a line or trunk channel. The shared queue has
+    /// neither, so for a fax in it, the lines and trunks of the client's server determine which is
+    /// lacking.
     pub(crate) fn record_line_wait(&mut self, server: ServerId, id: JobId) {
         let job = self.faxes.get(id);
         let calling_server = if self.is_shared_queue(server) { job.home } else { server };
@@ -56,18 +58,20 @@ impl<O: Observer> Simulation<'_, O> {
     /// Records that a fax is waiting because `part` of `server` is unavailable.
     pub(crate) fn record_shortage_wait(&mut self, server: ServerId, id: JobId, part: Part) {
         match part {
+            // `Unit` is the fax modem, without which no line can be used.
             Part::Line | Part::Unit => self.record_line_wait(server, id),
             Part::Storage => self.set_time_cause_at(server, id, Cause::Storage),
             Part::Imaging => self.set_time_cause_at(server, id, Cause::Coding),
         }
     }
 
-    /// Records that a peer has offered help: a fax that was waiting for a resource is now waiting
-    /// for other peers' replies and for the handover.
+    /// Records that a peer has offered to take over the fax. If the fax was waiting for a resource,
+    /// it is now waiting for the other peers' replies and for the handover.
     pub(crate) fn record_help_offer(&mut self, id: JobId) {
         let account = &self.faxes.get(id).time_account;
         let lacks_resource = match account.cause() {
             Cause::Line | Cause::Channel | Cause::Storage => true,
+            // Encoding is ordinary work, and counts as a lack only if a failed part blocks it.
             Cause::Coding => account.blocked_by().is_some(),
             _ => false,
         };
@@ -77,7 +81,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Sets the cause for a document that is in transit or waiting for admission to a server. Does
-    /// nothing for a second copy, or while the fax's call is in progress.
+    /// nothing if `message` carries a second copy to a peer, or while the fax's call is in
+    /// progress.
     pub(crate) fn set_transfer_cause(&mut self, id: JobId, message: &Message, cause: Cause) {
         let is_second_copy =
             message.header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror);
@@ -86,8 +91,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Records that a handover, the transfer of a fax between two servers, was aborted. The fax is
-    /// no longer on the LAN, and waits for the protocol's next step.
+    /// Records that a handover, the transfer of a fax between two servers, was aborted. If the
+    /// fax's time was being attributed to that transfer over the LAN, it now counts as waiting for
+    /// peers.
     pub(crate) fn record_handover_failure(&mut self, id: JobId, from: ServerId, to: ServerId) {
         let job = self.faxes.get(id);
         if job.outcome.is_some()
@@ -108,7 +114,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 }
 
-/// Maps the result of an unsuccessful send to a failure reason.
+/// Maps the result of an unsuccessful send to a failure reason. `Sent` is not a failure, and maps
+/// to `Broken` (a dropped call) only as a fallback.
 pub(crate) const fn failure_reason_for(result: CallResult) -> FailureReason {
     match result {
         CallResult::Busy => FailureReason::Busy,

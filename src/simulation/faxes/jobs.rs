@@ -37,8 +37,8 @@ pub(crate) struct Job {
     pub(crate) facsimile: FacsimileId,
     /// The terminal that submits the job. Unused for incoming faxes.
     pub(crate) sender: TerminalId,
-    /// The terminal whose servers receive the submission. This is `terminal`, except that a
-    /// document for a bulletin board goes to the sender's servers.
+    /// The terminal whose servers receive the submission. This is normally `terminal`, but for a
+    /// document posted to a bulletin board it is `sender`.
     pub(crate) submitted_for: TerminalId,
     pub(crate) options: JobOptions,
     /// The earliest time at which the fax may be sent.
@@ -47,6 +47,7 @@ pub(crate) struct Job {
     pub(crate) expires: Option<Time>,
     /// The jobs that share this job's image, including this job.
     pub(crate) image_group: ImageGroup,
+    /// Whether and where the document is forwarded once this job's recipient has it.
     pub(crate) circulation: Circulation,
     /// The scheduled event at which the client treats the job as expired.
     pub(crate) expiry_event: Option<(EventKey, JobRef)>,
@@ -74,8 +75,8 @@ pub(crate) struct Job {
     /// The delay from the last call to the next attempt, if the scenario lists retry intervals.
     pub(crate) retry_interval: Option<Span>,
     /// The start of the wait for the first call: when the document was encoded or entered the
-    /// shared queue. Moved forward by the time that a server takes to fetch and encode it, which
-    /// does not count as waiting.
+    /// shared queue. If a server later fetches the document from that queue and encodes it, this
+    /// time is moved later by as long as that takes, which does not count as waiting.
     pub(crate) ready_at: Option<Time>,
     /// When a server fetched the job from the shared queue. Cleared once the document is encoded.
     pub(crate) fetched_at: Option<Time>,
@@ -97,21 +98,23 @@ pub(crate) struct Job {
     pub(crate) failure_reason: Option<FailureReason>,
     /// The number of times that the fax has been delivered. More than one means duplicates.
     pub(crate) deliveries: u32,
-    /// The results reported to the client (message **m**), except repeats that the client ignores.
+    /// The results reported to the client (message **m**), excluding repeated reports that the
+    /// client ignores.
     pub(crate) reports: SmallVec<[CallResult; 1]>,
-    /// Whether the client has been notified of the result of an outgoing fax (message **m**), or
-    /// that a fax has been received for it.
+    /// Whether the client has been notified: of the result (message **m**) for an outgoing fax, or
+    /// of the reception for a fax addressed to it.
     pub(crate) has_result: bool,
     /// The number of pages received from the facsimile and confirmed.
     pub(crate) pages_received: u32,
-    /// The server that answered the facsimile's last call, or that stores the pages on its behalf.
+    /// The server that answered the facsimile's last call, or another server that stores the pages
+    /// on behalf of the answering one.
     pub(crate) receiver: Option<ServerId>,
     /// The number of leading pages that `receiver` has stored.
     pub(crate) pages_stored: u32,
     /// The servers that hold a complete copy.
     pub(crate) holders: SmallVec<[ServerId; 2]>,
-    /// When a server came to hold a complete copy. Once the job is accepted, this is the first such
-    /// time.
+    /// When a server first held a complete copy. Cleared if all copies are removed before the job
+    /// is accepted.
     pub(crate) stored_at: Option<Time>,
     /// The transfers in progress to a helper (a peer that takes over the fax) or to a mirror (a
     /// peer that keeps the second copy).
@@ -124,8 +127,8 @@ pub(crate) struct Job {
     pub(crate) read_state: ReadState,
     /// Whether the client or caller found its server down while another server was up.
     pub(crate) stranded: bool,
-    /// Whether the client is being referred to a peer with free space, where the job skips the
-    /// admission queue.
+    /// Whether the client is being referred from its server to a peer with free space. The job then
+    /// skips that peer's admission queue.
     pub(crate) is_referred: bool,
     /// The server that last notified the terminal of the received document (message **e**).
     pub(crate) notified_by: Option<ServerId>,
@@ -184,6 +187,7 @@ pub(crate) struct Handover {
 }
 
 impl Handover {
+    /// Returns the job's metadata, which travels with the document.
     pub(crate) fn header(&self) -> Header {
         self.message.header().expect("only documents are handed over")
     }
@@ -232,8 +236,9 @@ impl Job {
         self.accepted && self.holders.is_empty() && self.handovers.is_empty()
     }
 
-    /// Returns the impaired part responsible for the longest delay in `spent`, if any.
-    /// `outage_part` is the part responsible for the time spent on [`Cause::Down`].
+    /// Returns the failed or slowed part (a component such as a server or line) that caused the
+    /// longest delay in `spent`, if any. `outage_part` is the part responsible for the time spent
+    /// on [`Cause::Down`].
     pub(crate) fn part_causing_delay(
         &self,
         spent: &TimeByCause,
@@ -255,7 +260,8 @@ impl Job {
         &self.handovers
     }
 
-    /// Returns the handover from `server` to a helper, ignoring transfers to mirrors.
+    /// Returns the handover from `server` to a helper, which takes over the fax. Ignores transfers
+    /// to mirrors, which only keep a second copy.
     pub(crate) fn handover_from(&self, server: ServerId) -> Option<Handover> {
         let is_to_helper =
             |it: &&Handover| it.from == server && it.header().purpose != HandoverPurpose::Mirror;
@@ -327,7 +333,8 @@ impl Job {
 #[derive(Debug, Default)]
 pub(crate) struct JobTable {
     slots: Slab<Job>,
-    /// The slot of each job from ID `id_offset + 1` on, or `REMOVED`.
+    /// The index in `slots` of each job, or `REMOVED`. The first entry is for the ID
+    /// `id_offset + 1`.
     slot_by_id: VecDeque<u32>,
     /// The number of oldest jobs that have been removed and dropped from `slot_by_id`.
     id_offset: u32,
@@ -335,7 +342,7 @@ pub(crate) struct JobTable {
     in_handover: BTreeSet<(ServerId, JobId)>,
     /// Jobs that a server has fully received from a terminal but not yet accepted.
     unaccepted: BTreeSet<(ServerId, JobId)>,
-    /// One pin for each stopped server that has a journal to replay.
+    /// One pin for each stopped server that has a journal to replay; see [`JournalPin`].
     journal_pins: Vec<JournalPin>,
     /// Unreferenced jobs that only a journal pin keeps alive.
     only_pinned: BTreeSet<JobId>,
@@ -349,7 +356,7 @@ pub(crate) struct JobTable {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct JournalPin(u32);
 
-/// Stands for the slot of a removed job.
+/// The entry in `slot_by_id` for a job that has been removed.
 const REMOVED: u32 = u32::MAX;
 
 impl JobTable {
@@ -460,8 +467,8 @@ impl JobTable {
         None
     }
 
-    /// Returns whether a stopped server's journal may mention the job. A pin does not restore jobs
-    /// that were already removed.
+    /// Returns whether a stopped server's journal may mention the job. Only the ID is compared, so
+    /// the result says nothing about whether the job is still alive.
     fn is_pinned(&self, id: JobId) -> bool {
         self.journal_pins.iter().any(|&JournalPin(highest_id)| id.0 <= highest_id)
     }
@@ -615,9 +622,11 @@ mod tests {
         };
         assert!(release_origin(&mut jobs, fourth), "a job added after both pins is not pinned");
         deliver_and_remove(&mut jobs, fourth);
+        // The first three jobs are pinned, so none of them becomes removable.
         assert!(![third, second, first].map(|id| release_origin(&mut jobs, id)).contains(&true));
         assert_eq!(jobs.release_journal_pin(late_pin), [third]);
         deliver_and_remove(&mut jobs, third);
+        // A new reference keeps `first` alive after its last pin is released.
         let new_reference = jobs.reference(first);
         assert_eq!(jobs.release_journal_pin(early_pin), [second]);
         deliver_and_remove(&mut jobs, second);

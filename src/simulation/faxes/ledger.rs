@@ -1,6 +1,6 @@
-//! Records the true outcome of each job, independently of the servers: delivered, refused,
-//! abandoned or lost. A job is settled once it has an outcome, and in flight until then. Deliveries
-//! and result reports after the first count as duplicates.
+//! Records the true outcome of each job (one fax), whatever the servers believe: delivered,
+//! refused, abandoned or lost. A job is settled once it has an outcome, and in flight until then.
+//! Deliveries and result reports after the first count as duplicates.
 
 use super::causes::initial_cause;
 use super::jobs::{Direction, Job, Outcome};
@@ -63,7 +63,8 @@ impl JobStats {
         &self.ledger
     }
 
-    /// Records a job's outcome, or its arrival if `outcome` is `None`.
+    /// Records a job's outcome, or its arrival if `outcome` is `None`. The ledger changes only if
+    /// `counted`, that is, if the job arrived after the warm-up.
     fn record(&mut self, now: Time, counted: bool, outcome: Option<Outcome>) {
         let before = self.in_system.level();
         let job_count = if outcome.is_none() { before + 1 } else { before - 1 };
@@ -122,17 +123,19 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
 }
 
 /// Breaks down the job's time up to `now` by cause. Also names the part (a component such as a
-/// server or line) that made the job fail, or else caused its longest delay. A job counts as late
-/// if it takes longer than `late_after` from when it is due.
+/// server or line) that made the job fail, or else caused its longest delay.
+///
+/// A job is late if it takes longer than `late_after` from when it is due. If it would have been
+/// late even without an outage, the outage is not blamed.
 pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> LatencyBreakdown {
-    let has_not_failed = job.outcome.is_none_or(|outcome| outcome == Outcome::Delivered);
+    let is_delivered_or_in_flight = job.outcome.is_none_or(|outcome| outcome == Outcome::Delivered);
     let (spent, outage) = job.time_account.totals_at(now);
     assert_eq!(spent.total(), now.since(job.arrived), "every moment has one cause");
     let spent_until_destination = match job.direction {
         Direction::Outgoing => (job.outcome == Some(Outcome::Delivered)).then_some(spent),
         Direction::Incoming | Direction::Internal => job.stored_at.map(|_| job.spent_until_stored),
     };
-    let (failed_part, saturated_part) = if has_not_failed {
+    let (failed_part, saturated_part) = if is_delivered_or_in_flight {
         let delays = || {
             spent_until_destination
                 .unwrap_or(spent)
@@ -148,7 +151,7 @@ pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> Laten
     } else {
         (job.attribution.failed, job.attribution.saturated)
     };
-    let failure_reason = job.failure_reason.filter(|_| !has_not_failed);
+    let failure_reason = job.failure_reason.filter(|_| !is_delivered_or_in_flight);
     LatencyBreakdown {
         spent,
         end: failure_reason,
@@ -200,7 +203,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// Records a duplicate delivery. If `is_result_only` is set, only the report of the result to
     /// the client was duplicated.
     pub(crate) fn record_duplicate(&mut self, id: JobId, is_result_only: bool) {
-        // 0xff takes the place of the outcome that `settle` adds to the digest.
+        // The digest is a hash of the run's events. `settle` puts the outcome in the low byte, and
+        // 0xff there marks a duplicate.
         self.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | 0xff);
         self.emit_for_job(id, TraceEvent::Doubled(id));
         let job = self.faxes.get(id);
@@ -216,7 +220,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Settles a job that the servers never accepted. If its document circulates among several
-    /// recipients, it moves on to the next.
+    /// recipients, the document moves on to the next recipient.
     pub(crate) fn settle_as_refused(&mut self, id: JobId) {
         self.settle(id, Outcome::Refused);
         let sender = self.faxes.get(id).sender;
@@ -239,7 +243,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Removes a job. An unsettled job that was accepted and has no copy left is settled as lost.
+    /// Removes a job. If the job was accepted but has neither an outcome nor a copy left, it is
+    /// first settled as lost.
     pub(crate) fn remove_job(&mut self, id: JobId) {
         if self.faxes.get(id).has_no_copy() {
             self.settle(id, Outcome::Lost);

@@ -3,7 +3,8 @@
 //!
 //! - `traffic` and `multi_recipient` generate jobs.
 //! - `jobs` holds the state of each job, and `references` decides when a job can be removed.
-//! - `submissions`, `referrals` and `reading` model the clients.
+//! - `submissions`, `referrals` and `reading` model the clients: how they submit faxes, are
+//!   redirected to another server, and fetch received faxes.
 //! - `causes`, `root_causes`, `attribution` and `backlog` attribute delays and failures to their
 //!   causes.
 //! - `ledger` records the outcomes.
@@ -47,20 +48,25 @@ pub(crate) struct JobStreams {
     document: KeyedStreams,
     /// Samples the time until the recipient requests the image.
     reading: KeyedStreams,
+    /// Samples whether and when a remote caller retries.
     redial: KeyedStreams,
+    /// Samples whether the remote fax machine is busy or does not answer.
     pub(crate) far_end_busy: KeyedStreams,
+    /// Samples the call duration, if the document type gives a distribution for it.
     pub(crate) holding_time: KeyedStreams,
+    /// Samples the peer that a client or caller tries first when its server is unavailable.
     pub(crate) failover_peer: KeyedStreams,
+    /// Samples whether and where a call drops.
     pub(crate) call_failure: KeyedStreams,
 }
 
 impl Faxes {
     pub(crate) fn new(scenario: &Scenario, streams: &RandomStreams) -> Self {
-        let flow = |name: &str| FlowState::new(streams.stream(&format!("traffic {name}")));
+        let new_flow = |name: &str| FlowState::new(streams.stream(&format!("traffic {name}")));
         Self {
             jobs: JobTable::default(),
             stats: JobStats::default(),
-            flows: scenario.traffic.iter().map(|spec| flow(&spec.name)).collect(),
+            flows: scenario.traffic.iter().map(|spec| new_flow(&spec.name)).collect(),
             job_streams: JobStreams {
                 document: streams.keyed("document"),
                 reading: streams.keyed("reading"),

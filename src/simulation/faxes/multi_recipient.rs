@@ -1,8 +1,8 @@
 //! Documents with several recipients (patent \[0007\]), and the due and expiry times of jobs.
 //!
 //! The sender creates one job per recipient, as a HylaFAX client does. The jobs of a broadcast or
-//! bulletin board are submitted together and share one image. A circulating document is forwarded
-//! by each recipient to the next. The servers are unaware of these services.
+//! bulletin board are submitted together and share one image. In a circulation, each recipient
+//! forwards the document to the next. The servers are unaware of these services.
 
 use super::jobs::{Circulation, Direction, ImageGroup, Outcome, ReadState, SubmissionState};
 use super::traffic::expires_after;
@@ -44,8 +44,8 @@ impl<O: Observer> Simulation<'_, O> {
             if service == Service::Circulation {
                 let next = jobs.get(index + 1).copied();
                 job.circulation = Circulation::Forward { next, originator: sender };
-                // The other jobs enter the metrics only when the document is forwarded to their
-                // recipients.
+                // Each job after the first enters the metrics only when the document is forwarded
+                // to its recipient.
                 job.counted &= index == 0;
             } else {
                 job.image_group = ImageGroup { first, count: jobs.len() as u32 };
@@ -86,6 +86,7 @@ impl<O: Observer> Simulation<'_, O> {
         (job.arrived, job.counted, job.due) = (now, counted, due);
         job.options.deferred = due > now;
         job.expires = expires;
+        // The client of an outgoing fax is its sender, which is now `holder`.
         if job.direction == Direction::Outgoing {
             (job.terminal, job.submitted_for) = (holder, holder);
         }
@@ -101,9 +102,9 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get_mut(id);
         job.expiry_event = None;
         let sender = job.sender;
-        let is_unreceived =
+        let is_on_no_server =
             !job.accepted && !matches!(job.submission(), SubmissionState::ReceivedBy(_));
-        if is_unreceived && job.outcome.is_none() {
+        if is_on_no_server && job.outcome.is_none() {
             let from = Node::Terminal(sender);
             let upload_transfers = self
                 .lans
@@ -128,9 +129,10 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Handles a job's expiry on the server side: `server` has deleted the document. The server may
-    /// be mistaken about holding it, so the job counts as lost if no copy exists on a server that
-    /// is up or will restart.
+    /// Handles a job's expiry on the server side: `server` reports that it has deleted the
+    /// document. The job is normally settled as abandoned. However, the server may be wrong in
+    /// believing that it had a copy. If no copy exists on a server that is up or will restart, the
+    /// job is settled as lost.
     pub(crate) fn on_server_expiry(&mut self, server: ServerId, id: JobId) {
         self.emit_for_job(id, TraceEvent::Expired { server, job: id });
         let is_permanently_down =

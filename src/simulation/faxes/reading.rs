@@ -1,5 +1,6 @@
-//! Models how a terminal (a client PC) fetches a received document: it is notified or polls its
-//! servers, and requests the image after a delay.
+//! Models how a terminal (a client PC) fetches a received document. The terminal learns of the
+//! document from a notification or by polling its servers. After a delay, it requests the
+//! document's image.
 //!
 //! Bold letters such as **e** are the short names of protocol messages; see [`Message`].
 
@@ -14,15 +15,16 @@ use crate::simulation::{SimEvent, Simulation};
 use crate::units::Span;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Handles a fully received document whose call has ended.
+    /// Handles a fully received document, if the protocol leaves it to clients to check for
+    /// documents (patent \[0007\]). Does nothing if the protocol notifies them.
     ///
-    /// If the protocol does not notify clients, they check for documents themselves (patent
-    /// \[0007\]). A terminal that is not configured to poll is assumed to learn of the document
-    /// immediately.
+    /// A terminal that is not configured to poll is assumed to learn of the document immediately.
     pub(crate) fn on_document_received(&mut self, id: JobId) {
         let terminal = self.faxes.get(id).terminal;
+        // `search_every` is the polling interval.
         let terminal_polls = self.scenario.terminals[terminal.index()].search_every.is_some();
-        // `clients_look` means that the protocol does not notify clients.
+        // `clients_look` means that the protocol does not notify clients. `Cause::Reader`
+        // attributes the fax's time to the wait for its recipient's request.
         match (self.assumptions.clients_look, terminal_polls) {
             (true, false) => self.notify_terminal(id, None),
             (true, true) => self.set_time_cause(id, Cause::Reader),
@@ -36,14 +38,15 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Sends a poll for new documents (message **S**) to the terminal's own server and to the
-    /// servers that answer its fax number. Skips servers to which a poll is still in transit.
+    /// Sends a poll for new documents (message **S**) to the server that the terminal currently
+    /// uses and to the servers that answer its fax number. Skips servers to which a poll is still
+    /// in transit. Then schedules the next poll.
     pub(crate) fn poll_for_documents(&mut self, terminal: TerminalId) {
-        let own_server = self.server_for_terminal(terminal);
+        let current_server = self.server_for_terminal(terminal);
         let answering_servers = &self.scenario.terminals[terminal.index()].number.servers;
         let (from, message) = (Node::Terminal(terminal), Message::Search(terminal));
-        let others = answering_servers.iter().copied().filter(|&server| server != own_server);
-        for server in std::iter::once(own_server).chain(others).collect::<Vec<_>>() {
+        let others = answering_servers.iter().copied().filter(|&server| server != current_server);
+        for server in std::iter::once(current_server).chain(others).collect::<Vec<_>>() {
             let to = Node::Server(server);
             if !self.lans.sessions().contains_message(from, to, message) {
                 self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(message));
@@ -52,8 +55,9 @@ impl<O: Observer> Simulation<'_, O> {
         self.schedule_poll(terminal);
     }
 
-    /// Notifies a terminal of a received document and schedules its request for the image.
-    /// `notifier` is the server that sent the notification (message **e**), if any.
+    /// Notifies a terminal of a received document. The first notification schedules the terminal's
+    /// request for the image. `notifier` is the server that sent the notification (message **e**),
+    /// if any.
     pub(crate) fn notify_terminal(&mut self, id: JobId, notifier: Option<ServerId>) {
         self.mark_client_notified(id);
         let previous_server = self.retrieval_server(id);
@@ -63,7 +67,7 @@ impl<O: Observer> Simulation<'_, O> {
         match &self.faxes.get(id).read_state {
             ReadState::Unaware => {}
             // The terminal's unanswered request went to a different server than the one that now
-            // offers the document, so repeat it immediately.
+            // offers the document, so repeat the request immediately.
             ReadState::Requesting { event: (event, _), first_request: Some(_) }
                 if has_server_changed =>
             {
@@ -122,11 +126,13 @@ impl<O: Observer> Simulation<'_, O> {
     /// Handles the arrival of the image at the recipient terminal.
     pub(crate) fn on_image_delivered(&mut self, id: JobId) {
         if self.clients_know_jobs() && self.is_image_delivered(id) {
-            // The client recognizes the duplicate by its job ID.
+            // The client recognizes the duplicate by its job ID and ignores it.
             return;
         }
         self.record_delivery(id);
         let reader = self.faxes.get(id).terminal;
+        // If the document circulates (passes from one recipient to the next), forward it. `true`
+        // means that it was delivered.
         self.advance_circulation(id, reader, true);
         let job = self.faxes.get_mut(id);
         if let ReadState::Requesting { event: (event, _), first_request } =

@@ -1,7 +1,5 @@
-//! Reference counting for jobs: a job is removed from memory after its last reference is dropped.
-//!
-//! Only one thread uses the references at a time. They are atomic so that a simulation can be
-//! created on one thread and continued on another.
+//! Only one thread uses the references at a time. They are thread-safe only so that a simulation
+//! can be created on one thread and continued on another.
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
@@ -19,6 +17,7 @@ pub(crate) struct JobRef(Arc<JobSlot>);
 /// removed.
 #[derive(Debug)]
 struct JobSlot {
+    /// The ID of the job that currently occupies the slot.
     job: AtomicU32,
     unreferenced: Arc<UnreferencedJobs>,
 }
@@ -26,6 +25,7 @@ struct JobSlot {
 /// Jobs whose last reference was dropped.
 #[derive(Debug, Default)]
 struct UnreferencedJobs {
+    /// Whether `jobs` is non-empty. Can be read without taking the lock.
     has_jobs: AtomicBool,
     jobs: Mutex<VecDeque<JobId>>,
 }
@@ -71,6 +71,7 @@ impl JobRefCounts {
     }
 
     pub(crate) fn is_referenced(&self, slot: usize) -> bool {
+        // The `Arc` in `self.slots` does not count as a reference to the job.
         Arc::strong_count(&self.slots[slot]) > 1
     }
 
@@ -96,21 +97,21 @@ mod tests {
 
     #[test]
     fn dropping_last_reference_queues_job_for_removal() {
-        let mut references = JobRefCounts::default();
-        references.assign(1, JobId(7));
-        let first = references.acquire(1);
+        let mut ref_counts = JobRefCounts::default();
+        ref_counts.assign(1, JobId(7));
+        let first = ref_counts.acquire(1);
         let second = first.clone();
         drop(first);
         assert!(
-            !references.has_unreferenced()
-                && references.is_referenced(1)
+            !ref_counts.has_unreferenced()
+                && ref_counts.is_referenced(1)
                 && second.id() == JobId(7)
         );
         drop(second);
-        assert!(references.has_unreferenced() && !references.is_referenced(1));
-        assert_eq!(references.pop_unreferenced(), Some(JobId(7)));
-        assert!(!references.has_unreferenced() && references.pop_unreferenced().is_none());
-        references.assign(1, JobId(8));
-        assert_eq!(references.acquire(1).id(), JobId(8), "the slot is reused for another job");
+        assert!(ref_counts.has_unreferenced() && !ref_counts.is_referenced(1));
+        assert_eq!(ref_counts.pop_unreferenced(), Some(JobId(7)));
+        assert!(!ref_counts.has_unreferenced() && ref_counts.pop_unreferenced().is_none());
+        ref_counts.assign(1, JobId(8));
+        assert_eq!(ref_counts.acquire(1).id(), JobId(8), "the slot is reused for another job");
     }
 }

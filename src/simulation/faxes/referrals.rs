@@ -12,13 +12,13 @@ use crate::simulation::{SimEvent, Simulation};
 use crate::station::SpaceLevel;
 use crate::units::{Octets, Span};
 
-/// How often a server tries to refer waiting clients. Referral is not immediate, because encoding
-/// or sending a fax often frees enough space.
+/// How often a server tries to refer waiting clients. Referral is not immediate, because the server
+/// often frees enough space in the meantime by encoding or sending other faxes.
 const REFERRAL_INTERVAL: Span = Span::from_secs(30);
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Schedules a referral attempt, unless one is pending. Called when a client has to wait at
-    /// `server`.
+    /// Schedules a referral attempt if there is none pending, the protocol supports referrals and
+    /// there are other servers. Called when a client has to wait at `server`.
     pub(crate) fn schedule_referrals(&mut self, server: ServerId) {
         let site = &mut self.sites[server.index()];
         if self.assumptions.refers_clients
@@ -30,13 +30,14 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Refers the faxes waiting at `server` to peers that have space, including small faxes queued
-    /// behind one that fits nowhere.
+    /// Refers the faxes waiting at `server` to peers that have space. A fax that fits on no peer
+    /// does not hold up the faxes queued behind it. Schedules another attempt if any are left.
     pub(crate) fn refer_clients(&mut self, server: ServerId) {
         self.sites[server.index()].is_referral_scheduled = false;
         let mut peers = self.peers.peers_of(server);
-        // Also skip peers that cannot make calls. They would fill up with faxes that they must hand
-        // over again, leaving no space for second copies.
+        // Keep the peers that are available, have space and can make calls. A peer that cannot make
+        // calls would fill its disk with faxes that it must pass on. That would leave it no space
+        // for second copies (replicas of other servers' faxes).
         peers.retain(|&peer| {
             self.is_peer_available(server, peer)
                 && self.has_space(peer, Octets::ZERO)
@@ -75,15 +76,16 @@ impl<O: Observer> Simulation<'_, O> {
         };
         self.withdraw_submission(token);
         self.annotate(job, AnnotationKind::Referred);
+        // While this flag is set, the submission skips the peer's admission queue.
         self.faxes.get_mut(job).is_referred = true;
         self.submit_document_to(peer, job);
         self.faxes.get_mut(job).is_referred = false;
-        // Other submissions may have been queued behind this one.
+        // Other submissions may have been queued behind this one, so let them try again.
         self.notify_space_freed(server);
     }
 
-    /// Returns whether the disk of `server` is up and can store `octets` more while staying above
-    /// its low-water mark.
+    /// Returns whether the disk of `server` is up, and its free space would stay above the
+    /// low-water mark after storing `octets` more.
     fn has_space(&self, server: ServerId, octets: Octets) -> bool {
         self.storage(server).is_up()
             && self.storage(server).space_level_after(octets) == SpaceLevel::Plenty
@@ -95,8 +97,11 @@ impl<O: Observer> Simulation<'_, O> {
             && !self.sites[server.index()].unreachable_peers.contains(&peer)
     }
 
-    /// Returns `server`, or a peer with a large enough disk if the fax can never fit on `server`.
-    /// Peers that accept jobs are preferred.
+    /// Returns the server to which `job` should be submitted in place of `server`, if the fax can
+    /// never fit there: a peer with a large enough disk, preferably one that accepts jobs.
+    ///
+    /// Returns `server` itself if the fax can fit there or on no peer, if `server` accepts no jobs,
+    /// or if the protocol has no referrals.
     pub(crate) fn server_with_capacity(&self, server: ServerId, job: JobId) -> ServerId {
         if !self.assumptions.refers_clients {
             return server;

@@ -1,10 +1,11 @@
 //! Finds the failed part (a component such as a server, disk, line or LAN) responsible for a fax's
 //! delay, failure or loss, from the state of the network.
 //!
-//! A wait is examined when it starts and whenever a part fails. The part stays responsible until
-//! the fax makes progress, so a retry interval that outlasts the repair still counts towards the
-//! outage. Waits in queues are the exception: they stop counting at the repair, and the `backlog`
-//! module accounts for the delay that the outage adds to them.
+//! The responsible part of a wait is determined when the wait starts, and again when a part fails
+//! if none is responsible yet. The part stays responsible until the fax makes progress. A retry
+//! interval that outlasts the repair therefore still counts towards the outage. Other waits, such
+//! as those in queues, stop counting at the repair. The `backlog` module accounts for the queueing
+//! delay that an outage leaves behind.
 //!
 //! Each `failure_to_*` function returns the failed part that prevents the action in its name, if
 //! there is one.
@@ -19,8 +20,8 @@ use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Records that `part` has failed or is being drained, and calls `apply_failure` to carry out
-    /// the effects.
+    /// Records that `part` has failed, is paused or is being drained, and calls `apply_failure` to
+    /// carry out the effects.
     pub(crate) fn start_outage(
         &mut self,
         part: Part,
@@ -31,16 +32,20 @@ impl<O: Observer> Simulation<'_, O> {
         let previous = self.outages.failing.replace(part);
         apply_failure(self);
         self.outages.failing = previous;
-        // A remote fax machine affects only calls, so other waits need no review.
+        // A facsimile (a remote fax machine) affects only calls, so its failure cannot block any
+        // other wait.
         if !matches!(part, Part::Facsimile(_)) {
             self.reattribute_waits(&|job| job.time_account.blocked_by().is_none());
         }
     }
 
-    /// Records that `part` works again, and stops blaming it for waits in queues.
+    /// Records that `part` works again, and stops blaming it for the waits that do not outlast a
+    /// repair.
     pub(crate) fn end_outage(&mut self, part: Part, state: PartState) {
         self.outages.end(self.now, part, state);
         let is_no_longer_blocked = |job: &Job| {
+            // `Cause::Pause` is the interval between call attempts, and `Cause::Caller` is a remote
+            // caller's wait to redial.
             let outlasts_repair = matches!(
                 job.time_account.cause(),
                 Cause::Call
@@ -73,28 +78,35 @@ impl<O: Observer> Simulation<'_, O> {
         if job.has_no_copy() && cause != Cause::Reader {
             return failed;
         }
-        let down_holder = || self.unresponsive_holder(job);
+        let stuck_on_server = || self.blocking_server(job);
         match cause {
             Cause::Call => match job.call {
                 Some(call) => self.telephony.call(call).and_then(|call| call.failed_part),
-                None => failed.or_else(down_holder),
+                None => failed.or_else(stuck_on_server),
             },
             Cause::Caller => self.part_if_down(Part::Facsimile(job.facsimile)).or(failed),
-            Cause::Pause => failed.or_else(down_holder),
-            Cause::Reader => down_holder().filter(|_| matches!(job.read_state, ReadState::Unaware)),
-            Cause::Later | Cause::Down => down_holder(),
-            Cause::Line | Cause::Channel | Cause::Number => {
-                down_holder().or_else(|| self.failure_to_dial(server))
+            // The interval between two call attempts.
+            Cause::Pause => failed.or_else(stuck_on_server),
+            // The recipient has not requested the fax. A stopped server is to blame only if the
+            // recipient has not been notified yet.
+            Cause::Reader => {
+                stuck_on_server().filter(|_| matches!(job.read_state, ReadState::Unaware))
             }
-            Cause::Coding => down_holder().or_else(|| self.part_if_down(Part::Imaging(server))),
+            // `Later` is the wait for the send window.
+            Cause::Later | Cause::Down => stuck_on_server(),
+            // `Number` is the wait for other calls to the same number to end.
+            Cause::Line | Cause::Channel | Cause::Number => {
+                stuck_on_server().or_else(|| self.failure_to_dial(server))
+            }
+            Cause::Coding => stuck_on_server().or_else(|| self.part_if_down(Part::Imaging(server))),
             Cause::Storage => {
                 self.failure_to_transfer(job).or_else(|| self.failure_to_clear_disk(server))
             }
             Cause::Transfer => self.failure_to_transfer(job),
-            Cause::Peers => down_holder()
+            Cause::Peers => stuck_on_server()
                 .or_else(|| self.failure_to_hand_over(job))
                 .or_else(|| job.time_account.blocked_by()),
-            Cause::SecondCopy => down_holder()
+            Cause::SecondCopy => stuck_on_server()
                 .or_else(|| self.failure_to_hand_over(job))
                 .or_else(|| self.failure_to_reach_some_peer(server)),
         }
@@ -106,8 +118,8 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns the unresponsive server that the fax is stuck on. If all servers that hold a copy
     /// are unresponsive, this is the first of them. Otherwise it is the server responsible for the
-    /// next step, if that one is unresponsive.
-    fn unresponsive_holder(&self, job: &Job) -> Option<Part> {
+    /// next step, if that one is unresponsive and there is no central dispatcher.
+    fn blocking_server(&self, job: &Job) -> Option<Part> {
         let is_unresponsive = |server: &ServerId| !self.sites[server.index()].is_responsive();
         let down_holder = job.holders.first().filter(|_| job.holders.iter().all(is_unresponsive));
         let down_responsible_server = Some(&job.attribution.server)
@@ -121,6 +133,7 @@ impl<O: Observer> Simulation<'_, O> {
         if !site.is_responsive() {
             Some(Part::Server(server))
         } else if !site.can_call() {
+            // The server's fax board.
             Some(Part::Unit(server))
         } else if site.lines.in_service() == 0 || site.lines.idle() + site.lines.busy() == 0 {
             self.failed_lines(server)
@@ -129,14 +142,15 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Returns the part that stands for the failed lines of `server`, or else for its lines that
-    /// are stuck off-hook, if it has any.
+    /// Returns `Part::Line` if some lines of `server` have failed, or else `Part::Hook` if some are
+    /// stuck off-hook.
     pub(crate) fn failed_lines(&self, server: ServerId) -> Option<Part> {
         self.part_if_down(Part::Line(server)).or_else(|| self.part_if_down(Part::Hook(server)))
     }
 
     /// Returns the failed part that prevents every eligible server from dialling a fax that waits
-    /// at `server`.
+    /// at `server`. Normally only `server` is eligible. With a central dispatcher, or if `server`
+    /// is the shared queue, all servers are.
     fn failure_to_dial(&self, server: ServerId) -> Option<Part> {
         if !self.assumptions.one_dispatcher && !self.is_shared_queue(server) {
             return self.failure_to_call(server);
@@ -159,7 +173,7 @@ impl<O: Observer> Simulation<'_, O> {
         let client_lan = self.scenario.terminals[client.index()].lan.id();
         let down_server = || self.part_if_down(Part::Server(server)).filter(|_| is_uploading);
         let queue = self.assumptions.has_queue.then(|| self.scenario.queue_id());
-        self.unresponsive_holder(job)
+        self.blocking_server(job)
             .or_else(down_server)
             .or_else(|| self.part_if_down(Part::Storage(server)).filter(|_| job.holders.is_empty()))
             .or_else(|| self.failure_to_hand_over(job))
@@ -171,8 +185,9 @@ impl<O: Observer> Simulation<'_, O> {
             })
     }
 
-    /// Returns the failed part that blocks one of the job's transfers to a peer over the LANs. Once
-    /// the job is accepted, it no longer waits for its second copy, so that transfer is ignored.
+    /// Returns the failed part that blocks one of the job's transfers to a peer over the LANs. An
+    /// accepted job no longer waits for its second copy, so its transfer to the mirror (the peer
+    /// that holds that copy) is ignored.
     fn failure_to_hand_over(&self, job: &Job) -> Option<Part> {
         let is_awaited = |purpose| purpose != HandoverPurpose::Mirror || !job.accepted;
         let awaited = job.handovers().iter().filter(|it| is_awaited(it.header().purpose));
@@ -240,19 +255,21 @@ impl<O: Observer> Simulation<'_, O> {
     pub(super) fn attribute_failure(&mut self, id: JobId, outcome: Outcome) {
         self.charge_backlog(id);
         let job = self.faxes.get(id);
-        let Attribution { server, failed, saturated, .. } = job.attribution;
+        let Attribution { server, failed: failed_part, saturated, .. } = job.attribution;
         let delaying_part = self.part_causing_delay(job);
-        let (reason, failed) = match (outcome, job.failure_reason) {
-            (Outcome::Lost, _) => match (job.holders.first(), failed) {
+        // `FailureReason::Broken` means dropped calls, and `FailureReason::Outage` that an outage
+        // used up the call attempts.
+        let (reason, responsible_part) = match (outcome, job.failure_reason) {
+            (Outcome::Lost, _) => match (job.holders.first(), failed_part) {
                 (Some(&holder), _) => (Some(FailureReason::ServerDown), Some(Part::Server(holder))),
-                (None, Some(Part::Storage(_))) => (Some(FailureReason::StorageFailed), failed),
+                (None, Some(Part::Storage(_))) => (Some(FailureReason::StorageFailed), failed_part),
                 (None, _) => (None, self.suspected_part(job)),
             },
             (
                 _,
                 reason
                 @ Some(FailureReason::Busy | FailureReason::NoAnswer | FailureReason::Broken),
-            ) => match failed.or(delaying_part) {
+            ) => match failed_part.or(delaying_part) {
                 None if saturated.is_some() => (Some(FailureReason::TrunkFull), None),
                 part @ (None | Some(Part::Facsimile(_))) => (reason, part),
                 part => (Some(FailureReason::Outage), part),
@@ -262,14 +279,14 @@ impl<O: Observer> Simulation<'_, O> {
                 job.time_account.blocked_by().or_else(|| self.part_causing_line_shortage(server)),
             ),
             (_, reason @ Some(FailureReason::StorageFailed | FailureReason::Unknown)) => {
-                (reason, failed.or_else(|| self.suspected_part(job)))
+                (reason, failed_part.or_else(|| self.suspected_part(job)))
             }
             (_, reason @ Some(FailureReason::Expired)) => (reason, delaying_part),
             (_, reason @ Some(FailureReason::TooLarge)) => (reason, None),
-            (_, reason) => (reason, failed),
+            (_, reason) => (reason, failed_part),
         };
         let job = self.faxes.get_mut(id);
-        (job.failure_reason, job.attribution.failed) = (reason, failed);
+        (job.failure_reason, job.attribution.failed) = (reason, responsible_part);
     }
 
     fn part_causing_delay(&self, job: &Job) -> Option<Part> {

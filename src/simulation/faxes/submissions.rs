@@ -1,6 +1,6 @@
 //! Models how terminals (client PCs) resubmit documents. If clients track job IDs, a terminal holds
-//! a document until a server accepts it. It resubmits the document if the server refuses it, loses
-//! it or stops first.
+//! a document until a server accepts it. The terminal resubmits the document if the server refuses
+//! it, loses it, or stops before accepting it.
 
 use super::jobs::SubmissionState;
 use crate::ids::{JobId, ServerId};
@@ -12,8 +12,8 @@ use crate::units::Octets;
 
 impl<O: Observer> Simulation<'_, O> {
     /// Returns the size of the largest document that can be submitted to `server`. The document
-    /// must fit on every disk along its path, and on a peer's disk if the protocol keeps a second
-    /// copy.
+    /// must fit on the server's own disk. It must also fit on the disk of the shared queue if there
+    /// is one, or else on some peer's disk if the protocol keeps a second copy.
     pub(crate) fn max_document_size(&self, server: ServerId) -> Octets {
         let capacity = |server: ServerId| self.storage(server).capacity();
         let own_capacity = capacity(server);
@@ -28,6 +28,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Makes the sending terminal release its copy of the document.
     pub(crate) fn release_client_copy(&mut self, id: JobId) {
+        // `set_submission` returns the previous state.
         if self.faxes.set_submission(id, SubmissionState::Released) != SubmissionState::Released {
             self.faxes.get_mut(id).origin_ref = None;
         }
@@ -38,7 +39,7 @@ impl<O: Observer> Simulation<'_, O> {
         let upload = self.lans.sessions().document_transfers(id).find(|(_, it)| it.is_submission());
         let Some((token, &Transfer { to: Node::Server(server), .. })) = upload else { return };
         self.drop_transfers(vec![token]);
-        // Other submissions may have been queued behind this one.
+        // Other submissions may have been queued behind this one, so let them try again.
         self.notify_space_freed(server);
     }
 
@@ -49,6 +50,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Schedules the resubmission of a document that `server` has received but will not accept.
+    /// Does nothing unless the terminal is waiting for that server's answer.
     pub(crate) fn return_to_client(
         &mut self,
         server: ServerId,

@@ -27,11 +27,12 @@ impl FlowState {
     }
 }
 
-/// The sender and recipients of a new document.
+/// The sender and then the recipients of a new document.
 enum JobEndpoints<'a> {
     Outgoing(TerminalId, FacsimileId),
     Incoming(FacsimileId, TerminalId),
     Internal(TerminalId, TerminalId),
+    /// A document for several recipients. The `Service` says how it is distributed to them.
     MultiRecipient(Service, TerminalId, &'a [Endpoint]),
 }
 
@@ -40,9 +41,10 @@ const DEFAULT_EXPIRY: Span = Span::from_secs(3 * 3_600);
 
 /// Samples the next arrival after `from` of a Poisson process with piecewise constant rates. The
 /// rates are those of `stages`, multiplied by `load`, and repeat with `period` if it is given.
+/// Returns `None` if there are no more arrivals.
 ///
-/// Samples the cumulative hazard until the arrival, which is exponential with mean 1, and subtracts
-/// each stage's hazard until none is left.
+/// Samples the cumulative hazard at which the arrival occurs, which is exponential with mean 1.
+/// Then subtracts each stage's hazard from it until none is left.
 pub(crate) fn next_poisson_arrival(
     from: Time,
     load: f64,
@@ -50,7 +52,7 @@ pub(crate) fn next_poisson_arrival(
     period: Option<Span>,
     stream: &mut RandomStream,
 ) -> Option<Time> {
-    let mut hazard = -libm::log(stream.unit_open());
+    let mut remaining_hazard = -libm::log(stream.unit_open());
     if stages.iter().all(|stage| stage.rate.per_second() * load == 0.0) {
         return None;
     }
@@ -68,12 +70,12 @@ pub(crate) fn next_poisson_arrival(
         let stage_hazard =
             remaining.map_or(f64::INFINITY, |remaining| rate * remaining.as_secs_f64());
         match remaining {
-            Some(remaining) if stage_hazard < hazard => {
-                hazard -= stage_hazard;
+            Some(remaining) if stage_hazard < remaining_hazard => {
+                remaining_hazard -= stage_hazard;
                 at = at + remaining;
             }
             _ if rate == 0.0 => return None,
-            _ => return Some(at + Span::from_secs_f64(hazard / rate)),
+            _ => return Some(at + Span::from_secs_f64(remaining_hazard / rate)),
         }
     }
 }
@@ -95,11 +97,12 @@ pub(crate) fn expires_after(spec: &Traffic, direction: Direction) -> Option<Span
     }
 }
 
+/// Samples an index from `choices`, which are `(index, weight)` pairs.
 fn sample_weighted(choices: &[(usize, f64)], stream: &mut RandomStream) -> usize {
     if choices.len() == 1 { choices[0].0 } else { choose_weighted(choices, stream) }
 }
 
-/// Samples the endpoints and the document type of a new job.
+/// Samples the endpoints of a new job and the index of its document type.
 fn sample_mix<'a>(mix: &'a TrafficMix, stream: &mut RandomStream) -> (JobEndpoints<'a>, usize) {
     let endpoints = match &mix.route {
         Route::ToFacsimile(from, to) => {
@@ -180,13 +183,13 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn on_flow_arrival(&mut self, flow_index: u32) {
         let spec = &self.scenario.traffic[flow_index as usize];
         let flow = &mut self.faxes.flows[flow_index as usize];
-        let remaining = spec.at_most.map_or(u64::MAX, |limit| limit - flow.document_count);
+        let remaining_quota = spec.at_most.map_or(u64::MAX, |limit| limit - flow.document_count);
         let sampled_size = spec.batch.sample(&mut flow.stream).round().max(1.0) as u64;
-        let batch_size = sampled_size.min(remaining);
+        let batch_size = sampled_size.min(remaining_quota);
         flow.document_count += batch_size;
         (0..batch_size).for_each(|_| self.generate_document(flow_index));
         self.faxes.flows[flow_index as usize].arrival_count += 1;
-        if batch_size < remaining {
+        if batch_size < remaining_quota {
             self.schedule_arrival(flow_index);
         }
     }
@@ -194,7 +197,7 @@ impl<O: Observer> Simulation<'_, O> {
     fn generate_document(&mut self, flow_index: u32) {
         let flow = &mut self.faxes.flows[flow_index as usize];
         let scenario = self.scenario;
-        let (endpoints, document, (page_count, call_time)) = match &scenario.traffic
+        let (endpoints, document_type, (page_count, call_time)) = match &scenario.traffic
             [flow_index as usize]
             .arrivals
         {
@@ -202,92 +205,108 @@ impl<O: Observer> Simulation<'_, O> {
             | Arrivals::Poisson { mix, .. }
             | Arrivals::Renewal { mix, .. }
             | Arrivals::Sources { mix, .. } => {
-                let (endpoints, document) = sample_mix(mix, &mut flow.stream);
-                (endpoints, document, (None, None))
+                let (endpoints, document_type) = sample_mix(mix, &mut flow.stream);
+                (endpoints, document_type, (None, None))
             }
             Arrivals::Log(replay) => {
-                let LogRow { direction, terminal, facsimile, document, pages, call_time, .. } =
-                    replay.rows[flow.arrival_count];
+                let LogRow {
+                    direction,
+                    terminal,
+                    facsimile,
+                    document: document_type,
+                    pages,
+                    call_time,
+                    ..
+                } = replay.rows[flow.arrival_count];
                 let endpoints = match direction {
                     scenario::Direction::Outgoing => JobEndpoints::Outgoing(terminal, facsimile),
                     scenario::Direction::Incoming => JobEndpoints::Incoming(facsimile, terminal),
                 };
-                (endpoints, document, (pages, call_time))
+                (endpoints, document_type, (pages, call_time))
             }
         };
         match endpoints {
             JobEndpoints::Outgoing(from, to) => {
-                let job = self.new_outgoing_job(flow_index, from, to, document);
+                let job = self.new_outgoing_job(flow_index, from, to, document_type);
                 self.faxes.get_mut(job).call_time = call_time;
-                self.offer_job(job, document, page_count);
+                self.offer_job(job, document_type, page_count);
                 self.start_submission(job);
             }
             JobEndpoints::Incoming(from, to) => {
-                let job = self.new_incoming_job(flow_index, from, to, document);
+                let job = self.new_incoming_job(flow_index, from, to, document_type);
                 // A server's log measures an incoming call from the answer, so add the setup time.
                 let setup_time = self.scenario.setup_time;
                 self.faxes.get_mut(job).call_time = call_time.map(|it| it + setup_time);
-                self.offer_job(job, document, page_count);
+                self.offer_job(job, document_type, page_count);
                 self.dial_from_facsimile(job);
             }
             JobEndpoints::Internal(from, to) => {
-                let job = self.new_internal_job(flow_index, from, to, document);
-                self.offer_job(job, document, page_count);
+                let job = self.new_internal_job(flow_index, from, to, document_type);
+                self.offer_job(job, document_type, page_count);
                 self.start_submission(job);
             }
             JobEndpoints::MultiRecipient(service, from, to) => {
-                self.submit_to_recipients(flow_index, service, from, to, document);
+                self.submit_to_recipients(flow_index, service, from, to, document_type);
             }
         }
     }
 
     /// Samples a new job's pages and records its arrival.
-    fn offer_job(&mut self, id: JobId, document: usize, page_count: Option<u32>) {
-        self.sample_pages(id, document, page_count);
+    fn offer_job(&mut self, id: JobId, document_type: usize, page_count: Option<u32>) {
+        self.sample_pages(id, document_type, page_count);
         self.record_arrival(id);
     }
 
+    /// Creates a job from a terminal to a facsimile. Its home server is the first in the sender's
+    /// list.
     pub(crate) fn new_outgoing_job(
         &mut self,
         flow: u32,
         from: TerminalId,
         to: FacsimileId,
-        document: usize,
+        document_type: usize,
     ) -> JobId {
         let home = self.scenario.terminals[from.index()].servers[0];
-        self.new_job(flow, Direction::Outgoing, (from, from, to), home, document)
+        self.new_job(flow, Direction::Outgoing, (from, from, to), home, document_type)
     }
 
+    /// Creates a job from a facsimile to a terminal. Its home server is the first that answers the
+    /// recipient's number.
     fn new_incoming_job(
         &mut self,
         flow: u32,
         from: FacsimileId,
         to: TerminalId,
-        document: usize,
+        document_type: usize,
     ) -> JobId {
         let home = self.scenario.terminals[to.index()].number.servers[0];
-        self.new_job(flow, Direction::Incoming, (to, to, from), home, document)
+        self.new_job(flow, Direction::Incoming, (to, to, from), home, document_type)
     }
 
+    /// Creates a job from one terminal to another. Its home server is the first in the recipient's
+    /// list.
     pub(crate) fn new_internal_job(
         &mut self,
         flow: u32,
         from: TerminalId,
         to: TerminalId,
-        document: usize,
+        document_type: usize,
     ) -> JobId {
         let home = self.scenario.terminals[to.index()].servers[0];
         let no_facsimile = FacsimileId(u32::MAX);
-        self.new_job(flow, Direction::Internal, (from, to, no_facsimile), home, document)
+        self.new_job(flow, Direction::Internal, (from, to, no_facsimile), home, document_type)
     }
 
+    /// Creates a job. `sender` is the terminal that submits it, and is unused for an incoming fax.
+    /// `terminal` is its client: the sender of an outgoing fax, otherwise the recipient. `home` is
+    /// the server expected to receive the submission or answer the call.
     fn new_job(
         &mut self,
         flow: u32,
         direction: Direction,
         (sender, terminal, facsimile): (TerminalId, TerminalId, FacsimileId),
         home: ServerId,
-        document: usize,
+        document_type: usize,
     ) -> JobId {
         let spec = &self.scenario.traffic[flow as usize];
         let earliest = if direction == Direction::Outgoing {
@@ -312,7 +331,7 @@ impl<O: Observer> Simulation<'_, O> {
             due,
             expires,
             home,
-            document: document as u32,
+            document: document_type as u32,
             redials: spec.redials,
             arrived: self.now,
             counted,
@@ -323,11 +342,16 @@ impl<O: Observer> Simulation<'_, O> {
         self.now >= Time::ZERO + self.scenario.warm_up
     }
 
-    /// Samples a job's pages from those of its document type. The page count is `known_count`, or
-    /// else sampled. If the document type has no distribution for it either, the job has each of
-    /// its pages once.
-    pub(crate) fn sample_pages(&mut self, id: JobId, document: usize, known_count: Option<u32>) {
-        let spec = &self.scenario.documents[document];
+    /// Samples a job's pages from those of its document type. The page count is `known_count` if
+    /// given, and is otherwise sampled from the type's distribution. If the type has no such
+    /// distribution, the job gets each of the type's pages once.
+    pub(crate) fn sample_pages(
+        &mut self,
+        id: JobId,
+        document_type: usize,
+        known_count: Option<u32>,
+    ) {
+        let spec = &self.scenario.documents[document_type];
         let page_type_count = spec.pages.len() as u32;
         let mut stream = self.faxes.job_streams.document.at(u64::from(id.0), 0);
         let job = self.faxes.get_mut(id);
@@ -346,12 +370,13 @@ impl<O: Observer> Simulation<'_, O> {
         stream.fold_into(&mut self.digest);
     }
 
-    /// Handles a facsimile's failed call: schedules a redial, or settles the job as refused if the
-    /// caller gives up.
+    /// Handles a failed call from a facsimile: schedules a redial, or settles the job as refused if
+    /// the caller gives up.
     pub(crate) fn redial_or_refuse(&mut self, id: JobId) {
-        let can_resume = self.caller_can_resume(id);
+        // Whether the caller's next call would continue at the page where this one dropped.
+        let caller_resumes = self.caller_can_resume(id);
         let job = self.faxes.get_mut(id);
-        if !can_resume {
+        if !caller_resumes {
             job.pages_received = 0;
         }
         if job.redials_left > 0 {
@@ -360,6 +385,8 @@ impl<O: Observer> Simulation<'_, O> {
             let spec = &self.scenario.traffic[flow];
             let mut stream = self.faxes.job_streams.redial.at(u64::from(id.0), dial_count);
             if spec.redial_chance < 1.0 && stream.unit_open() >= spec.redial_chance {
+                // The caller gives up early. With no redials left, the recursive call refuses the
+                // job.
                 self.faxes.get_mut(id).redials_left = 0;
                 return self.redial_or_refuse(id);
             }
@@ -373,10 +400,11 @@ impl<O: Observer> Simulation<'_, O> {
             let job = self.faxes.get(id);
             let partial_holder = job.receiver.filter(|server| !job.holders.contains(server));
             if let Some(server) =
-                partial_holder.filter(|_| can_resume && !self.has_session_feedback())
+                partial_holder.filter(|_| caller_resumes && !self.has_session_feedback())
             {
-                // Discard the partial document, since the remaining pages will never arrive. The
-                // server is not told how calls end, so it would not discard the document itself.
+                // Discard the partial document, since the remaining pages will never arrive.
+                // Without session feedback, the server is not told how calls end, so it would not
+                // discard the document itself.
                 self.execute_output(server, Output::Discard(id));
             }
             self.faxes.get_mut(id).origin_ref = None;

@@ -1,6 +1,9 @@
 //! The queue of documents waiting for disk space at a server. Each document is a transfer,
-//! identified by its token, in the session from its sender to the server. When space is freed, only
-//! the head of each session is examined, however long the queue is.
+//! identified by a number (its token), in the session from its sender to the server. A session is
+//! identified by a `Direction`, which is a `(sender, receiver)` pair. A submission is a document
+//! from a terminal (a client PC).
+//!
+//! When space is freed, only the head of each session is examined, however long the queue is.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Bound;
@@ -8,8 +11,8 @@ use std::ops::Bound;
 use crate::network::transport::Direction;
 
 /// A document's position in the queue: `(is_from_terminal, priority, sequence number)`, lowest
-/// first. Documents from peers go before those from terminals, because they occupy space on another
-/// server while they wait.
+/// first. A lower priority value is more urgent. Documents from peers go before those from
+/// terminals, because a peer's document occupies space on that peer while it waits.
 pub(crate) type AdmissionRank = (bool, u8, u64);
 
 /// The documents waiting for admission to one server.
@@ -19,7 +22,8 @@ pub(crate) struct AdmissionQueue {
     sessions: BTreeMap<Direction, VecDeque<(AdmissionRank, u32)>>,
     /// The sessions, keyed by the rank of their first document.
     heads: BTreeMap<AdmissionRank, Direction>,
-    /// The number of documents ever queued, which breaks ties in order of arrival.
+    /// The number of documents ever queued. Supplies the sequence numbers, which break ties in
+    /// order of arrival.
     queued_count: u64,
 }
 
@@ -73,6 +77,7 @@ impl AdmissionQueue {
 
     /// Returns the tokens of the submissions from terminals, in rank order.
     pub(crate) fn submissions(&self) -> impl Iterator<Item = u32> {
+        // `rank.0` is `is_from_terminal`.
         let mut entries: Vec<_> =
             self.sessions.values().flatten().filter(|(rank, _)| rank.0).collect();
         entries.sort_unstable();
@@ -120,7 +125,8 @@ mod tests {
     const PC: Direction = (7, 0);
     const OTHER_PC: Direction = (8, 0);
 
-    /// Scans the session heads, removing each that `fits`. Returns the tokens visited.
+    /// Scans the session heads in rank order, and removes those whose token satisfies `fits`.
+    /// Returns the tokens visited.
     fn scan_heads(queue: &mut AdmissionQueue, fits: impl Fn(u32) -> bool) -> Vec<u32> {
         let (mut visited, mut last) = (Vec::new(), None);
         while let Some((rank, token)) = queue.next_head(last) {
@@ -138,6 +144,8 @@ mod tests {
     #[test]
     fn peers_go_first_and_sessions_stay_in_order() {
         let mut queue = AdmissionQueue::default();
+        // The arguments of `push` are the session, token, `is_from_terminal` and priority. These
+        // 990 documents get the sequence numbers 1 to 990.
         for token in 10..1_000 {
             queue.push(PC, token, true, 127);
         }
@@ -150,6 +158,7 @@ mod tests {
             [1, 10, 2],
             "only the head of each session is visited"
         );
+        // Removing a head exposes the next document of its session, which the same scan visits.
         assert_eq!(scan_heads(&mut queue, |token| token < 12), [1, 10, 11, 12, 2]);
         queue.remove(PC, 13);
         assert_eq!(scan_heads(&mut queue, |token| token < 14), [12, 14]);

@@ -1,9 +1,10 @@
 //! Batches announcements: the state messages that a server sends to all its peers, as in the
 //! `ranked` policy.
 //!
-//! A state message only updates what its receiver knows about the sender. If nothing else happens
-//! before they arrive, the messages that a server sends together can therefore share one event and
-//! bypass their sessions.
+//! A state message only updates what its receiver knows about the sender. The messages that a
+//! server sends together can therefore share one arrival event, instead of each travelling as a
+//! transfer in its own session. This requires that nothing that could interact with them happens
+//! before they arrive.
 
 use slab::Slab;
 
@@ -55,10 +56,10 @@ impl<O: Observer> Simulation<'_, O> {
         message: Message,
     ) -> bool {
         let (now, sender, receiver) = (self.now, Node::Server(from), Node::Server(to));
-        let batch = self.lans.announcements.latest_batch.take();
+        let previous_batch = self.lans.announcements.latest_batch.take();
         let is_same_announcement =
             |it: &AnnouncementBatch| (it.from, it.at, it.message) == (from, now, message);
-        let mut batch = batch.filter(is_same_announcement).unwrap_or_else(|| {
+        let mut batch = previous_batch.filter(is_same_announcement).unwrap_or_else(|| {
             let quiet_until = self.next_interfering_event_time(from);
             AnnouncementBatch { from, at: now, message, quiet_until, arrivals: Vec::new() }
         });
@@ -69,6 +70,7 @@ impl<O: Observer> Simulation<'_, O> {
         });
         if let Some(at) = arrival {
             let mut sink = LanSink { queue: &mut self.queue, follow_ups: &mut self.follow_ups };
+            // Charge the LANs for one message.
             self.lans.model.transmit_batch(now, lans, CONTROL_MESSAGE_SIZE, 1, &mut sink);
             self.record_message_sent(sender, receiver, Medium::Lan, message);
             let in_transit = &mut self.lans.announcements.in_transit;
@@ -84,9 +86,9 @@ impl<O: Observer> Simulation<'_, O> {
         arrival.is_some()
     }
 
-    /// Returns the time of the next event that could interact with an announcement by `from`. New
-    /// job arrivals cannot, nor can the timers, self-diagnoses and deliveries that belong to other
-    /// announcements.
+    /// Returns the time of the next event that could interact with an announcement by `from`. Any
+    /// event could, except new job arrivals, deliveries of announcements, and the timers and
+    /// diagnoses (checks of a server's own resources) that prepare other servers' announcements.
     ///
     /// Returns the current time, which rules out batching, if work is pending at this instant or
     /// the scenario has disturbances (injected message faults).
@@ -99,8 +101,8 @@ impl<O: Observer> Simulation<'_, O> {
             SimEvent::AnnouncementReceived { .. } | SimEvent::Arrival { .. } => false,
             SimEvent::Timer { server, timer: Timer::State } => server == from,
             SimEvent::DiagnosisDone { server, diagnosis } => {
-                let (diagnosis, ..) = &self.diagnoses[diagnosis as usize];
-                diagnosis.subject != DiagnosisReason::State || server == from
+                let (request, ..) = &self.diagnoses[diagnosis as usize];
+                request.subject != DiagnosisReason::State || server == from
             }
             _ => true,
         });

@@ -30,11 +30,13 @@ impl<O: Observer> Simulation<'_, O> {
                 self.schedule_delayed_message(DelayedMessage { from, to, message }, delay);
             }
         }
+        // A duplicated message is delivered both now and after the delay.
         effect == MessageFault::Doubled
     }
 
-    /// Finds the first disturbance that applies to `transfer`, counts the hit, and returns its
-    /// effect and delay.
+    /// Finds the first disturbance that applies to `transfer` and has not reached its message
+    /// limit. Counts the transfer towards that limit, and returns the disturbance's effect and
+    /// delay.
     ///
     /// Documents between servers or to terminals can only be lost, not delayed or duplicated.
     /// Documents submitted by terminals are never disturbed.
@@ -52,13 +54,14 @@ impl<O: Observer> Simulation<'_, O> {
                 && disturbance.applies_to(self.now, transfer.from, transfer.to)
             {
                 *count += 1;
+                // `by` is the delay.
                 return Some((disturbance.effect, disturbance.by));
             }
         }
         None
     }
 
-    /// Aborts the handover if the lost transfer was a document between two servers.
+    /// If the lost transfer was a document between two servers, aborts that handover.
     fn on_transfer_lost(&mut self, transfer: &Transfer) {
         if let (Node::Server(from), Node::Server(to), true, Some(job)) =
             (transfer.from, transfer.to, transfer.is_document(), transfer.message().job())
@@ -68,8 +71,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     fn schedule_delayed_message(&mut self, delayed: DelayedMessage, delay: Span) {
-        let job = delayed.message.job().map(|job| self.faxes.reference(job));
-        let key = self.lans.delayed_messages.insert((delayed, job)) as u32;
+        let job_ref = delayed.message.job().map(|job_ref| self.faxes.reference(job_ref));
+        let key = self.lans.delayed_messages.insert((delayed, job_ref)) as u32;
         self.queue.push(self.now + delay, SimEvent::DelayedMessage { message: key });
     }
 

@@ -6,9 +6,11 @@
 //! timer that expires if heartbeats stop. One timeout event replaces these timers for the whole
 //! group, and is scheduled only if the next heartbeat may be late.
 //!
-//! A heartbeat is delivered only to subscribers, the peers whose state it may change. This module
-//! does not depend on what that change is. While only heartbeats occur, all of them up to the next
-//! other event are processed at once.
+//! A heartbeat is delivered only to subscribers: the peers in which it may do more than restart the
+//! silence timer. This module does not depend on what else it does there.
+//!
+//! During a period in which nothing but heartbeats occurs, all heartbeats of that period are
+//! processed at once.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
@@ -31,8 +33,9 @@ use crate::units::{Span, Time};
 /// heartbeat group, and lower ones a transfer.
 const FIRST_GROUP_TOKEN: u32 = 1 << 31;
 
-/// The heartbeat with the greatest possible effect. If it would not change a node's state, no other
-/// heartbeat would.
+/// The heartbeat with the greatest possible effect. A heartbeat lets its receiver release the
+/// offers of help that it made before round `open_from`, and this one releases them all. If it
+/// would not change a node's state, no other heartbeat would.
 const MAXIMAL_HEARTBEAT: Message = Message::Heartbeat { open_from: HandoverId::MAX };
 
 /// The schedule and delivery state of batched LAN heartbeats.
@@ -44,8 +47,8 @@ pub(crate) struct HeartbeatScheduler {
     /// The index of each sender's first group, followed by the total number of groups. Empty if
     /// heartbeats are not batched.
     group_offsets: Vec<usize>,
-    /// The scheduled rounds, earliest first.
-    rounds: VecDeque<HeartbeatRound>,
+    /// The scheduled ticks, earliest first.
+    ticks: VecDeque<HeartbeatTick>,
     /// The time of each server's next heartbeat.
     next_send: Vec<Option<Time>>,
     /// The heartbeat that a node (a server's protocol logic) is sending to its peers while it
@@ -59,14 +62,14 @@ pub(crate) struct HeartbeatScheduler {
     timeouts: BTreeSet<(Time, u64, usize)>,
 }
 
-/// The servers whose next heartbeats are due at the same time. Unrelated to the protocol's rounds
-/// of requests for help.
+/// An instant at which the next heartbeats of one or more servers are due.
 #[derive(Debug)]
-struct HeartbeatRound {
+struct HeartbeatTick {
     at: Time,
-    /// May include servers that have stopped since the round was scheduled.
+    /// May include servers that have stopped since the tick was scheduled.
     servers: SmallVec<[ServerId; 4]>,
-    /// The number of non-heartbeat events handled when the round was scheduled.
+    /// The number of events other than [`SimEvent::HeartbeatsDue`] that had been handled when the
+    /// tick was scheduled.
     event_count: u64,
 }
 
@@ -83,7 +86,8 @@ struct HeartbeatGroup {
     last_received: (Time, u64),
     in_flight: Option<InFlightHeartbeat>,
     timeout_state: TimeoutState,
-    /// The peers to which heartbeats are delivered, or that have their own silence timer.
+    /// The peers to which heartbeats are delivered. Also includes peers that have their own silence
+    /// timer, which the next heartbeat must restart or cancel.
     subscribers: BTreeSet<ServerId>,
 }
 
@@ -113,8 +117,8 @@ enum HeartbeatArrival {
 enum TimeoutState {
     /// Each peer has its own timer.
     PerPeer,
-    /// No event is scheduled: the next heartbeat is expected before the deadline, and any code that
-    /// delays it schedules the timeout.
+    /// No event is scheduled, because the next heartbeat is expected before the deadline. Any code
+    /// that delays that heartbeat must schedule the timeout.
     Deferred,
     /// One event at the deadline replaces the timers of all peers.
     Scheduled(EventKey),
@@ -137,7 +141,8 @@ impl HeartbeatGroup {
 impl HeartbeatScheduler {
     /// Builds the groups from `peers`, which lists the peers of each server. `interval_and_misses`
     /// is the heartbeat interval and the number of misses that count as silence. If it is `None`,
-    /// heartbeats are sent as ordinary messages.
+    /// or the scenario rules out batching, there are no groups and heartbeats are sent as ordinary
+    /// messages.
     pub(crate) fn new<'p>(
         scenario: &Scenario,
         interval_and_misses: Option<(Span, u32)>,
@@ -173,8 +178,8 @@ impl HeartbeatScheduler {
                 timeout_state: TimeoutState::Deferred,
                 subscribers: BTreeSet::new(),
             }));
-            // Do not batch this sender's heartbeats if a timeout can expire before the next one is
-            // sent.
+            // Do not batch this sender's heartbeats if a group's timeout can expire between two
+            // consecutive heartbeats.
             let first_group = group_offsets[from];
             let send_interval = adjust_for_clock(interval, scenario.servers[from].clock);
             if groups[first_group..].iter().any(|group| group.timeout <= send_interval) {
@@ -217,21 +222,21 @@ impl HeartbeatScheduler {
         group
     }
 
-    /// Schedules a server's next heartbeat for `at`. Returns whether this starts a new round, which
+    /// Schedules a server's next heartbeat for `at`. Returns whether this creates a new tick, which
     /// needs its own event.
     fn schedule(&mut self, from: ServerId, at: Time, event_count: u64) -> bool {
         self.next_send[from.index()] = Some(at);
         // Search from the back: the new time is almost always the latest.
-        let earlier = self.rounds.iter().rposition(|round| round.at <= at);
-        match earlier.map(|index| &mut self.rounds[index]) {
-            Some(round) if round.at == at => {
-                round.servers.push(from);
-                round.event_count = event_count;
+        let earlier = self.ticks.iter().rposition(|tick| tick.at <= at);
+        match earlier.map(|index| &mut self.ticks[index]) {
+            Some(tick) if tick.at == at => {
+                tick.servers.push(from);
+                tick.event_count = event_count;
                 return false;
             }
             _ => {
-                let round = HeartbeatRound { at, servers: smallvec![from], event_count };
-                self.rounds.insert(earlier.map_or(0, |index| index + 1), round);
+                let tick = HeartbeatTick { at, servers: smallvec![from], event_count };
+                self.ticks.insert(earlier.map_or(0, |index| index + 1), tick);
             }
         }
         true
@@ -251,7 +256,7 @@ pub(crate) fn adjust_for_clock(span: Span, clock_rate: f64) -> Span {
 }
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Holds back a node's heartbeat if its heartbeats are batched, and returns whether it did. The
+    /// If the heartbeats of `from` are batched, holds back `heartbeat` and returns `true`. The
     /// batch is sent once the node has output the heartbeat for every peer.
     pub(crate) fn try_batch_heartbeat(&mut self, from: ServerId, heartbeat: Message) -> bool {
         let is_batched = !self.lans.heartbeats.groups_of(from).is_empty();
@@ -261,13 +266,13 @@ impl<O: Observer> Simulation<'_, O> {
         is_batched
     }
 
-    /// Sends the heartbeats of the earliest scheduled round.
+    /// Sends the heartbeats of the earliest scheduled tick.
     pub(crate) fn on_heartbeats_due(&mut self) {
-        let Some(round) = self.lans.heartbeats.rounds.pop_front() else { return };
-        if round.event_count == self.event_count && self.fast_forward_heartbeats(&round) {
+        let Some(tick) = self.lans.heartbeats.ticks.pop_front() else { return };
+        if tick.event_count == self.event_count && self.fast_forward_heartbeats(&tick) {
             return;
         }
-        let HeartbeatRound { at, servers, .. } = round;
+        let HeartbeatTick { at, servers, .. } = tick;
         for from in servers {
             if self.lans.heartbeats.next_send[from.index()] != Some(at) {
                 continue;
@@ -276,7 +281,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.send_batched_heartbeats(from, message);
             } else {
                 // The node no longer provides a fixed heartbeat to send on its behalf. Fire its
-                // heartbeat timer, so that it decides itself whether to send one.
+                // heartbeat timer, so that the node itself decides whether to send one.
                 self.lans.heartbeats.stop_sending(from);
                 for index in self.lans.heartbeats.groups_of(from) {
                     self.lans.heartbeats.refresh_group(index, at);
@@ -288,11 +293,11 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Processes at once all repetitions of `round` up to the next other event, and returns whether
-    /// it did. Requires that only heartbeats have occurred since the previous round, so that each
-    /// repetition is identical.
-    fn fast_forward_heartbeats(&mut self, round: &HeartbeatRound) -> bool {
-        let &HeartbeatRound { at, ref servers, event_count } = round;
+    /// Processes at once all repetitions of `tick` up to the next event of another kind, and
+    /// returns whether it did. Requires that only heartbeats have occurred since the previous tick,
+    /// so that each repetition is identical.
+    fn fast_forward_heartbeats(&mut self, tick: &HeartbeatTick) -> bool {
+        let &HeartbeatTick { at, ref servers, event_count } = tick;
         let interval = adjust_for_clock(
             self.lans.heartbeats.interval,
             self.sites[servers[0].index()].clock_rate,
@@ -317,7 +322,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let next_other_event =
             self.queue.next_time_matching(|event| !matches!(event, SimEvent::HeartbeatsDue));
-        let idle_time = next_other_event.map_or(self.end, |next| next.min(self.end)).since(at);
+        let idle_time =
+            next_other_event.map_or(self.time_limit, |next| next.min(self.time_limit)).since(at);
         let repeats = idle_time.as_nanos() / interval.as_nanos();
         if repeats < 2 {
             return false;
@@ -376,9 +382,11 @@ impl<O: Observer> Simulation<'_, O> {
                     self.schedule_heartbeat_arrival(index, at)
                 }
                 None => {
+                    // The path is down. Queue the heartbeat in the LAN model, which will report its
+                    // arrival.
                     self.schedule_group_timeout(index);
                     let token = FIRST_GROUP_TOKEN + index as u32;
-                    self.with_lans(|model, now, sink| {
+                    self.with_lan_model(|model, now, sink| {
                         model.start_batch(now, token, lans, CONTROL_MESSAGE_SIZE, peer_count, sink);
                     });
                     HeartbeatArrival::ReportedByLan
@@ -406,13 +414,15 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Schedules a group's deferred timeout event, unless a heartbeat is about to arrive
-    /// implicitly. Called when the next heartbeat may be late or needs an event.
+    /// implicitly. Called when the next heartbeat may be late, or when its arrival cannot be
+    /// implicit.
     fn schedule_group_timeout(&mut self, index: usize) {
         let group = &mut self.lans.heartbeats.groups[index];
         if group.timeout_state == TimeoutState::Deferred && !group.has_implicit_arrival() {
             let deadline = group.deadline();
             // The timers that this event replaces would have been set when the last heartbeat
-            // arrived. The event therefore runs before other events due at the same time.
+            // arrived, ahead of events scheduled since. To mimic that order, the event runs before
+            // other events due at the same time.
             group.timeout_state =
                 TimeoutState::Scheduled(self.queue.push_first(deadline, SimEvent::HeartbeatMissed));
             self.lans.heartbeats.timeouts.insert((deadline, group.last_received.1, index));
@@ -441,6 +451,7 @@ impl<O: Observer> Simulation<'_, O> {
             subscribers.sort_by_cached_key(|to| peers.iter().position(|peer| peer == to));
         }
         subscribers.retain(|&to| {
+            // `heeds` tells whether the heartbeat would do more than restart the silence timer.
             let needs_heartbeat =
                 self.sites[to.index()].is_up() && self.node(to).heeds(from, &MAXIMAL_HEARTBEAT);
             if needs_heartbeat {
@@ -470,7 +481,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Delivers future heartbeats of `from` to `to`, because they may change its state.
+    /// Arranges for future heartbeats of `from` to be delivered to `to`, whose state they may
+    /// change.
     pub(crate) fn subscribe_to_heartbeats(&mut self, to: ServerId, from: ServerId) {
         if let Some(index) = self.lans.heartbeats.find_group(self.heartbeat_group_key(to), from) {
             let group = self.lans.heartbeats.refresh_group(index, self.now);
@@ -488,8 +500,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Returns whether the group's timeout can replace a timer that `to` sets for the silence of
-    /// `from`, expiring at `until`.
+    /// Returns whether the group's timeout can stand in for the silence timer with which `to`
+    /// monitors `from`. `until` is the time at which that timer would expire.
     pub(crate) fn is_covered_by_group_timeout(
         &mut self,
         to: ServerId,
@@ -517,7 +529,7 @@ impl<O: Observer> Simulation<'_, O> {
                 Some(HeartbeatArrival::Event(event)) => {
                     self.queue.cancel(event);
                 }
-                Some(HeartbeatArrival::ReportedByLan) => self.with_lans(|model, now, sink| {
+                Some(HeartbeatArrival::ReportedByLan) => self.with_lan_model(|model, now, sink| {
                     model.cancel(now, FIRST_GROUP_TOKEN + index as u32, sink);
                 }),
                 Some(HeartbeatArrival::Implicit(_)) | None => {}

@@ -1,8 +1,8 @@
 //! Sends individual heartbeats between servers: as a short message over the LANs, or as a short
 //! call over the PSTN whose result shows whether the peer is up.
 //!
-//! Heartbeats belong to no job. They have their own trace event instead of the `Departure` of other
-//! messages, and are left out of the run's digest.
+//! Heartbeats belong to no job. They are traced as `TraceEvent::Heartbeat`, whereas other messages
+//! are traced as `TraceEvent::Departure`. They are left out of the run's digest (its fingerprint).
 
 use super::messages::CONTROL_MESSAGE_SIZE;
 use super::sessions::Payload;
@@ -70,9 +70,9 @@ impl<O: Observer> Simulation<'_, O> {
         site.can_call() && self.spare_lines(from) > 0 && can_be_called
     }
 
-    /// Reports the result of a heartbeat call to the caller. A call that did not complete is
-    /// reported by the current state of its ends: as not dialled if the caller cannot call, as
-    /// broken if the peer cannot be called, and otherwise as busy.
+    /// Reports the result of a heartbeat call to the caller. If the call did not complete, the
+    /// report depends on the current state of the two servers. It is `NotDialled` if the caller
+    /// cannot call, `Broken` if the peer cannot be called, and otherwise `Busy`.
     pub(crate) fn on_heartbeat_call_ended(&mut self, from: ServerId, to: ServerId, end: CallEnd) {
         let peer = &self.sites[to.index()];
         let reported_end = if end == CallEnd::Complete {

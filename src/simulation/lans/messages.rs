@@ -1,8 +1,9 @@
 //! Sends and delivers messages and documents over the LANs.
 //!
-//! Each is a transfer, identified by a token, in the session between two nodes (servers or
-//! terminals). A submission is a document from a terminal, and a handover is a document from one
-//! server to another.
+//! Each message or document is a transfer, identified by a number (its token), in the session
+//! between two nodes (servers or terminals). A submission is a document from a terminal, and a
+//! handover is a document from one server to another. A document consists of a header (the job's
+//! metadata) and an image.
 //!
 //! A server admits a document only when its disk has space for it. Until then the sender is
 //! blocked, as with TCP flow control.
@@ -44,13 +45,14 @@ impl<O: Observer> Simulation<'_, O> {
         payload: Payload,
         header_only: bool,
     ) {
-        let job = payload.message().job().map(|job| self.faxes.reference(job));
-        let token = self.lans.sessions.add(from, to, octets, (payload, job), header_only);
+        let job_ref = payload.message().job().map(|job_ref| self.faxes.reference(job_ref));
+        let token = self.lans.sessions.add(from, to, octets, (payload, job_ref), header_only);
         self.admit_or_queue(token);
     }
 
     /// Like [`Self::send_over_lan`], for a document sent to a server. Sends only the header if the
-    /// server already has the image, as with the jobs of a broadcast, which share one.
+    /// server already has the image or is being sent it. This happens with the jobs of a broadcast,
+    /// which share one image.
     pub(crate) fn send_document_over_lan(
         &mut self,
         from: Node,
@@ -74,7 +76,9 @@ impl<O: Observer> Simulation<'_, O> {
             Node::Server(peer) if !self.faxes.get(id).holders.contains(&peer) => {
                 self.abort_handover_to(peer, server, id);
             }
-            Node::Server(peer) => self.send_over_lan(from, to, self.stored_size(peer, id), payload),
+            Node::Server(peer) => {
+                self.send_over_lan(from, to, self.full_stored_size(peer, id), payload)
+            }
             _ => {
                 let octets = self.faxes.get(id).raw_size(&self.scenario.documents);
                 self.send_over_lan(from, to, octets, payload);
@@ -110,6 +114,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
         self.send_next_transfer(session_id);
         match (from, to, payload) {
+            // Later pages of a fax that is being relayed to a peer while it is still being
+            // received.
             (.., Payload::Pages { first: false, .. }) => self.resume_relay(payload.job()),
             (
                 Node::Server(from),
@@ -130,8 +136,8 @@ impl<O: Observer> Simulation<'_, O> {
         if is_submission {
             let job = transfer.payload.job();
             if self.faxes.get(job).submission() == SubmissionState::Refused {
-                // Demote a fax that was refused before. Otherwise an urgent fax that no server can
-                // accept would starve all others.
+                // Demote a fax that was refused before to the least urgent priority in the queue.
+                // Otherwise an urgent fax that no server can accept would starve all others.
                 priority = priority
                     .max(self.sites[server.index()].admission_queue.least_urgent_priority());
             }
@@ -149,12 +155,13 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns whether a document must wait behind others in the admission queue of `server`.
     ///
-    /// - Equally urgent documents in one session keep their order.
+    /// - A document waits behind those in its own session that are at least as urgent.
     /// - A submission waits behind all more urgent submissions.
     /// - A resubmission waits behind all other submissions. Otherwise faxes that no server can
     ///   accept would take the space that others need.
     ///
-    /// Second copies, and faxes that a peer has referred to `server`, never wait behind others.
+    /// Two kinds of document skip the queue if they fit: second copies (replicas of a peer's
+    /// faxes), and faxes whose client a peer has referred to `server`.
     fn must_queue_behind_others(
         &self,
         token: u32,
@@ -182,6 +189,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Admits as many queued documents as fit on the server's disk.
     fn admit_queued_documents(&mut self, server: ServerId) {
         let mut previous_rank = None;
+        // The priority of a submission that did not fit, if there has been one.
         let mut blocked_priority = None;
         // `rank.0` is whether the document is a submission, and `rank.1` is its priority.
         while let Some((rank, token)) =
@@ -205,7 +213,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns whether transfers to `server` fail immediately because it is down. Applies only to
-    /// protocols that react to session errors. The patent's protocol does not.
+    /// protocols that are told about session errors, which the patent's protocol is not.
     fn refuses_connections(&self, server: ServerId) -> bool {
         self.has_session_feedback() && !self.sites[server.index()].is_up()
     }
@@ -225,13 +233,15 @@ impl<O: Observer> Simulation<'_, O> {
             });
         }
         let (from_lan, to_lan) = (self.lan_of(from), self.lan_of(to));
-        self.with_lans(|lans, now, sink| lans.start(now, token, from_lan, to_lan, octets, sink));
+        self.with_lan_model(|lans, now, sink| {
+            lans.start(now, token, from_lan, to_lan, octets, sink)
+        });
     }
 
     /// Allocates space for a document at `server`, and returns whether the transfer may start.
     ///
-    /// A peer does not know that the server is down, so its document is admitted and then lost. A
-    /// terminal does know, and waits.
+    /// If the server is down, a peer does not know it, so the peer's document is admitted and then
+    /// lost. A terminal does know, and waits.
     fn try_allocate_space(
         &mut self,
         server: ServerId,
@@ -295,8 +305,8 @@ impl<O: Observer> Simulation<'_, O> {
         if matches!(message, Message::Heartbeat { .. }) {
             return self.emit_heartbeat_sent(from, to, medium);
         }
-        // The digest gets one word with the sender, receiver, medium and message letter (the
-        // one-letter name of the message type), and one with the job.
+        // The digest (the run's fingerprint) gets two 64-bit values. The first packs the sender,
+        // receiver, medium and the one-letter name of the message type. The second is the job.
         let node_bits = |node| match node {
             Node::Server(server) => u64::from(server.0),
             Node::Terminal(terminal) => 1 << 16 | u64::from(terminal.0),
@@ -409,7 +419,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Delivers a message to a terminal, which acknowledges it to the server: with `Input::Shown`
-    /// for an image, and with `Input::Told` for a notification or result.
+    /// for an image, and with `Input::Told` for a notification (`Message::ImageReceived`) or a
+    /// result.
     fn deliver_to_terminal(&mut self, from: Node, message: Message) {
         let Node::Server(server) = from else { return };
         match message {
@@ -464,7 +475,7 @@ impl<O: Observer> Simulation<'_, O> {
             self.queue.cancel(key);
         }
         if was_in_transit {
-            self.with_lans(|lans, now, sink| {
+            self.with_lan_model(|lans, now, sink| {
                 lans.cancel(now, token, sink);
             });
         }
@@ -474,8 +485,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Drops the transfers from and to a server that has stopped or is restarting, with two
-    /// exceptions. Heartbeats to the server still arrive if it restarts in time, and submissions
-    /// from terminals start again once it is back.
+    /// exceptions. Heartbeats to the server are kept, and arrive if it restarts in time.
+    /// Submissions from terminals are uploaded again once it is back.
     pub(crate) fn break_sessions(&mut self, server: ServerId) {
         self.abort_document_transfers(server);
         self.cancel_heartbeats(server);
@@ -506,8 +517,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Signals that space was freed at `server`. Waiting work resumes after the other actions
-    /// pending at this instant.
+    /// Signals that space was freed at `server`, or that its admission queue may be able to
+    /// advance. Waiting work resumes after the other actions pending at this instant.
     pub(crate) fn notify_space_freed(&mut self, server: ServerId) {
         self.pool_bounds.on_space_freed();
         self.follow_ups.push_back(FollowUp::SpaceFreed(server));

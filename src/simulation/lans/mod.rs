@@ -1,9 +1,10 @@
 //! The LANs, their bridges, and the messages in transit on them.
 //!
-//! Start with `messages`. A message travels in the session between two nodes, which are servers or
-//! terminals (`sessions`). A document first waits until its receiver has space for it
-//! (`admission`). Heartbeats and state announcements go to all peers, so they have batched fast
-//! paths (`failure_detector`, `announcements`).
+//! Start with `messages`. A message travels in the session between two nodes (see `sessions`). Here
+//! a node is a server or a terminal (a client PC). A document first waits until its receiver has
+//! space for it (`admission`). Heartbeats and state announcements go to all peers of a server, so
+//! they have batched fast paths (`failure_detector`, `announcements`). `heartbeats` sends unbatched
+//! heartbeats, and `disturbances` injects message faults.
 
 pub(crate) mod admission;
 pub(crate) mod announcements;
@@ -89,7 +90,7 @@ impl Lans {
 
 impl<O: Observer> Simulation<'_, O> {
     /// Calls `action` with the LAN model, the current time and a sink for the model's events.
-    pub(crate) fn with_lans(
+    pub(crate) fn with_lan_model(
         &mut self,
         action: impl FnOnce(&mut FluidNetwork<EventKey>, Time, &mut LanSink<'_>),
     ) {

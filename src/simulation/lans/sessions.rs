@@ -1,8 +1,8 @@
 //! Tracks the transfers in each LAN session, whether in transit, queued or waiting for admission.
 //!
 //! A session carries transfers from one node (a server or terminal) to another, one at a time. A
-//! transfer is identified by a token. A document is admitted to its session once the receiver has
-//! space for it.
+//! transfer is identified by a number, its token. A document is admitted to its session once the
+//! receiver has space for it. A submission is a document from a terminal.
 //!
 //! The cost of an operation does not grow with the traffic in other sessions. This module does not
 //! depend on what the messages mean.
@@ -28,8 +28,9 @@ pub(crate) struct Transfer {
     pub(crate) octets: Octets,
     pub(crate) payload: Payload,
     /// Keeps the message's job alive.
-    job: Option<JobRef>,
-    /// Whether only the document's header is sent, because the receiver already has the image.
+    job_ref: Option<JobRef>,
+    /// Whether only the document's header (the job's metadata) is sent, because the receiver
+    /// already has the image.
     pub(crate) header_only: bool,
     /// The session, identified by its sender and receiver.
     pub(crate) session_id: Direction,
@@ -40,13 +41,14 @@ pub(crate) struct Transfer {
     is_admitted: bool,
     /// Whether other transfers were in the session when this one was admitted.
     was_queued: bool,
-    /// The event at which the receiver finishes writing the transfer to disk.
+    /// The event at which the receiver finishes writing the transfer to disk, or at which a paused
+    /// receiver resumes and takes delivery.
     write_event: Option<EventKey>,
 }
 
 impl Transfer {
     pub(crate) fn job(&self) -> Option<JobId> {
-        self.job.as_ref().map(JobRef::id)
+        self.job_ref.as_ref().map(JobRef::id)
     }
 
     /// Returns the control message, or the message that describes the document.
@@ -106,7 +108,9 @@ pub(crate) enum Payload {
     Control(Message),
     /// A complete document.
     Document(Message),
-    /// Some pages of a document being handed over. The chunk marked `last` completes the document.
+    /// Some pages of a document that is being relayed to a peer while it is still being received.
+    /// `first` marks the chunk that starts the transfer, and `last` the one that completes the
+    /// document.
     Pages { message: Message, first: bool, last: bool },
 }
 
@@ -141,8 +145,8 @@ pub(crate) struct Sessions {
     server_count: u32,
     transfers: ConnectionTable<Transfer>,
     transport: Transport,
-    /// The number of identical messages in each session, counting only transfers that had to queue.
-    /// Lets `contains_message` avoid scanning the session.
+    /// For each session and message, the number of such transfers that were admitted behind others
+    /// (see `Transfer::was_queued`). Lets `contains_message` avoid scanning the session.
     queued_counts: HashMap<(Direction, Message), u32>,
     /// The tokens of the transfers that carry each job's document.
     document_tokens: FastMap<JobId, SmallVec<[u32; 2]>>,
@@ -184,7 +188,7 @@ impl Sessions {
         from: Node,
         to: Node,
         octets: Octets,
-        (payload, job): (Payload, Option<JobRef>),
+        (payload, job_ref): (Payload, Option<JobRef>),
         header_only: bool,
     ) -> u32 {
         let session_id = self.session_for(from, to, &payload.message());
@@ -195,7 +199,7 @@ impl Sessions {
             to,
             octets,
             payload,
-            job,
+            job_ref,
             header_only,
             session_id,
             sequence: self.created_count,
@@ -264,6 +268,7 @@ impl Sessions {
         (was_in_transit, transfer.write_event.take())
     }
 
+    /// Removes a transfer from `queued_counts`, if it is counted there.
     fn decrement_queued(&mut self, token: u32) {
         let transfer = &mut self.transfers[token];
         if std::mem::take(&mut transfer.was_queued) {
@@ -316,8 +321,8 @@ impl Sessions {
         !self.transport.tokens(self.session_for(from, to, message)).is_empty()
     }
 
-    /// Returns whether any transfer from or to `server` concerns a job, ignoring submissions that
-    /// it has not admitted.
+    /// Returns whether any transfer from or to `server` concerns a job. Ignores submissions that
+    /// the server has not admitted.
     pub(crate) fn has_job_transfers(&self, server: ServerId) -> bool {
         self.transfers.of_server(server).any(|(_, transfer)| {
             let is_unadmitted_submission = transfer.is_submission() && !transfer.is_admitted;
@@ -403,7 +408,8 @@ mod tests {
             "the message is in a different session"
         );
         let session_id = sessions.get(tokens[0]).session_id;
-        // After each delivery, the messages of these jobs must still be in the session.
+        // After each delivery, the messages of these jobs must still be in the session. `[3, 3]`
+        // stands for job 3 alone.
         for (&token, expected_jobs) in tokens.iter().zip([[2, 3], [2, 3], [3, 3]]) {
             assert_eq!(sessions.send_next(session_id), Some(token));
             sessions.complete(token);
@@ -414,6 +420,7 @@ mod tests {
                 "{found_jobs:?}"
             );
         }
+        // The last transfer is not in transit and has no write event.
         assert_eq!(sessions.detach(tokens[3]), (false, None));
         assert!(!contains(&sessions, 3));
     }
@@ -421,21 +428,24 @@ mod tests {
     #[test]
     fn document_transfers_are_indexed_by_job_and_server() {
         let mut sessions = Sessions::new(2);
-        let submitted = sessions.add(PC, SERVER, Octets::new(9), (document(1), None), false);
-        sessions.mark_unadmitted(submitted);
+        let submission = sessions.add(PC, SERVER, Octets::new(9), (document(1), None), false);
+        sessions.mark_unadmitted(submission);
         assert!(!sessions.has_job_transfers(ServerId(0)), "the submission is not admitted yet");
-        assert_eq!(sessions.unadmitted_submissions().collect::<Vec<_>>(), [(JobId(1), submitted)]);
-        sessions.admit(submitted);
+        assert_eq!(sessions.unadmitted_submissions().collect::<Vec<_>>(), [(JobId(1), submission)]);
+        sessions.admit(submission);
         assert!(
             sessions.has_job_transfers(ServerId(0))
                 && sessions.unadmitted_submissions().next().is_none()
         );
-        let copy = send(&mut sessions, SERVER, PEER, document(1));
-        assert_eq!(sessions.document_transfers_between(JobId(1), SERVER, PEER), [copy]);
-        assert_eq!(sessions.transfers_of(ServerId(0), Transfer::is_document), [submitted, copy]);
-        assert_eq!(sessions.transfers_of(ServerId(1), Transfer::is_document), [copy]);
-        sessions.detach(copy);
-        sessions.remove(copy);
+        let peer_transfer = send(&mut sessions, SERVER, PEER, document(1));
+        assert_eq!(sessions.document_transfers_between(JobId(1), SERVER, PEER), [peer_transfer]);
+        assert_eq!(
+            sessions.transfers_of(ServerId(0), Transfer::is_document),
+            [submission, peer_transfer]
+        );
+        assert_eq!(sessions.transfers_of(ServerId(1), Transfer::is_document), [peer_transfer]);
+        sessions.detach(peer_transfer);
+        sessions.remove(peer_transfer);
         assert_eq!(sessions.document_transfers(JobId(1)).count(), 1);
         assert!(!sessions.has_job_transfers(ServerId(1)));
     }

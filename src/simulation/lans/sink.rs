@@ -8,7 +8,8 @@ use crate::network::lan::{LanEvent, LanEventSink};
 use crate::simulation::{FollowUp, SimEvent};
 use crate::units::Time;
 
-/// Forwards the LAN model's timers and notifications to the simulation's queues.
+/// Forwards the LAN model's timers to the event queue, and its notifications to the queue of
+/// follow-ups (work to do at the current instant).
 pub(crate) struct LanSink<'a> {
     pub(super) queue: &'a mut EventQueue<SimEvent>,
     pub(super) follow_ups: &'a mut VecDeque<FollowUp>,

@@ -2,8 +2,8 @@
 //! (batch means: Law 2015, Simulation Modeling and Analysis, section 9.5.3).
 //!
 //! An event counts for the batch in which it occurs, regardless of when its job arrived. Events
-//! after the end of the run count for no batch. On-time delivery counts for the batch in which the
-//! job becomes due.
+//! after the end of the run count for no batch. The exception is on-time delivery, which counts for
+//! the batch in which the job becomes due (may first be sent).
 
 use crate::record::{Record, Results};
 use crate::scenario::Scenario;
@@ -25,26 +25,31 @@ pub(crate) fn results_in_batches(
     progress: Progress,
 ) -> Option<Vec<Results>> {
     let mut no_observer = ();
-    let mut run = measured_simulation(scenario, &mut no_observer);
+    let mut simulation = measured_simulation(scenario, &mut no_observer);
     let mut results = Vec::with_capacity(count as usize);
     let mut earlier_event_count = 0;
     for batch in 1..=count as usize {
         let [from, until] =
-            [batch - 1, batch].map(|boundary| run.end_of_interval(boundary, count as usize));
+            [batch - 1, batch].map(|boundary| simulation.end_of_interval(boundary, count as usize));
         // `run.observer.0` is the metrics collector.
-        run.observer.0.set_interval(from, until);
-        run.run_until(until, progress)?;
-        let in_flight = run.faxes.iter().filter(|job| job.outcome.is_none() && job.counted);
+        simulation.observer.0.set_interval(from, until);
+        simulation.run_until(until, progress)?;
+        let in_flight = simulation.faxes.iter().filter(|job| job.outcome.is_none() && job.counted);
         for job in in_flight {
-            run.observer.0.record_on_time_only(until, &ledger::settlement(job));
+            simulation.observer.0.record_on_time_only(until, &ledger::settlement(job));
         }
-        let resources = metrics::ResourceMetrics::read(&run);
-        let next_collector = run.observer.0.fresh(scenario);
-        let collector = std::mem::replace(&mut run.observer.0, next_collector);
-        let batch_event_count = run.event_count - earlier_event_count;
-        results.push(collector.results(&resources, scenario, batch_event_count, &run.digest));
-        earlier_event_count = run.event_count;
-        run.reset_all_metrics();
+        let resources = metrics::ResourceMetrics::read(&simulation);
+        let next_collector = simulation.observer.0.fresh(scenario);
+        let collector = std::mem::replace(&mut simulation.observer.0, next_collector);
+        let batch_event_count = simulation.event_count - earlier_event_count;
+        results.push(collector.results(
+            &resources,
+            scenario,
+            batch_event_count,
+            &simulation.digest,
+        ));
+        earlier_event_count = simulation.event_count;
+        simulation.reset_all_metrics();
     }
     Some(results)
 }

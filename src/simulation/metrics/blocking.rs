@@ -3,7 +3,7 @@
 //!
 //! A call is counted for its traffic source and for its endpoint, which is the called number of an
 //! incoming call or the calling server of an outgoing one. The totals for servers and trunks are
-//! summed at the end of the run.
+//! summed from their endpoints at the end of the run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -60,6 +60,7 @@ impl CallGrouping {
     fn new(scenario: &Scenario) -> Self {
         let other_numbers = scenario.traffic.iter().map(|traffic| &traffic.other_numbers);
         let terminal_numbers = scenario.terminals.iter().map(|terminal| &terminal.number);
+        // A number is identified by the servers that answer it.
         let mut endpoint_by_number: BTreeMap<&[ServerId], usize> = BTreeMap::new();
         for number in terminal_numbers.clone().chain(other_numbers.clone().flatten()) {
             let next_endpoint = endpoint_by_number.len();
@@ -85,22 +86,22 @@ impl CallGrouping {
                 trunk_endpoints[trunk.index()].extend(endpoints);
             }
         }
-        let mut group = |endpoints: Vec<usize>| CallGroup {
+        let mut make_group = |endpoints: Vec<usize>| CallGroup {
             busy_hours: finder.for_endpoints(&endpoints),
             endpoints,
         };
-        let mut scope = |all: Vec<usize>| {
+        let mut make_scope = |all: Vec<usize>| {
             // The endpoints below `number_count` are called numbers, so their calls are incoming.
             let incoming =
                 all.iter().copied().filter(|endpoint| *endpoint < endpoints.number_count).collect();
-            ReportScope { all: group(all), incoming: group(incoming) }
+            ReportScope { all: make_group(all), incoming: make_group(incoming) }
         };
         Self {
-            run: scope((0..endpoints.number_count + scenario.servers.len()).collect()),
-            servers: server_endpoints.into_iter().map(&mut scope).collect(),
+            run: make_scope((0..endpoints.number_count + scenario.servers.len()).collect()),
+            servers: server_endpoints.into_iter().map(&mut make_scope).collect(),
             trunks: trunk_endpoints
                 .into_iter()
-                .map(|endpoints| scope(endpoints.into_iter().collect()))
+                .map(|endpoints| make_scope(endpoints.into_iter().collect()))
                 .collect(),
             traffic_busy_hours: (0..scenario.traffic.len())
                 .map(|it| finder.for_traffic(it))
@@ -119,22 +120,22 @@ impl CallGrouping {
 impl BlockingCounter {
     pub(crate) fn new(scenario: &Scenario) -> Self {
         let grouping = CallGrouping::new(scenario);
-        let mut endpoints =
+        let mut endpoint_tallies =
             vec![CallTally::default(); grouping.endpoints.number_count + scenario.servers.len()];
         for CallGroup { endpoints: group_endpoints, busy_hours: hours } in grouping.groups() {
             for endpoint in group_endpoints {
-                endpoints[*endpoint].track(*hours);
+                endpoint_tallies[*endpoint].track(*hours);
             }
         }
-        let mut traffic = vec![CallTally::default(); scenario.traffic.len()];
-        traffic
+        let mut traffic_tallies = vec![CallTally::default(); scenario.traffic.len()];
+        traffic_tallies
             .iter_mut()
             .zip(&grouping.traffic_busy_hours)
             .for_each(|(tally, hours)| tally.track(*hours));
         Self {
             grouping: Arc::new(grouping),
-            endpoint_tallies: endpoints,
-            traffic_tallies: traffic,
+            endpoint_tallies,
+            traffic_tallies,
             busy_hour_cache: BusyHourCache::default(),
         }
     }
@@ -159,12 +160,13 @@ impl BlockingCounter {
             busy_hour_cache,
         } = self;
         let is_busy_hour = busy_hour_cache.active_at(&grouping.busy_intervals, now);
+        // `finds` is the outcome of the attempt.
         endpoints[grouping.endpoints.for_dial(dial)].add(dial.finds, is_busy_hour);
         traffic[dial.flow as usize].add(dial.finds, is_busy_hour);
     }
 
-    /// Records a facsimile's call that did not get through. The call counts for the hour in which
-    /// it was dialled.
+    /// Records a call from a facsimile (a remote fax machine) that did not get through. The call
+    /// counts for the hour in which it was dialled.
     pub(crate) fn record_unanswered(&mut self, call: &UnansweredCall) {
         let tally = &mut self.endpoint_tallies[self.grouping.endpoints.for_dial(&call.dial)];
         tally.all.unanswered += 1;
@@ -220,6 +222,7 @@ struct CallTally {
 
 #[derive(Clone, Copy, Debug, Default)]
 struct DialCounts {
+    /// All call attempts, whatever their outcome.
     made: u64,
     no_line: u64,
     no_channel: u64,
@@ -234,6 +237,7 @@ impl DialCounts {
             DialOutcome::NoLine => self.no_line += 1,
             DialOutcome::NoChannel => self.no_channel += 1,
             DialOutcome::Engaged => self.far_end_busy += 1,
+            // Nobody answered, or the call got a line.
             DialOutcome::Nobody | DialOutcome::Line => {}
         }
     }
@@ -244,7 +248,7 @@ impl DialCounts {
 }
 
 impl CallTally {
-    /// Starts keeping separate counts for the busy hours `hours`.
+    /// Starts keeping separate counts for the set of busy hours with ID `hours`.
     fn track(&mut self, hours: BusyHoursId) {
         if hours != ALL_TIME && self.busy_hours.iter().all(|(it, _)| *it != hours) {
             self.busy_hours.push((hours, DialCounts::default()));
@@ -256,8 +260,8 @@ impl CallTally {
         Self { all: DialCounts::default(), busy_hours: busy_hours.collect() }
     }
 
-    /// Counts a call. `is_busy_hour`, indexed by `BusyHoursId`, tells which busy hours include the
-    /// current time.
+    /// Counts a call. `is_busy_hour`, indexed by `BusyHoursId`, tells which sets of busy hours
+    /// include the current time.
     fn add(&mut self, outcome: DialOutcome, is_busy_hour: &[bool]) {
         self.all.add(outcome);
         for (hours, counts) in &mut self.busy_hours {
@@ -267,16 +271,16 @@ impl CallTally {
         }
     }
 
-    /// Returns the counts for the busy hours `hours`. `ALL_TIME` has no separate counts, so it gets
-    /// the totals.
+    /// Returns the counts for the set of busy hours with ID `hours`. For `ALL_TIME`, which has no
+    /// separate counts, returns the totals.
     fn in_hours(&self, hours: BusyHoursId) -> &DialCounts {
         let found = self.busy_hours.iter().find(|(it, _)| *it == hours);
         found.map_or(&self.all, |(_, counts)| counts)
     }
 }
 
-/// Sums `tallies` over the whole run and over the busy hours `hours`. `count_blocked` selects the
-/// calls that count as blocked.
+/// Sums `tallies` over the whole run and over the set of busy hours with ID `hours`.
+/// `count_blocked` selects the calls that count as blocked.
 fn sum_tallies<'a>(
     tallies: impl IntoIterator<Item = &'a CallTally>,
     hours: BusyHoursId,

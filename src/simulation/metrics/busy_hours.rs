@@ -1,5 +1,5 @@
-//! Determines the busy hours of each group of calls from the traffic that the scenario is expected
-//! to offer. Does not depend on the outcome of any call.
+//! Determines the busy hours (the hours of peak traffic) of each group of calls, from the traffic
+//! that the scenario is expected to offer. Does not depend on the outcome of any call.
 
 use std::collections::BTreeMap;
 
@@ -67,16 +67,17 @@ type WeightedProfile = (usize, f64);
 #[derive(Debug)]
 pub(crate) struct BusyHourFinder {
     /// The evenly spaced times at which the profiles are sampled.
-    steps: Vec<Time>,
-    /// The arrival profiles of time-varying traffic: the expected cumulative number of documents at
-    /// each of `steps`.
+    sample_times: Vec<Time>,
+    /// The arrival profiles of time-varying traffic. Each holds the expected cumulative number of
+    /// documents at each of `sample_times`.
     profiles: Vec<Vec<f64>>,
     /// The profiles that contribute to each endpoint, which is a called fax number or a calling
     /// server (see [`EndpointIndex`]).
     by_endpoint: BTreeMap<usize, Vec<WeightedProfile>>,
     /// The profiles that contribute to each traffic source.
     by_traffic: Vec<Vec<WeightedProfile>>,
-    /// The ID already assigned to each combination of profile indices and weights (as `f64` bits).
+    /// The ID already assigned to each combination of profiles. A key is a list of `(profile index,
+    /// bits of the f64 weight)`.
     ids: BTreeMap<Vec<(usize, u64)>, BusyHoursId>,
     /// The sets of busy hours found so far, indexed by [`BusyHoursId`].
     intervals: Vec<BusyIntervals>,
@@ -86,7 +87,7 @@ impl BusyHourFinder {
     pub(crate) fn new(scenario: &Scenario, endpoints: &EndpointIndex) -> Self {
         let is_time_varying = scenario.traffic.iter().any(|it| it.active && !it.is_stationary());
         let mut finder = Self {
-            steps: if is_time_varying { step_times(scenario) } else { Vec::new() },
+            sample_times: if is_time_varying { step_times(scenario) } else { Vec::new() },
             profiles: Vec::new(),
             by_endpoint: BTreeMap::new(),
             by_traffic: vec![Vec::new(); scenario.traffic.len()],
@@ -103,15 +104,17 @@ impl BusyHourFinder {
                 | Arrivals::Poisson { mix, .. }
                 | Arrivals::Renewal { mix, .. }
                 | Arrivals::Sources { mix, .. } => {
-                    let profile =
-                        finder.steps.iter().map(|at| traffic.expected_due_until(scenario, *at));
+                    let profile = finder
+                        .sample_times
+                        .iter()
+                        .map(|at| traffic.expected_due_until(scenario, *at));
                     let profile = profile.collect();
-                    let calling = |it: &TerminalId| {
+                    let calling_endpoint = |it: &TerminalId| {
                         endpoints.calling(scenario.terminals[it.index()].servers[0])
                     };
                     let traffic_endpoints: Vec<_> = match &mix.route {
                         Route::ToFacsimile(from, _) | Route::ToAll(_, from, _) => {
-                            from.iter().map(calling).collect()
+                            from.iter().map(calling_endpoint).collect()
                         }
                         Route::ToTerminal(_, to) => {
                             to.iter().map(|it| endpoints.called(*it)).collect()
@@ -125,11 +128,11 @@ impl BusyHourFinder {
         finder
     }
 
-    /// Adds a profile for source `traffic`, split evenly among `endpoints`.
-    fn add_profile(&mut self, traffic: usize, profile: Vec<f64>, endpoints: &[usize]) {
+    /// Adds a profile for a traffic source, split evenly among `endpoints`.
+    fn add_profile(&mut self, traffic_index: usize, profile: Vec<f64>, endpoints: &[usize]) {
         let index = self.profiles.len();
         self.profiles.push(profile);
-        self.by_traffic[traffic].push((index, 1.0));
+        self.by_traffic[traffic_index].push((index, 1.0));
         let weight = 1.0 / endpoints.len() as f64;
         for endpoint in endpoints {
             self.by_endpoint.entry(*endpoint).or_default().push((index, weight));
@@ -139,7 +142,7 @@ impl BusyHourFinder {
     /// Adds a separate profile for each endpoint in a call log.
     fn add_log(
         &mut self,
-        traffic: usize,
+        traffic_index: usize,
         replay: &Replay,
         scenario: &Scenario,
         endpoints: &EndpointIndex,
@@ -155,15 +158,16 @@ impl BusyHourFinder {
             call_times_by_endpoint.entry(endpoint).or_default().push(row.at);
         }
         for (endpoint, call_times) in call_times_by_endpoint {
-            let count_before = |step: &Time| call_times.partition_point(|at| at < step) as f64;
-            let profile = self.steps.iter().map(count_before).collect();
-            self.add_profile(traffic, profile, &[endpoint]);
+            let count_before =
+                |sample_time: &Time| call_times.partition_point(|at| at < sample_time) as f64;
+            let profile = self.sample_times.iter().map(count_before).collect();
+            self.add_profile(traffic_index, profile, &[endpoint]);
         }
     }
 
     /// Returns the busy hours of a traffic source.
-    pub(crate) fn for_traffic(&mut self, traffic: usize) -> BusyHoursId {
-        let weights = self.by_traffic[traffic].clone();
+    pub(crate) fn for_traffic(&mut self, traffic_index: usize) -> BusyHoursId {
+        let weights = self.by_traffic[traffic_index].clone();
         self.find_or_insert(weights)
     }
 
@@ -200,7 +204,7 @@ impl BusyHourFinder {
         if let Some(id) = self.ids.get(&key) {
             return *id;
         }
-        let mut cumulative = vec![0.0; self.steps.len()];
+        let mut cumulative = vec![0.0; self.sample_times.len()];
         for (profile, weight) in &weight_by_profile {
             cumulative
                 .iter_mut()
@@ -209,7 +213,7 @@ impl BusyHourFinder {
         }
         let intervals = disjoint_hours(&busiest_hours(&cumulative))
             .into_iter()
-            .map(|(from, to)| (self.steps[from], self.steps[to]));
+            .map(|(from, to)| (self.sample_times[from], self.sample_times[to]));
         self.intervals.push(BusyIntervals(intervals.collect()));
         self.ids.insert(key, self.intervals.len() - 1);
         self.intervals.len() - 1

@@ -1,17 +1,19 @@
-//! Indexes the endpoints at which calls are counted.
+//! Indexes the endpoints at which calls are counted. An incoming call is counted at the fax number
+//! that was called, and an outgoing call at the server that makes it.
 
 use crate::ids::{ServerId, TerminalId};
 use crate::scenario::dialled_number_index;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::DialAttempt;
 
-/// Assigns an index to each endpoint of a call. The called fax numbers come first, followed by the
-/// calling servers.
+/// Assigns an index to each endpoint. The called fax numbers come first, followed by the calling
+/// servers.
 #[derive(Debug)]
 pub(crate) struct EndpointIndex {
     /// The endpoint of each terminal's fax number.
     pub(super) terminals: Vec<usize>,
-    /// The endpoints of each traffic source's alternative fax numbers.
+    /// For each traffic source, the endpoints of the alternative fax numbers that its callers try
+    /// when they redial.
     pub(super) other_numbers: Vec<Vec<usize>>,
     /// The number of distinct fax numbers.
     pub(super) number_count: usize,
@@ -35,6 +37,7 @@ impl EndpointIndex {
             return self.calling(dial.server);
         }
         let other_numbers = &self.other_numbers[dial.flow as usize];
+        // `dial.number` is the ordinal of the call attempt, not a fax number.
         match dialled_number_index(other_numbers.len(), dial.number) {
             // Index 0 is the terminal's own number. The alternative numbers follow it.
             0 => self.called(dial.terminal),

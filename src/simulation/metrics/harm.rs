@@ -1,6 +1,6 @@
 //! Counts harms (faxes that were lost, failed, late or duplicated) by cause, and turns the counts
-//! into the findings of a run. A part is a component that can fail, such as a server, a disk or a
-//! trunk.
+//! into the findings of a run, its report of what went wrong and why. A part is a component that
+//! can fail, such as a server, a disk or a trunk.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -46,12 +46,14 @@ struct OutageDelays {
 }
 
 /// Returns the kind of harm and its immediate reason if a fax was lost, failed or late, and `None`
-/// otherwise. Does not cover duplicates.
+/// otherwise. Does not cover duplicates. A fax is late if it takes longer than `late_after` from
+/// its due time to reach its destination.
 pub(crate) fn classify_harm(
     job: &Settlement,
     breakdown: &LatencyBreakdown,
     late_after: Span,
 ) -> Option<(HarmKind, HarmReason)> {
+    // `end` is the failure reason. A failure without one is blamed on the protocol.
     let reason = breakdown.end.map_or(HarmReason::Protocol, HarmReason::Failure);
     match job.outcome {
         Some(Outcome::Lost) => Some((HarmKind::Lost, reason)),
@@ -60,6 +62,7 @@ pub(crate) fn classify_harm(
             let spent = breakdown.spent_until_destination.as_ref().unwrap_or(&breakdown.spent);
             let is_late = job.arrived + spent.total() > breakdown.due + late_after;
             let allowed = breakdown.due.since(job.arrived) + late_after;
+            // `Cause::Later` is the wait for the send window.
             let cause = || spent.lateness_causes(allowed).main_delay().unwrap_or(Cause::Later);
             is_late.then(|| (HarmKind::Late, HarmReason::Delay(cause())))
         }
@@ -78,13 +81,14 @@ impl HarmCounts {
             let key = (kind, direction, reason, breakdown.failed_part, breakdown.saturated_part);
             *self.harms.entry(key).or_default() += 1;
         }
-        let delay = breakdown.spent.on(Cause::Down);
+        let outage_delay = breakdown.spent.on(Cause::Down);
         // A lost fax waits forever, so it has no meaningful delay.
-        let has_waited = delay >= MIN_NOTICEABLE_DELAY && job.outcome != Some(Outcome::Lost);
-        if let Some(outage) = breakdown.outage.filter(|_| has_waited) {
+        let was_delayed =
+            outage_delay >= MIN_NOTICEABLE_DELAY && job.outcome != Some(Outcome::Lost);
+        if let Some(outage) = breakdown.outage.filter(|_| was_delayed) {
             let delays = self.delays.entry(outage.part).or_default();
             delays.faxes[direction] += 1;
-            delays.delay_secs += delay.as_secs_f64();
+            delays.delay_secs += outage_delay.as_secs_f64();
             delays.lacked_copy += u64::from(outage.lacked_second_copy);
         }
     }
@@ -149,10 +153,11 @@ impl HarmCounts {
         }
     }
 
-    /// Returns the harms, merging those that differ only in the saturated part.
+    /// Returns the harms, merging those that differ only in the saturated part. A merged harm names
+    /// no saturated part.
     fn merged_harms(&self, component: &dyn Fn(Part) -> Component) -> Vec<Harm> {
         let mut harms: Vec<Harm> = Vec::new();
-        for (&(kind, direction, reason, failed, full), &count) in &self.harms {
+        for (&(kind, direction, reason, failed, saturated), &count) in &self.harms {
             let (direction, failed) = (Direction::ALL[direction], failed.map(component));
             let is_same = |it: &&mut Harm| {
                 (it.kind, it.direction, it.reason, &it.failed_component)
@@ -167,7 +172,7 @@ impl HarmCounts {
                     count,
                     reason,
                     failed_component: failed,
-                    saturated_component: full.map(component),
+                    saturated_component: saturated.map(component),
                 });
             }
         }
@@ -175,14 +180,15 @@ impl HarmCounts {
         harms
     }
 
+    /// Returns, for each direction, the mean delivery time and its causes, largest first.
     fn time_breakdowns(&self, record: &Record) -> Vec<TimeBreakdown> {
         let breakdown = |(direction, delivery_times): (Direction, &CauseTotals)| {
             let causes = Cause::ALL.iter().filter_map(|&it| Some((it, delivery_times.mean(it)?)));
             let mut causes: Vec<_> = causes.filter(|(_, seconds)| *seconds > 0.0).collect();
             causes.stable_sort_by(|a, b| b.1.total_cmp(&a.1));
             let mean = match direction {
-                // Use the recorded metric, which also includes faxes delivered after they were
-                // abandoned.
+                // Use the recorded mean instead of the sum of the causes. It also includes faxes
+                // delivered after they were abandoned.
                 Direction::Outgoing => record.delivery_time.outgoing.mean,
                 _ => causes.iter().map(|(_, seconds)| seconds).sum(),
             };
@@ -196,8 +202,9 @@ impl HarmCounts {
 /// If waiting for disk space is the largest delay, returns the bottleneck that made the disks fill
 /// up.
 ///
-/// The candidate is the next largest delay, not counting time in calls. It is the bottleneck only
-/// if its resource was saturated, in total, for at least as long as the mean wait for space.
+/// The candidate is the next largest delay, not counting time in calls. It must be a wait for a
+/// line, a trunk channel or image processing. It is the bottleneck only if that resource was
+/// saturated, in total, for at least as long as the mean wait for space.
 fn bottleneck_behind_full_disks(times: &TimeBreakdown, record: &Record) -> Option<Cause> {
     let [(Cause::Storage, mean_space_wait), others @ ..] = &times.causes[..] else { return None };
     let (candidate, _) = others.iter().find(|(cause, _)| *cause != Cause::Call)?;

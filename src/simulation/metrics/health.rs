@@ -1,7 +1,8 @@
 //! Queries about what each server could do right now, used by the liveness invariants.
 //!
-//! The answers come from the simulated resources rather than from what the servers believe. They
-//! share no code with the protocols' search for a helper (a peer that takes over a fax).
+//! The answers about resources come from the simulated hardware rather than from what the servers
+//! believe. The queries share no code with the protocols' search for a helper (a peer that takes
+//! over a fax).
 
 use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::Node;
@@ -62,7 +63,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.sites[server.index()].can_call()
     }
 
-    /// Returns whether `server` could encode and send a fax for a peer.
+    /// Returns whether `server` could encode and send a fax for a peer, without using the lines
+    /// that it keeps for its own clients.
     pub(crate) fn has_spare_line(&self, server: ServerId) -> bool {
         let site = &self.sites[server.index()];
         site.can_call()
@@ -96,8 +98,8 @@ impl<O: Observer> Simulation<'_, O> {
         !disturbances.any(|it| it.applies_to(at, first, second) || it.applies_to(at, second, first))
     }
 
-    /// Returns whether everything works at time `at`, except for servers that have stopped
-    /// permanently or are being drained.
+    /// Returns whether everything works at time `at`. Servers that have stopped permanently or are
+    /// being drained are disregarded.
     pub(crate) fn is_fault_free(&self, at: Time) -> bool {
         let is_exempt = |part: &Part| {
             matches!(
@@ -108,8 +110,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.outages.down().iter().all(is_exempt)
             && self.are_lans_healthy()
             && self.sites.iter().all(|site| site.slowed_by.is_empty() && site.pause.is_none())
-            // A disturbance lasts for `for`, and a message that it delays may arrive `by` later
-            // still.
+            // A disturbance starts at `it.at` and lasts for `it.r#for`. A message that it delays
+            // may arrive up to `it.by` after that.
             && !self
                 .scenario
                 .disturbances
@@ -134,14 +136,17 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns the server at which a client's fax is waiting for a line, a trunk, disk space or a
-    /// second copy.
+    /// second copy. Returns `None` if the fax is not waiting for any of these, or did not come from
+    /// a client.
     pub(crate) fn server_lacking_resource(&self, job: JobId) -> Option<ServerId> {
         let job = self.faxes.get(job);
         let is_waiting = match job.time_account.cause() {
             Cause::Line | Cause::Storage | Cause::SecondCopy => true,
-            // A fax whose call a full trunk rejected does not count as waiting. Its server cannot
-            // distinguish that rejection from one by the remote machine.
+            // If a full trunk rejected the fax's call, the fax does not count as waiting. Its
+            // server cannot distinguish that rejection from one by the remote machine.
             Cause::Channel => job.attribution.saturated.is_none(),
+            // A fax that is being retried because its trunk has failed counts as waiting for that
+            // trunk.
             Cause::Pause | Cause::Call => matches!(job.attribution.failed, Some(Part::Trunk(_))),
             _ => false,
         };
@@ -166,8 +171,9 @@ impl<O: Observer> Simulation<'_, O> {
         at >= job.due && hours.is_none_or(|it| it.include(self.scenario.start, at))
     }
 
-    /// Returns the server handling the job's current call.
-    pub(crate) fn caller_of(&self, job: JobId) -> Option<ServerId> {
+    /// Returns the server at the near end of the job's current call, whether it made or answered
+    /// the call.
+    pub(crate) fn server_in_call(&self, job: JobId) -> Option<ServerId> {
         Some(self.telephony[self.faxes.get(job).call?].server)
     }
 

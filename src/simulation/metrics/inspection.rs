@@ -27,7 +27,7 @@ pub struct JobFacts<'s> {
     /// The holders: the servers that store a complete copy.
     #[doc(alias = "holders")]
     pub whole_at: &'s [ServerId],
-    /// Whether a handover between servers is in progress.
+    /// Whether the document is being transferred from one server to another.
     #[doc(alias = "in_handover")]
     pub moves: bool,
     /// The number of times the fax has been delivered.
@@ -36,8 +36,9 @@ pub struct JobFacts<'s> {
     pub reports: &'s [CallResult],
     /// Whether the client has been notified of the result or of the document's arrival.
     pub has_result: bool,
-    /// If the document circulates from one recipient to the next, the job for the next recipient.
-    /// That job is submitted only after this one has been delivered or has failed.
+    /// For a document that is passed from one recipient to the next in turn (a circulation), the
+    /// job for the next recipient. That job is submitted only after this one has been delivered or
+    /// has failed.
     pub next: Option<JobId>,
 }
 
@@ -64,7 +65,7 @@ impl JobFacts<'_> {
 /// The true state of a server or of the shared queue.
 #[derive(Clone, Copy, Debug)]
 pub struct ServerFacts {
-    /// A summary of the protocol node's pending work.
+    /// A summary of the pending work of the server's protocol node (its state machine).
     pub view: NodeView,
     /// The disk space in use.
     pub stored: Octets,
@@ -123,7 +124,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.lans.disturbance_counts()
     }
 
-    /// Returns how many times a server has crashed in the middle of a step.
+    /// Returns how many times a server has crashed in the middle of a step, that is, between the
+    /// actions caused by one input.
     pub(crate) const fn mid_step_crashes(&self) -> u32 {
         self.faults.mid_step_crashes()
     }
@@ -167,8 +169,9 @@ impl<O: Observer> Simulation<'_, O> {
         self.lans.model().is_congested(lan)
     }
 
-    /// Returns the server that is calling the job's facsimile without holding the document, if any.
-    /// With a central dispatcher, a copy on any server counts as held.
+    /// Returns the server that is calling the job's facsimile (the remote fax machine) without
+    /// holding the document, if any. With a central dispatcher, a copy on any server counts as
+    /// held.
     pub fn calls_without_document(&self, job: JobId) -> Option<ServerId> {
         let job = self.faxes.get(job);
         let call = &self.telephony[job.call?];
@@ -182,8 +185,10 @@ impl<O: Observer> Simulation<'_, O> {
     /// with a facsimile.
     pub fn is_moving(&self, job: JobId, from: Node, to: Node) -> bool {
         if let (Node::Server(from), Node::Server(to)) = (from, to) {
-            let mut jobs = self.faxes.is_alive(job).then(|| self.faxes.get(job)).into_iter();
-            return jobs.any(|job| job.handovers().iter().any(|it| it.from == from && it.to == to));
+            let mut job_if_alive =
+                self.faxes.is_alive(job).then(|| self.faxes.get(job)).into_iter();
+            return job_if_alive
+                .any(|job| job.handovers().iter().any(|it| it.from == from && it.to == to));
         }
         !self.lans.sessions().document_transfers_between(job, from, to).is_empty()
     }
@@ -193,10 +198,10 @@ impl<O: Observer> Simulation<'_, O> {
         self.sites[server.index()].is_permanently_down
     }
 
-    /// Returns the number of disks large enough for the job's submitted document. Considers the
-    /// server to which the job would be submitted, its peers and the shared queue. Ignores servers
-    /// that have stopped permanently, and returns 0 if the server to which the job would be
-    /// submitted is one of them.
+    /// Returns the number of disks large enough for the job's submitted document. The candidates
+    /// are the server to which the job would be submitted, its peers and the shared queue.
+    /// Candidates that have stopped permanently do not count. If the job's own server has stopped
+    /// permanently, returns 0.
     pub fn storages_for(&self, id: JobId) -> usize {
         let server = self.submission_server(id);
         if self.is_gone_for_good(server) {
@@ -206,6 +211,7 @@ impl<O: Observer> Simulation<'_, O> {
         let is_candidate = |candidate: ServerId| {
             candidate == server
                 || peers.contains(&candidate)
+                // The shared queue is numbered after the servers.
                 || candidate.index() >= self.scenario.servers.len()
         };
         let octets = self.faxes.get(id).raw_size(&self.scenario.documents);

@@ -36,8 +36,9 @@ use blocking::BlockingCounter;
 use harm::HarmCounts;
 use on_time::OnTimeCounter;
 
-/// The server that asked for help, the helper that took over the fax, the part that the former
-/// lacked (`None` if the takeover only lowered the cost), and the medium of the transfer.
+/// `(requester, helper, part, medium)`: the server that asked for help, and the peer that took over
+/// the fax. `part` is what the requester lacked, or `None` if the takeover only lowered the cost.
+/// `medium` carried the transfer.
 type TakeoverKey = (ServerId, ServerId, Option<Part>, Medium);
 
 /// An observer that collects the metrics for a run's [`Record`].
@@ -48,12 +49,15 @@ pub struct MetricsCollector {
     /// Indexed by direction, like the other arrays of three.
     jobs: [record::JobCounts; 3],
     duplicates: u64,
+    /// Faxes whose client was not notified within `late_after`.
     late: u64,
     on_time: OnTimeCounter,
     delivery_time: [SpanSample; 3],
+    /// The time until the client was notified of the result or of the received fax.
     result_time: [SpanSample; 3],
     /// The time until a server has stored all pages of an incoming fax.
     stored_time: SpanSample,
+    /// Faxes that were refused, or abandoned because no line was idle and the queue was full.
     blocked: u64,
     /// Faxes whose client or caller found its server down while another server was up.
     stranded: u64,
@@ -61,26 +65,35 @@ pub struct MetricsCollector {
     first_dial_wait: SpanSample,
     /// The number of outgoing faxes that had to wait for their first call.
     waited: u64,
+    /// The number of outgoing faxes that waited longer than `acceptable_wait` for their first call,
+    /// or ended without one.
     waited_too_long: u64,
     /// The time from a terminal's first request for an image until it received the image.
     reading_time: SpanSample,
+    /// The time from a request for help until the helper had the whole fax.
     takeover_time: SpanSample,
     down_time: SpanSample,
+    /// The time from a server's stop until a peer detected it.
     detection_time: SpanSample,
     takeovers: BTreeMap<TakeoverKey, u64>,
     /// The number of messages sent, indexed by [`Medium`].
     messages: [u64; 2],
+    /// The number of faxes for which a server asked its peers for help.
     help_requests: u64,
-    notices: u64,
+    /// The number of messages that carried a request for help.
+    help_request_messages: u64,
     heartbeats: u64,
     /// The number of second copies transferred to a peer.
     mirrored: u64,
+    /// The number of times that no server could tell whether a fax had been delivered.
     in_doubt: u64,
     /// Faxes that were accepted although no peer held a second copy.
     accepted_with_one_copy: u64,
     /// Submissions referred to a peer with free disk space.
     referred: u64,
+    /// Faxes whose client was told that the outcome is unknown.
     outcome_unknown: u64,
+    /// Faxes taken over from a dead server.
     adopted: u64,
     servers: Vec<ServerCounts>,
     traffic: Vec<record::TrafficRecord>,
@@ -95,7 +108,7 @@ pub struct MetricsCollector {
 
 #[derive(Clone, Copy, Debug, Default)]
 struct ServerCounts {
-    /// Completed calls, indexed by direction.
+    /// Completed calls, indexed by direction: outgoing, then incoming.
     calls: [u64; 2],
     pages: u64,
     not_answered: u64,
@@ -141,7 +154,7 @@ impl MetricsCollector {
             takeovers: BTreeMap::new(),
             messages: [0; 2],
             help_requests: 0,
-            notices: 0,
+            help_request_messages: 0,
             heartbeats: 0,
             mirrored: 0,
             in_doubt: 0,
@@ -183,6 +196,7 @@ impl MetricsCollector {
     /// Records the wait of an outgoing fax that was settled, or is still waiting, without having
     /// been dialled.
     fn record_never_dialled(&mut self, now: Time, settlement: &Settlement) {
+        // `coded` is the time at which the document was ready to send.
         let waited = settlement.coded.map_or(Span::ZERO, |ready_at| now.since(ready_at));
         let has_ended_undialled = settlement.outcome.is_some();
         self.waited_too_long += u64::from(has_ended_undialled || waited > self.acceptable_wait);
@@ -236,6 +250,7 @@ impl Observer for MetricsCollector {
             Some(outcome) => outcome == Outcome::Delivered,
             None => is_stored,
         });
+        // `end` is the failure reason.
         let LatencyBreakdown { spent, end, .. } = breakdown;
         let had_call_or_outage =
             [Cause::Call, Cause::Down].iter().any(|it| spent.on(*it) > Span::ZERO);
@@ -262,7 +277,8 @@ impl Observer for MetricsCollector {
         match *event {
             TraceEvent::Departure(departure) => {
                 self.messages[departure.way as usize] += 1;
-                self.notices += u64::from(matches!(departure.message, Message::Notice { .. }));
+                self.help_request_messages +=
+                    u64::from(matches!(departure.message, Message::Notice { .. }));
             }
             TraceEvent::Offered { direction, source, counted: true, .. } => {
                 self.jobs[direction as usize].offered += 1;
@@ -313,7 +329,7 @@ impl Observer for MetricsCollector {
                 self.down_time = SpanSample::default();
                 self.detection_time = SpanSample::default();
                 self.messages = [0; 2];
-                self.notices = 0;
+                self.help_request_messages = 0;
                 self.heartbeats = 0;
             }
             // These events appear in traces but affect no metric.
@@ -358,9 +374,10 @@ pub struct ResourceMetrics {
     system_empty_fraction: f64,
     /// The mean number of documents waiting for their first call.
     waiting_mean: f64,
+    /// The mean number of parts under repair.
     under_repair_mean: f64,
-    /// The mean number of servers up, followed by the fractions of time with none, one and all of
-    /// them up.
+    /// The mean number of servers up, followed by the fractions of time with none, exactly one and
+    /// all of them up.
     servers_up: [f64; 4],
     /// The seconds from the start of the measurement until all servers were first down at once.
     first_total_outage: Option<f64>,
@@ -372,8 +389,12 @@ struct ServerResourceMetrics {
     lines_busy_mean: f64,
     lines_busy_max: u32,
     lines_busy_variance: f64,
+    /// The fraction of time for which no line was busy.
     lines_none_busy: f64,
+    /// The fraction of time for which all lines were busy.
     lines_all_busy: f64,
+    /// The mean number of documents waiting for a line, or `None` if the protocol does not report
+    /// it.
     waiting_mean: Option<f64>,
     availability: f64,
     /// The fraction of time for which the disk was low on space.
@@ -395,8 +416,8 @@ impl ResourceMetrics {
             lines_busy_mean: mean(site.lines.busy_integral(now)),
             lines_busy_max: site.lines.peak_busy(),
             lines_busy_variance: {
-                let busy = mean(site.lines.busy_integral(now));
-                mean(site.lines.busy_squared_integral(now)) - busy * busy
+                let busy_mean = mean(site.lines.busy_integral(now));
+                mean(site.lines.busy_squared_integral(now)) - busy_mean * busy_mean
             },
             lines_none_busy: mean(site.lines.none_busy_integral(now)),
             lines_all_busy: mean(site.lines.all_busy_integral(now)),
@@ -412,22 +433,23 @@ impl ResourceMetrics {
         });
         let lans = simulation.scenario.lans.iter().enumerate().map(|(index, lan)| {
             let octets = simulation.lans.model().octets_carried(index.into(), now);
-            let capacity = lan.rate.get() as f64 * duration.as_secs_f64();
-            let congested = simulation.lans.model().time_congested(index.into(), now);
+            let capacity_bits = lan.rate.get() as f64 * duration.as_secs_f64();
+            let congested_time = simulation.lans.model().time_congested(index.into(), now);
             record::LanRecord {
                 name: lan.name.clone(),
-                utilisation: octets.bits() as f64 / capacity,
-                load: (octets.bits() as f64 / capacity + mean_background_load(lan, start, now))
-                    .min(1.0),
-                congested: congested.as_secs_f64() / duration.as_secs_f64(),
+                utilisation: octets.bits() as f64 / capacity_bits,
+                load: (octets.bits() as f64 / capacity_bits
+                    + mean_background_load(lan, start, now))
+                .min(1.0),
+                congested: congested_time.as_secs_f64() / duration.as_secs_f64(),
             }
         });
         let bridges = simulation.scenario.bridges.iter().enumerate().map(|(index, bridge)| {
             let octets = simulation.lans.model().octets_carried_by_bridge(index.into(), now);
-            let capacity = bridge.rate.get() as f64 * duration.as_secs_f64();
+            let capacity_bits = bridge.rate.get() as f64 * duration.as_secs_f64();
             record::BridgeRecord {
                 name: bridge.name.clone(),
-                utilisation: octets.bits() as f64 / capacity,
+                utilisation: octets.bits() as f64 / capacity_bits,
             }
         });
         let trunks =
@@ -442,7 +464,7 @@ impl ResourceMetrics {
             calls: CallStats::default(),
             incoming_calls: CallStats::default(),
         });
-        let [in_system_mean, idle_fraction, waiting_mean] =
+        let [in_system_mean, system_empty_fraction, waiting_mean] =
             simulation.faxes.stats().integrals(now).map(mean);
         let availability = simulation.faults.availability();
         Self {
@@ -451,7 +473,7 @@ impl ResourceMetrics {
             bridges: bridges.collect(),
             trunks: trunks.collect(),
             in_system_mean,
-            system_empty_fraction: idle_fraction,
+            system_empty_fraction,
             waiting_mean,
             under_repair_mean: mean(simulation.faults.under_repair_integral(now)),
             servers_up: availability.integrals(now).map(mean),
@@ -545,7 +567,7 @@ impl MetricsCollector {
         events: u64,
         digest: &Digest,
     ) -> Results {
-        let (mut run_metrics, mut server_metrics, traffic) = self.blocking.results();
+        let (mut run_metrics, mut server_metrics, traffic_metrics) = self.blocking.results();
         run_metrics.causes.clone_from(&self.causes);
         run_metrics.stored_time = self.stored_time.statistics();
         run_metrics.arrived = self.delivered_or_stored;
@@ -556,7 +578,7 @@ impl MetricsCollector {
         }
         let record = self.record(resources, scenario, events, digest);
         run_metrics.findings = self.harm.findings(&record, &resources.downtimes, scenario);
-        Results { record, run: run_metrics, servers: server_metrics, traffic }
+        Results { record, run: run_metrics, servers: server_metrics, traffic: traffic_metrics }
     }
 
     #[expect(clippy::too_many_lines, reason = "one line per field")]
@@ -651,7 +673,7 @@ impl MetricsCollector {
                 })
                 .collect(),
             asked: self.help_requests,
-            questions: self.notices,
+            questions: self.help_request_messages,
             messages_lan: self.messages[Medium::Lan as usize],
             messages_pstn: self.messages[Medium::Pstn as usize],
             heartbeats: self.heartbeats,

@@ -19,11 +19,14 @@ use crate::units::{Span, Time};
 pub(crate) struct OnTimeCounter {
     /// The calendar time at which the run starts.
     start: Clock,
-    /// The `send-at` time and `hours` of each traffic source.
+    /// The `(send-at, hours)` settings of each traffic source, which defer its faxes.
     deferrals: Vec<(Option<Moment>, Option<WeeklyHours>)>,
+    /// The start of the interval, which ends at `until`.
     from: Time,
     until: Time,
+    /// The time limits, in ascending order.
     limits: Vec<Span>,
+    /// Indexed by `Direction`: outgoing, incoming, internal.
     directions: [DirectionCounts; 3],
 }
 
@@ -46,12 +49,13 @@ struct DirectionCounts {
 const MAX_SAMPLES: usize = 1 << 16;
 
 impl OnTimeCounter {
-    /// Creates a counter for a whole run, with the default limits and those that the scenario's
-    /// metrics name.
+    /// Creates a counter for a whole run. Its limits are the default ones, plus any that appear in
+    /// the names of the metrics that the scenario reports or asserts on.
     pub(crate) fn new(scenario: &Scenario) -> Self {
         let assertions = scenario.expect.iter().flat_map(|expectation| &expectation.that);
         let asserted_metrics = assertions.map(|assertion| &assertion.measure);
         let metric_names = scenario.study.metrics.iter().flatten().chain(asserted_metrics);
+        // `span` extracts the time limit from a metric's name.
         let named_limits = metric_names.filter_map(|name| span(name));
         let mut limits: Vec<_> = DEFAULT_LIMITS.into_iter().chain(named_limits).collect();
         limits.sort_unstable();
@@ -92,6 +96,7 @@ impl OnTimeCounter {
             return;
         }
         let is_outgoing = job.direction == Direction::Outgoing;
+        // An incoming or internal fax counts as delivered once a server has stored it.
         let delivered_at = match job.outcome {
             Some(Outcome::Delivered) if is_outgoing => Some(now),
             Some(Outcome::Delivered) => job.stored.or(Some(now)),
@@ -130,6 +135,7 @@ impl OnTimeCounter {
 }
 
 impl DirectionCounts {
+    /// Keeps a finished job as a sample. Once `MAX_SAMPLES` are kept, it overwrites an older one.
     fn add_sample(&mut self, duration: Span, is_delivered: bool) {
         if self.samples.len() < MAX_SAMPLES {
             self.samples.push((duration, is_delivered));
@@ -139,12 +145,13 @@ impl DirectionCounts {
     }
 
     /// Returns the offered and on-time counts for each limit, including the estimate for jobs in
-    /// flight. The counts are zero if no job was observed for as long as the limit.
+    /// flight. Both counts are zero for a limit that is longer than any job was observed for.
     fn estimate_on_time(&self, limits: &[Span]) -> Vec<OnTimeCounts> {
         let mut ages = self.in_flight_ages.clone();
         ages.sort_unstable();
-        // Bucket `i` holds the samples that took longer than exactly `i` of the values in `ages`.
-        // Count all samples per bucket, and the on-time ones per limit and bucket.
+        // A sample goes into bucket `i` if its duration exceeds exactly `i` of the values in
+        // `ages`. `totals` counts all samples per bucket, and `on_time` counts the on-time ones per
+        // limit and bucket.
         let mut totals = vec![0_u64; ages.len() + 1];
         let mut on_time = vec![totals.clone(); limits.len()];
         if !ages.is_empty() {
@@ -164,16 +171,16 @@ impl DirectionCounts {
                 }
                 // Go through the jobs in flight, oldest first. The two sums cover the samples that
                 // took longer than the current job's age.
-                let (mut total_sum, mut on_time_sum, mut expected) = (0, 0, 0.0);
+                let (mut total_sum, mut on_time_sum, mut expected_on_time) = (0, 0, 0.0);
                 for (bucket_total, bucket_on_time) in totals.iter().zip(buckets).skip(1).rev() {
                     (total_sum, on_time_sum) =
                         (total_sum + bucket_total, on_time_sum + bucket_on_time);
-                    expected +=
+                    expected_on_time +=
                         if total_sum > 0 { on_time_sum as f64 / total_sum as f64 } else { 0.0 };
                 }
                 OnTimeCounts {
                     offered: self.offered,
-                    delivered: delivered + libm::round(expected) as u64,
+                    delivered: delivered + libm::round(expected_on_time) as u64,
                 }
             })
             .collect()
@@ -212,8 +219,11 @@ mod tests {
 
     #[test]
     fn in_flight_job_is_estimated_from_slower_finished_jobs() {
+        // The count for the last limit is always 0, because no job was observed for longer than
+        // 1,000 s.
         let limits = seconds([60, 300, 900, 2_000]);
-        // All finished jobs took 2 min, so the job aged 1 min 30 s is expected to as well.
+        // All finished jobs took 2 min, so the job in flight for 90 s is also expected to take 2
+        // min.
         assert_eq!(on_time_counts(&[(120, true); 9], &[90], &limits), [0, 10, 10, 0]);
         // No finished job took longer than 3 min, so a job of that age is not counted as on time.
         assert_eq!(on_time_counts(&[(120, true); 9], &[180], &limits), [0, 9, 9, 0]);

@@ -1,8 +1,8 @@
 //! Records the time series of a run.
 //!
 //! Time-weighted metrics are sampled at a fixed number of instants, so memory use is constant and
-//! event handling is unaffected. An observer records the rest, such as outages and takeovers (faxes
-//! that move to a helping peer).
+//! event handling is unaffected. An observer records the other data, such as outages and takeovers.
+//! In a takeover, a fax moves from a server that needs help to a peer, its helper.
 
 use std::collections::BTreeMap;
 
@@ -26,8 +26,7 @@ const MAX_OUTAGES: usize = 200;
 /// The maximum number of example jobs recorded for each outcome.
 const MAX_NOTABLE_JOBS: usize = 5;
 
-/// An observer that records the data of a time series that cannot be sampled from time-weighted
-/// metrics.
+/// An observer that records the parts of a time series that do not come from time-weighted metrics.
 #[derive(Debug)]
 struct TimeSeriesRecorder<'s> {
     scenario: &'s Scenario,
@@ -38,12 +37,14 @@ struct TimeSeriesRecorder<'s> {
     rejected_calls: Vec<Vec<u32>>,
     outages: Vec<OutagePeriod>,
     omitted_outages: u64,
-    /// The ongoing outages, as indices into `outages`, or `None` for an omitted outage. The key is
-    /// the name of the server or other device, and the kind of part that failed.
+    /// The ongoing outages, oldest first, as indices into `outages`, or `None` for an omitted
+    /// outage. The key is `(device, kind)`: the name of the server or other device, and the kind of
+    /// part that failed or "slow imaging".
     ongoing: BTreeMap<(String, &'static str), Vec<Option<usize>>>,
     /// The delivered jobs that took longest, slowest first.
     slowest: Vec<NotableJob>,
-    /// The first few jobs with each other outcome, including those still in flight.
+    /// For each outcome other than delivery, the first few jobs with that outcome. Jobs still in
+    /// flight count as one such outcome.
     undelivered: BTreeMap<&'static str, Vec<NotableJob>>,
 }
 
@@ -185,7 +186,8 @@ impl Observer for TimeSeriesRecorder<'_> {
     }
 }
 
-/// The time integrals of the resource metrics up to one instant.
+/// The time integrals of the resource metrics up to one instant. The LANs have running totals
+/// instead.
 struct IntegralSnapshot {
     /// For each server: busy lines, octets stored, and documents waiting for a line.
     servers: Vec<[u128; 3]>,
@@ -251,19 +253,20 @@ pub(crate) fn results_with_time_series(
 ) -> Option<(Results, TimeSeries)> {
     let mut recorder = TimeSeriesRecorder::new(scenario);
     let mut observers = (&mut recorder, observer);
-    let mut run = measured_simulation(scenario, &mut observers);
+    let mut simulation = measured_simulation(scenario, &mut observers);
     let measured_nanos = scenario.length.as_nanos() - scenario.warm_up.as_nanos();
     let mut snapshots = Vec::with_capacity(INTERVAL_COUNT + 1);
-    for interval in 0..=INTERVAL_COUNT {
-        let until = run.end_of_interval(interval, INTERVAL_COUNT);
-        run.run_until(until, progress)?;
-        snapshots.push(IntegralSnapshot::capture(&run));
+    for boundary in 0..=INTERVAL_COUNT {
+        let until = simulation.end_of_interval(boundary, INTERVAL_COUNT);
+        simulation.run_until(until, progress)?;
+        snapshots.push(IntegralSnapshot::capture(&simulation));
     }
     let FinishedRun { observer: (collector, _), digest, events, parts: resources, .. } =
-        run.finish();
+        simulation.finish();
     let results = collector.results(&resources, scenario, events, &digest);
     let interval_nanos = measured_nanos as f64 / INTERVAL_COUNT as f64;
     let sites = scenario.sites();
+    // `metric` is an index into an entry of `IntegralSnapshot::servers`.
     let server_means = |server: usize, metric: usize| {
         interval_means(&snapshots, interval_nanos, |snapshot| snapshot.servers[server][metric])
     };
@@ -290,6 +293,7 @@ pub(crate) fn results_with_time_series(
         }
     });
     let trunks = scenario.trunks.iter().zip(recorder.rejected_calls).enumerate();
+    // `metric` is an index into an entry of `IntegralSnapshot::trunks`.
     let trunk_means = |trunk: usize, metric: usize| {
         interval_means(&snapshots, interval_nanos, |snapshot| snapshot.trunks[trunk][metric])
     };
@@ -320,16 +324,17 @@ pub(crate) fn results_with_time_series(
 
 fn network_topology(scenario: &Scenario) -> NetworkLayout {
     let sites = scenario.sites();
-    let lan_of = |index: usize| crate::ids::LanId::from(index);
+    let lan_id = |index: usize| crate::ids::LanId::from(index);
     let lans = scenario.lans.iter().enumerate().map(|(index, lan)| {
-        let servers = sites.iter().filter(|site| site.lan.id() == lan_of(index));
-        let terminals =
-            scenario.terminals.iter().filter(|terminal| terminal.lan.id() == lan_of(index)).count();
-        (lan.name.clone(), servers.map(|server| server.name.clone()).collect(), terminals)
+        let servers = sites.iter().filter(|site| site.lan.id() == lan_id(index));
+        let terminal_count =
+            scenario.terminals.iter().filter(|terminal| terminal.lan.id() == lan_id(index)).count();
+        (lan.name.clone(), servers.map(|server| server.name.clone()).collect(), terminal_count)
     });
     let bridges = scenario.bridges.iter().map(|bridge| {
-        let joins = bridge.joins.iter().map(|lan| scenario.lans[lan.id().index()].name.clone());
-        (bridge.name.clone(), joins.collect())
+        let joined_lans =
+            bridge.joins.iter().map(|lan| scenario.lans[lan.id().index()].name.clone());
+        (bridge.name.clone(), joined_lans.collect())
     });
     NetworkLayout {
         lans: lans.collect(),

@@ -1,5 +1,5 @@
-//! Records the timeline of a run ([`RunTimeline`]), using an observer separate from the metrics
-//! collector.
+//! Records the timeline of a run ([`RunTimeline`]): the calls on each line and the outcomes of
+//! faxes over time. The recorder is an observer separate from the metrics collector.
 
 use std::collections::BTreeMap;
 
@@ -27,10 +27,10 @@ pub(crate) struct TimelineRecorder {
     busy_lines: Vec<u32>,
     /// For each fax that a peer has taken over, the server that first handled it.
     original_owners: BTreeMap<JobId, ServerId>,
-    /// The entry of `original_owners` for the most recently settled job. It is kept because the end
-    /// of the job's call is reported after its settlement.
+    /// The entry that was removed from `original_owners` when the latest job settled. It is kept
+    /// because the end of that job's call is reported after its settlement.
     last_settled: Option<(JobId, ServerId)>,
-    /// The start time of each ongoing call between servers, by calling server and job.
+    /// The start time in seconds of each ongoing call between servers, by calling server and job.
     peer_call_starts: BTreeMap<(ServerId, JobId), f64>,
 }
 
@@ -38,7 +38,7 @@ impl TimelineRecorder {
     pub(crate) fn new(scenario: &Scenario) -> Self {
         let start_secs = scenario.warm_up.as_secs_f64();
         let zeros = vec![0; INTERVAL_COUNT];
-        let server = ServerTimeline {
+        let empty_server_timeline = ServerTimeline {
             peak_busy_lines: zeros.clone(),
             lines_for_peers: vec![0.0; INTERVAL_COUNT],
             blocked_calls: zeros.clone(),
@@ -49,8 +49,9 @@ impl TimelineRecorder {
             start_secs,
             interval_secs: (scenario.length.as_secs_f64() - start_secs) / INTERVAL_COUNT as f64,
             timeline: RunTimeline {
+                // One count for each `DeliveryClass`.
                 faxes: vec![[0; 4]; INTERVAL_COUNT],
-                servers: vec![server; site_count],
+                servers: vec![empty_server_timeline; site_count],
                 calls: Some(Vec::new()),
                 ..RunTimeline::default()
             },
@@ -94,14 +95,16 @@ impl TimelineRecorder {
     /// individual calls is dropped.
     fn record_call(&mut self, call: LineOccupancy) {
         let [from, until] = call.times.map(|at| at.max(self.start_secs));
+        // `for_peer` marks a call between servers, or one for a fax taken over from a peer.
         if call.for_peer {
             let server = call.server;
             for interval in self.interval_index(from)..=self.interval_index(until) {
                 let interval_start = self.start_secs + self.interval_secs * interval as f64;
-                let fraction = (until.min(interval_start + self.interval_secs)
+                let interval_fraction = (until.min(interval_start + self.interval_secs)
                     - from.max(interval_start))
                     / self.interval_secs;
-                self.timeline.servers[server].lines_for_peers[interval] += fraction.max(0.0);
+                self.timeline.servers[server].lines_for_peers[interval] +=
+                    interval_fraction.max(0.0);
             }
         }
         if let Some(calls) = &mut self.timeline.calls {
@@ -193,6 +196,7 @@ impl Observer for TimelineRecorder {
         let at = now.as_secs_f64();
         match *event {
             TraceEvent::Dialled(ref dial)
+                // `finds.is_busy()` means that the call was blocked.
                 if dial.direction == Direction::Incoming && dial.finds.is_busy() =>
             {
                 let interval = self.interval_index(at);
@@ -206,15 +210,16 @@ impl Observer for TimelineRecorder {
             }
             TraceEvent::CallBegins(parties) => self.on_call_start(at, parties),
             TraceEvent::CallEnds(parties) => self.on_call_end(at, parties),
+            // Unlike `CallEnds`, this event names the call's line and start time.
             TraceEvent::CallOver(ref ended) => {
                 let last_settled = self.last_settled.filter(|(job, _)| *job == ended.job);
-                let owner =
+                let original_owner =
                     self.original_owners.get(&ended.job).copied().or(last_settled.map(|it| it.1));
                 self.record_call(LineOccupancy {
                     server: ended.server.index(),
                     line: ended.line as usize,
                     times: [ended.dialled.as_secs_f64(), at],
-                    for_peer: owner.is_some_and(|owner| owner != ended.server),
+                    for_peer: original_owner.is_some_and(|owner| owner != ended.server),
                 });
             }
             _ => {}

@@ -13,9 +13,11 @@ use crate::simulation::observer::{Observer, Settlement, TraceEvent};
 use crate::simulation::{Progress, Simulation};
 use crate::units::{Span, Time};
 
-/// Runs a scenario and returns the value of each of `probes` (a metric with an optional time
-/// window), or `None` if `progress` cancels the run. Time-weighted means, such as busy lines, cover
-/// only `outage` if it is given.
+/// Runs a scenario and returns the value of each of `probes`. A probe is a metric with an optional
+/// time window. Returns `None` if `progress` cancels the run.
+///
+/// If `outage` is given, time-weighted means such as the number of busy lines cover only that
+/// window.
 pub(crate) fn measure_probes(
     scenario: &Scenario,
     probes: &[WindowedMetric],
@@ -25,7 +27,8 @@ pub(crate) fn measure_probes(
 ) -> Option<Vec<Option<f64>>> {
     let scope_of = |probe: &WindowedMetric| match probe.window {
         None => MetricScope::ALL,
-        // A count also includes the faxes that are already in flight when the window opens.
+        // A metric that is a count also includes the faxes that are already in flight when the
+        // window opens.
         Some(window) if metrics::is_count(&probe.metric) => {
             MetricScope { window, earliest_arrival: Time::ZERO }
         }
@@ -45,17 +48,17 @@ pub(crate) fn measure_probes(
     };
     let indices: Vec<_> = probes.iter().map(|probe| collector_index(scope_of(probe))).collect();
     let mut observers = (&mut collectors, observer);
-    let mut run = Simulation::new(scenario, &mut observers as &mut dyn Observer);
+    let mut simulation = Simulation::new(scenario, &mut observers as &mut dyn Observer);
     let mut resources = None;
     if let Some(Window { from, until }) =
         outage.and_then(|it| it.intersection(scenario.measured_window()))
     {
-        run.run_until(from, progress)?;
-        run.reset_all_metrics();
-        run.run_until(until, progress)?;
-        resources = Some(ResourceMetrics::read(&run));
+        simulation.run_until(from, progress)?;
+        simulation.reset_all_metrics();
+        simulation.run_until(until, progress)?;
+        resources = Some(ResourceMetrics::read(&simulation));
     }
-    let finished = run.run(progress)?;
+    let finished = simulation.run(progress)?;
     let (resources, events, digest) =
         (resources.unwrap_or(finished.parts), finished.events, finished.digest);
     let metric_values_of = |scoped: &ScopedCollector| {
@@ -69,8 +72,8 @@ pub(crate) fn measure_probes(
     Some(probes.iter().zip(indices).map(probe_value).collect())
 }
 
-/// Selects the events that occur from the start of `window` on and concern faxes offered between
-/// `earliest_arrival` and the end of `window`.
+/// Selects events by two conditions. The event must occur at or after the start of `window`, and
+/// its fax must have been offered between `earliest_arrival` and the end of `window`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct MetricScope {
     window: Window,
@@ -102,8 +105,8 @@ impl ScopedCollector {
         self.jobs.as_ref().is_some_and(|jobs| jobs.contains(&job))
     }
 
-    /// Returns whether `event` is in scope. An event that gives neither a job nor its age is
-    /// selected by the time at which it occurs.
+    /// Returns whether `event` is in scope. An event that identifies neither a job nor a job's age
+    /// is in scope if it occurs within the window.
     fn is_in_scope(&self, now: Time, event: &TraceEvent) -> bool {
         let MetricScope { window, .. } = self.scope;
         let is_age_in_scope = |age: Span| {
@@ -117,6 +120,7 @@ impl ScopedCollector {
             TraceEvent::Delivered(_, age)
             | TraceEvent::Result(_, age)
             | TraceEvent::FirstDialled { waited: age, .. } => is_age_in_scope(age),
+            // `Span::MAX` is not an age. It means that the result will never come.
             TraceEvent::NoResult(age) if age < Span::MAX => is_age_in_scope(age),
             TraceEvent::Doubled(job)
             | TraceEvent::GivenUp(job)
@@ -147,6 +151,7 @@ impl ScopedCollector {
     }
 }
 
+/// Forwards the events of a run to several scoped collectors.
 struct ScopedCollectors(Vec<ScopedCollector>);
 
 impl Observer for ScopedCollectors {
@@ -164,10 +169,10 @@ impl Observer for ScopedCollectors {
         false
     }
 
-    fn reckon(&mut self, now: Time, job: &Settlement, reckoning: &LatencyBreakdown) {
+    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         for scoped in &mut self.0 {
             if scoped.is_in_scope(now, &TraceEvent::Settled(*job)) {
-                scoped.metrics.reckon(now, job, reckoning);
+                scoped.metrics.reckon(now, job, breakdown);
             }
         }
     }

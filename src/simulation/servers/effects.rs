@@ -12,7 +12,8 @@ use crate::station::{self, DiagnosisRequest, ResourceReadings, StationEffect};
 use crate::units::Octets;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Applies and pops the effects on the stack from index `first` upwards.
+    /// Applies and pops the effects on the stack from index `first` upwards. The stack is
+    /// `StepState::effects`.
     #[inline(never)]
     pub(super) fn apply_effects(&mut self, server: ServerId, first: usize) {
         for index in first..self.step_state.effects.len() {
@@ -21,8 +22,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.step_state.effects.truncate(first);
     }
 
-    /// Applies the effect at `index` on the stack. The effect is matched in place, because copying
-    /// it out would load the fields of all variants.
+    /// Applies the effect at `index` on the stack. For speed, the effect is matched in place:
+    /// copying it out would load the fields of all variants.
     fn apply_effect(&mut self, server: ServerId, index: usize) {
         match self.step_state.effects[index] {
             StationEffect::QueueInput(server, input) => {
@@ -49,6 +50,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.return_to_client(server, job, SubmissionState::Refused);
             }
             StationEffect::ArmTimer(timer, Some(span)) => self.arm_timer(server, timer, span),
+            // A timer without a duration expires at a time that its job determines.
             StationEffect::ArmTimer(timer, None) => self.arm_job_time_timer(server, timer),
             StationEffect::CancelTimer(key) => _ = self.queue.cancel(key),
             StationEffect::Diagnose(diagnosis) => self.start_diagnosis(server, diagnosis),
@@ -71,6 +73,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.emit_for_job(job, TraceEvent::Released { server, asker: requester, job });
             }
             StationEffect::Deleted(job) => self.on_copy_removed(server, job),
+            // The partial document came from peer `from`, or from a terminal if there is none.
             StationEffect::PartialDeleted((job, Some(from))) => {
                 self.restore_store_reservation(server, job, from);
             }
@@ -120,6 +123,7 @@ impl<O: Observer> Simulation<'_, O> {
     fn record_node_report(&mut self, server: ServerId, output: Output) {
         match output {
             Output::Expired(job) => self.on_server_expiry(server, job),
+            // The node is forwarding the job to a peer without asking for help first.
             Output::Gives { job, trouble: shortage } => {
                 self.faxes.get_mut(job).help_request = Some((self.now, shortage));
             }
@@ -128,6 +132,7 @@ impl<O: Observer> Simulation<'_, O> {
             }
             Output::InDoubt(job) => self.emit_for_job(job, TraceEvent::InDoubt { server, job }),
             Output::TakenOver(job) => self.emit_for_job(job, TraceEvent::Adopted { server, job }),
+            // `medium` is how the node now believes it can reach the peer, if at all.
             Output::Reach { peer, way: medium } => {
                 let unreachable_peers = &mut self.sites[server.index()].unreachable_peers;
                 unreachable_peers.retain(|&other| other != peer);
@@ -159,12 +164,12 @@ impl<O: Observer> Simulation<'_, O> {
     fn start_diagnosis(&mut self, server: ServerId, request: DiagnosisRequest) {
         let site = &self.sites[server.index()];
         let (incarnation, at) = (site.incarnation, self.now + site.diagnosis_time);
-        let job_ref = request.subject.job().map(|job_ref| self.faxes.reference(job_ref));
+        let job_ref = request.subject.job().map(|job| self.faxes.reference(job));
         let diagnosis = self.diagnoses.insert((request, incarnation, job_ref)) as u32;
         let event = SimEvent::DiagnosisDone { server, diagnosis };
         if at == self.now {
-            // Run before the other events of this instant, so that a call whose page awaits this
-            // diagnosis continues first.
+            // Run before the other events of this instant. A call may be waiting for this diagnosis
+            // to confirm a page, and must then continue first.
             self.queue.push_first(at, event);
         } else {
             self.queue.push(at, event);
@@ -213,6 +218,7 @@ impl<O: Observer> Simulation<'_, O> {
             }
             (Node::Server(peer), Message::State(_))
                 if medium == Medium::Lan && self.try_batch_announcement(from, peer, message) => {}
+            // A notice is a request for help.
             (_, Message::Notice { trouble: shortage, job, .. }) => {
                 self.record_help_request(from, job, shortage);
                 self.send_control_message(from, to, message, medium);
@@ -228,7 +234,8 @@ impl<O: Observer> Simulation<'_, O> {
             (Medium::Pstn, Node::Server(to)) => self.start_control_call(from, to, message),
             _ => false,
         };
-        // Drop a retry if the same message is still waiting in a stalled session.
+        // With session feedback (the protocol is told how transfers end), drop a retry if the same
+        // message is still waiting in the session.
         let is_duplicate = self.has_session_feedback()
             && self.lans.sessions().contains_message(Node::Server(from), to, message);
         if !was_sent_by_call && !is_duplicate {
@@ -241,8 +248,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Records which server asks for help and which part it lacks. A server may send its request to
-    /// several peers at one instant, which is recorded only once.
+    /// Records which server asks for help and which part it lacks, such as disk space or a line. A
+    /// request that goes to several peers at the same instant is recorded only once.
     fn record_help_request(&mut self, requester: ServerId, id: JobId, shortage: Part) {
         let now = self.now;
         let job = self.faxes.get_mut(id);

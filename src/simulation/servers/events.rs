@@ -22,7 +22,8 @@ use crate::units::{Octets, Time};
 
 /// Output buffers and random streams for stepping the stations.
 pub(crate) struct StepState {
-    /// One random stream for each site.
+    /// For each site (a server or the shared queue), the stream from which its node's random
+    /// choices are drawn.
     choice_streams: Vec<RandomStream>,
     /// The random choices of the last step, or `None` if the observer does not follow steps.
     recorded_choices: Option<Vec<u32>>,
@@ -32,8 +33,8 @@ pub(crate) struct StepState {
     /// nested event. The effects of that event are applied before the remaining effects of the
     /// outer one.
     pub(super) effects: Vec<StationEffect<EventKey>>,
-    /// In an ideal pool, one central dispatcher controls all servers. It moves to whichever station
-    /// is handling an event, and this is the station that has it now.
+    /// The station that currently holds the dispatcher of an ideal pool. In an ideal pool, one
+    /// central dispatcher controls all servers. It moves to whichever station is handling an event.
     dispatcher_host: ServerId,
 }
 
@@ -58,7 +59,7 @@ impl StepState {
     }
 
     /// Returns the random streams that have been used.
-    pub(crate) fn streams(&self) -> impl Iterator<Item = &RandomStream> {
+    pub(crate) fn used_streams(&self) -> impl Iterator<Item = &RandomStream> {
         self.choice_streams.iter().filter(|stream| stream.has_drawn())
     }
 }
@@ -105,8 +106,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Returns the site that holds the node and the destination queues of `server`. This is the
-    /// server's own site, except in an ideal pool, where it is the dispatcher's current host.
+    /// Returns the site that holds the node of `server` and its queues of faxes for each
+    /// destination. This is the server's own site, except in an ideal pool, where it is the
+    /// dispatcher's current host.
     pub(crate) fn controlling_site(&self, server: ServerId) -> &Site {
         &self.sites[if self.assumptions.one_dispatcher {
             self.step_state.dispatcher_host
@@ -135,6 +137,8 @@ impl<O: Observer> Simulation<'_, O> {
             if let Some(waiting) = self.node(server).waiting_for_line() {
                 self.sites[server.index()].waiting_for_line.set(self.now, waiting as u64);
             }
+            // The node has checked its resources for this job. If a page is still unconfirmed, the
+            // node is withholding the confirmation.
             if let Input::Diagnosed { subject: DiagnosisReason::Job(job), .. } = input {
                 self.report_if_page_held(server, job);
             }
@@ -165,7 +169,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// Passes `output` to the station of `server`, after intercepting the cases that exist only in
     /// the simulator.
     pub(crate) fn execute_output(&mut self, server: ServerId, output: Output) {
-        // After a restart, a server may refer to a job that has long since been removed.
+        // After a restart, a server may refer to a job that has long since been removed from
+        // memory. Ignore such an output.
         if output.job().is_some_and(|job| !self.faxes.is_alive(job)) {
             return;
         }
@@ -193,7 +198,7 @@ struct SimEnvironment<'a> {
     telephony: &'a Telephony,
     lines: &'a TrunkGroup,
     imaging: &'a ImageProcessor,
-    /// The free space in the shared queue's store, if this server must reserve space there.
+    /// The free space on the shared queue's disk, if this server must reserve space there.
     shared_store_space: Option<Octets>,
     step_state: &'a mut StepState,
 }

@@ -1,6 +1,6 @@
-//! Document transfers between servers, over the LAN or in a call. The receiver is a helper, which
-//! takes over the fax, or a mirror, which holds a second copy. A job can have several transfers in
-//! progress, but at most one for each pair of servers.
+//! Handovers: document transfers between servers, over the LAN or in a call. The receiver is a
+//! helper, which takes over the fax, or a mirror, which holds a second copy. A job can have several
+//! handovers in progress, but at most one for each pair of servers.
 //!
 //! Session feedback means that the protocol is told how each transfer ended.
 
@@ -26,8 +26,8 @@ impl<O: Observer> Simulation<'_, O> {
         medium: Medium,
     ) {
         let has_feedback = self.has_session_feedback();
-        // The new transfer replaces any to the same peer. Without session feedback, it replaces all
-        // others.
+        // The new handover replaces any of this job's that has the same sender and receiver.
+        // Without session feedback, it replaces all of the job's handovers.
         self.abort_handovers(id, |other| !has_feedback || other.from == from && other.to == to);
         let can_send = !has_feedback || self.can_hand_over(from, to, id);
         let call = match medium {
@@ -35,7 +35,8 @@ impl<O: Observer> Simulation<'_, O> {
             _ => None,
         };
         if let Some(part) = call.and_then(|_| self.failed_link(from, to)) {
-            // The handover occupies two lines only because the LAN is down.
+            // The handover uses a call, and so a line at each end, only because the LAN path is
+            // down. Record that failure as having affected the fax.
             self.faxes.get_mut(id).attribution.affected_by = Some(part);
         }
         self.record_handover_start(id, Handover { from, to, message, call, arriving: false });
@@ -57,7 +58,7 @@ impl<O: Observer> Simulation<'_, O> {
         let is_at_sender = |call: u32| self.telephony[call].server == from;
         let has_document = job.holders.contains(&from)
             || job.direction == Direction::Incoming && job.call.is_some_and(is_at_sender);
-        let octets = self.stored_size(from, id);
+        let octets = self.full_stored_size(from, id);
         has_document && octets <= self.storage(to).capacity()
     }
 
@@ -78,7 +79,7 @@ impl<O: Observer> Simulation<'_, O> {
     fn initial_payload(&self, from: ServerId, id: JobId, message: Message) -> (Octets, Payload) {
         let job = self.faxes.get(id);
         let documents = &self.scenario.documents;
-        let stored_size = self.stored_size(from, id);
+        let stored_size = self.full_stored_size(from, id);
         let is_internal = job.direction == Direction::Internal;
         match message {
             _ if self.has_session_feedback() && job.holders.contains(&from) || is_internal => {
@@ -90,7 +91,7 @@ impl<O: Observer> Simulation<'_, O> {
             }
             _ => {
                 let last = job.pages_received == job.page_count();
-                // Send at least the header, even if no page is stored yet.
+                // Send at least the header (the job's metadata), even if no page is stored yet.
                 (
                     stored_size.max(CONTROL_MESSAGE_SIZE),
                     Payload::Pages { message, first: true, last },
@@ -111,9 +112,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Notifies the receiver that a document from a peer has started to arrive.
     pub(crate) fn on_handover_arriving(&mut self, from: ServerId, to: ServerId, id: JobId) {
         let handovers = self.faxes.get_mut(id).handovers_mut();
-        let Some(handover) =
-            handovers.iter_mut().find(|transfer| transfer.from == from && transfer.to == to)
-        else {
+        let Some(handover) = handovers.iter_mut().find(|it| it.from == from && it.to == to) else {
             return;
         };
         handover.arriving = true;
@@ -139,7 +138,7 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get(id);
         let (counted, help_request) = (job.counted, job.help_request);
         let position =
-            job.handovers().iter().position(|transfer| transfer.from == from && transfer.to == to);
+            job.handovers().iter().position(|handover| handover.from == from && handover.to == to);
         let Some(position) = position else { return };
         let handover = self.faxes.end_handover(id, position);
         let header = handover.header();
@@ -161,12 +160,13 @@ impl<O: Observer> Simulation<'_, O> {
         } else if let Some((requested_at, _)) = help_request {
             self.emit_if_counted(counted, TraceEvent::TakenOver(self.now.since(requested_at)));
         }
+        // The two flags mean that the transfer had started and is complete.
         self.send_session_feedback(handover.transfer_key(id).end_inputs(true, true));
     }
 
-    /// Aborts the transfer of job `id` at the sender's request.
+    /// Aborts the handover of job `id` from `from` to `to`, if there is one.
     pub(crate) fn abort_handover_to(&mut self, from: ServerId, to: ServerId, id: JobId) {
-        self.abort_handovers(id, |transfer| transfer.from == from && transfer.to == to);
+        self.abort_handovers(id, |handover| handover.from == from && handover.to == to);
     }
 
     /// Aborts the transfers of job `id` that match `predicate`. Their receivers discard the partial
@@ -194,6 +194,7 @@ impl<O: Observer> Simulation<'_, O> {
             self.start_dial_wait(from, id);
         }
         self.emit_if_counted(counted, TraceEvent::TransferBroken { from, to, job: id });
+        // `false` means that the transfer is not complete.
         self.send_session_feedback(handover.transfer_key(id).end_inputs(arriving, false));
         if self.has_session_feedback() {
             self.dispatch_event(from, Event::HandoverAborted(id));
@@ -203,8 +204,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Completes or aborts the handover that `call` carried.
     pub(crate) fn on_handover_call_ended(&mut self, call: u32, id: JobId, complete: bool) {
         let handovers = self.faxes.get_mut(id).handovers_mut();
-        let Some(handover) = handovers.iter_mut().find(|transfer| transfer.call == Some(call))
-        else {
+        let Some(handover) = handovers.iter_mut().find(|it| it.call == Some(call)) else {
             return;
         };
         handover.call = None;
@@ -212,16 +212,18 @@ impl<O: Observer> Simulation<'_, O> {
         if complete {
             self.deliver_message(Node::Server(from), Node::Server(to), message);
         } else {
-            self.abort_handovers(id, |transfer| transfer.from == from && transfer.to == to);
+            self.abort_handovers(id, |handover| handover.from == from && handover.to == to);
         }
     }
 
-    /// Aborts all document transfers into and out of the disk of `server`.
+    /// Aborts all document transfers into and out of the disk of `server`. Uploads from terminals
+    /// go back into the admission queue.
     pub(crate) fn abort_document_transfers(&mut self, server: ServerId) {
         let node = Node::Server(server);
-        let involved = |transfer: &Handover| transfer.from == server || transfer.to == server;
+        let involves_server =
+            |handover: &Handover| handover.from == server || handover.to == server;
         for job in self.faxes.in_handover_at(server) {
-            self.abort_handovers(job, involved);
+            self.abort_handovers(job, involves_server);
         }
         let is_outbound_document =
             |transfer: &Transfer| transfer.from == node && transfer.is_document();

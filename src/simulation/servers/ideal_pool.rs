@@ -17,7 +17,8 @@ use crate::units::Octets;
 /// Cached bounds that avoid repeated searches for space in a full pool.
 #[derive(Debug)]
 pub(crate) struct PoolSpaceBounds {
-    /// An upper bound on the free space of any server. Reset whenever space is freed.
+    /// An upper bound on the free space of any server that accepts jobs. Reset to the maximum value
+    /// whenever space is freed.
     max_free: Cell<Octets>,
     /// A lower bound on the size of the documents waiting at their terminals.
     min_waiting_size: Octets,
@@ -42,12 +43,13 @@ impl PoolSpaceBounds {
 impl<O: Observer> Simulation<'_, O> {
     /// Returns the server that stores all or part of job `id`.
     pub(crate) fn holding_server(&self, id: JobId) -> Option<ServerId> {
-        let holds =
+        let stores_job =
             |site: &crate::simulation::Site| site.station.storage.stored_size(id) > Octets::ZERO;
-        let search_all = || self.sites.iter().position(holds).map(ServerId::from);
+        let search_all = || self.sites.iter().position(stores_job).map(ServerId::from);
         let job = self.faxes.get(id);
         let mut candidates = job.receiver.into_iter().chain(job.holders.iter().copied());
-        let found = candidates.find(|server| holds(&self.sites[server.index()]));
+        let found = candidates.find(|server| stores_job(&self.sites[server.index()]));
+        // No page of this incoming fax is stored yet, so skip the search of all servers.
         if job.direction == Direction::Incoming && job.pages_stored == 0 {
             debug_assert_eq!(found, search_all(), "the shortcut finds the server holding {id:?}");
             return found;
@@ -67,8 +69,8 @@ impl<O: Observer> Simulation<'_, O> {
             let site = &self.sites[server.index()];
             site.accepts_jobs() && site.station.storage.fits(self.space_needed(server, id, octets))
         };
-        // The cached bound does not apply to a shared image, for which a server may need to store
-        // only a header.
+        // The cached bound does not apply to an image shared by several jobs. A server that already
+        // has such an image needs space only for the job's header (its metadata).
         let is_unshared = !self.has_shared_image(id);
         if is_unshared && octets > self.pool_bounds.max_free.get() {
             return None;
@@ -76,6 +78,7 @@ impl<O: Observer> Simulation<'_, O> {
         let mut others = (0..self.sites.len()).map(ServerId::from).filter(|&it| it != excluded);
         let found = others.find(|&server| has_space(server));
         if is_unshared && found.is_none() && !has_space(excluded) {
+            // No server has space for `octets`, so tighten the bound.
             self.pool_bounds.max_free.set(octets.saturating_sub(Octets::new(1)));
         }
         found
@@ -96,8 +99,8 @@ impl<O: Observer> Simulation<'_, O> {
         found.unwrap_or_else(|| self.pool_fallback_server(id))
     }
 
-    /// Returns the server to use when none has space for job `id`: the first whose disk could hold
-    /// the job when empty, or else the terminal's home server.
+    /// Returns the server to use when none has space for job `id`. This is the first whose disk
+    /// could hold the job when empty, or else the first in the terminal's list.
     fn pool_fallback_server(&self, id: JobId) -> ServerId {
         let job = self.faxes.get(id);
         let octets = job.raw_size(&self.scenario.documents);
@@ -129,16 +132,16 @@ impl<O: Observer> Simulation<'_, O> {
                 min_waiting_size.min(self.faxes.get(job).raw_size(&self.scenario.documents));
             self.lans.sessions().get(token).to != Node::Server(self.pool_submission_server(job))
         };
-        let moving: Vec<(JobId, u32)> =
+        let redirected: Vec<(JobId, u32)> =
             self.lans.sessions().unadmitted_submissions().filter(should_move).collect();
         self.pool_bounds.min_waiting_size = min_waiting_size;
-        self.pool_bounds.all_at_fallback = max_free < min_waiting_size && moving.is_empty();
-        self.resubmit_queued(moving);
+        self.pool_bounds.all_at_fallback = max_free < min_waiting_size && redirected.is_empty();
+        self.resubmit_queued(redirected);
     }
 
     /// Moves the data of job `id` from `from` to another server, if one has space.
     pub(crate) fn move_document(&mut self, id: JobId, from: ServerId) {
-        let octets = self.stored_size(from, id);
+        let octets = self.full_stored_size(from, id);
         let to = self.find_space_elsewhere(id, octets, from);
         if let Some(to) = to {
             self.relocate_document(id, from, to);
@@ -149,6 +152,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Tells the dispatcher where job `id` was moved, or that the move failed if `to` is `None`.
     fn notify_move_result(&mut self, id: JobId, from: ServerId, to: Option<ServerId>) {
         let (peer, succeeded) = (to.unwrap_or(from), to.is_some());
+        // The result is reported as the end of a transfer, from the sender's side.
         let side = HandoverSide::Giver;
         self.enqueue_input(
             from,
@@ -159,7 +163,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Moves the data of job `id` from `from` to `to`, where any remaining pages will also be
     /// stored.
     fn relocate_document(&mut self, id: JobId, from: ServerId, to: ServerId) {
-        let octets = self.stored_size(from, id);
+        let octets = self.full_stored_size(from, id);
         let is_encoded = self.is_encoded_at(from, id);
         self.dispatch_event(from, Event::Truncated(id, Octets::ZERO));
         let job = self.faxes.get_mut(id);
@@ -182,8 +186,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Stores and confirms the pending page of the call at `server`. The page goes to the disk that
-    /// holds the earlier pages of its document. If that disk is full, all the pages move to one
-    /// with space. If no disk has space, the page keeps waiting.
+    /// holds the earlier pages of its document. If that disk is full or its server is down, all the
+    /// pages move to a disk with space. If there is none, the page keeps waiting.
     pub(crate) fn store_page_in_pool(&mut self, server: ServerId, id: JobId) {
         let Some(call) = self.call_awaiting_confirmation(server, id) else { return };
         let octets = self.page_size(&self.telephony[call]);
@@ -220,7 +224,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// In an ideal pool, offers the dispatcher each idle line of a server that returns to service.
-    /// This reuses the event for a repaired fax modem.
+    /// This reuses `Event::UnitRepaired`, the event for a repaired fax board.
     pub(crate) fn offer_lines_to_dispatcher(&mut self, server: ServerId) {
         if self.assumptions.one_dispatcher && self.sites[server.index()].can_call() {
             self.dispatch_event(server, Event::UnitRepaired);

@@ -1,11 +1,11 @@
 //! The servers, and the shared queue if there is one. Each is a [station](crate::station) (a
-//! protocol node with its resources) plus models of its disk, lines and image processor, which add
-//! delays and collect metrics.
+//! protocol state machine with its resources) plus models of its disk, lines and image processor.
+//! The models add delays and collect metrics.
 //!
 //! `events` passes events to a station, and `effects` applies the resulting effects to the models.
-//! The other modules cover `timers`, the `pages` of a call, transfers to peers (`handover`),
-//! broadcast images (`shared_images`), the `shared_store` and the `ideal_pool`. `site` holds the
-//! state of one server.
+//! `site` holds the state of one server. The other modules cover `timers`, the `pages` of a call,
+//! transfers to peers (`handover`), broadcast images (`shared_images`), the disk of the shared
+//! queue (`shared_store`) and the baseline with a central dispatcher (`ideal_pool`).
 
 pub(crate) mod effects;
 pub(crate) mod events;

@@ -1,7 +1,9 @@
 //! Pages in a call: waiting for their confirmation, and relaying them to a helper (a peer that is
-//! taking over the fax). The server's station decides what happens to each page.
+//! taking over the fax). The server's station (its protocol node plus its resources) decides what
+//! happens to each page.
 //!
-//! A handover call is a call between two servers that carries the fax to the helper.
+//! A handover call is a call between two servers that carries the fax to the helper. A facsimile is
+//! a remote fax machine.
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, Output};
@@ -16,9 +18,9 @@ use crate::units::{Octets, Span};
 impl<O: Observer> Simulation<'_, O> {
     /// Returns the encoded size of the current page of `call`.
     pub(crate) fn page_size(&self, call: &Call) -> Octets {
-        let page =
+        let page_sizes =
             self.faxes.get(call.job()).page_sizes(&self.scenario.documents, call.pages_confirmed);
-        page.encoded(call.encoding)
+        page_sizes.encoded(call.encoding)
     }
 
     /// Makes the sender wait for the confirmation of the current page, and starts its timeout.
@@ -70,6 +72,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    /// Cancels the timeout for the current page's confirmation. If the confirmation was reported as
+    /// withheld, reports that it no longer is.
     pub(crate) fn end_confirmation_wait(&mut self, call_id: u32) {
         let call = &mut self.telephony[call_id];
         if let Some(key) = call.confirmation_timeout.take() {
@@ -95,7 +99,8 @@ impl<O: Observer> Simulation<'_, O> {
         (call.server == server && call.confirmation_timeout.is_some()).then_some(call_id)
     }
 
-    /// Reports, once per page, that the server is withholding the confirmation of a page of `job`.
+    /// If the server is withholding the confirmation of a page of `job`, reports this, at most once
+    /// per page.
     pub(crate) fn report_if_page_held(&mut self, server: ServerId, job: JobId) {
         if let Some(call) = self.call_awaiting_confirmation(server, job)
             && !std::mem::replace(&mut self.telephony[call].hold_reported, true)
@@ -132,8 +137,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Whether `server` must keep the pages of a dropped call because the facsimile will send the
-    /// rest in its next call. A protocol without session feedback (reports of how calls ended)
-    /// forgets such a call and would delete the pages.
+    /// rest in its next call. This applies only to a protocol without session feedback (reports of
+    /// how calls ended). Such a protocol forgets a dropped call and would delete the pages.
     pub(crate) fn keeps_pages_for_next_call(&self, server: ServerId, id: JobId) -> bool {
         let job = self.faxes.get(id);
         job.direction == Direction::Incoming
@@ -176,7 +181,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.dispatch_event(server, station::Event::RelayDelayed(job));
     }
 
-    /// Continues relaying once the link to the helper is free for the next page.
+    /// Continues relaying the job's pages. Called when the link to the helper is free for the next
+    /// page.
     pub(crate) fn resume_relay(&mut self, job: JobId) {
         let Some(call) = self.faxes.get(job).call else { return };
         let server = self.telephony[call].server;

@@ -1,6 +1,6 @@
 //! Images shared by several jobs, as in a broadcast, where each recipient has its own job (a leg).
-//! Only a header is sent to a server that already has the image. The image is encoded in a format
-//! that all its recipients support.
+//! A server that already has the image is sent only a leg's header, which is its metadata. The
+//! image is encoded in a format that all its recipients support.
 
 use crate::ids::{JobId, ServerId};
 use crate::network::facsimile::{Coding, negotiate};
@@ -27,44 +27,52 @@ impl<O: Observer> Simulation<'_, O> {
         &self.sites[server.index()].station.storage
     }
 
-    /// Returns the size of job `id` on the disk of `server`, including its image, or zero if it is
-    /// not stored there.
-    pub(crate) fn stored_size(&self, server: ServerId, id: JobId) -> Octets {
+    /// Returns the full size of job `id` on the disk of `server`, or zero if it is not stored
+    /// there. Unlike `Storage::stored_size`, this includes a shared image even if it is stored
+    /// under another leg.
+    pub(crate) fn full_stored_size(&self, server: ServerId, id: JobId) -> Octets {
         self.storage(server).size(self.image_id(id), id)
     }
 
     /// Whether sending the header of job `id` is enough, because `to` already has the image in a
-    /// suitable form, or `from` is already sending it the image for another leg.
+    /// suitable form, or `from` is already sending it the image for another leg. Unless
+    /// `must_be_encoded` is set, both the bitmap and the encoded form are suitable.
     pub(crate) fn needs_only_header(
         &self,
         from: Node,
         to: ServerId,
         id: JobId,
-        is_encoded: bool,
+        must_be_encoded: bool,
     ) -> bool {
         let is_sending_image = |leg: JobId| {
             self.lans.sessions().document_transfers(leg).any(|(_, transfer)| {
                 (transfer.from, transfer.to) == (from, Node::Server(to))
-                    && transfer.carries_image(is_encoded)
+                    && transfer.carries_image(must_be_encoded)
             })
         };
         let mut other_legs = self.faxes.get(id).image_group.ids().filter(|&leg| leg != id);
         self.has_shared_image(id)
             && if self.storage(to).has_image(self.image_id(id)) {
-                self.has_usable_image(to, id, is_encoded)
+                self.has_usable_image(to, id, must_be_encoded)
             } else {
                 other_legs.any(is_sending_image)
             }
     }
 
-    /// Whether `server` has an image that a header-only transfer of job `id` can reuse.
-    /// `is_encoded` says whether that transfer stands for the encoded form or the bitmap.
-    pub(crate) fn has_usable_image(&self, server: ServerId, id: JobId, is_encoded: bool) -> bool {
-        self.storage(server).can_reuse_image(self.image_id(id), id, is_encoded)
+    /// Whether `server` has an image that a header-only transfer of job `id` can reuse. Unless
+    /// `must_be_encoded` is set, either the bitmap or the encoded form will do.
+    pub(crate) fn has_usable_image(
+        &self,
+        server: ServerId,
+        id: JobId,
+        must_be_encoded: bool,
+    ) -> bool {
+        self.storage(server).can_reuse_image(self.image_id(id), id, must_be_encoded)
     }
 
-    /// Returns the disk space that a document of size `octets` needs on `server`, which may already
-    /// have its image.
+    /// Returns the disk space that a document of size `octets` needs on `server`. If the server
+    /// already has its image, only the header needs space. A header is as large as a control
+    /// message.
     pub(crate) fn space_needed(&self, server: ServerId, id: JobId, octets: Octets) -> Octets {
         if self.has_usable_image(server, id, false) {
             octets.min(CONTROL_MESSAGE_SIZE)
@@ -79,7 +87,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns the best encoding for the job's recipient if its capabilities are known from the
-    /// directory or an earlier call. Otherwise returns MH (Modified Huffman), which every fax
+    /// phone book or an earlier call. Otherwise returns MH (Modified Huffman), which every fax
     /// machine supports.
     fn recipient_encoding(&self, server: ServerId, job: JobId) -> Coding {
         let facsimile = self.faxes.get(job).facsimile;
@@ -105,12 +113,12 @@ impl<O: Observer> Simulation<'_, O> {
     /// Replaces the stored bitmap of job `id` with the encoded form that the server `encoder`
     /// produced.
     pub(crate) fn replace_bitmap_with_encoded(&mut self, encoder: ServerId, id: JobId) {
-        let server = if self.assumptions.one_dispatcher {
+        let holder = if self.assumptions.one_dispatcher {
             self.holding_server(id).unwrap_or(encoder)
         } else {
             encoder
         };
-        let (storage, legs) = (self.storage(server), self.faxes.get(id).image_group);
+        let (storage, legs) = (self.storage(holder), self.faxes.get(id).image_group);
         if !storage.has(storage.image_holder(legs.first, id)) {
             return;
         }
@@ -121,6 +129,6 @@ impl<O: Observer> Simulation<'_, O> {
             }
         }
         let size = self.faxes.get(id).encoded_size(&self.scenario.documents);
-        self.dispatch_event(server, Event::ImageReplaced(id, size));
+        self.dispatch_event(holder, Event::ImageReplaced(id, size));
     }
 }

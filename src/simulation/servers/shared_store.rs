@@ -1,9 +1,10 @@
-//! Space reservations in the shared store, which is the disk of the shared queue. A server forwards
-//! everything it receives from clients and callers to the store, so it reserves space there first.
+//! Space reservations in the shared store, which is the disk of the queue that all servers share. A
+//! server forwards everything it receives from clients and callers to the store, so it reserves
+//! space there first.
 //!
-//! Otherwise a server full of documents for the store, and a store full of documents for that
-//! server, could wait for each other forever. (Store-and-forward deadlock: Merlin and Schweitzer,
-//! IEEE Trans. Commun. 28(3), 1980.)
+//! Without reservations, a server could be full of documents for the store while the store is full
+//! of documents for that server. Each would wait for the other forever. (Store-and-forward
+//! deadlock: Merlin and Schweitzer, IEEE Trans. Commun. 28(3), 1980.)
 
 use crate::ids::{JobId, ServerId};
 use crate::simulation::observer::Observer;
@@ -12,15 +13,16 @@ use crate::station::Event;
 use crate::units::Octets;
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Returns the shared store in which `server` must reserve space, if there is one.
+    /// Returns the ID of the shared queue if `server` must reserve space in its store. Reservations
+    /// are made only if the protocol is told how transfers end.
     pub(super) fn shared_store_of(&self, server: ServerId) -> Option<ServerId> {
         let store = self.scenario.queue_id();
         (self.assumptions.has_queue && self.has_session_feedback() && server != store)
             .then_some(store)
     }
 
-    /// Returns whether the shared store has space for `octets`, or `true` if `server` need not
-    /// reserve any. Otherwise registers `server` as waiting for space.
+    /// Returns `true` if the shared store has space for `octets`, or if `server` need not reserve
+    /// any. Otherwise registers `server` as waiting for space and returns `false`.
     fn check_store_space(&mut self, server: ServerId, octets: Octets) -> bool {
         let fits =
             self.shared_store_of(server).is_none_or(|store| self.storage(store).fits(octets));
@@ -46,6 +48,7 @@ impl<O: Observer> Simulation<'_, O> {
         job: JobId,
         octets: Octets,
     ) -> bool {
+        // `None` means that the document comes from a terminal rather than a peer.
         let is_stored = self.storage(server).fits_incoming((job, None), octets)
             && self.check_store_space(server, octets)
             && self.try_store(server, job, None, octets);
@@ -73,7 +76,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Reserves space again for the next attempt after a transfer from `server` to `store` has
-    /// failed.
+    /// failed, provided that the space is still free.
     pub(crate) fn restore_store_reservation(
         &mut self,
         store: ServerId,

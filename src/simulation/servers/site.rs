@@ -39,7 +39,8 @@ pub(crate) struct Site {
     pub(crate) imaging: ImageProcessor,
     /// The scheduled end of the current image processing, if any.
     pub(crate) imaging_event: Option<EventKey>,
-    /// The jobs in image processing, indexed by token.
+    /// The jobs in image processing, indexed by the token that identifies each to the image
+    /// processor.
     pub(crate) imaging_jobs: Slab<JobRef>,
     /// Keeps alive the jobs for which the station has data or reservations.
     pub(crate) job_refs: FastMap<JobId, JobRef>,
@@ -51,12 +52,13 @@ pub(crate) struct Site {
     pub(crate) storage_rate: Option<BitRate>,
     /// The speed of the server's clock relative to simulated time.
     pub(crate) clock_rate: f64,
-    /// The number of idle lines that the server keeps for its own clients.
+    /// The number of idle lines that the server keeps for its own clients instead of offering them
+    /// to peers.
     pub(crate) own_lines: u32,
-    /// The number of drains in progress.
+    /// The number of drains in progress. A drain takes the server out of service gracefully.
     pub(crate) active_drains: u32,
-    /// The indices of stuck-line faults, each waiting to take effect on the next line whose call
-    /// ends.
+    /// The indices of the faults that will leave a line stuck off-hook. Each takes effect on the
+    /// next line whose call ends.
     pub(crate) pending_stuck_lines: VecDeque<u32>,
     /// The indices of the faults that currently slow down image processing.
     pub(crate) slowed_by: Vec<u32>,
@@ -64,20 +66,20 @@ pub(crate) struct Site {
     pub(crate) incarnation: u32,
     /// Documents waiting for disk space.
     pub(crate) admission_queue: AdmissionQueue,
-    /// Handover calls whose current page is waiting for disk space.
+    /// The IDs of the calls from peers whose current page is waiting for disk space here.
     pub(crate) calls_awaiting_space: Vec<u32>,
-    /// For the shared store: the servers waiting for space in it.
+    /// If this site is the shared queue, the servers waiting for space on its disk.
     pub(crate) store_waiters: Vec<ServerId>,
     pub(crate) is_permanently_down: bool,
-    /// While the server is down or paused, keeps alive the jobs that its journal (its durable log)
-    /// may mention.
+    /// While the server is down or paused, keeps in memory the jobs that its journal (its durable
+    /// log) may mention.
     pub(crate) journal_pin: Option<JournalPin>,
     /// Documents lost in a disk failure that the node has not yet been told about.
     pub(crate) lost_documents: Vec<JobRef>,
-    /// Facsimiles that are not in the directory, but whose capabilities are known from an earlier
-    /// call.
+    /// Remote fax machines that are not in the phone book, but whose capabilities are known from an
+    /// earlier call.
     pub(crate) known_facsimiles: BTreeSet<FacsimileId>,
-    /// 1 while the server is up and not paused.
+    /// A gauge that is 1 while the server is up and not paused, and 0 otherwise.
     pub(crate) uptime: TimeWeighted,
     /// The time at which the server stopped, while it is down.
     pub(crate) stopped_at: Option<Time>,
@@ -89,7 +91,7 @@ pub(crate) struct Site {
     pub(crate) backlog: Option<Backlog>,
     /// Peers that the server's failure detector considers unreachable over the LAN.
     pub(crate) unreachable_peers: Vec<ServerId>,
-    /// The current pause, if any.
+    /// The current pause, during which the server is frozen, if any.
     pub(crate) pause: Option<Pause>,
     /// The end of a pause that overlaps a crash; the server stays down until then.
     pub(crate) stays_down_until: Option<Time>,
@@ -194,6 +196,7 @@ pub(crate) fn node_setup(id: ServerId, peers: Vec<ServerId>, scenario: &Scenario
         tries,
     };
     let next_peer = || peers.iter().copied().find(|&peer| peer > id).or(peers.first().copied());
+    // Under the `static-proxy` policy, the proxy gets the faxes that this server cannot send.
     let proxy = spec.proxy.as_ref().map(Name::id).or_else(next_peer);
     ServerSetup { id, peers, near: same_lan_peers, proxy, call_cost, waiting_room, retries }
 }

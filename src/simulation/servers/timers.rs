@@ -1,4 +1,5 @@
-//! Server timers, implemented as events in the simulation's queue.
+//! Server timers, implemented as events in the simulation's queue. Each server's node (its protocol
+//! state machine) arms them and is notified when they expire.
 
 use crate::ids::ServerId;
 use crate::protocol::{CallEnd, Output, Timer};
@@ -28,8 +29,8 @@ impl<O: Observer> Simulation<'_, O> {
         let span = retry_interval.unwrap_or(span);
         if let Timer::Redial(job) = timer {
             let fax = self.faxes.get(job);
-            // Attribute the wait to the send time, to a full trunk, or to the ordinary delay
-            // between attempts.
+            // Attribute the wait to the fax's earliest send time, to a full trunk, or to the
+            // ordinary retry interval (`Cause::Pause`).
             let cause = match fax.attribution {
                 _ if fax.due > self.now => Cause::Later,
                 Attribution { saturated: Some(_), failed: None, .. } => Cause::Channel,
@@ -39,12 +40,13 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let at = self.now + adjust_for_clock(span, clock_rate);
         match timer {
-            // The timeout of the server's heartbeat group stands in for this timer.
+            // Servers that receive a peer's heartbeats as one batch share one timeout, which makes
+            // this timer unnecessary.
             Timer::Silence(peer) if self.is_covered_by_group_timeout(server, peer, at) => {
                 return self.execute_output(server, Output::Disarm(timer));
             }
-            // The server needs the peer's heartbeats for either timer. For a lease, they report
-            // when the peer's request is no longer open.
+            // Both timers depend on the peer's heartbeats. A lease is the time limit on resources
+            // reserved for the peer, and its heartbeats say when it no longer needs them.
             Timer::Silence(peer) | Timer::Lease { asker: peer, .. } => {
                 self.subscribe_to_heartbeats(server, peer);
             }
@@ -62,10 +64,10 @@ impl<O: Observer> Simulation<'_, O> {
     /// Arms `timer` for its job's expiry or earliest send time, if the job has one. Both are
     /// wall-clock times on which all servers agree, so the server's clock rate does not apply.
     pub(super) fn arm_job_time_timer(&mut self, server: ServerId, timer: Timer) {
-        let Some(job) = timer.job().map(|job| self.faxes.get(job)) else { return };
+        let Some(fax) = timer.job().map(|fax| self.faxes.get(fax)) else { return };
         let at = match timer {
-            Timer::Expiry(_) => job.expires,
-            _ => Some(job.due),
+            Timer::Expiry(_) => fax.expires,
+            _ => Some(fax.due),
         };
         if let Some(at) = at {
             self.arm_timer_at_rate(server, timer, at.max(self.now).since(self.now), 1.0);
@@ -73,7 +75,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     pub(crate) fn on_timer_elapsed(&mut self, server: ServerId, timer: Timer) {
-        // A timer that expires during a pause fires when the server resumes.
+        // A timer that expires while the server is frozen fires when the server resumes.
         if let Some(until) = self.sites[server.index()].paused_until() {
             let key = self.queue.push_cancellable(until, SimEvent::Timer { server, timer });
             return self.dispatch_event(server, station::Event::TimerArmed(timer, key));
@@ -85,6 +87,8 @@ impl<O: Observer> Simulation<'_, O> {
             self.emit_for_job(job, TraceEvent::Elapsed { server, timer });
         }
         self.dispatch_event(server, station::Event::TimerElapsed(timer));
+        // A shared queue or a central dispatcher never dials, so no call attempt would record that
+        // the fax is now waiting for a line.
         match timer {
             Timer::Redial(job) if self.is_shared_queue(server) => self.start_dial_wait(server, job),
             Timer::Redial(job) if self.assumptions.one_dispatcher => {
@@ -104,8 +108,8 @@ impl<O: Observer> Simulation<'_, O> {
             && !site.detected_by.contains(&server)
         {
             site.detected_by.push(server);
-            let after = self.now.since(at);
-            self.observer.see(self.now, &TraceEvent::Missed { peer, after });
+            let detection_time = self.now.since(at);
+            self.observer.see(self.now, &TraceEvent::Missed { peer, after: detection_time });
         }
     }
 }

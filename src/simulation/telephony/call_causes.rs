@@ -1,5 +1,6 @@
-//! Attributes failed calls between servers and facsimiles to a cause: a part (a component such as a
-//! server, a disk or a trunk) that has failed, or one that works but is at full capacity.
+//! Attributes failed calls between servers and facsimiles (remote fax machines) to a cause: a part
+//! (a component such as a server, a disk or a trunk) that has failed, or one that works but is at
+//! full capacity.
 
 use super::calls::{Call, CallKind, CallStage, RemoteEnd};
 use crate::ids::{JobId, Part, ServerId};
@@ -17,10 +18,12 @@ impl<O: Observer> Simulation<'_, O> {
         let call = &self.telephony[call_id];
         let (server, job) = (call.server, self.faxes.get(call.job()));
         let trunks = self.telephony.trunks();
-        let (failed, full) = match (call.stage, call.remote) {
+        let (failed, saturated_trunk) = match (call.stage, call.remote) {
             (CallStage::Rejected(_), _) => {
                 (trunks.first_down(server).map(Part::Trunk), trunks.first_working(server))
             }
+            // The facsimile had an idle line, so the call went unanswered because the server's own
+            // line is hung.
             (CallStage::Unanswered, RemoteEnd::Facsimile(..)) => (Some(Part::Line(server)), None),
             (CallStage::Unanswered, _) => (self.part_if_down(Part::Facsimile(job.facsimile)), None),
             _ => (None, None),
@@ -28,7 +31,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.telephony[call_id].failed_part = failed;
         let job = self.faxes.get_mut(self.telephony[call_id].job());
         job.attribution.server = server;
-        job.attribution.record_call(failed, full.map(Part::Trunk));
+        job.attribution.record_call(failed, saturated_trunk.map(Part::Trunk));
     }
 
     /// Records the failed part, if any, that made a call overflow to `answering` from an earlier
@@ -54,6 +57,7 @@ impl<O: Observer> Simulation<'_, O> {
             return;
         };
         let (server, job) = (call.server, self.faxes.get(call.job()));
+        // A server may store the fax on a peer as well (a mirror) before it confirms the last page.
         let is_copying_to_peer =
             job.handovers().iter().any(|it| it.header().purpose == HandoverPurpose::Mirror);
         let awaits_second_copy =
@@ -110,12 +114,12 @@ impl<O: Observer> Simulation<'_, O> {
         self.emit_dial(id, first_server, outcome);
         self.emit_for_job(id, TraceEvent::NotAnswered { server: first_server, job: id });
         let (obstacle, failed) = self.obstacle_to_answer(id, first_server);
-        let (failure_reason, full) = match obstacle {
+        let (failure_reason, saturated_part) = match obstacle {
             Obstacle::Lines(server) => (FailureReason::CallerBusy, server.map(Part::Line)),
             Obstacle::Channels(trunk) => (FailureReason::CallerBusy, trunk.map(Part::Trunk)),
             _ => (FailureReason::CallerDown, None),
         };
-        self.faxes.get_mut(id).attribution.record_call(failed, full);
+        self.faxes.get_mut(id).attribution.record_call(failed, saturated_part);
         self.set_time_cause(id, Cause::Caller);
         self.set_failure_reason(id, failure_reason);
         self.annotate_unanswered_call(id, (first_server, outcome), self.now, obstacle);
@@ -141,6 +145,8 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get(id);
         let hunt_group = &self.scenario.dialled_number(job.flow, job.terminal, job.dials).servers;
         let failed = hunt_group.iter().find_map(|&server| self.failure_to_answer(server));
+        // The servers outside the hunt group that the call could go to: all of them under a central
+        // dispatcher, and otherwise the failover peers if the whole group is down.
         let alternatives = if self.assumptions.one_dispatcher {
             self.servers_starting_with(hunt_group).skip(hunt_group.len()).collect()
         } else if hunt_group.iter().any(|&server| self.can_be_called(server)) {
@@ -162,11 +168,11 @@ impl<O: Observer> Simulation<'_, O> {
             };
             return (obstacle, failed);
         };
-        let has_line =
+        let has_idle_line =
             |server: &&ServerId| self.sites[server.index()].lines.can_take_incoming_call();
-        let obstacle = match working.clone().find(has_line) {
+        let obstacle = match working.clone().find(has_idle_line) {
             Some(&server) => Obstacle::Channels(self.telephony.trunks().first_working(server)),
-            // Name the server only if it is the only one that works.
+            // All lines are busy. Name the server only if no other working server was tried.
             None => Obstacle::Lines(working.clone().nth(1).is_none().then_some(server)),
         };
         let failed = failed.or_else(|| tried.iter().find_map(|&it| self.failure_to_answer(it)));
@@ -176,7 +182,7 @@ impl<O: Observer> Simulation<'_, O> {
         )
     }
 
-    /// Returns the failed part that prevents `server` from answering any call.
+    /// Returns the failed part, if any, that prevents `server` from answering calls at all.
     fn failure_to_answer(&self, server: ServerId) -> Option<Part> {
         self.part_if_down(Part::Server(server)).or_else(|| self.failure_to_call(server))
     }

@@ -1,5 +1,6 @@
-//! Random drops of calls between servers and facsimiles, before the first page or during a page.
-//! The random numbers depend only on the job and the attempt, not on which server handles the call.
+//! Random drops of calls between servers and facsimiles (remote fax machines), before the first
+//! page or during a page. The random numbers depend only on the job and the attempt, not on which
+//! server handles the call.
 
 use super::calls::{Call, CallKind, CallStage};
 use crate::simulation::Simulation;
@@ -25,7 +26,7 @@ impl DropPoint {
 
 impl Call {
     /// Returns the time until the first page starts or the call drops, whichever comes first, and
-    /// whether it is the drop. `pages` is the length of the document.
+    /// `true` if the drop comes first. `pages` is the length of the document.
     pub(crate) fn negotiation_time(&self, pages: u32) -> (Span, bool) {
         let span = self.times.before_first_page();
         match self.drop_point {
@@ -43,7 +44,7 @@ impl Call {
     }
 
     /// Returns the time until the next page has been sent or the call drops, whichever comes first,
-    /// and whether it is the drop. The whole page takes `span`.
+    /// and `true` if the drop comes first. The whole page takes `span`.
     pub(crate) fn page_time(&self, span: Span) -> (Span, bool) {
         match self.drop_point.filter(|point| point.page == Some(self.pages_confirmed)) {
             Some(point) => (point.offset_in(span), true),
@@ -58,11 +59,13 @@ impl Call {
     pub(crate) fn pages_known_delivered(&self, now: Time, pages: u32) -> u32 {
         let (answered_at, holding_time) = (self.answered_at, self.times.upfront_duration());
         match (self.stage, self.drop_point, answered_at.zip(holding_time)) {
+            // The call is closing, but the last page's confirmation has not reached the sender.
             (CallStage::Closing { .. }, ..) => self.pages_confirmed.min(pages - 1),
             (CallStage::Dropping, Some(DropPoint { page, .. }), _) => {
                 page.unwrap_or(self.pages_confirmed)
             }
-            // The holding time is divided evenly among the pages.
+            // With a fixed holding time, the whole call stays in this stage. Divide that time
+            // evenly among the remaining pages.
             (CallStage::Negotiating, _, Some((answered_at, holding_time)))
                 if holding_time > Span::ZERO =>
             {

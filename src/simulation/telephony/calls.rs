@@ -1,6 +1,7 @@
-//! PSTN calls: between facsimiles and servers, and between servers while the LAN is congested. A
-//! call occupies a line at each end and follows T.30 timing. Pages arrive one at a time, and the
-//! receiver may keep the sender waiting before it confirms each one.
+//! PSTN calls: between facsimiles (remote fax machines) and servers, and between servers, for
+//! heartbeats or while the LAN is congested. A call occupies a line at each end and follows T.30
+//! timing. Pages arrive one at a time, and the receiver may keep the sender waiting before it
+//! confirms each one.
 
 use std::collections::VecDeque;
 
@@ -46,16 +47,17 @@ pub(crate) struct Call {
     /// The point at which the call will drop at random, if it will.
     pub(crate) drop_point: Option<DropPoint>,
     pub(crate) pages_confirmed: u32,
-    /// How many of `pages_confirmed` earlier calls transmitted.
+    /// The number of pages in `pages_confirmed` that were transmitted by earlier calls.
     pub(crate) pages_from_earlier_calls: u32,
     /// Whether the call carries a complete document that the recipient already has from an earlier
     /// call.
     pub(crate) is_duplicate: bool,
+    /// The scheduled event that ends the current stage.
     stage_event: Option<EventKey>,
     pub(crate) confirmation_timeout: Option<EventKey>,
     /// Whether the observer has been told that the current page's confirmation is being withheld.
     pub(crate) hold_reported: bool,
-    /// The failed part that blocked or dropped the call.
+    /// The failed component (such as a trunk or a disk) that blocked or dropped the call.
     pub(crate) failed_part: Option<Part>,
     /// The reason that the server could not store the fax, if it dropped the call for that reason.
     pub(crate) storage_obstacle: Option<Obstacle>,
@@ -128,12 +130,13 @@ pub(crate) enum RemoteEnd {
     Server(ServerId, Option<u32>),
 }
 
-/// The state of a facsimile (a remote fax machine), or of a group of identical ones.
+/// The state of a facsimile, or of a group of identical ones.
 #[derive(Debug)]
 pub(crate) struct FacsimileState {
     pub(crate) idle_lines: u32,
     /// Documents waiting for one of the facsimile's lines.
     pub(crate) waiting: VecDeque<JobId>,
+    /// Whether the machine is switched off or out of order.
     pub(crate) is_off: bool,
 }
 
@@ -284,7 +287,8 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(participants) = self.telephony.calls[call_id].participants() {
             self.emit_for_job(participants.job, TraceEvent::CallBegins(participants));
         }
-        // Control messages, and the second copy of an accepted fax, do not delay the job.
+        // Two kinds of call do not delay the job: a control message, and the copying of an already
+        // accepted fax to a peer as a backup (a mirror).
         let is_off_critical_path = |job| match kind {
             CallKind::Handover(message) => {
                 self.faxes.get(job).accepted
@@ -325,11 +329,12 @@ impl<O: Observer> Simulation<'_, O> {
         self.scenario.facsimiles[self.faxes.get(id).facsimile.index()].resumes
     }
 
-    /// Schedules the end of the call's current stage. Call events run first at their instant, so
-    /// that an ending call frees its line for one that starts at the same time.
-    pub(crate) fn schedule_call_step(&mut self, call: u32, delay: Span) {
-        let key = self.queue.push_first(self.now + delay, SimEvent::CallStep { call });
-        self.telephony.calls[call].stage_event = Some(key);
+    /// Schedules the end of the call's current stage. This event runs before other kinds of event
+    /// at the same instant, so that an ending call frees its line for one that starts at the same
+    /// time.
+    pub(crate) fn schedule_call_step(&mut self, call_id: u32, delay: Span) {
+        let key = self.queue.push_first(self.now + delay, SimEvent::CallStep { call: call_id });
+        self.telephony.calls[call_id].stage_event = Some(key);
     }
 
     /// Returns the ID that the next call will get, which is needed to seize lines before the call
@@ -375,9 +380,9 @@ impl<O: Observer> Simulation<'_, O> {
         let remote = RemoteEnd::Facsimile(facsimile, true);
         self.faxes.get_mut(id).dials += 1;
         let (server, line) = match self.hunt(id, call_id) {
-            Ok(answering) => answering,
-            Err(server) => {
-                self.record_unanswered_call(id, server);
+            Ok(server_and_line) => server_and_line,
+            Err(first_server) => {
+                self.record_unanswered_call(id, first_server);
                 self.release_remote_line(remote, call_id);
                 return self.redial_or_refuse(id);
             }
@@ -414,19 +419,20 @@ impl<O: Observer> Simulation<'_, O> {
     /// still stored at this server are not sent again.
     pub(crate) fn answer_call(&mut self, job: JobId) {
         let fax = self.faxes.get(job);
-        let Some(call) = fax.call else { return };
-        let server = self.telephony.calls[call].server;
+        let Some(call_id) = fax.call else { return };
+        let server = self.telephony.calls[call_id].server;
         if fax.receiver != Some(server) {
             self.restart_reception_at(server, job);
         }
         let fax = self.faxes.get_mut(job);
         fax.pages_received = fax.pages_received.min(fax.pages_stored);
-        self.telephony.calls[call].pages_confirmed = fax.pages_received;
-        self.telephony.calls[call].pages_from_earlier_calls = fax.pages_received;
-        self.start_negotiation(call);
+        self.telephony.calls[call_id].pages_confirmed = fax.pages_received;
+        self.telephony.calls[call_id].pages_from_earlier_calls = fax.pages_received;
+        self.start_negotiation(call_id);
     }
 
-    /// Drops the fax call of `job` at `server`, or cancels its postponed dial.
+    /// Drops the call between `server` and a facsimile for `job`, or cancels the job's dial if it
+    /// is waiting for its send window.
     pub(crate) fn hang_up(&mut self, server: ServerId, job: JobId) {
         let is_target = |call: &Call| {
             let with_facsimile = matches!(call.kind, CallKind::Incoming | CallKind::Outgoing);
@@ -554,14 +560,15 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    fn release_line(&mut self, server: ServerId, line: u32, call: u32) {
+    fn release_line(&mut self, server: ServerId, line: u32, call_id: u32) {
         let site = &self.sites[server.index()];
         // A line that failed during its call, or gets stuck as the call ends, does not become idle.
-        if site.lines.line(line) != LineState::Busy(call) || self.try_stick_line(server, line, call)
+        if site.lines.line(line) != LineState::Busy(call_id)
+            || self.try_stick_line(server, line, call_id)
         {
             return;
         }
-        self.sites[server.index()].lines.release(self.now, line, call);
+        self.sites[server.index()].lines.release(self.now, line, call_id);
         self.offer_idle_line(server);
         self.wake_destination_queue(server);
     }
@@ -574,14 +581,14 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    fn release_remote_line(&mut self, remote: RemoteEnd, call: u32) {
+    fn release_remote_line(&mut self, remote: RemoteEnd, call_id: u32) {
         match remote {
-            RemoteEnd::Server(server, Some(line)) => self.release_line(server, line, call),
+            RemoteEnd::Server(server, Some(line)) => self.release_line(server, line, call_id),
             RemoteEnd::Facsimile(facsimile, true) => {
-                let facsimile = &mut self.telephony.facsimiles[facsimile.index()];
-                facsimile.idle_lines += 1;
-                if !facsimile.is_off
-                    && let Some(job) = facsimile.waiting.pop_front()
+                let facsimile_state = &mut self.telephony.facsimiles[facsimile.index()];
+                facsimile_state.idle_lines += 1;
+                if !facsimile_state.is_off
+                    && let Some(job) = facsimile_state.waiting.pop_front()
                 {
                     self.queue.push(self.now, SimEvent::Redial { job });
                 }

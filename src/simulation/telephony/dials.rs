@@ -1,6 +1,6 @@
-//! Dial outcomes: ringing, busy or no answer. Every call between a server and a facsimile is
-//! reported here once, when it is dialled. [`hunting`](super::hunting) selects the server that
-//! answers.
+//! Dial outcomes: ringing, busy or no answer. Every call between a server and a facsimile (a remote
+//! fax machine) is reported here once, when it is dialled. [`hunting`](super::hunting) selects the
+//! server that answers.
 
 use super::calls::RemoteEnd;
 use crate::ids::{JobId, ServerId};
@@ -46,7 +46,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns the outcome of an incoming call that no server answered. Among the servers that the
-    /// call tried, this is the outcome that came closest to an answer.
+    /// call tried, this is the outcome that came closest to an answer, which is the greatest in the
+    /// order of `DialOutcome`.
     pub(crate) fn unanswered_dial_outcome(&self, id: JobId) -> DialOutcome {
         let job = self.faxes.get(id);
         let hunt_group = &self.scenario.dialled_number(job.flow, job.terminal, job.dials).servers;

@@ -1,5 +1,6 @@
-//! Server selection by clients and callers: the server that a terminal submits to, the one it
-//! fetches an image from, and the one that answers a facsimile's call.
+//! Server selection by clients and callers: the server that a terminal (a client PC) submits to,
+//! the one it fetches an image from, and the one that answers a call from a facsimile (a remote fax
+//! machine).
 
 use super::trunks::{ChannelUse, TrunkRoute};
 use crate::ids::{JobId, ServerId, TerminalId};
@@ -9,8 +10,8 @@ use crate::simulation::observer::Observer;
 impl<O: Observer> Simulation<'_, O> {
     /// Returns the server that `terminal` currently uses. If clients fail over, this is the first
     /// in its list that accepts jobs. An ideal pool, where one dispatcher controls all servers,
-    /// also considers the servers outside that list. Defaults to the terminal's home server, the
-    /// first in its list.
+    /// also considers the servers outside that list. If no server accepts jobs, or clients do not
+    /// fail over, it is the first server in the list.
     pub(crate) fn server_for_terminal(&self, terminal: TerminalId) -> ServerId {
         let servers = &self.scenario.terminals[terminal.index()].servers;
         let accepts_jobs = |server: &&ServerId| self.sites[server.index()].accepts_jobs();
@@ -57,8 +58,8 @@ impl<O: Observer> Simulation<'_, O> {
         peers
     }
 
-    /// Marks job `id` as stranded if it is waiting at its client for `server`, which accepts no
-    /// jobs, although a peer would accept it.
+    /// Marks job `id` as stranded if its client keeps waiting for `server`, which accepts no jobs,
+    /// while a peer of that server would accept the job.
     pub(crate) fn mark_if_stranded(&mut self, server: ServerId, id: JobId) {
         let is_stranded = !self.sites[server.index()].accepts_jobs()
             && self.submission_server(id) == server
@@ -75,10 +76,14 @@ impl<O: Observer> Simulation<'_, O> {
         preferred.iter().copied().chain(others.filter(|server| !preferred.contains(server)))
     }
 
-    /// Returns the server from which a terminal fetches the image of job `id`. If clients do not
-    /// track jobs, it is the server that answered the call or received the submission. Otherwise it
-    /// is the server that last notified the terminal, provided that it is up and there is no shared
-    /// queue. Failing that, it is the server that the terminal currently uses.
+    /// Returns the server from which a terminal fetches the image of job `id`. The first case that
+    /// applies decides:
+    ///
+    /// 1. If clients do not track jobs by ID, the server that answered the call or received the
+    ///    submission.
+    /// 2. If there is no shared queue, the server that last notified the terminal, provided that it
+    ///    is up.
+    /// 3. The server that the terminal currently uses.
     pub(crate) fn retrieval_server(&self, id: JobId) -> ServerId {
         let job = self.faxes.get(id);
         match job.notified_by {
@@ -94,11 +99,11 @@ impl<O: Observer> Simulation<'_, O> {
     /// `call_id`.
     ///
     /// Tries the servers of the dialled hunt group in order, and in an ideal pool all others. If
-    /// the whole group is down, the call may fail over to a peer. Returns the server and line, or
-    /// the group's first server as the error.
+    /// the whole group is down, the call may fail over to a peer. Returns the server and line. If
+    /// no server answers, returns the group's first server as the error.
     ///
-    /// Successive dials use successive numbers: the terminal's own, then the others listed for the
-    /// traffic flow.
+    /// Each redial uses the next phone number: first the recipient terminal's own, then the others
+    /// listed for the traffic flow.
     pub(crate) fn hunt(&mut self, id: JobId, call_id: u32) -> Result<(ServerId, u32), ServerId> {
         let mut server_without_channel = None;
         let found = self.hunt_for_line(id, call_id, &mut server_without_channel);

@@ -55,7 +55,7 @@ impl Telephony {
         self.calls.of_server(server).filter_map(|(_, call)| call.try_job())
     }
 
-    /// Whether any fax is waiting for its send window.
+    /// Whether any fax is waiting for its send window (the hours in which it may be sent).
     pub(crate) fn has_postponed_dials(&self) -> bool {
         !self.postponed.is_empty()
     }

@@ -1,5 +1,5 @@
 //! Daily schedules: the send windows of faxes (the hours in which they may be sent), and the
-//! operating hours of facsimiles.
+//! operating hours of facsimiles (remote fax machines).
 
 use std::collections::BTreeMap;
 
@@ -44,8 +44,8 @@ impl<O: Observer> Simulation<'_, O> {
         let Some(at) = next_window_opening(self.scenario, job, self.now) else { return false };
         let postponed = &mut self.telephony.postponed;
         // One event serves all dials with the same opening time.
-        let first = postponed.queue.range((at, 0, JobId(0), ServerId(0))..).next();
-        if first.is_none_or(|(key, _)| key.0 != at) {
+        let next_dial = postponed.queue.range((at, 0, JobId(0), ServerId(0))..).next();
+        if next_dial.is_none_or(|(key, _)| key.0 != at) {
             self.queue.push(at, SimEvent::SendWindowOpens);
         }
         postponed.queue.insert((at, job.options.priority, id, server), self.faxes.reference(id));
@@ -77,11 +77,12 @@ impl<O: Observer> Simulation<'_, O> {
         true
     }
 
-    /// Cancels the postponed dial of job `id` at `server`, if any, and reports it to the node as a
-    /// call that ended with `end`. In an ideal pool, the dial may be at any server.
+    /// Cancels the postponed dial of job `id` at `server`, if any, and reports it to the server's
+    /// protocol node as a call that ended with `end`. If one dispatcher controls all servers, the
+    /// dial is cancelled at whichever server has it.
     pub(crate) fn cancel_postponed_dial(&mut self, server: ServerId, id: JobId, end: CallEnd) {
-        let first = self.telephony.postponed.opens_at.range((id, ServerId(0))..).next();
-        let server = match first {
+        let first_dial = self.telephony.postponed.opens_at.range((id, ServerId(0))..).next();
+        let server = match first_dial {
             Some((&(job, waiting_server), _)) if job == id && self.assumptions.one_dispatcher => {
                 waiting_server
             }
@@ -95,12 +96,13 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns the jobs with a postponed dial at `server`, in dialling order.
     fn postponed_jobs(&self, server: ServerId) -> Vec<JobId> {
         let keys = self.telephony.postponed.queue.keys();
-        keys.filter(|key| key.3 == server).map(|key| key.2).collect()
+        // A key is (opening time, priority, job, server).
+        keys.filter(|queue_key| queue_key.3 == server).map(|queue_key| queue_key.2).collect()
     }
 
-    /// Removes all postponed dials of a server that can no longer call. They go back to its
-    /// protocol node if the protocol takes dials back, and otherwise end like calls with result
-    /// `end`.
+    /// Removes all postponed dials of a server that can no longer call. If the protocol supports
+    /// it, they are handed back to the server's node as calls that were never made. Otherwise they
+    /// are reported as calls that ended with `end`.
     pub(crate) fn cancel_all_postponed_dials(&mut self, server: ServerId, end: CallEnd) {
         self.return_postponed_dials(server);
         for id in self.postponed_jobs(server) {
@@ -122,9 +124,9 @@ impl<O: Observer> Simulation<'_, O> {
     /// Switches off the facsimiles that start outside their operating hours, and schedules each
     /// facsimile's next toggle.
     pub(crate) fn schedule_facsimile_hours(&mut self) {
-        for facsimile in 0..self.telephony.facsimiles.len() {
-            let id = FacsimileId::from(facsimile);
-            if let Some(hours) = &self.scenario.facsimiles[facsimile].hours {
+        for index in 0..self.telephony.facsimiles.len() {
+            let id = FacsimileId::from(index);
+            if let Some(hours) = &self.scenario.facsimiles[index].hours {
                 if !hours.include(self.scenario.start, self.now) {
                     self.switch_off(scenario::Part::Facsimile(id));
                 }

@@ -12,13 +12,13 @@ use crate::station::Event;
 impl<O: Observer> Simulation<'_, O> {
     /// Seizes a line at each server and returns both ends of the call: the calling server with its
     /// line, and the far end. Both servers must be able to call, and each needs a trunk channel and
-    /// an idle, unreserved line. `to` may instead use a line that it has reserved for the job
-    /// `document`.
+    /// an idle, unreserved line. If the call hands over `handover_job`, `to` may instead use a line
+    /// that it has reserved for that job.
     fn seize_lines_at_both_ends(
         &mut self,
         from: ServerId,
         to: ServerId,
-        document: Option<JobId>,
+        handover_job: Option<JobId>,
     ) -> Option<((ServerId, u32), RemoteEnd)> {
         let call_id = self.next_call_id();
         let now = self.now;
@@ -28,11 +28,11 @@ impl<O: Observer> Simulation<'_, O> {
             return None;
         }
         let reservations = &self.sites[to.index()].station.volatile.promises;
-        let reserved_job = document.filter(|&job| reservations.get(from, job).to_be_called);
+        let reserved_job = handover_job.filter(|&job| reservations.get(from, job).to_be_called);
         let far_lines = &self.sites[to.index()].lines;
-        let far_available =
+        let available_far_lines =
             if reserved_job.is_some() { far_lines.idle() } else { far_lines.spare() };
-        if far_available == 0 {
+        if available_far_lines == 0 {
             return None;
         }
         let line = self.sites[from.index()].lines.seize(now, call_id)?;

@@ -57,8 +57,8 @@ pub(crate) struct TrunkTable {
     by_server: Vec<SmallVec<[TrunkId; 2]>>,
     max_channels_per_call: u32,
     /// Servers whose trunks are all down while a peer can still call. They report no idle line, so
-    /// that their faxes go to that peer. If no peer can call either, a server dials anyway and its
-    /// calls fail.
+    /// that their faxes go to that peer. If no peer can call either, a server is not listed here:
+    /// it dials anyway, and its calls fail.
     cut_off: Vec<ServerId>,
 }
 
@@ -71,15 +71,16 @@ struct Trunk {
     reserved: [u32; 2],
     when_full: WhenFull,
     servers: Vec<ServerId>,
-    /// The round-robin position in `servers`. It decides who gets an idle channel among servers
-    /// whose protocol cannot say which fax it would send next.
+    /// The round-robin position in `servers`. It decides which server gets an idle channel when the
+    /// protocol cannot say which fax each server would send next.
     next_server: usize,
     /// Channels in use, indexed by [`ChannelUse`].
     used: [u32; 3],
     is_up: bool,
     background: Option<BackgroundCalls>,
+    /// The number of channels in use, over time.
     busy: TimeWeighted,
-    /// 1 while all channels are busy.
+    /// Over time: 1 while all channels are busy, and otherwise 0.
     all_busy: TimeWeighted,
     /// The number of servers' calls that found no idle channel. Background calls are not counted.
     blocked: u64,
@@ -88,7 +89,9 @@ struct Trunk {
 /// The arrival process of a trunk's non-fax calls.
 #[derive(Debug)]
 struct BackgroundCalls {
+    /// The arrival rate, as a sequence of stages.
     stages: Vec<RateStage>,
+    /// The period after which `stages` repeats, if it does.
     period: Option<Span>,
     stream: RandomStream,
 }
@@ -192,7 +195,8 @@ impl TrunkTable {
         }
     }
 
-    /// Returns the first trunk of `server` whose state matches `is_up`.
+    /// Returns the first trunk of `server` that is up (if `is_up` is true) or down (if it is
+    /// false).
     fn first_in_state(&self, server: ServerId, is_up: bool) -> Option<TrunkId> {
         let trunks = self.by_server.get(server.index())?;
         trunks.iter().copied().find(|trunk| self.trunks[trunk.index()].is_up == is_up)
@@ -326,8 +330,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.telephony.trunks.route(server, usage, flow.map_or(1, |flow| flow.channels))
     }
 
-    /// Selects a trunk of `server` for a call that carries `job`. Counts an outgoing call as
-    /// blocked if there is none.
+    /// Selects a trunk of `server` for a call that carries `job`. If the server's trunks have too
+    /// few idle channels for an outgoing call, counts the call as blocked.
     pub(crate) fn route_call(
         &mut self,
         server: ServerId,
@@ -376,7 +380,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Offers an idle line to the protocol node of `server`, unless the server cannot call or
-    /// [`Self::spare_lines`] is zero.
+    /// [`Self::spare_lines`] is zero. If the server shares a trunk with others and has faxes
+    /// waiting, they compete with the other servers' faxes instead.
     pub(crate) fn offer_idle_line(&mut self, server: ServerId) {
         if !self.sites[server.index()].can_call() || self.spare_lines(server) == 0 {
             return;
@@ -386,8 +391,10 @@ impl<O: Observer> Simulation<'_, O> {
             trunk.servers.len() > 1 && trunk.makes_servers_wait()
         };
         let trunks = self.telephony.trunks.by_server.get(server.index());
-        let shared = trunks.and_then(|trunks| trunks.iter().find(is_shared)).copied();
-        if let Some(trunk) = shared.filter(|_| self.node(server).waiting_for_line() != Some(0)) {
+        let shared_trunk = trunks.and_then(|trunks| trunks.iter().find(is_shared)).copied();
+        if let Some(trunk) =
+            shared_trunk.filter(|_| self.node(server).waiting_for_line() != Some(0))
+        {
             // Faxes queued at other servers on this trunk may have priority.
             self.follow_ups.push_back(FollowUp::ChannelIdle(trunk));
         } else {
@@ -438,8 +445,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns the priority and ID of the job that would get the next line of `server`. If the
-    /// protocol cannot report this but dials by priority, offers a line to a clone of the node to
-    /// find out.
+    /// protocol cannot report this but dials by priority, offers a line to a clone of the server's
+    /// protocol node to find out.
     fn next_job_for_line(&self, server: ServerId) -> Option<(u8, JobId)> {
         let node = self.node(server);
         node.next_for_line().or_else(|| {
@@ -451,7 +458,7 @@ impl<O: Observer> Simulation<'_, O> {
         })
     }
 
-    /// Offers each idle line of `server` to its node.
+    /// Offers each spare line of `server` (see [`Self::spare_lines`]) to its protocol node.
     pub(crate) fn offer_all_idle_lines(&mut self, server: ServerId) {
         for _ in 0..self.spare_lines(server) {
             self.offer_idle_line(server);

@@ -1,5 +1,5 @@
-//! Tests that splitting a run into batches preserves its totals, and tests the bridge utilisation
-//! metric.
+//! Tests that splitting a run into batches (consecutive intervals of equal length) preserves its
+//! totals. Also tests the bridge utilisation metric.
 
 use super::super::{run, run_in_batches};
 use super::scenario_options::{OUTGOING, office_scenario};
@@ -20,26 +20,28 @@ fn batches_add_up_to_the_run() {
     assert_eq!(batches.len(), BATCHES as usize);
     let sum = |metric: &dyn Fn(&Record) -> f64| batches.iter().map(metric).sum::<f64>();
     let totals: [&dyn Fn(&Record) -> f64; 6] = [
-        &|run| run.outgoing.offered as f64,
-        &|run| run.outgoing.delivered as f64,
-        &|run| run.delivery_time.all.count as f64,
-        &|run| run.delivery_time.all.count as f64 * run.delivery_time.all.mean,
-        &|run| run.messages_lan as f64,
-        &|run| run.events as f64,
+        &|record| record.outgoing.offered as f64,
+        &|record| record.outgoing.delivered as f64,
+        &|record| record.delivery_time.all.count as f64,
+        &|record| record.delivery_time.all.count as f64 * record.delivery_time.all.mean,
+        &|record| record.messages_lan as f64,
+        &|record| record.events as f64,
     ];
     for total in totals {
         assert_near(sum(total), total(&full_run));
     }
     // All batches have the same length, so a time average is the mean of the batch averages.
     let means: [&dyn Fn(&Record) -> f64; 3] =
-        [&|run| run.servers[0].lines_busy_mean, &|run| run.in_system_mean, &|run| {
-            run.servers[1].storage_mean
+        [&|record| record.servers[0].lines_busy_mean, &|record| record.in_system_mean, &|record| {
+            record.servers[1].storage_mean
         }];
     for mean in means {
         assert_near(sum(mean) / f64::from(BATCHES), mean(&full_run));
     }
+    // Faxes that are unfinished at the end are counted in the full run, but in none of the batches.
     assert!(
-        full_run.outgoing.in_flight > 0 && batches.iter().all(|run| run.outgoing.in_flight == 0)
+        full_run.outgoing.in_flight > 0
+            && batches.iter().all(|record| record.outgoing.in_flight == 0)
     );
     assert!(batches.windows(2).all(|pair| pair[0] != pair[1]));
 }
@@ -48,6 +50,7 @@ fn batches_add_up_to_the_run() {
 /// crosses the bridge.
 #[test]
 fn bridge_utilisation_is_relative_to_the_bridge_rate() {
+    // Returns the utilisation of the second LAN and of the bridge.
     let utilisations = |overrides: &[&str]| {
         let scenario = super::network(&[&["pc52.lan=lan12", "length=1 h"], overrides].concat());
         let record = run(&scenario, &mut (), &mut |_| true).unwrap().record(&scenario);
@@ -56,5 +59,6 @@ fn bridge_utilisation_is_relative_to_the_bridge_rate() {
     let (lan, bridge) = utilisations(&[]);
     assert!(bridge > 0.0);
     assert_near(bridge, lan);
+    // Halving the bridge's rate doubles its utilisation.
     assert_near(utilisations(&["bridge13.rate=5 Mbit/s"]).1, 2.0 * bridge);
 }

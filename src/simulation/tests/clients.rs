@@ -1,8 +1,8 @@
 //! Tests of terminals (client PCs): they keep a document until it is accepted, ignore repeated
 //! results, and acknowledge notifications.
 //!
-//! `OUTGOING_JOB` is an outgoing job and `INCOMING_JOB` an incoming one. `S14` and `S15` are
-//! servers. `Input::Told` tells a server that the terminal has acknowledged its message.
+//! `S14` and `S15` are servers. By second 20, the terminal has submitted `OUTGOING_JOB` to `S14`.
+//! `Input::Told` tells a server that the terminal has acknowledged its message.
 
 use super::*;
 use crate::protocol::CallResult;
@@ -66,13 +66,15 @@ fn unaccepted_document_is_not_lost_with_its_server() {
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
     script.fail(scenario::Part::Server(S14));
+    // Server 14 (index 0) never restarts. The job is not lost, because the terminal still has the
+    // document.
     script.sim.sites[0].is_permanently_down = true;
     script.sim.unpin_journal_jobs(S14);
     script.sim.settle_lost_jobs();
     assert_eq!(script.sim.faxes.get(OUTGOING_JOB).outcome, None);
 }
 
-/// Returns the output with which a server reports `result` for job `OUTGOING_JOB` to the terminal.
+/// Returns the output with which a server reports `result` for `OUTGOING_JOB` to the terminal.
 fn report_result(result: CallResult) -> Output {
     let message = Message::Result { job: OUTGOING_JOB, round: 0, result };
     Output::Send { to: Node::Terminal(PC), message, way: Medium::Lan }
@@ -104,7 +106,7 @@ fn repeated_result_counts_once() {
 }
 
 #[test]
-fn unknown_result_is_counted() {
+fn fax_with_unknown_result_is_in_doubt_and_abandoned() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
@@ -131,8 +133,8 @@ fn terminal_acknowledges_a_received_fax_notification() {
     assert_eq!(script.take_inputs(), [(S15, Input::Told(INCOMING_JOB))]);
 }
 
-/// The journal (durable log) of a stopped server may mention any job, so the simulator keeps the
-/// job until that server has restarted.
+/// The journal (durable log) of a stopped server may mention any job, so the simulator keeps even a
+/// finished job in memory ("alive") until that server has restarted.
 #[test]
 fn job_stays_alive_while_a_journal_may_mention_it() {
     let scenario = network(&[]);

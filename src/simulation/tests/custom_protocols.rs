@@ -12,7 +12,8 @@ at = "20 s"
 repair-after = "1 min"
 "#;
 
-/// Runs `scenario` under the protocol `rules`, and returns the run's digest and job counts as text.
+/// Runs `scenario` under the protocol `rules`, and returns the run's digest (a hash of its events)
+/// and job counts as text.
 fn run_summary(scenario: &Scenario, rules: Rules) -> String {
     let run = Simulation::with_rules(scenario, rules, ())
         .run(&mut |_| true)
@@ -22,7 +23,7 @@ fn run_summary(scenario: &Scenario, rules: Rules) -> String {
 }
 
 #[test]
-fn wrapped_protocol_runs_like_the_built_in_one() {
+fn built_in_protocol_runs_the_same_when_registered_as_custom() {
     for policy_name in ["shared-queue", "ideal-pool"] {
         for scenario in [
             network(&[&format!("rules={policy_name}")]),

@@ -5,7 +5,7 @@ use crate::ids::JobId;
 use crate::protocol::{CallEnd, Input, Output, Part};
 
 /// A second fax to the same number, which expires after 20 s.
-const EXPIRING: JobId = JobId(3);
+const EXPIRING_JOB: JobId = JobId(3);
 const TRAFFIC: &str = r#"
 [[traffic]]
 from = "pc52"
@@ -16,15 +16,18 @@ expires-after = "20 s"
 "#;
 
 #[test]
-fn line_is_offered_again_after_skipping_an_expired_fax() {
+fn node_is_notified_of_the_idle_line_after_an_expired_fax_is_skipped() {
+    // The destination has one line, so the second fax queues behind the call of the first. It has
+    // expired when its turn comes.
     let scenario = network_with(&["facsimiles.fax57.lines=1"], TRAFFIC);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(40);
     script.execute(S14, Output::Dial { job: OUTGOING_JOB, to: FAX });
-    script.execute(S14, Output::Dial { job: EXPIRING, to: FAX });
+    script.execute(S14, Output::Dial { job: EXPIRING_JOB, to: FAX });
     script.inputs.clear();
     script.run_until(300);
-    let expired_dial_ended = (S14, Input::CallEnded { job: EXPIRING, end: CallEnd::NotDialled });
+    let expired_dial_ended =
+        (S14, Input::CallEnded { job: EXPIRING_JOB, end: CallEnd::NotDialled });
     let next_input = script.inputs.iter().skip_while(|input| **input != expired_dial_ended).nth(1);
     assert_eq!(next_input, Some(&(S14, Input::Usable(Part::Line))), "{:?}", script.inputs);
 }

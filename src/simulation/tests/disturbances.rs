@@ -1,4 +1,7 @@
 //! Tests of lost, duplicated and delayed LAN messages, slow disks and fast clocks.
+//!
+//! A `Help` transfer hands a job over to a peer. The number that accompanies it identifies the
+//! transfer, and the last argument of `transfer_ended` says whether the transfer completed.
 
 use super::*;
 use crate::scenario::MessageFault;
@@ -50,6 +53,7 @@ fn message_loss_affects_one_direction_only() {
         matches!(event, TraceEvent::Disturbed { effect: MessageFault::Lost, .. })
     };
     assert_eq!(script.sim.observer.0.iter().filter(is_loss).count(), 1);
+    // The scenario's only disturbance has affected one message.
     assert_eq!(script.sim.disturbed(), [1]);
 }
 
@@ -90,7 +94,7 @@ fn delayed_message_is_overtaken() {
 }
 
 #[test]
-fn lost_document_breaks_its_session() {
+fn message_loss_aborts_a_document_transfer() {
     let scenario = network_with(
         &["lan11.rate=100 kbit/s"],
         "[[disturbances]]\nat = \"300 s\"\nfor = \"1 h\"\nto = \"server15\"",
@@ -105,6 +109,7 @@ fn lost_document_breaks_its_session() {
     assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, false))), "{inputs:?}");
     assert!(inputs.contains(&(S15, transfer_ended(S14, INCOMING_JOB, 1, false))), "{inputs:?}");
     assert_eq!(script.holders(INCOMING_JOB), [S14]);
+    // Nothing remains on the disk of server 15.
     assert_eq!(script.sim.sites[1].station.storage.used().get(), 0);
 }
 
@@ -156,6 +161,7 @@ fn transfer_can_be_aborted_while_being_written() {
 
 #[test]
 fn fast_clock_shortens_timers() {
+    // The clock of server 15 runs four times too fast, so its 100 s timer expires after 25 s.
     let scenario = network_with(&["server15.clock=4"], "");
     let mut script = script_at(&scenario, 20);
     let (timer, span) = (Timer::Redial(OUTGOING_JOB), Span::from_secs(100));

@@ -1,11 +1,12 @@
 //! Tests of document transfers between servers, including concurrent transfers of one job.
 //!
-//! A `Help` transfer hands a job over to a helper, and a `Mirror` transfer gives a peer a second
-//! copy. The number that accompanies the purpose identifies the transfer. The last argument of
-//! `transfer_ended` says whether the transfer completed.
+//! A `Help` transfer hands a job over to a helper (a peer that takes over the fax), and a `Mirror`
+//! transfer gives a peer a second copy. The number that accompanies the purpose identifies the
+//! transfer. The last argument of `transfer_ended` says whether the transfer completed. `sites[0]`
+//! to `sites[2]` are the servers 14 to 16.
 
 use super::*;
-/// Returns a run at 300 s in which server 14 holds the complete document of job `INCOMING_JOB`.
+/// Returns a run at 300 s in which server 14 holds the complete document of `INCOMING_JOB`.
 fn script_with_document(scenario: &Scenario) -> ScriptedRun<'_> {
     let mut script = ScriptedRun::new(scenario);
     script.receive_all_but(0);
@@ -107,6 +108,7 @@ fn crash_aborts_transfers_and_notifies_the_surviving_end() {
 fn document_lost_in_a_disk_failure_is_not_sent() {
     let scenario = network(&[]);
     let mut script = script_with_document(&scenario);
+    // Keep the job in memory after its only copy is lost.
     let _reference = script.sim.faxes.reference(INCOMING_JOB);
     script.fail(scenario::Part::Storage(S14));
     script.inputs.clear();
@@ -160,6 +162,7 @@ fn handover_call_drops_when_the_helper_fails() {
     script.run_until(330);
     assert_eq!(script.take_inputs(), [(S15, arriving(S14, INCOMING_JOB, 1))]);
     assert!(script.sim.sites[1].lines.busy() == 1);
+    // `Unit` is the server's fax modem.
     script.fail(scenario::Part::Unit(S15));
     let inputs = script.take_inputs();
     assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, false))), "{inputs:?}");
@@ -172,16 +175,20 @@ fn peer_document_is_admitted_before_a_terminal_submission() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    // Size the disk of server 16 to hold just one submitted document.
+    // Size the disk of server 16 to hold just one submitted document. A second terminal submits
+    // `JobId(3)` to that server at 400 s.
     let capacity_kib = script.stored_octets(S14, OUTGOING_JOB) / 1024 + 1;
     let second_terminal_toml = "[terminals.pc53]\nlan = \"lan12\"\nserver = \"server16\"\n\
                     [[traffic]]\nfrom = \"pc53\"\nto = \"fax57\"\ndocuments = \"letter\"\nat = \"400 s\"";
-    let storage = format!("server16.storage={capacity_kib} KiB");
-    let scenario = network_with(&[&storage, "server16.low-water=1 KiB"], second_terminal_toml);
+    let storage_override = format!("server16.storage={capacity_kib} KiB");
+    let scenario =
+        network_with(&[&storage_override, "server16.low-water=1 KiB"], second_terminal_toml);
     let mut script = script_with_document(&scenario);
+    // Reserve 16 KiB, which keeps the submission out.
     script.reserve(S16, S15, OUTGOING_JOB, RequestTopic::Trouble(Part::Storage), 1 << 14);
     script.run_until(410);
     assert_eq!(script.stored_octets(S16, JobId(3)), 0, "the submission does not fit");
+    // Reserve most of the remaining space, which keeps the handover out too.
     script.reserve(
         S16,
         S14,
@@ -198,7 +205,8 @@ fn peer_document_is_admitted_before_a_terminal_submission() {
     assert_eq!(script.stored_octets(S16, JobId(3)), 0, "the handover took the freed space");
 }
 
-/// An ideal pool moves documents between disks. The source server must not keep the job alive.
+/// An ideal pool (one dispatcher for all servers) moves documents between disks. After a move, the
+/// source server must not keep the job in memory ("alive").
 #[test]
 fn moved_job_is_removed_with_its_last_copy() {
     let scenario = network(&[]);

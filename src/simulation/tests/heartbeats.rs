@@ -18,8 +18,9 @@ fn heartbeat_received() -> (ServerId, Input) {
     (S15, Input::Received { from: Node::Server(S14), message: Message::Heartbeat { open_from: 0 } })
 }
 
-/// Returns a network without traffic. It has a message disturbance far in the future, only because
-/// that makes the simulator deliver each heartbeat individually instead of in batches.
+/// Returns a network whose traffic starts only long after the tests end. It also has a message
+/// disturbance far in the future, only because that makes the simulator deliver each heartbeat
+/// individually instead of in batches.
 fn idle_network(overrides: &[&str]) -> Scenario {
     let no_traffic = ["traffic.traffic1.at=20 h", "traffic.traffic2.at=20 h"];
     let disturbance = "[[disturbances]]\nat = \"20 h\"\nfor = \"1 s\"\neffect = \"lost\"";
@@ -27,7 +28,7 @@ fn idle_network(overrides: &[&str]) -> Scenario {
 }
 
 #[test]
-fn heartbeat_is_not_traced_or_digested_as_an_ordinary_message() {
+fn heartbeat_is_not_traced_or_hashed_as_an_ordinary_message() {
     let scenario = idle_network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
@@ -51,6 +52,7 @@ fn heartbeats_do_not_pile_up_while_the_lan_is_down() {
     for _ in 0..10 {
         script.execute(S14, heartbeat_to(S15, Medium::Lan));
     }
+    // Only one heartbeat is waiting for the LAN.
     assert_eq!(script.sim.lans.sessions().iter().count(), 1);
     script.repair(scenario::Part::Lan(crate::ids::LanId(0)));
     script.run_until(30);
@@ -80,6 +82,7 @@ fn delayed_heartbeat_neither_blocks_others_nor_lets_them_pile_up() {
     script.run_until(50);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
+    // The waiting heartbeat is still the only one: the latest was not queued behind it.
     assert_eq!(script.sim.lans.sessions().iter().count(), 1);
 }
 
@@ -120,7 +123,8 @@ fn queued_heartbeat_arrives_only_if_the_peer_is_up() {
 }
 
 /// Makes server 14 place a heartbeat call to server 15. Returns how the call ended, and its
-/// duration in whole seconds. The simulation must be at second 20.
+/// duration in whole seconds. The simulation must be at second 20. A call that is not answered
+/// lasts 4 s, the default call setup time.
 fn heartbeat_call(script: &mut ScriptedRun) -> (CallEnd, u64) {
     let started_at = script.sim.now;
     script.inputs.clear();
@@ -148,11 +152,13 @@ fn running_peer_answers() {
         !script.inputs.contains(&heartbeat_received()),
         "heartbeat messages are delivered only over the LAN"
     );
+    // Both lines of both servers are idle again.
     assert_eq!(script.sim.sites[0].lines.idle() + script.sim.sites[1].lines.idle(), 4);
 }
 
 #[test]
 fn failed_peer_does_not_answer() {
+    // Either the whole server fails, or only its fax modem (`Unit`).
     for part in [scenario::Part::Server(S15), scenario::Part::Unit(S15)] {
         let scenario = idle_network(&[]);
         let mut script = ScriptedRun::new(&scenario);
@@ -167,12 +173,13 @@ fn peer_without_an_idle_line_gives_a_busy_signal() {
     let scenario = idle_network(&["server15.lines=1"]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
+    // Occupy the only line of server 15, with an arbitrary call ID.
     script.sim.sites[1].lines.seize(script.sim.now, 99);
     assert_eq!(heartbeat_call(&mut script), (CallEnd::Busy, 4));
 }
 
 #[test]
-fn server_that_cannot_call_is_notified_immediately() {
+fn server_with_a_failed_modem_learns_at_once_that_it_cannot_dial() {
     let scenario = idle_network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);

@@ -29,9 +29,9 @@ fn simulation_is_send() {
     assert_send::<Simulation<'static, ()>>();
 }
 
-/// Three servers on two LANs, a terminal (a client PC) and a facsimile (a remote fax machine). Job
-/// 1 is an incoming fax and job 2 an outgoing one, each of three pages. The policy `seed` is the
-/// patent's protocol.
+/// Three servers with two lines each, on two LANs, a terminal (a client PC) and a facsimile (a
+/// remote fax machine). Job 1 is an incoming fax and job 2 an outgoing one, each of three pages.
+/// Both go to server 14. The policy `seed` is the patent's protocol.
 const NETWORK: &str = r#"
 rules = "seed"
 length = "1 d"
@@ -81,7 +81,8 @@ at = "10 s"
 
 const INCOMING_JOB: JobId = JobId(1);
 const OUTGOING_JOB: JobId = JobId(2);
-// The servers `server14` to `server16`, named after their reference numerals in the patent.
+// The servers `server14` to `server16`, named after their reference numerals in the patent. In the
+// simulation's `sites`, they have the indices 0 to 2.
 const S14: ServerId = ServerId(0);
 const S15: ServerId = ServerId(1);
 const S16: ServerId = ServerId(2);
@@ -119,7 +120,8 @@ struct ScriptedRun<'s> {
 }
 
 impl<'s> ScriptedRun<'s> {
-    /// Creates the simulation and runs it to second 10, when both jobs are offered.
+    /// Creates the simulation and runs it to second 10, when both faxes are started by their
+    /// senders.
     fn new(scenario: &'s Scenario) -> Self {
         let rules = Rules::Hardened(HardenedSettings::default());
         let sim = Simulation::with_rules(
@@ -141,8 +143,8 @@ impl<'s> ScriptedRun<'s> {
     }
 
     /// Runs the work that is queued for the current instant. Inputs for nodes are recorded instead
-    /// of delivered, except that heartbeat timers and inputs for stopped servers are dropped. Then
-    /// audits the accounting of disks and reservations.
+    /// of delivered. Heartbeat and failure detection timers are not recorded, nor are inputs for
+    /// stopped servers. Then audits the accounting of disks and reservations.
     fn run_follow_ups(&mut self) {
         while let Some(follow_up) = self.sim.follow_ups.pop_front() {
             match follow_up {
@@ -172,7 +174,8 @@ impl<'s> ScriptedRun<'s> {
         self.sim.now = end;
     }
 
-    /// Takes the recorded inputs, omitting notifications of usable parts and of congestion.
+    /// Takes the recorded inputs, omitting notifications of LAN congestion and of a resource (such
+    /// as a line or disk space) becoming usable.
     fn take_inputs(&mut self) -> Vec<(ServerId, Input)> {
         let mut inputs = std::mem::take(&mut self.inputs);
         inputs.retain(|(_, input)| !matches!(input, Input::Usable(_) | Input::Congestion(_)));
@@ -198,8 +201,8 @@ impl<'s> ScriptedRun<'s> {
         self.sim.faxes.get(job).holders.to_vec()
     }
 
-    /// Makes server 14 answer the call for job 1, and then store and confirm all but the last
-    /// `pages_left` pages.
+    /// Makes server 14 answer the call for `INCOMING_JOB`, and then store and confirm all but the
+    /// last `pages_left` of its three pages.
     fn receive_all_but(&mut self, pages_left: u32) {
         self.run_until(20);
         self.execute(S14, Output::Answer(INCOMING_JOB));
@@ -209,7 +212,7 @@ impl<'s> ScriptedRun<'s> {
         }
     }
 
-    /// Runs until a page of job 1 arrives, and returns whether it is the last.
+    /// Runs until a page of `INCOMING_JOB` arrives, and returns whether it is the last.
     fn await_page(&mut self) -> bool {
         for _ in 0..600 {
             let second = self.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
@@ -226,7 +229,8 @@ impl<'s> ScriptedRun<'s> {
         panic!("no page arrived: {:?}", self.inputs);
     }
 
-    /// Makes `from` send the document of `job` to `to`.
+    /// Makes `from` send the document of `job` to `to`. `handover` holds the number that identifies
+    /// the transfer, and its purpose.
     fn send_document(
         &mut self,
         from: ServerId,
@@ -242,8 +246,9 @@ impl<'s> ScriptedRun<'s> {
         self.execute(from, Output::Send { to: Node::Server(to), message, way: medium });
     }
 
-    /// Makes `server` try to reserve what `requester` needs for `job`, including `space` octets of
-    /// disk. Then runs to the next full second, so that the check of the server's parts can finish.
+    /// Makes `server` try to reserve what `requester` needs for `job`: a line and, if `topic` is a
+    /// shortage (`RequestTopic::Trouble`), `space` octets of disk. Then runs to the next full
+    /// second, so that the server can finish checking whether they are available.
     fn reserve(
         &mut self,
         server: ServerId,
@@ -268,8 +273,8 @@ fn arriving(from: ServerId, job: JobId, round: HandoverId) -> Input {
     Input::Arriving { from, job, round }
 }
 
-/// Builds the input that reports the end of a transfer with `peer` at the other end. Assumes that
-/// server 14 is the sender.
+/// Builds the input that tells one end of a transfer that it has ended. `peer` is the server at the
+/// other end. Assumes that server 14 is the sender.
 fn transfer_ended(peer: ServerId, job: JobId, round: HandoverId, is_complete: bool) -> Input {
     let side = if peer == S14 { HandoverSide::Taker } else { HandoverSide::Giver };
     Input::TransferEnded { peer, job, round, side, whole: is_complete }

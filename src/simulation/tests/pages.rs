@@ -1,5 +1,8 @@
 //! Tests of the pages of an incoming call: storing them, or relaying them to a peer, before they
 //! are confirmed to the caller; and resending them after a redial.
+//!
+//! The fax has three pages, and its caller redials after a minute. A `Help` transfer hands the fax
+//! over to a peer, and pages can be relayed only during such a transfer.
 
 use super::*;
 use crate::protocol::CallEnd;
@@ -15,8 +18,8 @@ fn stored_page_waits_for_confirmation() {
     assert!(script.stored_octets(S14, INCOMING_JOB) > octets_before);
     assert_eq!(script.holders(INCOMING_JOB), [S14], "every page is stored");
     assert!(!script.sim.faxes.get(INCOMING_JOB).accepted, "the last page is not confirmed yet");
-    let held = TraceEvent::Held { server: S14, job: INCOMING_JOB };
-    assert!(script.sim.observer.0.contains(&held));
+    let caller_kept_waiting = TraceEvent::Held { server: S14, job: INCOMING_JOB };
+    assert!(script.sim.observer.0.contains(&caller_kept_waiting));
     script.execute(S14, Output::Confirm(INCOMING_JOB));
     assert!(script.sim.faxes.get(INCOMING_JOB).accepted);
     assert_eq!(script.holders(INCOMING_JOB), [S14]);
@@ -66,8 +69,8 @@ fn redial_resends_all_pages_if_none_were_kept() {
     script.run_until(now_secs + 70);
     script.inputs.clear();
     script.execute(S14, Output::Answer(INCOMING_JOB));
-    for last in [false, false, true] {
-        assert_eq!(script.await_page(), last);
+    for is_last_page in [false, false, true] {
+        assert_eq!(script.await_page(), is_last_page);
         script.execute(S14, Output::Store { job: INCOMING_JOB, confirm: true });
     }
     assert_eq!(script.holders(INCOMING_JOB), [S14]);
@@ -133,11 +136,13 @@ fn page_stays_pending_when_its_relay_is_aborted() {
 }
 
 #[test]
-fn diagnosed_size_counts_the_pending_page_once() {
+fn document_size_in_a_diagnosis_counts_the_pending_page_once() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(1);
     script.await_page();
+    // A diagnosis is the server's check of its resources, and also reports the document's size. Run
+    // one before the last page is stored, and one after.
     let parts = Parts::of(&[Part::Storage]);
     let mut sizes = Vec::new();
     for _ in 0..2 {

@@ -1,12 +1,15 @@
 //! Tests of reservations: lines and disk space held for one job of a peer until they are used or
 //! released.
+//!
+//! Server 15 (`sites[1]`, with two lines by default) makes the reservations for server 14. The last
+//! argument of `reserve` is the disk space in octets. A spare line is idle and not reserved.
 
 use super::*;
 use crate::protocol::{CallEnd, DiagnosisResult};
 
 /// Takes the recorded inputs, and returns the result of the first diagnosis (a server's check of
-/// its parts) among them.
-fn take_findings(script: &mut ScriptedRun) -> DiagnosisResult {
+/// its resources) among them. In the result, `free.memory` is the free disk space.
+fn take_diagnosis_result(script: &mut ScriptedRun) -> DiagnosisResult {
     let found = script.take_inputs().into_iter().find_map(|(_, input)| match input {
         Input::Diagnosed { findings, .. } => Some(findings),
         _ => None,
@@ -14,6 +17,8 @@ fn take_findings(script: &mut ScriptedRun) -> DiagnosisResult {
     found.expect("a diagnosis has finished")
 }
 
+/// A request for help from a peer that has no idle line. It reserves an outbound line and disk
+/// space. In contrast, `RequestTopic::LineUse` reserves a line for a call from the peer.
 const LINE_SHORTAGE: RequestTopic = RequestTopic::Trouble(Part::Line);
 
 #[test]
@@ -22,11 +27,11 @@ fn reserved_resources_are_unavailable_to_other_jobs() {
         network(&["server15.lines=1", "server15.storage=1 MiB", "server15.low-water=1 KiB"]);
     let mut script = ScriptedRun::new(&scenario);
     script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
-    let first = take_findings(&mut script);
+    let first = take_diagnosis_result(&mut script);
     assert!(first.unusable.is_empty());
     assert_eq!((first.free.lines, first.free.memory.get()), (1, 1 << 20));
     script.reserve(S15, S14, INCOMING_JOB, LINE_SHORTAGE, 700_000);
-    let second = take_findings(&mut script);
+    let second = take_diagnosis_result(&mut script);
     assert_eq!(second.unusable, Parts::of(&[Part::Storage, Part::Line]));
     assert_eq!((second.free.lines, second.free.memory.get()), (0, (1 << 20) - 700_000));
     let diagnose = Output::Diagnose {
@@ -36,7 +41,7 @@ fn reserved_resources_are_unavailable_to_other_jobs() {
     script.execute(S15, diagnose);
     script.run_until(20);
     assert!(
-        take_findings(&mut script).unusable.has(Part::Line),
+        take_diagnosis_result(&mut script).unusable.has(Part::Line),
         "the line is unavailable to local jobs too"
     );
     let is_reservation = |event: &&TraceEvent| matches!(event, TraceEvent::Reserved { .. });
@@ -48,7 +53,7 @@ fn reservation_is_all_or_nothing() {
     let scenario = network(&["server15.storage=1 MiB"]);
     let mut script = ScriptedRun::new(&scenario);
     script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 2_000_000);
-    assert_eq!(take_findings(&mut script).unusable, Parts::of(&[Part::Storage]));
+    assert_eq!(take_diagnosis_result(&mut script).unusable, Parts::of(&[Part::Storage]));
     assert_eq!(script.sim.sites[1].lines.spare(), 2);
 }
 
@@ -59,7 +64,7 @@ fn new_reservation_replaces_the_previous_one() {
     let mut script = ScriptedRun::new(&scenario);
     for _ in 0..2 {
         script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
-        assert!(take_findings(&mut script).unusable.is_empty());
+        assert!(take_diagnosis_result(&mut script).unusable.is_empty());
     }
     assert_eq!(script.sim.sites[1].station.storage.free().get(), (1 << 20) - 700_000);
 }
@@ -144,6 +149,8 @@ fn document_uses_its_reserved_space() {
     script.run_until(300);
     let octets = script.stored_octets(S14, INCOMING_JOB);
     script.reserve(S15, S14, INCOMING_JOB, LINE_SHORTAGE, octets);
+    // Reserve all but 2,000 octets of the rest, so that the document fits only into its own
+    // reservation.
     script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 600 * 1024 - octets - 2_000);
     script.send_document(S14, S16, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
     script.send_document(S14, S15, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);

@@ -1,6 +1,7 @@
-//! Tests of the scenario options that exist for comparison with queueing theory: holding times,
-//! ideal LANs, arrival processes, repair crews and lines kept for a server's own clients. These are
-//! full runs with real protocols. In the overrides, `rules=seed` selects the patent's protocol.
+//! Tests of scenario options, mostly those that exist for comparison with queueing theory: holding
+//! times, ideal LANs, arrival processes, queue limits, repair crews and lines kept for a server's
+//! own clients. These are full runs with real protocols. In the overrides, `rules=seed` selects the
+//! patent's protocol, and `rules=conventional` servers without load sharing.
 
 use super::super::observer::{Observer, TraceEvent};
 use crate::record::Record;
@@ -8,8 +9,8 @@ use crate::scenario::{self, Overrides, Scenario};
 use crate::simulation;
 use crate::units::Time;
 
-/// Two servers, a client PC and a remote fax machine. Every call takes 60 s, and the LAN and image
-/// processing take practically no time.
+/// Two servers with one line each, a client PC and a remote fax machine, simulated for an hour.
+/// Every call takes 60 s, and the LAN and image processing take practically no time.
 const OFFICE: &str = r#"
 length = "1 h"
 setup-time = "4 s"
@@ -57,7 +58,7 @@ fn assert_near(value: f64, expected: f64) {
     assert!((value - expected).abs() < 1e-4, "{value} is not {expected}");
 }
 
-/// Records the second at which each job is offered.
+/// Records the second at which each job arrives.
 #[derive(Default)]
 struct ArrivalTimes(Vec<u64>);
 
@@ -95,6 +96,7 @@ fn call_occupies_its_line_for_the_holding_time_including_dialling() {
 
 #[test]
 fn call_to_a_busy_number_occupies_the_line_only_during_setup() {
+    // The number is always busy, and the server makes only one attempt.
     let overrides = ["fax.busy=1", "s0.dials=1"];
     let record = run_office(&format!("{OUTGOING}at = \"10 s\"\n"), &overrides);
     assert_near(record.servers[0].lines_busy_mean, 4.0 / 3_600.0);
@@ -107,6 +109,7 @@ fn ideal_lan_takes_no_time_unless_it_is_down() {
     let slow_lan_delivery_time = run_office(&traffic, &["lan.ideal=false", "lan.rate=1 Mbit/s"])
         .mean_outgoing_delivery_time();
     assert!(slow_lan_delivery_time > 64.0, "{slow_lan_delivery_time}");
+    // The LAN is down from 5 s to 65 s, so the fax submitted at 10 s waits 55 s before its call.
     let fault = "[[faults]]\npart = \"lan\"\nat = \"5 s\"\nrepair-after = \"1 min\"\n";
     assert_near(
         run_office(&format!("{traffic}{fault}"), &[]).mean_outgoing_delivery_time(),
@@ -133,7 +136,7 @@ fn arrivals_follow_interval_batch_size_and_limit() {
 }
 
 #[test]
-fn finite_source_has_one_document_in_flight() {
+fn each_finite_source_has_one_document_in_flight() {
     // Two senders and one line: the second document waits for the first call.
     let overrides = ["length=200 s", "rules=conventional"];
     let arrivals = arrival_times("sources = 2\nthink-time = \"30 s\"\n", &overrides);
@@ -142,6 +145,7 @@ fn finite_source_has_one_document_in_flight() {
 
 #[test]
 fn caller_redials_with_the_configured_probability() {
+    // The second call finds the server's only line busy.
     let traffic = format!("{INCOMING}at = [\"10 s\", \"20 s\"]\nredial-after = \"1 min\"\n");
     let with_redial = run_office(&traffic, &[]);
     assert_eq!((with_redial.jobs().delivered, with_redial.blocked), (2, 0));
@@ -151,6 +155,8 @@ fn caller_redials_with_the_configured_probability() {
 
 #[test]
 fn single_crew_repairs_parts_sequentially() {
+    // Both servers fail at once, and each repair takes 6 min, a tenth of the run. `servers_up`
+    // holds the fractions of time with none, one and all servers up.
     let fault = "[[faults]]\npart = \"s0\"\nat = \"10 min\"\nrepair-after = \"6 min\"\n";
     let faults = format!("{fault}{}", fault.replace("s0", "s1"));
     let parallel = run_office(&faults, &[]);
@@ -169,6 +175,8 @@ fn single_crew_repairs_parts_sequentially() {
 
 #[test]
 fn server_keeps_lines_for_its_own_clients() {
+    // The first fax takes the only line of `s0`. The peer `s1` can take the others, but only on
+    // lines that it does not keep for its own clients.
     let traffic = format!("{OUTGOING}at = [\"10 s\", \"11 s\", \"12 s\"]\n");
     let overrides = |own_lines| {
         ["rules=seed".to_owned(), "s1.lines=2".to_owned(), format!("s1.own-lines={own_lines}")]
@@ -197,8 +205,8 @@ fn full_queue_overflows_to_a_peer_and_then_blocks() {
 #[test]
 fn documents_join_the_shortest_queue() {
     let traffic = format!("{OUTGOING}at = [\"1 s\", \"2 s\", \"3 s\", \"4 s\"]\n");
-    let faxes_taken_by_peer = |waits_at: &str| {
-        let queue_override = format!("settings.seed.waits-at={waits_at}");
+    let faxes_taken_by_peer = |queue_choice: &str| {
+        let queue_override = format!("settings.seed.waits-at={queue_choice}");
         run_office(&traffic, &["rules=seed", &queue_override]).servers[1].helped
     };
     assert_eq!((faxes_taken_by_peer("home"), faxes_taken_by_peer("shortest-queue")), (1, 2));
@@ -209,13 +217,15 @@ fn crash_is_detected_by_missed_heartbeats() {
     let fault = "[[faults]]\npart = \"s1\"\nat = \"601 s\"\nrepair-after = \"5 min\"\n";
     let record = run_office(fault, &["rules=hardened"]);
     assert_eq!(record.detection_time.count, 1);
-    // The last heartbeat arrives at 600 s, and detection takes three missed heartbeats.
+    // The last heartbeat arrives at 600 s and the crash follows at 601 s. Detection takes three
+    // missed heartbeats, 5 s apart.
     assert_near(record.detection_time.mean, 14.0);
 }
 
 #[test]
 fn first_disk_shortage_is_recorded() {
     let traffic = format!("{OUTGOING}at = \"10 min\"\nbatch = 2\n");
+    // The low-water mark is only 576 KiB below the disk's capacity.
     let overrides = ["s0.storage=1 GiB", "s0.low-water=1048000 KiB"];
     let record = run_office(&traffic, &overrides);
     assert_near(record.servers[0].storage_first_short.expect("the disk ran low"), 600.0);

@@ -4,6 +4,8 @@ use super::super::run_with_time_series;
 use super::scenario_options::{OUTGOING, office_scenario};
 use crate::record::time_series::TimeSeries;
 
+/// Runs one hour of outgoing traffic on the servers `s0` and `s1`, with the TOML `tables` added,
+/// and returns the time series.
 fn run_time_series(tables: &str) -> TimeSeries {
     let scenario =
         office_scenario(&format!("{OUTGOING}rate = \"400 /h\"\n{tables}"), &["rules=hardened"]);
@@ -32,7 +34,7 @@ fn slow_imaging_is_recorded_as_an_outage() {
 }
 
 #[test]
-fn the_first_outages_are_kept_and_the_others_counted() {
+fn first_200_outages_are_listed_and_the_rest_only_counted() {
     let fault_times: Vec<_> = (0..250).map(|number| format!("\"{} s\"", 10 * number + 1)).collect();
     let faults = format!(
         "[[faults]]\npart = \"s1.line\"\nat = [{}]\nrepair-after = \"5 s\"\n",

@@ -20,7 +20,7 @@ pub(super) fn find_call_outside_window(
 }
 
 pub(super) fn find_excess_calls(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
-    let server = run.caller_of(job.id).filter(|_| run.observer().guarantees.dial_limit)?;
+    let server = run.server_in_call(job.id).filter(|_| run.observer().guarantees.dial_limit)?;
     let calls = *run.observer().calls.get(&(job.id, server))?;
     let limit = run.scenario().servers[server.index()].dials;
     (calls > limit).then(|| {
