@@ -1,5 +1,6 @@
-//! IDs of the components and jobs of a fax network. Components are numbered in scenario order, and
-//! jobs in order of arrival. Reference numerals are those of the patent's drawings.
+//! IDs of the components and jobs of a fax network. Components are numbered from 0 in scenario
+//! order, and jobs from 1 in order of arrival. Reference numerals are those of the patent's
+//! drawings.
 
 use serde::{Deserialize, Serialize};
 
@@ -62,12 +63,14 @@ pub enum Part {
     /// A server's fax board (the "FAX communication control", reference numeral 63 in the patent).
     #[doc(alias = "fax_board")]
     Unit(ServerId),
-    /// A server's telephone lines. A fault hits the lowest-numbered lines that are in service.
+    /// Some of a server's telephone lines. A fault takes out the lowest-numbered lines that are in
+    /// service.
     Line(ServerId),
     /// A line stuck off-hook: the next line of the server to end a call stays busy.
     #[doc(alias = "stuck_line")]
     Hook(ServerId),
-    /// The disk of a server (reference numeral 64 in the patent) or of the shared queue.
+    /// The disk of a server (reference numeral 64 in the patent) or of the shared queue (see
+    /// [`Self::Server`]).
     Storage(ServerId),
     /// A server's image processor (reference numeral 62 in the patent).
     Imaging(ServerId),

@@ -1,8 +1,8 @@
-//! Sorting, and collecting into B-trees, with little generated code.
+//! Ways to sort, and to collect into B-trees, that generate little machine code.
 //!
 //! The standard library instantiates its stable sort, about 8 KB of machine code, for every element
-//! type and comparison, and again for every `collect` into a `BTreeMap` or `BTreeSet`. These
-//! replacements give the same results and shorten the build.
+//! type and comparison, and again for every `collect` into a `BTreeMap` or `BTreeSet`. The
+//! replacements in this module give the same results and shorten the build.
 
 use std::cmp::Ordering;
 
@@ -32,7 +32,8 @@ impl<T> StableSort<T> for [T] {
     }
 }
 
-/// Short lists are sorted without an allocation.
+/// A list of indices. Up to 32 are stored inline, so that short slices are sorted without an
+/// allocation.
 type Indices = SmallVec<[usize; 32]>;
 
 /// Returns the swaps that sort `len` elements: for each index in turn, the index to swap it with.
@@ -41,6 +42,7 @@ fn sorting_swaps(len: usize, compare: &mut dyn FnMut(usize, usize) -> Ordering) 
     let mut order: Indices = (0..len).collect();
     order.sort_by(|&a, &b| compare(a, b));
     for index in 0..len {
+        // The loop turns `order` from a permutation into the list of swaps, in place.
         // `order[index]` is the original position of the element that belongs at `index`. If that
         // position is before `index`, an earlier swap has moved the element, so follow the swaps to
         // find it.

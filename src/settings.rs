@@ -1,6 +1,6 @@
-//! Declares protocol settings in one place. The [`settings`] macro generates a struct from a table
-//! of fields. The defaults, the validation of scenario files, the JSON schema, the output of the
-//! `explain` command and the reference documentation all derive from that table.
+//! Lets a protocol declare its settings in one place. The [`settings`] macro generates a struct
+//! from a table of fields. The defaults, the validation of scenario files, the JSON schema, the
+//! output of the `explain` command and the reference documentation all derive from that table.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -26,7 +26,8 @@ pub(crate) struct SettingInfo {
 /// The type and the allowed values of a setting.
 #[derive(Clone)]
 pub(crate) enum SettingKind {
-    /// A duration between a minimum and a maximum, both written as in a scenario file.
+    /// A duration between a minimum and a maximum, inclusive. Both are written as in a scenario
+    /// file, such as `"1 ms"`.
     Time(&'static str, &'static str),
     /// An integer between a minimum and a maximum, inclusive.
     Integer(u32, u32),
@@ -36,8 +37,9 @@ pub(crate) enum SettingKind {
 }
 
 /// Generates a struct that implements [`DescribedSettings`] from rows of the form
-/// `field: Type = default, kind;`. Each row's doc comment is also shown to scenario authors. Fields
-/// in the `with` block cannot be set from a file.
+/// `field: Type = default, kind;`, where `kind` is a [`SettingKind`]. Each row's doc comment is
+/// also shown to scenario authors. Fields in the optional trailing `with` block cannot be set from
+/// a file.
 macro_rules! settings {
     ($(#[doc = $struct_doc:literal])* $vis:vis struct $name:ident {
         $($(#[doc = $doc:literal])* $field:ident: $type:ty = $default:expr, $kind:expr;)*

@@ -1,8 +1,8 @@
 //! Quantities with their unit in the type: simulated time, durations, sizes, bit rates, event
-//! rates, resolutions and dates.
+//! rates, traffic intensities, resolutions and dates.
 //!
 //! All are integers, so sums are exact and identical on every machine. The [`text`] module parses
-//! and formats them ("30 s", "10 Mbit/s", "64 KiB").
+//! and formats those that are written as a number and a unit ("30 s", "10 Mbit/s", "64 KiB").
 
 use std::ops::{Add, AddAssign, Mul, Sub, SubAssign};
 
@@ -159,10 +159,10 @@ impl BitRate {
         if self.0 == 0 {
             return Span::MAX;
         }
-        // 64-bit division is several times faster than 128-bit division, and almost always
-        // suffices.
-        if let Some(bit_nanos) = octets.bits().checked_mul(NANOS_PER_SECOND) {
-            return Span(bit_nanos.div_ceil(self.0));
+        // Use 64-bit division unless the numerator overflows, which is rare. It is several times
+        // faster than 128-bit division.
+        if let Some(scaled_bits) = octets.bits().checked_mul(NANOS_PER_SECOND) {
+            return Span(scaled_bits.div_ceil(self.0));
         }
         let nanos = (octets.bits() as u128 * NANOS_PER_SECOND as u128).div_ceil(self.0 as u128);
         if nanos > u64::MAX as u128 { Span::MAX } else { Span(nanos as u64) }

@@ -1,5 +1,5 @@
-//! Calendar dates with a time of day, formatted as in HylaFAX logs: "03/30/08 03:09". Time zones
-//! are not supported.
+//! Calendar dates with a time of day, formatted as in the logs of the HylaFAX fax server: "03/30/08
+//! 03:09". Time zones are not supported.
 
 use std::fmt;
 use std::ops::{Add, Sub};
@@ -13,7 +13,8 @@ use super::{NANOS_PER_SECOND, Span};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Date(NaiveDateTime);
 
-/// `MM/DD/YY HH:MM`. The two-digit year stands for 1970 to 2069, as in HylaFAX's `xferfaxstats`.
+/// `MM/DD/YY HH:MM`. The two-digit year stands for 1970 to 2069, as in HylaFAX's log analysis tool
+/// `xferfaxstats`.
 const FORMAT: &str = "%m/%d/%y %H:%M";
 
 impl Date {
@@ -113,6 +114,7 @@ mod tests {
     fn date_arithmetic_follows_the_calendar() {
         assert_eq!(date("01/01/01 00:00"), Date::MONDAY);
         assert_eq!(date("03/01/00 00:00").since(date("02/29/00 00:00")), Span::from_secs(86_400));
+        // The two-digit years 69 and 70 are 2069 and 1970, so these dates are a century apart.
         assert_eq!(
             date("12/31/69 23:59").since(date("01/01/70 00:00")),
             Span::from_secs(3_155_759_940)

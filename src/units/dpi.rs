@@ -13,7 +13,7 @@ pub struct DotsPerInch {
 }
 
 impl DotsPerInch {
-    /// The highest resolution that is accepted.
+    /// The highest resolution that is accepted in either direction, in dots per inch.
     pub const MAX: u32 = 10_000;
 
     /// Creates a resolution. Returns `None` unless both values are from 1 to [`Self::MAX`].
@@ -27,7 +27,7 @@ impl DotsPerInch {
         self.horizontal
     }
 
-    /// Returns the vertical resolution, in lines per inch.
+    /// Returns the vertical resolution, in dots per inch.
     pub const fn down(self) -> u32 {
         self.vertical
     }

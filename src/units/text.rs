@@ -1,8 +1,9 @@
 //! Parses and formats quantities as a decimal number, a space and a unit ("1.5 s", "64 KiB", "10
 //! Mbit/s", "20 /h"). A duration may have several parts ("1 min 30 s").
 //!
-//! Parsing is exact: a value that is not a whole number of the base unit is rejected, never
-//! rounded. Formatting gives the shortest exact form.
+//! Parsing is exact: a value that is not a whole number of the type's base unit, such as the
+//! nanosecond, is rejected, never rounded. Formatting uses the unit that gives the shortest exact
+//! number.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -38,8 +39,10 @@ pub trait Quantity: Copy + Ord + fmt::Display + FromStr<Err = QuantityError> {
     /// A valid example for error messages.
     const EXAMPLE: &'static str;
     /// The units, as (symbol, size in base units). The base unit is what the type counts
-    /// internally, such as the nanosecond for a duration. If two units print a value equally
-    /// briefly, the later one is used. Zero is printed in the first unit.
+    /// internally, such as the nanosecond for a duration.
+    ///
+    /// A value is printed in the unit that gives the shortest number. Ties go to a number without
+    /// decimals, and then to the unit listed later. Zero is printed in the first unit.
     const UNITS: &'static [(&'static str, u64)];
     /// The unit to suggest when a number has none.
     #[doc(alias = "SUGGESTED_UNIT")]
@@ -132,6 +135,7 @@ impl QuantityError {
             Self::NoNumber => {
                 format!("expected {quantity}: a number and a unit, such as \"{example}\"")
             }
+            // Comparing the suggested units tests whether `Q` is a duration.
             Self::NoUnit(number)
                 if Q::USUAL == Span::USUAL && format_unix_timestamp(number).is_some() =>
             {
@@ -232,8 +236,8 @@ fn parse<Q: Quantity>(text: &str) -> Result<u64, QuantityError> {
 
 /// Parses one number and its unit into base units.
 fn parse_part<Q: Quantity>(text: &str) -> Result<u64, QuantityError> {
-    let end = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
-    let (number, rest) = text.split_at(end);
+    let number_len = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
+    let (number, rest) = text.split_at(number_len);
     let (integer_part, decimals) = number.split_once('.').unwrap_or((number, "0"));
     if integer_part.is_empty() || decimals.is_empty() || decimals.contains('.') {
         return Err(QuantityError::NoNumber);
@@ -264,8 +268,8 @@ fn to_base_units(integer_part: &str, decimals: &str, unit_size: u64) -> Result<u
     u64::try_from(base_units).map_err(|_| QuantityError::TooLarge)
 }
 
-/// Formats `base_units / unit_size` as a decimal number, or returns `None` if it has too many
-/// decimals to be exact.
+/// Formats `base_units / unit_size` as an exact decimal number, or returns `None` if that would
+/// take `MAX_DECIMALS` decimals or more.
 fn format_in_unit(base_units: u64, unit_size: u64) -> Option<String> {
     let mut text = (base_units / unit_size).to_string();
     let mut remainder = u128::from(base_units % unit_size);
@@ -283,7 +287,8 @@ fn format_in_unit(base_units: u64, unit_size: u64) -> Option<String> {
     None
 }
 
-/// Writes a value of `Q`, given in base units, in the shortest exact form.
+/// Writes a value of `Q`, given in base units, in the unit that gives the shortest exact number.
+/// See [`Quantity::UNITS`] for how ties are broken.
 fn write<Q: Quantity>(base_units: u64, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     let forms =
         Q::UNITS.iter().filter_map(|&(unit, size)| Some((format_in_unit(base_units, size)?, unit)));
