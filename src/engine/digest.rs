@@ -17,8 +17,8 @@ pub enum DigestLevel {
     Draws,
 }
 
-/// Four running hashes, one for each [`DigestLevel`]. Each depends on the values folded into it and
-/// on their order.
+/// Four running hashes, one for each [`DigestLevel`], in the order of its variants. Each depends on
+/// the values folded into it and on their order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Digest([u64; 4]);
 
@@ -108,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn digest_matches_version_1_golden_values() {
+    fn digest_matches_golden_values() {
         let mut digest = Digest::default();
         for (number, level) in (1..).zip(LEVELS) {
             digest.fold(level, number);
@@ -125,9 +125,11 @@ mod tests {
     fn one_input_bit_flips_about_half_the_output_bits() {
         let mut flipped = 0;
         for bit in 0..64 {
+            // Index 2 is the `Timing` level, into which `digest_of` folds.
             let difference = digest_of(&[1 << bit, 0, 0]).0[2] ^ digest_of(&[0, 0, 0]).0[2];
             flipped += difference.count_ones();
         }
+        // On average, each of the 64 input bits must flip 28 to 36 of the 64 output bits.
         assert!((28 * 64..36 * 64).contains(&flipped), "{flipped} of 4096 bits flipped");
     }
 

@@ -1,8 +1,8 @@
 //! Probability distributions of durations and counts.
 //!
-//! All are sampled by inverse transform using `libm`, so a sample is bit-identical on every machine
-//! and monotonic in the underlying uniform number. Values are in base units: seconds, or a plain
-//! count.
+//! All are sampled by inverse transform using `libm`, so a sample is bit-identical on every
+//! machine. A sample that consumes one uniform number is also monotonic in that number. Values are
+//! in base units: seconds, or a plain count.
 
 use super::normal;
 use super::streams::RandomStream;
@@ -82,8 +82,9 @@ impl Distribution {
                 -mean / f64::from(stages) * log_product(stages, stream)
             }
             Self::Hyperexponential { mean, cv } => {
-                // Balanced means: each branch gives half of the mean (Tijms, Stochastic Models,
-                // 1994, B).
+                // Balanced means: each branch contributes half of the mean (Tijms, Stochastic
+                // Models, 1994, appendix B). `p_frequent` is the probability of the more likely
+                // branch.
                 let cv_squared = cv * cv;
                 let p_frequent =
                     f64::midpoint(1.0, ((cv_squared - 1.0) / (cv_squared + 1.0)).sqrt());
@@ -93,8 +94,8 @@ impl Distribution {
             }
             Self::Lognormal { mean, cv } => {
                 let log_variance = libm::log1p(cv * cv);
-                let normal = normal::quantile(stream.unit_open());
-                mean * libm::exp(log_variance.sqrt() * normal - log_variance / 2.0)
+                let standard_normal = normal::quantile(stream.unit_open());
+                mean * libm::exp(log_variance.sqrt() * standard_normal - log_variance / 2.0)
             }
             Self::Weibull { shape, mean } => {
                 let scale = mean / libm::tgamma(1.0 + 1.0 / shape);

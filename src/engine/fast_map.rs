@@ -12,7 +12,7 @@ pub(crate) type FastMap<K, V> = HashMap<K, V, BuildHasherDefault<FastHasher>>;
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct FastHasher(u64);
 
-/// 2^64 divided by the golden ratio, odd.
+/// 2^64 divided by the golden ratio. It is odd, so multiplying by it is invertible.
 const GOLDEN_RATIO_MULTIPLIER: u64 = 0x9E37_79B9_7F4A_7C15;
 
 impl Hasher for FastHasher {

@@ -12,7 +12,8 @@ use crate::units::Time;
 /// effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EventKey {
-    /// An index into the queue's `generations`. Slots are reused.
+    /// An index into the queue's `generations`. Each pending event that can be cancelled holds one
+    /// slot, which is reused afterwards.
     slot: u32,
     /// The slot's generation when this key was issued.
     generation: u32,
@@ -21,10 +22,11 @@ pub struct EventKey {
 /// The slot of an entry that can't be cancelled.
 const NO_SLOT: u32 = u32::MAX;
 
-/// The number of cancelled entries below which a sweep is not worth its cost.
+/// The number of cancelled entries below which a sweep, which removes them all, is not worth its
+/// cost.
 const MIN_CANCELLED_FOR_SWEEP: usize = 64;
 
-/// One bucket for each bit position that can be the highest in which a time differs from `now`.
+/// The number of buckets, one for each bit of a time. See `EventQueue::later`.
 const BUCKETS: usize = 64;
 
 #[derive(Clone, Copy, Debug)]
@@ -56,8 +58,8 @@ pub struct EventQueue<E> {
     now: u64,
     /// Entries due at `now`: priority entries at index 0, all others at index 1.
     due: [VecDeque<Entry<E>>; 2],
-    /// `later[b]` holds the entries for which `b` is the highest bit in which their time differs
-    /// from `now`.
+    /// The buckets of entries due after `now`. An entry is in `later[b]` if `b` is the highest bit
+    /// in which its time differs from `now`.
     later: [Vec<Entry<E>>; BUCKETS],
     /// Bit `b` is set when `later[b]` is not empty.
     occupied: u64,
@@ -238,8 +240,8 @@ impl<E: Copy> EventQueue<E> {
         self.live_count += 1;
     }
 
-    /// Stores a new or redistributed entry in `due` or in the bucket for its time, without counting
-    /// it.
+    /// Stores a new or redistributed entry in `due` or in the bucket for its time. Does not update
+    /// `live_count`.
     fn place_entry(&mut self, entry: Entry<E>) {
         let difference = entry.at ^ self.now;
         if difference == 0 {
@@ -251,10 +253,10 @@ impl<E: Copy> EventQueue<E> {
         }
     }
 
-    /// Removes the earliest pending entry, which is at `earliest_index` in the lowest occupied
-    /// bucket. Advances the clock to its time and redistributes the rest of the bucket. Entries in
-    /// higher buckets stay where they are: their times differ from the old and the new `now` in the
-    /// same highest bit.
+    /// Removes the earliest pending entry, which is at `earliest_index` in `bucket`, the lowest
+    /// occupied one. Advances the clock to its time and redistributes the rest of the bucket.
+    /// Entries in higher buckets stay where they are, because the highest bit in which their time
+    /// differs from `now` does not change.
     fn advance(&mut self, bucket: usize, earliest_index: usize) {
         self.occupied &= !(1 << bucket);
         let mut entries = std::mem::take(&mut self.later[bucket]);
@@ -289,7 +291,7 @@ impl<E: Copy> EventQueue<E> {
     }
 
     /// Drops all cancelled entries. Runs only when more than half of the entries are cancelled, so
-    /// the amortised cost is two entries visited per cancellation.
+    /// the amortised cost is at most two entries visited per cancellation.
     fn sweep(&mut self) {
         for due in &mut self.due {
             let len_before = due.len();
@@ -298,6 +300,7 @@ impl<E: Copy> EventQueue<E> {
         }
         let mut unswept = self.occupied;
         while unswept != 0 {
+            // Only the pruning is needed here.
             self.prune_and_find_earliest(unswept.trailing_zeros() as usize);
             unswept &= unswept - 1;
         }

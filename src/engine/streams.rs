@@ -1,8 +1,8 @@
 //! Named random number streams.
 //!
-//! Each component has a separate stream for each purpose, whose key depends only on (seed,
-//! replication, name). Adding a draw to one stream therefore shifts no other, and two policies see
-//! the same arrivals and faults (common random numbers).
+//! Each component of the model has a separate stream for each purpose. A stream's generator key
+//! depends only on (seed, replication, name). Adding a draw to one stream therefore shifts no
+//! other, and two policies see the same arrivals and faults (common random numbers).
 
 use std::convert::Infallible;
 
@@ -26,10 +26,11 @@ pub struct RandomStreams {
     replication: u32,
 }
 
-/// A family of streams indexed by item (such as a job). An item gets the same random numbers
+/// A family of streams keyed by item (such as a job). An item gets the same random numbers
 /// regardless of which component requests them, and in what order.
 #[derive(Clone, Debug)]
 pub struct KeyedStreams {
+    /// The generator key, which all items share. The item selects the generator's stream number.
     key: [u8; 32],
 }
 
@@ -74,8 +75,8 @@ impl RandomStreams {
 }
 
 impl KeyedStreams {
-    /// Returns the stream for the given `attempt` at `item`, such as one try at sending a job. The
-    /// stream is positioned at the start of that attempt's numbers.
+    /// Returns the stream of `item` (such as a job), positioned at the start of the numbers
+    /// reserved for `attempt` (such as one try at sending that job).
     pub fn at(&self, item: u64, attempt: u32) -> RandomStream {
         let mut generator = ChaCha8Rng::from_seed(self.key);
         generator.set_stream(item);
@@ -117,7 +118,8 @@ impl RandomStream {
         (product >> 64) as u32
     }
 
-    /// Returns whether the stream has advanced past position zero.
+    /// Returns whether the stream has advanced past position zero. A keyed stream for an attempt
+    /// other than 0 starts past zero, so it returns `true` even before its first draw.
     pub fn has_drawn(&self) -> bool {
         self.generator.get_word_pos() > 0
     }
@@ -166,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn streams_match_version_1_golden_values() {
+    fn streams_match_golden_values() {
         let streams = RandomStreams::new(1993, 7);
         let draws: [[u64; 2]; 6] = [
             first_draws(streams.stream("arrivals")),
@@ -291,7 +293,7 @@ mod tests {
         let mut stream = RandomStreams::new(12, 0).stream("below");
         (0..DRAWS).for_each(|_| counts[stream.below(7) as usize] += 1);
         let expected = f64::from(DRAWS) / 7.0;
-        let squares: f64 = counts
+        let squared_deviations: f64 = counts
             .iter()
             .map(|&n| {
                 let deviation = f64::from(n) - expected;
@@ -299,7 +301,7 @@ mod tests {
             })
             .sum();
         // The 99.9th percentile of the chi-squared distribution with 6 degrees of freedom is 22.46.
-        assert!(squares / expected < 22.46, "{counts:?}");
+        assert!(squared_deviations / expected < 22.46, "{counts:?}");
     }
 
     #[test]

@@ -8,7 +8,8 @@ use crate::engine::streams::RandomStreams;
 const SAMPLES: u32 = 200_000;
 
 /// Returns test cases as (name, distribution, mean, variance). A name also seeds its case's random
-/// stream.
+/// stream. In the names, "of many" means many stages, "of one" a coefficient of variation or a mean
+/// of 1, and "of age" a failure rate that falls with age.
 fn known_distributions() -> Vec<(&'static str, Distribution, f64, f64)> {
     let weibull_variance = |shape: f64, mean: f64| {
         let unit_scale_mean = libm::tgamma(1.0 + 1.0 / shape);
@@ -53,24 +54,26 @@ fn known_distributions() -> Vec<(&'static str, Distribution, f64, f64)> {
 
 #[test]
 fn sample_means_and_variances_match_theory() {
-    let draws = f64::from(SAMPLES);
+    let sample_count = f64::from(SAMPLES);
     for (name, distribution, mean, variance) in known_distributions() {
         assert!((distribution.mean() - mean).abs() < 1e-12, "{name}");
         let mut stream = RandomStreams::new(1993, 0).stream(name);
+        // The moments are taken about the theoretical mean.
         let (mut first_moment, mut second_moment, mut fourth_moment) = (0.0, 0.0, 0.0);
         for _ in 0..SAMPLES {
             let deviation = distribution.sample(&mut stream) - mean;
             let square = deviation * deviation;
-            first_moment += deviation / draws;
-            second_moment += square / draws;
-            fourth_moment += square * square / draws;
+            first_moment += deviation / sample_count;
+            second_moment += square / sample_count;
+            fourth_moment += square * square / sample_count;
         }
-        let std_error = (variance / draws).sqrt();
+        let std_error = (variance / sample_count).sqrt();
         assert!(
             first_moment.abs() <= 4.0 * std_error,
             "{name}: mean off by {first_moment}, error {std_error}"
         );
-        let std_error = ((fourth_moment - second_moment * second_moment).max(0.0) / draws).sqrt();
+        let std_error =
+            ((fourth_moment - second_moment * second_moment).max(0.0) / sample_count).sqrt();
         let variance_error = second_moment - variance;
         assert!(
             variance_error.abs() <= 4.0 * std_error,
@@ -82,48 +85,52 @@ fn sample_means_and_variances_match_theory() {
 /// Kolmogorov-Smirnov test: applying a distribution's CDF to its own samples gives uniform values.
 #[test]
 fn samples_pass_kolmogorov_smirnov_test() {
-    const DRAWS: usize = 20_000;
-    let lognormal = |x: f64| {
-        let variance = libm::log1p(0.25);
-        let normal = (libm::log(x / 5.0) + variance / 2.0) / variance.sqrt();
-        0.5 * libm::erfc(-normal / std::f64::consts::SQRT_2)
+    const SAMPLE_COUNT: usize = 20_000;
+    let lognormal_cdf = |x: f64| {
+        let log_variance = libm::log1p(0.25);
+        let z_score = (libm::log(x / 5.0) + log_variance / 2.0) / log_variance.sqrt();
+        0.5 * libm::erfc(-z_score / std::f64::consts::SQRT_2)
     };
-    let weibull = |x: f64| {
+    let weibull_cdf = |x: f64| {
         let scale = 3.0 / libm::tgamma(1.0 + 1.0 / 1.5);
         1.0 - libm::exp(-libm::pow(x / scale, 1.5))
     };
-    let erlang = |x: f64| {
+    let erlang_cdf = |x: f64| {
         let scaled = x / 2.0;
         1.0 - libm::exp(-scaled) * (1.0 + scaled + scaled * scaled / 2.0)
     };
     let distributions: [(Distribution, &dyn Fn(f64) -> f64); 4] = [
         (Distribution::Exponential { mean: 3.0 }, &|x| 1.0 - libm::exp(-x / 3.0)),
-        (Distribution::Lognormal { mean: 5.0, cv: 0.5 }, &lognormal),
-        (Distribution::Weibull { shape: 1.5, mean: 3.0 }, &weibull),
-        (Distribution::Erlang { stages: 3, mean: 6.0 }, &erlang),
+        (Distribution::Lognormal { mean: 5.0, cv: 0.5 }, &lognormal_cdf),
+        (Distribution::Weibull { shape: 1.5, mean: 3.0 }, &weibull_cdf),
+        (Distribution::Erlang { stages: 3, mean: 6.0 }, &erlang_cdf),
     ];
     for (distribution, cdf) in distributions {
         let mut stream = RandomStreams::new(4, 0).stream("shape");
         let mut cdf_values: Vec<f64> =
-            (0..DRAWS).map(|_| cdf(distribution.sample(&mut stream))).collect();
+            (0..SAMPLE_COUNT).map(|_| cdf(distribution.sample(&mut stream))).collect();
         cdf_values.sort_by(f64::total_cmp);
-        let draws = DRAWS as f64;
+        let sample_count = SAMPLE_COUNT as f64;
         let distance = cdf_values
             .iter()
             .enumerate()
-            .map(|(rank, value)| (value - (rank as f64 + 0.5) / draws).abs() + 0.5 / draws)
+            .map(|(rank, value)| {
+                (value - (rank as f64 + 0.5) / sample_count).abs() + 0.5 / sample_count
+            })
             .fold(0.0, f64::max);
         // The 99.9th percentile of the Kolmogorov distribution is 1.95.
-        assert!(distance * draws.sqrt() < 1.95, "{distribution:?} is off by {distance}");
+        assert!(distance * sample_count.sqrt() < 1.95, "{distribution:?} is off by {distance}");
     }
 }
 
 #[test]
-fn samples_match_version_1_golden_values() {
+fn samples_match_golden_values() {
     let bits: Vec<(&str, u64)> = known_distributions()
         .iter()
         .map(|(name, distribution, ..)| {
             let mut stream = RandomStreams::new(1993, 7).stream("golden");
+            // The golden values are the second sample of each stream, so they also pin how many
+            // random numbers the first one consumes.
             distribution.sample(&mut stream);
             (*name, distribution.sample(&mut stream).to_bits())
         })

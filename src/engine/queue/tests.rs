@@ -1,3 +1,5 @@
+//! Tests the event queue against a sorted set, and checks its ordering, cancellation and memory
+//! use.
 use std::collections::BTreeSet;
 
 use proptest::prelude::*;
@@ -44,25 +46,28 @@ fn operation() -> impl Strategy<Value = Operation> {
     ]
 }
 
-/// (time, whether the event lacks priority, insertion number)
+/// The order in which events must be popped: (time, whether the event lacks priority, insertion
+/// number).
 type SortKey = (u64, bool, u64);
 
-/// The queue under test, paired with a sorted set that serves as the reference implementation.
+/// The queue under test, paired with an oracle: a sorted set that serves as the reference
+/// implementation. Each event is its own insertion number.
 #[derive(Default)]
 struct CheckedQueue {
     queue: EventQueue<u64>,
     oracle: BTreeSet<SortKey>,
+    /// Every cancellation key issued so far, including stale ones.
     keys: Vec<(EventKey, SortKey)>,
     now: u64,
-    inserted: u64,
+    insertion_count: u64,
 }
 
 impl CheckedQueue {
     /// Adds an event to the oracle. Returns its time, insertion number and sort key.
     fn push_to_oracle(&mut self, delay: u64, has_priority: bool) -> (Time, u64, SortKey) {
-        let sort_key = (self.now.saturating_add(delay), !has_priority, self.inserted);
+        let sort_key = (self.now.saturating_add(delay), !has_priority, self.insertion_count);
         self.oracle.insert(sort_key);
-        self.inserted += 1;
+        self.insertion_count += 1;
         (at(sort_key.0), sort_key.2, sort_key)
     }
 
@@ -100,6 +105,7 @@ impl CheckedQueue {
         assert_eq!(self.queue.now(), at(self.now));
         assert_eq!(self.queue.len(), self.oracle.len());
         assert_eq!(self.queue.is_empty(), self.oracle.is_empty());
+        // Test `next_time_matching` with an arbitrary predicate: an odd insertion number.
         let next_odd = self.oracle.iter().find(|(_, _, number)| number % 2 == 1);
         let next_odd = next_odd.map(|&(time, ..)| at(time));
         assert_eq!(self.queue.next_time_matching(|number| number % 2 == 1), next_odd);
@@ -173,6 +179,7 @@ fn key_is_stale_after_event_fires_or_is_cancelled() {
     assert!(queue.cancel(cancelled));
     assert!(!queue.cancel(cancelled));
     let pending = queue.push_cancellable(at(3), 'c');
+    // All three keys share one slot, so only their generations tell them apart.
     assert_eq!((fired.slot, cancelled.slot), (pending.slot, pending.slot));
     assert!(!queue.cancel(fired) && !queue.cancel(cancelled));
     assert_eq!(queue.pop_until(Time::MAX), Some((at(3), 'c')));
