@@ -1,6 +1,7 @@
 //! Space accounting for a server's disk (reference numeral 64 in the patent): stored documents by
 //! job, documents still being received, and space reserved for them. A page image that several
-//! documents share, as in a broadcast, is stored once.
+//! documents share, as in a broadcast, is stored once. The other documents then consist only of a
+//! header (the job's metadata).
 //!
 //! Only sizes are tracked, never content.
 
@@ -21,12 +22,12 @@ pub enum SpaceLevel {
     Plenty,
     /// The low-water mark or less is free.
     Low,
-    /// Nothing fits.
+    /// The disk is full or has failed, or the data in question does not fit.
     None,
 }
 
-/// Identifies a document being received: its job, and the sending server (`None` if a terminal
-/// sends it).
+/// Identifies a document being received: its job, and the sending server (`None` if a terminal, a
+/// client PC, sends it).
 pub type IncomingKey = (JobId, Option<ServerId>);
 
 /// The space accounting of one server's disk.
@@ -50,8 +51,8 @@ pub struct Storage {
 }
 
 /// The size of each document. This must suit both a simulation, where one disk can hold very many
-/// documents, and a state-space search, where very many disks hold a few each. It is therefore a
-/// hash map, which is sorted only when its order matters.
+/// documents, and model checking, where very many disks hold a few each. It is therefore a hash
+/// map, whose keys are sorted only when their order matters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct DocumentSizes(FastMap<JobId, Octets>);
 
@@ -122,7 +123,8 @@ impl Storage {
         self.capacity - self.used <= self.low_water
     }
 
-    /// Returns the bytes stored for `job`, or zero if it has no document here.
+    /// Returns the bytes stored for `job`, or zero if it has no document here. A shared image
+    /// counts only for the job that stores it; see also [`Self::size`].
     pub fn stored_size(&self, job: JobId) -> Octets {
         self.documents.0.get(&job).copied().unwrap_or_default()
     }
@@ -312,7 +314,7 @@ impl Storage {
     /// Returns the job whose document stores `image`, or `job` itself if there is no such shared
     /// image here.
     pub fn image_holder(&self, image: JobId, job: JobId) -> JobId {
-        self.images.get(&image).map_or(job, |image| image.holder)
+        self.images.get(&image).map_or(job, |shared| shared.holder)
     }
 
     /// Returns the full size of the document of `job`, or zero if there is no such document. Unlike
@@ -326,11 +328,12 @@ impl Storage {
         }
     }
 
-    /// Returns whether another job's document stores `image`, so that `job` can arrive as a header
-    /// only. If `needs_encoded`, the stored image must be encoded.
+    /// Returns whether another job's document stores `image`, so that only the header (the
+    /// metadata) of `job` needs to be transferred. If `needs_encoded` is true, the stored image
+    /// must be encoded; otherwise either form will do.
     pub fn can_reuse_image(&self, image: JobId, job: JobId, needs_encoded: bool) -> bool {
         let is_usable =
-            |image: &SharedImage| image.holder != job && (image.is_encoded || !needs_encoded);
+            |shared: &SharedImage| shared.holder != job && (shared.is_encoded || !needs_encoded);
         self.images.get(&image).is_some_and(is_usable)
     }
 
@@ -341,25 +344,26 @@ impl Storage {
 
     /// Returns whether `image` is stored in encoded form.
     pub fn is_encoded(&self, image: JobId) -> bool {
-        self.images.get(&image).is_some_and(|image| image.is_encoded)
+        self.images.get(&image).is_some_and(|shared| shared.is_encoded)
     }
 
     /// Marks `image` as encoded, if it is stored.
     pub fn mark_encoded(&mut self, image: JobId) {
-        if let Some(image) = self.images.get_mut(&image) {
-            image.is_encoded = true;
+        if let Some(shared) = self.images.get_mut(&image) {
+            shared.is_encoded = true;
         }
     }
 
     /// Registers the complete document of `job` as a user of `image`. `is_encoded` says whether
     /// this document's copy of the image is encoded. If another job already stores the image,
-    /// shrinks this document to the size `header`. Returns whether the document was shrunk.
+    /// shrinks this document to `header_size`, the size of its metadata alone. Returns whether the
+    /// document was shrunk.
     pub fn share_image(
         &mut self,
         image: JobId,
         job: JobId,
         is_encoded: bool,
-        header: Octets,
+        header_size: Octets,
     ) -> bool {
         let new_image = || SharedImage { holder: job, sharers: BTreeSet::new(), is_encoded };
         let shared = self.images.entry(image).or_insert_with(new_image);
@@ -370,10 +374,10 @@ impl Storage {
         shared.sharers.insert(job);
         let is_first_encoded_copy = is_encoded && !shared.is_encoded;
         let octets = self.stored_size(job);
-        if octets <= header {
+        if octets <= header_size {
             return false;
         }
-        self.replace(job, header);
+        self.replace(job, header_size);
         if is_first_encoded_copy {
             // The encoded form replaces the bitmap.
             self.mark_encoded(image);
@@ -383,9 +387,9 @@ impl Storage {
     }
 
     /// Unregisters the document of `job` as a user of `image`, before the document is deleted. If
-    /// that document stores the image, the image moves to another document that shares it, and the
-    /// document of `job` shrinks to the size `header`.
-    pub fn unshare_image(&mut self, image: JobId, job: JobId, header: Octets) {
+    /// that document stores the image and another document shares it, the image moves to the other
+    /// document, and the document of `job` shrinks to `header_size`.
+    pub fn unshare_image(&mut self, image: JobId, job: JobId, header_size: Octets) {
         let Some(shared) = self.images.get_mut(&image) else { return };
         if shared.holder != job {
             shared.sharers.remove(&job);
@@ -395,7 +399,7 @@ impl Storage {
             Some(new_holder) => {
                 shared.holder = new_holder;
                 let octets = self.stored_size(job);
-                self.replace(job, header);
+                self.replace(job, header_size);
                 self.replace(new_holder, octets);
             }
             None => {

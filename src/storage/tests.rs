@@ -13,14 +13,18 @@ fn storage() -> Storage {
 fn space_level_follows_low_water_mark_and_capacity() {
     let mut storage = storage();
     assert_eq!(storage.space_level_after(Octets::ZERO), SpaceLevel::Plenty);
-    for (pending, level) in [
+    for (added_octets, level) in [
         (0, SpaceLevel::Plenty),
         (79, SpaceLevel::Plenty),
         (80, SpaceLevel::Low),
         (100, SpaceLevel::Low),
         (101, SpaceLevel::None),
     ] {
-        assert_eq!(storage.space_level_after(Octets::new(pending)), level, "{pending} pending");
+        assert_eq!(
+            storage.space_level_after(Octets::new(added_octets)),
+            level,
+            "{added_octets} pending"
+        );
     }
     storage.add(JOB, Octets::new(80));
     assert_eq!(storage.space_level_after(Octets::ZERO), SpaceLevel::Low);
@@ -139,6 +143,8 @@ fn failure_clears_reservations() {
 fn shared_image_is_stored_once() {
     const IMAGE: JobId = JobId(1);
     let [first, second, third] = [1, 2, 3].map(JobId);
+    // The sizes of a document that holds only its metadata, an unencoded image, and an encoded
+    // image.
     let (header, bitmap, encoded) = (Octets::new(1), Octets::new(40), Octets::new(10));
     let mut storage = storage();
     storage.add(first, bitmap);
@@ -172,14 +178,15 @@ proptest! {
         const FROM: ServerId = ServerId(9);
         let mut storage = storage();
         // The reference model: the octets stored, being received and reserved for each of six jobs.
-        let (mut expected, mut incoming, mut reserved) = ([0u64; 6], [0u64; 6], [0u64; 6]);
-        for (kind, job, octets) in steps {
+        let (mut stored_sizes, mut received_sizes, mut reserved_sizes) = ([0u64; 6], [0u64; 6], [0u64; 6]);
+        // Each step has a random number from 0 to 9 that selects the operation.
+        for (operation, job, octets) in steps {
             let (id, size) = (JobId(job), Octets::new(octets));
             let document = (id, Some(FROM));
-            let stored = &mut expected[job as usize];
-            let received = &mut incoming[job as usize];
-            let reservation = &mut reserved[job as usize];
-            match kind {
+            let stored = &mut stored_sizes[job as usize];
+            let received = &mut received_sizes[job as usize];
+            let reservation = &mut reserved_sizes[job as usize];
+            match operation {
                 0 | 1 if storage.fits(size) => {
                     storage.add(id, size);
                     *stored += octets;
@@ -189,13 +196,14 @@ proptest! {
                     *stored = octets;
                 }
                 3 => prop_assert_eq!(storage.remove(id).get(), std::mem::take(stored)),
+                // The guard makes disk failures rare.
                 4 if octets < 5 => {
                     for job in 0..6 {
                         storage.abort_incoming((JobId(job), Some(FROM)));
                     }
                     storage.fail();
                     storage.repair();
-                    (expected, incoming, reserved) = ([0; 6], [0; 6], [0; 6]);
+                    (stored_sizes, received_sizes, reserved_sizes) = ([0; 6], [0; 6], [0; 6]);
                 }
                 5 if storage.fits(size) => {
                     storage.reserve(id, FROM, size);
@@ -221,8 +229,8 @@ proptest! {
                 _ => {}
             }
             storage.audit();
-            let used: u64 = expected.iter().chain(&incoming).sum();
-            let committed = used + reserved.iter().sum::<u64>();
+            let used: u64 = stored_sizes.iter().chain(&received_sizes).sum();
+            let committed = used + reserved_sizes.iter().sum::<u64>();
             prop_assert_eq!((storage.used().get(), storage.free().get()), (used, 100 - committed));
         }
     }
