@@ -1,7 +1,4 @@
-//! A time-weighted gauge: a level that changes in steps, such as busy lines or bytes stored, and
-//! its integral over time.
-//!
-//! Sums are exact integers, so metrics are identical on every machine.
+//! The integral is an exact integer, so metrics are identical on every machine.
 
 use crate::units::Time;
 

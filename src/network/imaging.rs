@@ -1,8 +1,8 @@
 //! Models a server's image processor (reference numeral 62 in the patent), which renders pages to
 //! bitmaps one at a time.
 //!
-//! A task is an opaque token with a bitmap size. Tasks of equal priority finish in the order of
-//! submission.
+//! A task has a bitmap size and a token, a number by which the caller identifies it. Tasks of equal
+//! priority finish in the order of submission.
 
 use std::collections::VecDeque;
 
@@ -46,8 +46,9 @@ impl ImageProcessor {
         }
     }
 
-    /// Queues the task `token`, whose bitmap has the size `octets`. Returns the task's end time if
-    /// it starts at once. While the processor is down, tasks wait for the repair.
+    /// Queues the task `token`, whose bitmap has the size `octets`, with the lowest priority.
+    /// Returns the task's end time if it starts at once. While the processor is down, tasks wait
+    /// for the repair.
     pub fn submit(&mut self, now: Time, token: u32, octets: Octets) -> Option<Time> {
         self.submit_with_priority(now, token, octets, u8::MAX)
     }
@@ -93,8 +94,8 @@ impl ImageProcessor {
         self.start_next(now)
     }
 
-    /// Sets the rate to `fraction` (above 0, at most 1) of the nominal rate. Returns the new end
-    /// time of the current task, if any.
+    /// Sets the rate to `fraction` (above 0, at most 1) of the nominal rate, so 1 restores full
+    /// speed. Returns the new end time of the current task, if any.
     pub fn slow_to(&mut self, now: Time, fraction: f64) -> Option<Time> {
         let old_rate = u128::from(self.rate.get());
         self.rate = BitRate::new(((self.nominal_rate.get() as f64 * fraction) as u64).max(1));
@@ -162,6 +163,8 @@ mod tests {
         assert_eq!(imaging.finish(at(35)), (2, Some(at(35))));
         assert_eq!(imaging.finish(at(35)), (3, None));
         assert_eq!(imaging.submit(at(40), 4, Octets::new(1)), Some(at(41)));
+        // The processor was busy from 5 to 35, and is busy from 40 on because task 4 was never
+        // finished.
         assert_eq!(imaging.busy_integral(at(50)), 30 + 10);
     }
 

@@ -3,7 +3,8 @@
 //!
 //! The models are passive. The simulation that drives them owns the clock and reports each event
 //! with its time; the model returns what happens next and when. Models do not depend on the
-//! servers' protocol: they carry opaque tokens and sizes, never messages.
+//! servers' protocol: they see only the size of a message and an opaque number (a *token*) that
+//! identifies it.
 
 pub mod facsimile;
 pub mod gauge;

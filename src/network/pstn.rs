@@ -1,10 +1,10 @@
 //! Models the lines that connect a server or a remote fax machine to the public telephone network
 //! (PSTN).
 //!
-//! A line is idle, busy with one call, stuck after a call, hung, or out of service. A call is
-//! identified by an opaque number, its *token*. Lines can be reserved for expected calls. A
-//! reservation holds back one idle line, but not a particular one. A *spare* line is an idle line
-//! that is not reserved.
+//! A line is idle, busy with one call, stuck off-hook after a call, hung (its modem does not
+//! answer), or out of service. A call is identified by an opaque number, its *token*. Lines can be
+//! reserved for expected calls. A reservation holds back one idle line, but not a particular one. A
+//! *spare* line is an idle line that is not reserved.
 
 use crate::units::Time;
 
@@ -35,13 +35,13 @@ pub struct TrunkGroup {
     idle_mask: Vec<u64>,
     /// The number of lines that are neither out of service nor hung.
     in_service: u32,
-    stuck: u32,
+    stuck_count: u32,
     /// The number of reservations. It can exceed the number of idle lines, because lines can fail.
     reserved: u32,
     /// Hung lines on which a call is ringing. They count as busy, and return to
     /// [`LineState::Hangs`] when the call ends.
-    ringing: Vec<u32>,
-    busy: u32,
+    ringing_hung_lines: Vec<u32>,
+    busy_count: u32,
     usage: LineUsage,
 }
 
@@ -69,29 +69,30 @@ impl TrunkGroup {
             lines: vec![LineState::Idle; lines as usize],
             idle_mask: vec![0; lines.div_ceil(u64::BITS) as usize],
             in_service: lines,
-            stuck: 0,
+            stuck_count: 0,
             reserved: 0,
-            ringing: Vec::new(),
-            busy: 0,
+            ringing_hung_lines: Vec::new(),
+            busy_count: 0,
             usage: LineUsage::default(),
         };
         (0..lines).for_each(|line| group.set_idle_bit(line, true));
         group
     }
 
-    /// Assigns the lowest idle line to the call `token` and returns the line's number. Returns
-    /// `None` if all lines are busy, reserved or out of service.
+    /// Assigns the lowest-numbered idle line to the call `token` and returns the line's number.
+    /// Returns `None` if there is no spare line: none is idle, or all idle lines are reserved.
     pub fn seize(&mut self, now: Time, token: u32) -> Option<u32> {
         if self.spare() > 0 { self.seize_lowest(now, token) } else { None }
     }
 
-    /// Returns whether an incoming call would find a line that is not busy. A hung line counts.
+    /// Returns whether an incoming call would be routed to a line, which is either a spare or a
+    /// hung one.
     pub(crate) fn can_take_incoming_call(&self) -> bool {
         self.spare() > 0 || self.lowest_hung().is_some()
     }
 
-    /// Like [`seize`](Self::seize), but for an incoming call. The exchange routes the call to the
-    /// lowest line that is not busy, even if that line's modem is hung.
+    /// Like [`seize`](Self::seize), but for an incoming call. The exchange cannot tell that a modem
+    /// is hung, so it routes the call to the lowest line that is either spare or hung.
     pub(crate) fn seize_incoming(&mut self, now: Time, token: u32) -> Option<u32> {
         let lowest_hung = self.lowest_hung();
         let lowest_spare = self.lowest_idle().filter(|_| self.spare() > 0);
@@ -101,14 +102,14 @@ impl TrunkGroup {
             return self.seize(now, token);
         };
         self.lines[line as usize] = LineState::Busy(token);
-        self.ringing.push(line);
-        self.set_busy_count(now, self.busy + 1);
+        self.ringing_hung_lines.push(line);
+        self.set_busy_count(now, self.busy_count + 1);
         Some(line)
     }
 
     /// Returns whether `line` is hung and has a call ringing on it.
     pub(crate) fn is_ringing_unanswered(&self, line: u32) -> bool {
-        self.ringing.contains(&line)
+        self.ringing_hung_lines.contains(&line)
     }
 
     fn lowest_hung(&self) -> Option<u32> {
@@ -136,7 +137,7 @@ impl TrunkGroup {
         let line = self.lowest_idle()?;
         self.set_idle_bit(line, false);
         self.lines[line as usize] = LineState::Busy(token);
-        self.set_busy_count(now, self.busy + 1);
+        self.set_busy_count(now, self.busy_count + 1);
         Some(line)
     }
 
@@ -165,8 +166,8 @@ impl TrunkGroup {
 
     /// Ends the call `token` on `line`. Panics if the line does not carry that call.
     pub fn release(&mut self, now: Time, line: u32, token: u32) {
-        if let Some(index) = self.ringing.iter().position(|&it| it == line) {
-            self.ringing.swap_remove(index);
+        if let Some(index) = self.ringing_hung_lines.iter().position(|&it| it == line) {
+            self.ringing_hung_lines.swap_remove(index);
             return self.end_call(now, line, token, LineState::Hangs);
         }
         self.end_call(now, line, token, LineState::Idle);
@@ -177,14 +178,14 @@ impl TrunkGroup {
     /// not carry that call.
     pub fn stick(&mut self, now: Time, line: u32, token: u32) {
         self.end_call(now, line, token, LineState::Stuck);
-        self.stuck += 1;
+        self.stuck_count += 1;
     }
 
     /// Makes a stuck `line` idle. Does nothing if the line is not stuck.
     pub fn unstick(&mut self, line: u32) {
         if self.line(line) == LineState::Stuck {
             self.lines[line as usize] = LineState::Idle;
-            self.stuck -= 1;
+            self.stuck_count -= 1;
             self.set_idle_bit(line, true);
         }
     }
@@ -193,13 +194,13 @@ impl TrunkGroup {
     fn set_busy_count(&mut self, now: Time, busy: u32) {
         self.usage = self.usage_until(now);
         self.usage.peak = self.usage.peak.max(busy);
-        self.busy = busy;
+        self.busy_count = busy;
     }
 
     /// Returns the usage statistics, brought up to `now`.
     fn usage_until(&self, now: Time) -> LineUsage {
         let elapsed = now.since(self.usage.changed_at).as_nanos();
-        let busy = u64::from(self.busy);
+        let busy = u64::from(self.busy_count);
         let LineUsage { peak, none_busy_nanos, all_busy_nanos, integral, squared_integral, .. } =
             self.usage;
         LineUsage {
@@ -219,7 +220,7 @@ impl TrunkGroup {
     fn end_call(&mut self, now: Time, line: u32, token: u32, new_state: LineState) {
         assert_eq!(self.line(line), LineState::Busy(token), "the call released on line {line}");
         self.lines[line as usize] = new_state;
-        self.set_busy_count(now, self.busy - 1);
+        self.set_busy_count(now, self.busy_count - 1);
     }
 
     /// Takes `line` out of service and returns the token of the dropped call, if any. Does nothing
@@ -234,11 +235,11 @@ impl TrunkGroup {
         self.set_idle_bit(line, false);
         match old_state {
             LineState::Busy(token) => {
-                self.set_busy_count(now, self.busy - 1);
+                self.set_busy_count(now, self.busy_count - 1);
                 Some(token)
             }
             LineState::Stuck => {
-                self.stuck -= 1;
+                self.stuck_count -= 1;
                 None
             }
             LineState::Idle | LineState::OutOfService | LineState::Hangs => None,
@@ -247,9 +248,9 @@ impl TrunkGroup {
 
     /// Returns a failed or hung `line` to service. Does nothing if the line is in service.
     pub fn repair_line(&mut self, line: u32) {
-        if let Some(index) = self.ringing.iter().position(|&it| it == line) {
+        if let Some(index) = self.ringing_hung_lines.iter().position(|&it| it == line) {
             // The line is hung and has a call ringing on it. It becomes idle when that call ends.
-            self.ringing.swap_remove(index);
+            self.ringing_hung_lines.swap_remove(index);
             self.in_service += 1;
         } else if matches!(self.line(line), LineState::OutOfService | LineState::Hangs) {
             self.lines[line as usize] = LineState::Idle;
@@ -258,7 +259,7 @@ impl TrunkGroup {
         }
     }
 
-    /// Returns the state of `line`.
+    /// Returns the state of `line`. A hung line on which a call is ringing is reported as busy.
     pub fn line(&self, line: u32) -> LineState {
         self.lines[line as usize]
     }
@@ -274,8 +275,9 @@ impl TrunkGroup {
 
     /// Returns the number of idle lines.
     pub const fn idle(&self) -> u32 {
-        // A ringing hung line counts as busy but not as in service, so it is added back.
-        self.in_service + self.ringing.len() as u32 - self.stuck - self.busy()
+        // A ringing hung line is not counted in `in_service`, yet is subtracted as busy. Adding
+        // those lines cancels that subtraction.
+        self.in_service + self.ringing_hung_lines.len() as u32 - self.stuck_count - self.busy()
     }
 
     /// Returns the number of idle lines that are not reserved.
@@ -288,9 +290,10 @@ impl TrunkGroup {
         self.reserved
     }
 
-    /// Returns the number of lines that carry a call.
+    /// Returns the number of lines that carry a call, including hung lines on which a call is
+    /// ringing.
     pub const fn busy(&self) -> u32 {
-        self.busy
+        self.busy_count
     }
 
     /// Returns the number of lines in service: those that are neither out of service nor hung.
@@ -327,7 +330,7 @@ impl TrunkGroup {
 
     /// Restarts the metrics at `now`.
     pub fn reset_measures(&mut self, now: Time) {
-        self.usage = LineUsage { peak: self.busy, changed_at: now, ..LineUsage::default() };
+        self.usage = LineUsage { peak: self.busy_count, changed_at: now, ..LineUsage::default() };
     }
 
     /// Updates the bit of `line` in `idle_mask`, without changing its entry in `lines`.

@@ -24,7 +24,8 @@ pub struct MeteredStorage {
 pub(crate) struct Occupancy {
     /// Bytes used by documents, complete or incoming.
     pub(crate) used: TimeWeighted,
-    /// 1 while the unused space is at or below the low-water mark, otherwise 0.
+    /// 1 while the unused space is at or below the low-water mark (the threshold for low space),
+    /// otherwise 0.
     pub(crate) low_space: TimeWeighted,
     /// The first time at which the unused space was at or below the low-water mark.
     pub(crate) first_low_at: Option<Time>,
@@ -75,7 +76,7 @@ impl MeteredStorage {
         result
     }
 
-    /// See [`storage::Storage::add`].
+    /// Adds `octets` to the document of `job`; see [`storage::Storage::add`].
     pub fn add(&mut self, now: Time, job: JobId, octets: Octets) {
         self.modify(now, |it| it.add(job, octets));
     }
@@ -105,7 +106,7 @@ impl MeteredStorage {
         self.modify(now, |it| it.abort_incoming(document))
     }
 
-    /// See [`storage::Storage::fail`].
+    /// Simulates a disk failure; see [`storage::Storage::fail`].
     pub fn fail(&mut self, now: Time) -> Vec<JobId> {
         self.modify(now, storage::Storage::fail)
     }
@@ -160,6 +161,7 @@ mod tests {
 
     const JOB: JobId = JobId(1);
 
+    /// Returns a disk of 100 bytes with a low-water mark of 20 bytes.
     fn storage() -> MeteredStorage {
         MeteredStorage::new(Octets::new(100), Octets::new(20))
     }
@@ -169,6 +171,7 @@ mod tests {
         let mut storage = storage();
         storage.add(Time::from_nanos(10), JOB, Octets::new(50));
         storage.replace(Time::from_nanos(20), JOB, Octets::new(5));
+        // 50 bytes for 10 ns, then 5 bytes for 10 ns.
         assert_eq!(storage.used_integral(Time::from_nanos(30)), 550);
         assert_eq!(storage.peak_used(), Octets::new(50));
         storage.reset_measures(Time::from_nanos(30));
@@ -179,6 +182,7 @@ mod tests {
 
     #[test]
     fn time_at_low_space_is_measured() {
+        // Space is low while 50 or more of the 100 bytes are used.
         let mut storage = MeteredStorage::new(Octets::new(100), Octets::new(50));
         assert_eq!(storage.first_low_at(), None);
         storage.add(Time::from_nanos(10), JOB, Octets::new(49));

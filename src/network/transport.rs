@@ -15,7 +15,8 @@ pub type Direction = (u32, u32);
 /// The send queues of all sessions in the network.
 #[derive(Debug, Default)]
 pub struct Transport {
-    /// The non-empty queues only. With many servers, these are a few among many thousands.
+    /// Holds only the non-empty queues. With many servers, only a few of the many thousands of
+    /// sessions have anything queued.
     queues: FastMap<Direction, SendQueue>,
 }
 
@@ -29,12 +30,13 @@ struct SendQueue {
 }
 
 impl SendQueue {
+    /// Returns the tokens that are still queued, including one in flight.
     fn pending(&self) -> &[u32] {
         &self.tokens[self.head..]
     }
 
-    /// Removes the first token. The rest are shifted only occasionally, so the amortised cost is
-    /// constant.
+    /// Removes the first token. Its slot is reclaimed only occasionally, by shifting the remaining
+    /// tokens, so the amortised cost is constant.
     fn pop(&mut self) {
         self.head += 1;
         if 2 * self.head >= self.tokens.len() {
@@ -50,8 +52,8 @@ impl Transport {
         self.queues.entry(direction).or_default().tokens.push(token);
     }
 
-    /// Queues `token`, moving it forward from the back of the queue past each token for which
-    /// `can_overtake` is true. It never overtakes the first token.
+    /// Inserts `token` at the back of the queue, and moves it forward until it meets a token for
+    /// which `can_overtake` is false. It never overtakes the first token, which may be in flight.
     pub(crate) fn put_ahead_of(
         &mut self,
         direction: Direction,
@@ -59,9 +61,9 @@ impl Transport {
         can_overtake: impl Fn(u32) -> bool,
     ) {
         let queue = self.queues.entry(direction).or_default();
-        let overtaken =
+        let overtaken_count =
             queue.pending().iter().skip(1).rev().take_while(|&&other| can_overtake(other)).count();
-        queue.tokens.insert(queue.tokens.len() - overtaken, token);
+        queue.tokens.insert(queue.tokens.len() - overtaken_count, token);
     }
 
     /// Returns the queued tokens in order.

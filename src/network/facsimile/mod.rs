@@ -46,7 +46,7 @@ pub enum Coding {
 pub struct Capabilities {
     /// The fastest modulation and bit rate.
     pub modem: Modem,
-    /// Whether error correction mode is used (T.30 Annex A).
+    /// Whether error correction mode (ECM, T.30 Annex A) is supported or, after negotiation, used.
     pub ecm: bool,
     /// The most compact encoding.
     pub coding: Coding,
@@ -198,6 +198,7 @@ mod tests {
             let agreed = negotiate(first, second);
             prop_assert_eq!(agreed, negotiate(second, first));
             prop_assert_eq!(agreed, negotiate(agreed, first), "negotiation is idempotent");
+            // Modems are ordered fastest first, so a greater one is slower.
             prop_assert!(agreed.modem >= first.modem && agreed.modem >= second.modem);
             prop_assert!(agreed.coding <= first.coding && agreed.coding <= second.coding);
             prop_assert_eq!(agreed.ecm, first.ecm && second.ecm);

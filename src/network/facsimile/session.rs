@@ -1,11 +1,12 @@
-//! Encodes the negotiated parameters of a call, as a T.30 DCS frame and in HylaFAX's packed integer
-//! format.
+//! Encodes the negotiated parameters of a call, as a T.30 DCS (digital command signal) frame and in
+//! the packed integer format of the HylaFAX fax server's logs.
 
 use super::{Capabilities, Coding, Modem};
 use crate::network::page::Resolution;
 
-/// The negotiated parameters of a call, and the resolution of its pages. The models assume A4 pages
-/// (215 mm by 297 mm, 1,728 pels per line) and no fill bits (a minimum scan line time of 0 ms).
+/// The negotiated parameters of a call, and the resolution of its pages. Both output formats assume
+/// A4 pages (215 mm by 297 mm, 1,728 pels per line) and no fill bits (a minimum scan line time of 0
+/// ms).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Session {
     /// The negotiated settings.
@@ -33,13 +34,13 @@ impl Session {
         let fine = u8::from(self.resolution == Resolution::Fine);
         // Bit 10: receive; bit 15: fine resolution (7.7 lines per mm); bit 16: two-dimensional
         // coding.
-        let second = 1 << 6 | rate_bits << 2 | fine << 1 | u8::from(coding == Coding::Mr);
+        let second_octet = 1 << 6 | rate_bits << 2 | fine << 1 | u8::from(coding == Coding::Mr);
         // Bits 21 to 23: minimum scan line time; bit 24: an octet follows.
-        let third = 0b111 << 1 | u8::from(ecm);
+        let third_octet = 0b111 << 1 | u8::from(ecm);
         // Bit 27: error correction; bit 31: T.6 coding.
-        let fourth = 1_u8 << 5 | u8::from(coding == Coding::Mmr) << 1;
-        let basic_octets = format!("00 {second:02X} {third:02X}");
-        if ecm { format!("{basic_octets} {fourth:02X}") } else { basic_octets }
+        let fourth_octet = 1_u8 << 5 | u8::from(coding == Coding::Mmr) << 1;
+        let basic_octets = format!("00 {second_octet:02X} {third_octet:02X}");
+        if ecm { format!("{basic_octets} {fourth_octet:02X}") } else { basic_octets }
     }
 
     /// Returns the session parameters as HylaFAX packs them. From the lowest bit up: three bits for

@@ -1,10 +1,10 @@
 //! Durations of the phases of a Group 3 call (T.30): constant overheads plus page data at the
-//! negotiated rate.
+//! negotiated rate. Abbreviations such as CED, DIS and MCF are the names of T.30's signals.
 //!
-//! The constants were measured between two spandsp 0.0.6 stacks whose audio was connected by an
-//! error-free channel. These stacks use the minimum times that T.30 allows (CED of 2.6 s, 32
-//! preamble flags), so the durations are close to those of the fastest possible Group 3 call. Time
-//! zero is the moment of answer.
+//! The constants were measured between two instances of spandsp 0.0.6, a software fax modem, whose
+//! audio was connected by an error-free channel. That software uses the minimum times that T.30
+//! allows (CED of 2.6 s, 32 preamble flags), so the durations are close to those of the fastest
+//! possible Group 3 call. Time zero is the moment of answer.
 
 use super::{Capabilities, Coding, Modem};
 use crate::units::{Octets, Span};
@@ -19,7 +19,7 @@ const SELECT_MODE_WITH_ECM: Span = Span::from_millis(1_992);
 const CONFIRM_TO_RECEIVE: Span = Span::from_millis(1_119);
 /// End of procedure or multi-page signal: EOP, MPS. The measured time is the same for both.
 const POST_MESSAGE: Span = Span::from_millis(1_115);
-/// Partial page signal, which replaces EOP and MPS with error correction: PPS.
+/// Partial page signal: PPS. It replaces EOP and MPS when error correction is used.
 const PARTIAL_PAGE: Span = Span::from_millis(1_226);
 /// Message confirmation: MCF.
 const CONFIRMATION: Span = Span::from_millis(1_150);
@@ -34,7 +34,8 @@ const MAX_COMMAND_ATTEMPTS: u64 = 3;
 /// (T.30 §A.5.4.1, 60 s +-5 s).
 const T5_TIMEOUT: Span = Span::from_secs(60);
 
-/// Octets of page data per frame, the size that the sender selects in DCS (T.4 Annex A).
+/// Octets of page data per error correction frame, the size that the sender selects in DCS (T.4
+/// Annex A).
 const FRAME_OCTETS: u64 = 256;
 /// Frames per block: the maximum that one partial page signal can cover (T.4 Annex A).
 const BLOCK_FRAMES: u64 = 256;
@@ -64,9 +65,9 @@ impl CallTimes {
         Self { capabilities, fixed_duration: None, page_count: 0 }
     }
 
-    /// Fixes the call's duration from the answer, regardless of what is sent. The whole duration
-    /// elapses before the first page. The call takes longer only if the receiver delays a
-    /// confirmation (see [`Self::longest_hold`]).
+    /// Fixes the call's duration, counted from the answer, regardless of what is sent. The whole
+    /// duration elapses before the first page, and the later phases take no time. The call takes
+    /// longer only if the receiver delays a confirmation (see [`Self::longest_hold`]).
     #[must_use]
     pub fn with_fixed_duration(self, fixed_duration: Span) -> Self {
         Self { fixed_duration: Some(fixed_duration), ..self }
@@ -184,9 +185,9 @@ const fn training(modem: Modem) -> Span {
 }
 
 /// Returns the overhead of a page without error correction, beyond its data and post-message
-/// command: training and line turnarounds. All values are measured except V.17 at 9,600 bit/s,
-/// which is interpolated between its neighbours (the only call that fell back to it took 24 ms
-/// longer).
+/// command: training and line turnarounds. All values are measured except that of V.17 at 9,600
+/// bit/s, which is interpolated between its neighbours. Only one measured call fell back to that
+/// rate, and it took 24 ms longer than the interpolated value predicts.
 const fn page_overhead(modem: Modem) -> Span {
     Span::from_millis(match modem {
         Modem::V17At14400 => 320,
@@ -200,8 +201,8 @@ const fn page_overhead(modem: Modem) -> Span {
 }
 
 /// Returns the overhead of an error correction block, beyond its frames and command: training,
-/// flags, RCP and line turnarounds. Measured at the same rates as [`training`]; the other rates are
-/// assumed to be the same.
+/// flags, RCP and line turnarounds. Measured at the same rates as [`training`]; the other rates of
+/// a modulation are assumed to have the same overhead.
 const fn block_overhead(modem: Modem) -> Span {
     Span::from_millis(match modem {
         Modem::V17At14400 | Modem::V17At12000 | Modem::V17At9600 | Modem::V17At7200 => 500,
@@ -223,7 +224,8 @@ mod tests {
         CallTimes::new(Capabilities { modem, ecm: false, coding: Coding::Mh })
     }
 
-    /// Asserts that `model` is within `tolerance_per_10_000` of `measured`, which is in seconds.
+    /// Asserts that the duration `model` differs from `measured` (in seconds) by at most
+    /// `tolerance_per_10_000` parts in 10,000.
     fn assert_close(
         model: Span,
         measured: &str,
@@ -279,9 +281,9 @@ mod tests {
         assert_eq!(calls, 180);
     }
 
-    /// The values are milliseconds from CFR to MCF for ITU-T chart 1 (standard resolution, MH), in
-    /// calls that fell back to each rate after failed training. They were measured in the same
-    /// setup as the constants.
+    /// The values are milliseconds from CFR to MCF for ITU-T test chart 1 (18,738 octets in MH at
+    /// standard resolution), in calls that fell back to each rate after failed training. They were
+    /// measured in the same setup as the constants.
     #[test]
     fn model_matches_fallback_rates_within_25_ms() {
         let measured_millis = [

@@ -1,5 +1,6 @@
-//! Congestion detection by a LAN interface (reference numeral 61 in the patent), with hysteresis in
-//! both level and time.
+//! Congestion detection by a LAN interface (reference numeral 61 in the patent). It has hysteresis
+//! in level and in time: congestion starts and clears at different rates, and only after the rate
+//! has stayed past the threshold for a while.
 //!
 //! The monitored quantity is the rate that a new transfer would get. That rate changes only at
 //! discrete events, so no sampling is needed: one timer per LAN gives exact results.
@@ -34,6 +35,7 @@ impl<K: Copy> CongestionMonitor<K> {
             config.congested_below <= config.clear_above,
             "`congested_below` must not exceed `clear_above`"
         );
+        // The configured thresholds are fractions of the LAN's rate.
         let rate = config.rate.get() as f64;
         Self {
             lan,
@@ -48,15 +50,15 @@ impl<K: Copy> CongestionMonitor<K> {
 
     /// Records that from `now` on a new transfer would get `rate` bits per second.
     pub(super) fn observe(&mut self, now: Time, rate: u64, sink: &mut impl LanEventSink<Key = K>) {
-        let (is_past_threshold, hold_time) = if self.is_congested() {
+        let (is_past_threshold, required_duration) = if self.is_congested() {
             (rate > self.clear_above, self.clear_after)
         } else {
             (rate < self.congested_below, self.congested_after)
         };
         match self.timer {
-            None if is_past_threshold && hold_time == Span::ZERO => self.toggle(now, sink),
+            None if is_past_threshold && required_duration == Span::ZERO => self.toggle(now, sink),
             None if is_past_threshold => {
-                self.timer = Some(sink.at(now + hold_time, LanEvent::Congestion(self.lan)));
+                self.timer = Some(sink.at(now + required_duration, LanEvent::Congestion(self.lan)));
             }
             Some(key) if !is_past_threshold => {
                 sink.cancel(key);

@@ -1,5 +1,6 @@
 //! A flow group: the transfers on one path. They cross the same LANs and bridges and run at the
-//! same rate, so the cost of a rate change does not depend on their number.
+//! same rate. The group tracks their progress with one shared counter, so the computing cost of a
+//! rate change does not depend on their number.
 //!
 //! *Work* is the amount of data transferred, in billionths of a bit (bits per second times
 //! nanoseconds).
@@ -22,7 +23,7 @@ pub(super) struct FlowGroup {
     transfers: VecDeque<Transfer>,
 }
 
-/// A transfer that shares the LANs and bridges on its path.
+/// A running or stalled transfer in a flow group.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Transfer {
     /// The value of the group's `virtual_work` at which this transfer is complete.
@@ -120,8 +121,8 @@ mod tests {
         Time::from_nanos(nanos)
     }
 
-    /// Returns a group of two transfers of size `octets`, started 10 ns apart, each running at 3
-    /// bit/s.
+    /// Returns a group of two transfers of size `octets`, each running at 3 bit/s. The one with
+    /// token 7 starts at time 0, and the one with token 8 starts 10 ns later.
     fn group_of_two(octets: u64) -> FlowGroup {
         let mut group = FlowGroup::default();
         group.start(7, 0, Octets::new(octets));

@@ -4,21 +4,23 @@
 //! A transfer occupies all LANs and bridges on its path at once. Each of them divides its capacity
 //! equally among the transfers that cross it, and a transfer runs at the smallest of its shares.
 //! These are equal shares, not max-min shares: if a slow bridge limits a transfer, the bandwidth
-//! that it leaves unused on a fast LAN is not redistributed. TCP connections that have not yet
-//! probed for the spare bandwidth behave like that. It also keeps updates cheap, because a change
-//! affects only the paths that cross the same LANs and bridges. All transfers on one path run at
-//! the same rate and form a flow group.
+//! that the transfer leaves unused on a fast LAN is not redistributed. TCP connections that have
+//! not yet probed for the spare bandwidth behave in the same way. Equal shares also keep updates
+//! cheap, because a change affects only the paths that cross the same LANs and bridges. All
+//! transfers on one path run at the same rate and form a flow group.
 //!
 //! Short messages, which fit in one TCP segment, do not take part in the sharing. They take the
 //! path's delay plus their transmission time on each hop, at the rate that a new transfer would get
-//! there. A shorter message may overtake a longer one.
+//! there. A shorter message may overtake a longer one. Data of any size that is sent from a LAN
+//! configured as *ideal* is treated as a short message, and takes no time.
 //!
 //! A transfer whose path is down stalls and resumes later, as a TCP connection does. While stalled,
 //! it uses no bandwidth on the hops that are up. A short message waits until its path is up. Once a
 //! transfer has been transmitted and only its propagation delay remains, no failure can stop its
 //! arrival.
 //!
-//! The model carries opaque tokens and sizes, never message contents.
+//! The model never sees message contents. It carries only sizes and tokens, the numbers by which
+//! the caller identifies its transfers and messages.
 
 #[cfg(test)]
 mod tests;
@@ -87,7 +89,7 @@ pub struct FluidNetwork<K> {
 /// The rates of a LAN in bits per second.
 #[derive(Clone, Copy, Debug)]
 struct LanRates {
-    /// Whether messages arrive instantly.
+    /// Whether the LAN is ideal: data sent from it arrives instantly.
     ideal: bool,
     /// The bit rate on the wire.
     wire: u64,
@@ -251,8 +253,8 @@ impl<K: Copy> FluidNetwork<K> {
         )
     }
 
-    /// Adds the traffic of `repeats` repetitions of a [`Self::transmit_batch`] call to the
-    /// counters.
+    /// Adds to the traffic counters what `repeats` calls of [`Self::transmit_batch`] would have
+    /// added, without sending anything.
     pub(crate) fn count_repeated_batch(
         &mut self,
         [from, to]: [LanId; 2],
@@ -276,7 +278,8 @@ impl<K: Copy> FluidNetwork<K> {
         }
     }
 
-    /// Cancels the transfer `token`, whatever its state. Returns whether it existed.
+    /// Cancels the transfer or short message `token`, whether it is running, waiting for its path
+    /// or already propagating. Returns whether it existed.
     pub fn cancel(&mut self, now: Time, token: u32, sink: &mut impl LanEventSink<Key = K>) -> bool {
         self.complete_due_transfers(now, sink);
         let dropped = self.drop_transfer(now, token)
@@ -286,8 +289,8 @@ impl<K: Copy> FluidNetwork<K> {
         dropped
     }
 
-    /// Sets the background traffic on `lan` to `fraction` of its rate. Background traffic always
-    /// leaves a thousandth of the rate.
+    /// Sets the background traffic on `lan` to `fraction` of its rate. At least a thousandth of the
+    /// rate always remains for transfers. Has no effect on an ideal LAN.
     pub fn set_other_traffic(
         &mut self,
         now: Time,
@@ -359,13 +362,14 @@ impl<K: Copy> FluidNetwork<K> {
         })
     }
 
-    /// Returns the total time for which `lan` has been congested, up to `now`.
+    /// Returns the total time for which `lan` has been congested, from the last reset of the
+    /// metrics to `now`.
     pub fn time_congested(&self, lan: LanId, now: Time) -> Span {
         self.monitors[lan.index()].time_congested(now)
     }
 
-    /// Returns the payload bytes that `lan` has carried up to `now`, rounded down. A short message
-    /// counts in full as soon as it is sent.
+    /// Returns the payload bytes that `lan` has carried from the last reset of the metrics to
+    /// `now`, rounded down. A short message counts in full as soon as it is sent.
     pub fn octets_carried(&self, lan: LanId, now: Time) -> Octets {
         self.carried(lan.index(), now)
     }
@@ -570,7 +574,7 @@ impl<K: Copy> FluidNetwork<K> {
         self.waiting.len() < len_before
     }
 
-    /// Cancels `token` if only its propagation delay remains. Returns whether it did.
+    /// Cancels `token` if only its propagation delay remains. Returns whether it was cancelled.
     fn drop_in_flight(&mut self, token: u32, sink: &mut impl LanEventSink<Key = K>) -> bool {
         let found = self.in_flight.iter().find(|(_, entry)| entry.token == token);
         let Some((slot, &InFlight { key, .. })) = found else {
@@ -601,7 +605,8 @@ fn release_shares(path: &LanPath, count: u64, resources: &mut [SharedResource]) 
 }
 
 /// Returns when a short message sent over `path` at `now` would arrive, or `None` if the path is
-/// down. The message is stored and forwarded at each hop.
+/// down. The message is stored and forwarded at each hop, unless it is sent from an `ideal` LAN and
+/// arrives at once.
 fn short_message_arrival(
     octets: Octets,
     ideal: bool,

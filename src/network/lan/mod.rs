@@ -37,9 +37,11 @@ pub struct LanConfig {
     /// Congestion clears when a new transfer would get more than this fraction of `rate`. Must be
     /// at least `congested_below`.
     pub clear_above: f64,
-    /// How long the rate must stay below `congested_below` before the LAN counts as congested.
+    /// How long the bandwidth that a new transfer would get must stay below `congested_below`
+    /// before the LAN counts as congested.
     pub congested_after: Span,
-    /// How long the rate must stay above `clear_above` before the congestion counts as cleared.
+    /// How long the bandwidth that a new transfer would get must stay above `clear_above` before
+    /// the congestion counts as cleared.
     pub clear_after: Span,
 }
 
@@ -57,12 +59,12 @@ pub struct BridgeConfig {
 /// An event that the LAN model schedules for itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LanEvent {
-    /// The running transfer that ends first has put its last bit on the wire.
+    /// One of the running transfers, the earliest to finish, has put its last bit on the wire.
     Completion,
     /// The transfer or message in this slot of the model's in-flight list reaches its receiver.
     Arrival(u32),
-    /// The rate on this LAN has been past its threshold for long enough that congestion starts or
-    /// clears.
+    /// The bandwidth that a new transfer would get on this LAN has been past a threshold for long
+    /// enough that congestion starts or clears. The thresholds are in [`LanConfig`].
     Congestion(LanId),
 }
 

@@ -11,8 +11,8 @@ use crate::units::Span;
 /// The path from one LAN to another: alternating LANs and bridges, including both ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LanPath {
-    /// The LANs and bridges on the path, in order. A LAN is given by its index, and a bridge by the
-    /// number of LANs plus its index.
+    /// The LANs and bridges on the path, in order. Both share one numbering: a LAN is given by its
+    /// index, and a bridge by its index plus the number of LANs.
     pub(super) hops: Box<[u32]>,
     delay: Span,
 }
@@ -38,9 +38,9 @@ impl PathTable {
     pub(super) fn new(lans: &[LanConfig], bridges: &[BridgeConfig]) -> Self {
         let mut by_pair = Vec::with_capacity(lans.len() * lans.len());
         let sorted_lans = |bridge: &BridgeConfig| {
-            let mut joins = bridge.joins.clone();
-            joins.sort_unstable();
-            joins
+            let mut joined_lans = bridge.joins.clone();
+            joined_lans.sort_unstable();
+            joined_lans
         };
         let lans_by_bridge: Vec<_> = bridges.iter().map(sorted_lans).collect();
         for from in 0..lans.len() {
@@ -105,7 +105,8 @@ fn breadth_first_search(
     predecessors
 }
 
-/// Builds the path by following `predecessors` back from `to`.
+/// Builds the path between the LANs with indices `from` and `to`, by following `predecessors` back
+/// from `to`. Returns `None` if the two are not connected.
 fn reconstruct_path(
     from: usize,
     to: usize,
@@ -145,6 +146,7 @@ mod tests {
         }
     }
 
+    /// Returns a bridge with a delay of 100 ms that joins the LANs with these indices.
     fn bridge(joins: &[u32]) -> BridgeConfig {
         BridgeConfig {
             joins: joins.iter().map(|&lan| LanId(lan)).collect(),
@@ -178,8 +180,8 @@ mod tests {
     #[test]
     fn path_prefers_fewest_bridges_then_lowest_ids() {
         let lans = [lan(1), lan(1), lan(1), lan(1)];
-        // A square of LANs 0-1-3-2-0, with a second bridge parallel to 0-1. The bridges are hops 4
-        // to 8.
+        // A square of LANs 0-1-3-2-0, with a second bridge parallel to 0-1. In `hops`, the LANs are
+        // numbered 0 to 3, and the bridges 4 to 8 in the order given.
         let square = [bridge(&[2, 0]), bridge(&[3, 2]), bridge(&[0, 1]), bridge(&[1, 3])];
         let paths = PathTable::new(&lans, &[&square[..], &[bridge(&[1, 0])]].concat());
         assert_eq!(hops(&paths, 0, 3), Some(&[0, 4, 2, 5, 3][..]));
@@ -189,6 +191,7 @@ mod tests {
     #[test]
     fn bridge_can_join_more_than_two_lans() {
         let paths = PathTable::new(&[lan(1), lan(1), lan(1)], &[bridge(&[2, 1, 0])]);
+        // In `hops`, the LANs are numbered 0 to 2, and the bridge 3.
         assert_eq!(hops(&paths, 2, 0), Some(&[2, 3, 0][..]));
         assert_eq!(hops(&paths, 0, 1), Some(&[0, 3, 1][..]));
     }

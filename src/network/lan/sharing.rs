@@ -1,7 +1,7 @@
 //! Divides the bandwidth of a LAN or bridge equally among its transfers.
 //!
-//! Work is measured in billionths of a bit (bits per second times nanoseconds), which keeps the
-//! arithmetic exact.
+//! *Work* is an amount of data, measured in billionths of a bit (bits per second times
+//! nanoseconds). This unit keeps the arithmetic exact.
 
 use crate::units::{NANOS_PER_SECOND, Octets};
 
@@ -21,7 +21,9 @@ pub(super) struct SharedResource {
     capacity: u64,
     up: bool,
     transfer_count: u64,
+    /// The bits per second that each current transfer gets.
     share: u64,
+    /// The bits per second that an additional transfer would get.
     new_transfer_rate: u64,
     /// The work carried since the last reset.
     carried: u128,
@@ -118,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn down_resource_has_zero_rate_and_keeps_its_capacity() {
+    fn down_resource_has_zero_rate_and_applies_new_capacity_once_up() {
         let mut lan = SharedResource::new(900);
         lan.set_up(false);
         lan.set_capacity(600);

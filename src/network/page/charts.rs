@@ -1,6 +1,7 @@
-//! The sizes of the eight classic CCITT (now ITU-T) test charts, available as page kinds "itu1" to
-//! "itu8": a letter (1), a circuit diagram (2), an invoice (3), dense text (4), text with figures
-//! (5), a graph (6), Japanese text (7), and a handwritten memo above white-on-black lettering (8).
+//! The sizes of the eight classic CCITT (now ITU-T) test charts, the standard sample pages for fax
+//! compression. They are available as page kinds "itu1" to "itu8": a letter (1), a circuit diagram
+//! (2), an invoice (3), dense text (4), text with figures (5), a graph (6), Japanese text (7), and
+//! a handwritten memo above white-on-black lettering (8).
 //!
 //! The images themselves are not included.
 
@@ -14,22 +15,22 @@ pub const NAMES: [&str; 8] = ["itu1", "itu2", "itu3", "itu4", "itu5", "itu6", "i
 pub fn lookup(name: &str, resolution: Resolution) -> Option<PageSizes> {
     let index = NAMES.iter().position(|&chart| chart == name)?;
     let (scan_lines, [mh, mr, mmr]) = match resolution {
-        Resolution::Standard => (FINE_LINES / 2, ENCODED_SIZES[index].0),
-        Resolution::Fine => (FINE_LINES, ENCODED_SIZES[index].1),
+        Resolution::Standard => (FINE_SCAN_LINES / 2, ENCODED_SIZES[index].0),
+        Resolution::Fine => (FINE_SCAN_LINES, ENCODED_SIZES[index].1),
     };
     Some(PageSizes {
-        raw: Octets::new(scan_lines * LINE_PELS / 8),
+        raw: Octets::new(scan_lines * PELS_PER_LINE / 8),
         mh: Octets::new(mh),
         mr: Octets::new(mr),
         mmr: Octets::new(mmr),
     })
 }
 
-/// Pels per scan line (T.4 §2).
-const LINE_PELS: u64 = 1_728;
+/// Pels (pixels) per scan line (T.4 §2).
+const PELS_PER_LINE: u64 = 1_728;
 
 /// Scan lines per chart at fine resolution.
-const FINE_LINES: u64 = 2_376;
+const FINE_SCAN_LINES: u64 = 2_376;
 
 /// The encoded sizes of the charts in bytes, in the order of [`NAMES`]. Each entry is (standard,
 /// fine), and each of those lists MH, MR and MMR.
@@ -62,6 +63,7 @@ mod tests {
     use super::*;
     use crate::network::facsimile::Coding;
 
+    /// Fax calls made with spandsp, an open-source fax library, one per row.
     const MEASURED_CALLS: &str = include_str!("../../../tests/fixtures/t30_calls.csv");
 
     #[test]
@@ -73,12 +75,12 @@ mod tests {
             for page in [standard, fine] {
                 assert!(page.mmr < page.mr && page.mr < page.mh && page.mh < page.raw, "{name}");
             }
-            for coding in Coding::ALL {
+            for encoding in Coding::ALL {
                 let (standard_size, fine_size) =
-                    (standard.encoded(coding).get(), fine.encoded(coding).get());
+                    (standard.encoded(encoding).get(), fine.encoded(encoding).get());
                 assert!(
                     standard_size < fine_size && fine_size <= 2 * standard_size + 100,
-                    "{name} {coding}"
+                    "{name} {encoding}"
                 );
             }
         }
@@ -91,13 +93,13 @@ mod tests {
         }
     }
 
-    /// Compares charts 1 and 2 with the output of spandsp, an open-source fax library. Its sizes
-    /// differ only by padding at the end: sometimes one byte less for MH and MR, and one or two
-    /// bytes more for MMR.
+    /// Compares charts 1 and 2 with the output of spandsp. Its sizes differ from ours only by
+    /// padding at the end: sometimes one byte less for MH and MR, and one or two bytes more for
+    /// MMR.
     #[test]
     fn sizes_match_spandsp_within_two_bytes() {
         let mut reader = csv::Reader::from_reader(MEASURED_CALLS.as_bytes());
-        let mut pages = 0;
+        let mut pages_compared = 0;
         for call in reader.records() {
             let call = call.unwrap();
             // The columns used are 0 (document, whose first character is the chart number), 1
@@ -108,11 +110,11 @@ mod tests {
                 "fine" => Resolution::Fine,
                 other => panic!("unknown resolution {other}"),
             };
-            let coding = Coding::ALL.into_iter().find(|it| it.name() == &call[4]).unwrap();
-            let our_size = lookup(&name, resolution).unwrap().encoded(coding).get();
+            let encoding = Coding::ALL.into_iter().find(|it| it.name() == &call[4]).unwrap();
+            let our_size = lookup(&name, resolution).unwrap().encoded(encoding).get();
             for size_text in call[7].split(';') {
                 let spandsp_size: u64 = size_text.parse().unwrap();
-                let allowed = if coding == Coding::Mmr {
+                let allowed = if encoding == Coding::Mmr {
                     our_size + 1..=our_size + 2
                 } else {
                     our_size - 1..=our_size
@@ -121,9 +123,9 @@ mod tests {
                     allowed.contains(&spandsp_size),
                     "{spandsp_size}, not {our_size}, in {call:?}"
                 );
-                pages += 1;
+                pages_compared += 1;
             }
         }
-        assert_eq!(pages, 380);
+        assert_eq!(pages_compared, 380);
     }
 }

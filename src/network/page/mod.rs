@@ -6,8 +6,8 @@ mod scaling;
 use super::facsimile::Coding;
 use crate::units::Octets;
 
-/// The vertical resolution of a page. The horizontal resolution is always 8 pels per millimetre
-/// (T.4 §2).
+/// The vertical resolution of a page. The horizontal resolution is always 8 pels (pixels) per
+/// millimetre (T.4 §2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Resolution {
     /// 3.85 lines per millimetre.
@@ -30,7 +30,7 @@ pub struct PageSizes {
 }
 
 impl PageSizes {
-    /// Returns the size of the page under `coding`.
+    /// Returns the size of the page under the encoding `coding`.
     pub const fn encoded(&self, coding: Coding) -> Octets {
         match coding {
             Coding::Mh => self.mh,
@@ -45,9 +45,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn encoded_selects_the_size_for_each_coding() {
+    fn encoded_selects_the_size_for_each_encoding() {
         let octets = Octets::new;
         let page = PageSizes { raw: octets(4), mh: octets(3), mr: octets(2), mmr: octets(1) };
-        assert_eq!(Coding::ALL.map(|coding| page.encoded(coding).get()), [3, 2, 1]);
+        assert_eq!(Coding::ALL.map(|encoding| page.encoded(encoding).get()), [3, 2, 1]);
     }
 }

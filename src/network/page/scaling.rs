@@ -1,17 +1,18 @@
 //! Computes the size of a received bitmap after the image processor has scaled it to the resolution
 //! of a display or printer (paragraph \[0007\] of the patent).
 //!
-//! Only sizes are scaled. A bitmap has one bit per pel, so its size is proportional to the number
-//! of pels per unit area.
+//! No image data is processed. A bitmap has one bit per pel (pixel), so its size is proportional to
+//! the number of pels per unit area.
 
 use super::Resolution;
 use crate::units::{DotsPerInch, Octets};
 
 impl Resolution {
-    /// Returns the size of a `bitmap` of this resolution after scaling it to `to`. Rounds up, so
-    /// that a non-empty bitmap never becomes empty.
+    /// Returns the size of a bitmap after scaling it from this resolution to the resolution `to`.
+    /// `bitmap` is its size before scaling. Rounds up, so that a non-empty bitmap never becomes
+    /// empty.
     pub fn scale(self, bitmap: Octets, to: DotsPerInch) -> Octets {
-        let density = |dots| u64::from(dots) * DENSITY_SCALE;
+        let density = |dots_per_inch| u64::from(dots_per_inch) * DENSITY_SCALE;
         scale(bitmap, self.pels_per_100_inches(), (density(to.across()), density(to.down())))
     }
 
@@ -28,10 +29,10 @@ impl Resolution {
 /// Densities are counted in pels per 100 inches, which makes the fax resolutions whole numbers.
 const DENSITY_SCALE: u64 = 100;
 
-/// Scales the size `bitmap` between two (horizontal, vertical) pel densities, rounding up.
-fn scale(bitmap: Octets, from: (u64, u64), to: (u64, u64)) -> Octets {
+/// Scales a bitmap's `size` between two (horizontal, vertical) pel densities, rounding up.
+fn scale(size: Octets, from: (u64, u64), to: (u64, u64)) -> Octets {
     let pels_per_area = |(across, down)| u128::from(across) * u128::from(down);
-    let octets = (u128::from(bitmap.get()) * pels_per_area(to)).div_ceil(pels_per_area(from));
+    let octets = (u128::from(size.get()) * pels_per_area(to)).div_ceil(pels_per_area(from));
     Octets::new(u64::try_from(octets).unwrap_or(u64::MAX))
 }
 
@@ -50,8 +51,8 @@ mod tests {
     fn scaled_chart_size_matches_its_area_in_dots() {
         let standard = charts::lookup("itu1", Resolution::Standard).unwrap().raw;
         let fine = charts::lookup("itu1", Resolution::Fine).unwrap().raw;
-        // 216 mm by 308.57 mm is 612.3 by 874.7 dots at 72 dpi, and 2,551.2 by 3,644.5 dots at 300
-        // dpi.
+        // The chart measures 216 mm by 308.57 mm. That is 612.3 by 874.7 dots at 72 dpi, and
+        // 2,551.2 by 3,644.5 dots at 300 dpi. Eight dots take one byte.
         assert_eq!(Resolution::Standard.scale(standard, dpi("72 dpi")), Octets::new(66_945));
         assert_eq!(Resolution::Fine.scale(fine, dpi("72 dpi")), Octets::new(66_945));
         assert_eq!(Resolution::Fine.scale(fine, dpi("300 dpi")), Octets::new(1_162_237));
@@ -67,42 +68,42 @@ mod tests {
             octets in 1..1_u64 << 40,
             source in resolution(),
         ) {
-            let bitmap = Octets::new(octets);
+            let size = Octets::new(octets);
             prop_assert_eq!(
-                scale(bitmap, source.pels_per_100_inches(), source.pels_per_100_inches()),
-                bitmap
+                scale(size, source.pels_per_100_inches(), source.pels_per_100_inches()),
+                size
             );
         }
 
         #[test]
         fn scaled_size_is_monotonic_and_never_zero(
             octets in 1..1_u64 << 30,
-            extra in 0..1_000_u64,
+            extra_octets in 0..1_000_u64,
             (across, down) in (1..=DotsPerInch::MAX, 1..=DotsPerInch::MAX),
             (other_across, other_down) in (1..=DotsPerInch::MAX, 1..=DotsPerInch::MAX),
             from in resolution(),
         ) {
             let coarse = DotsPerInch::new(across, down).unwrap();
             let dense = DotsPerInch::new(across.max(other_across), down.max(other_down)).unwrap();
-            let bitmap = Octets::new(octets);
-            let scaled = from.scale(bitmap, coarse);
+            let size = Octets::new(octets);
+            let scaled = from.scale(size, coarse);
             prop_assert!(scaled >= Octets::new(1));
-            prop_assert!(from.scale(bitmap, dense) >= scaled);
-            prop_assert!(from.scale(Octets::new(octets + extra), coarse) >= scaled);
+            prop_assert!(from.scale(size, dense) >= scaled);
+            prop_assert!(from.scale(Octets::new(octets + extra_octets), coarse) >= scaled);
         }
 
         #[test]
-        fn scaling_up_and_down_again_loses_nothing(
+        fn scaling_up_and_down_again_adds_at_most_one_byte(
             octets in 1..1_u64 << 30,
             source in resolution(),
         ) {
-            let (bitmap, higher_density) = (Octets::new(octets), (60_000, 60_000));
+            let (size, higher_density) = (Octets::new(octets), (60_000, 60_000));
             let round_trip = scale(
-                scale(bitmap, source.pels_per_100_inches(), higher_density),
+                scale(size, source.pels_per_100_inches(), higher_density),
                 higher_density,
                 source.pels_per_100_inches(),
             );
-            prop_assert!(round_trip >= bitmap && round_trip.get() <= bitmap.get() + 1);
+            prop_assert!(round_trip >= size && round_trip.get() <= size.get() + 1);
         }
     }
 }

@@ -1,3 +1,5 @@
+//! Tests of `TrunkGroup`. A call is identified by a token: `seize(now, token)` returns the call's
+//! line, and `release(now, line, token)` ends the call.
 use proptest::prelude::*;
 
 use super::*;
@@ -136,6 +138,7 @@ fn busy_lines_are_measured_over_time() {
     group.seize(Time::from_nanos(10), 1);
     group.seize(Time::from_nanos(20), 2);
     group.release(Time::from_nanos(25), 0, 1);
+    // One line is busy for 10 ns, two for 5 ns, and then one again for 5 ns.
     assert_eq!(group.busy_integral(Time::from_nanos(30)), 10 + 2 * 5 + 5);
     assert_eq!(group.peak_busy(), 2);
     // No line is busy for 10 ns, one for 15 ns, and two for 5 ns.
@@ -172,35 +175,35 @@ proptest! {
         // stuck and 2 releases it. All other operations start a call.
         for (operation, number) in steps {
             let line = number % line_count;
-            let state = &mut expected[line as usize];
-            match (operation, *state) {
+            let expected_state = &mut expected[line as usize];
+            match (operation, *expected_state) {
                 (0, LineState::Busy(token)) => {
                     prop_assert_eq!(group.fail_line(NOW, line), Some(token));
-                    *state = LineState::OutOfService;
+                    *expected_state = LineState::OutOfService;
                 }
                 (0, _) => {
                     prop_assert_eq!(group.fail_line(NOW, line), None);
-                    *state = LineState::OutOfService;
+                    *expected_state = LineState::OutOfService;
                 }
                 (1, LineState::Busy(token)) => {
                     group.stick(NOW, line, token);
-                    *state = LineState::Stuck;
+                    *expected_state = LineState::Stuck;
                 }
                 (1 | 2, LineState::Stuck) => {
                     group.unstick(line);
-                    *state = LineState::Idle;
+                    *expected_state = LineState::Idle;
                 }
                 (1 | 2, LineState::OutOfService) => {
                     group.repair_line(line);
-                    *state = LineState::Idle;
+                    *expected_state = LineState::Idle;
                 }
                 (2, LineState::Busy(token)) => {
                     group.release(NOW, line, token);
-                    *state = LineState::Idle;
+                    *expected_state = LineState::Idle;
                 }
                 (1 | 2, LineState::Idle) => {}
                 _ => {
-                    let lowest = expected.iter().position(|&line| line == LineState::Idle);
+                    let lowest = expected.iter().position(|&state| state == LineState::Idle);
                     prop_assert_eq!(group.seize(NOW, number), lowest.map(|line| line as u32));
                     if let Some(line) = lowest {
                         expected[line] = LineState::Busy(number);
@@ -209,11 +212,11 @@ proptest! {
             }
             prop_assert_eq!(&group.lines, &expected);
             let count = |predicate: fn(&LineState) -> bool| {
-                expected.iter().filter(|&line| predicate(line)).count() as u32
+                expected.iter().filter(|&state| predicate(state)).count() as u32
             };
-            prop_assert_eq!(group.idle(), count(|&line| line == LineState::Idle));
-            prop_assert_eq!(group.in_service(), count(|&line| line != LineState::OutOfService));
-            let busy = count(|line| matches!(line, LineState::Busy(_)));
+            prop_assert_eq!(group.idle(), count(|&state| state == LineState::Idle));
+            prop_assert_eq!(group.in_service(), count(|&state| state != LineState::OutOfService));
+            let busy = count(|state| matches!(state, LineState::Busy(_)));
             prop_assert_eq!(group.busy(), busy);
         }
     }

@@ -81,6 +81,8 @@ impl Harness {
         Self { fluid: FluidNetwork::new(lans, bridges), driver: TestDriver::default() }
     }
 
+    /// Creates the LANs A and B, joined by the bridge. The delays on the path from A to B add up to
+    /// 12 ms.
     fn two_lans() -> Self {
         Self::new(&[lan(), lan()], &[bridge()])
     }
@@ -98,6 +100,8 @@ impl Harness {
         self.driver.now = Time::from_nanos(nanos);
     }
 
+    /// Starts sending `octets` bytes, identified by `token`. Up to 1,460 bytes are a short message,
+    /// which does not share bandwidth; anything larger is a transfer.
     fn start(&mut self, token: u32, from: LanId, to: LanId, octets: u64) {
         let now = self.driver.now;
         self.fluid.start(now, token, from, to, Octets::new(octets), &mut self.driver);
@@ -164,6 +168,7 @@ fn simultaneous_completions_arrive_in_start_order() {
 #[test]
 fn bandwidth_unused_behind_slow_bridge_is_not_redistributed() {
     let mut harness = Harness::two_lans();
+    // The bridge limits transfer 1 to 0.8 Mbit/s. Transfer 2 still gets only half of A's 8 Mbit/s.
     harness.start(1, A, B, 100_000);
     harness.start(2, A, A, 500_000);
     harness.run_until(10 * SECOND);
@@ -185,6 +190,7 @@ fn short_message_gets_new_transfer_rate_on_each_hop() {
     harness.start(2, A, A, 1_000_000);
     harness.start(3, A, A, 1_000);
     harness.run_until(3 * SECOND);
+    // Message 3 gets half of the LAN's rate because of transfer 2, so its transmission takes 2 ms.
     assert_eq!(harness.driver.arrivals[1..], [(SECOND + 3 * MS, 3), (2 * SECOND + MS, 2)]);
     assert_eq!((harness.carried(A), harness.carried(B)), (1_002_000, 1_000));
 }
@@ -237,6 +243,8 @@ fn transfer_stalls_during_outage_and_resumes() {
     harness.run_until(6 * SECOND);
     harness.set_lan_up(B, true);
     harness.run_until(10 * SECOND);
+    // After 400 ms of transmission, 600 ms remain when the whole path is up again. The delays add
+    // 12 ms.
     assert_eq!(harness.driver.arrivals, [(6 * SECOND + 612 * MS, 1)]);
 }
 
@@ -279,6 +287,7 @@ fn transfer_can_be_cancelled_in_every_state() {
     harness.set_bridge_up(false);
     harness.start(4, A, B, 1_000);
     harness.run_until(MS);
+    // Transfer 2 is running, message 3 is on its way, and message 4 is waiting for the bridge.
     for token in [2, 3, 4] {
         assert!(harness.cancel(token));
         assert!(!harness.cancel(token));
@@ -302,6 +311,7 @@ fn congestion_has_hysteresis_in_level_and_time() {
         harness.start(token, A, A, 10_000_000);
     }
     harness.run_until(200 * MS);
+    // The only pending event is the next completion.
     assert!(
         harness.driver.pending.len() == 1,
         "no congestion timer runs, because 2 Mbit/s is not below the threshold"
@@ -327,10 +337,10 @@ fn congestion_has_hysteresis_in_level_and_time() {
 }
 
 #[test]
-fn congestion_with_zero_hold_time_is_reported_immediately() {
-    let without_hold_time =
+fn congestion_without_time_hysteresis_is_reported_immediately() {
+    let without_time_hysteresis =
         LanConfig { congested_after: Span::ZERO, clear_after: Span::ZERO, ..lan() };
-    let mut harness = Harness::new(&[lan(), without_hold_time], &[]);
+    let mut harness = Harness::new(&[lan(), without_time_hysteresis], &[]);
     harness.set_background(B, 0.7);
     assert_eq!(harness.driver.congestion_changes, [(0, 1, true)]);
     harness.set_background(B, 0.3);
@@ -351,6 +361,7 @@ fn down_lan_counts_as_congested() {
 #[test]
 fn reset_clears_metrics() {
     let mut harness = Harness::two_lans();
+    // This leaves 1 Mbit/s, so the LAN is congested and the transfer takes one second.
     harness.set_background(A, 0.7);
     harness.start(1, A, A, 125_000);
     harness.run_until(600 * MS);

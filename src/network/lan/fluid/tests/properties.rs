@@ -7,7 +7,7 @@ use proptest::prelude::*;
 
 use super::*;
 
-/// One operation in a random test history. LANs are given by their index.
+/// One operation in a random test history. LANs are given by their index, 0 to 2.
 #[derive(Clone, Debug)]
 enum Step {
     Start {
@@ -15,11 +15,13 @@ enum Step {
         to: u32,
         octets: u64,
     },
-    /// Cancels the transfer with this token. A transfer's token is the index of its `Start` step.
+    /// Cancels the transfer with this token (its ID). A transfer's token is the index of its
+    /// `Start` step in the history.
     Cancel(u32),
     /// Sets the background traffic on a LAN to this fraction of its rate.
     Background(u32, f64),
     LanUp(u32, bool),
+    /// Brings the bridge between LANs 0 and 1 up or down. The other bridge is always up.
     BridgeUp(bool),
 }
 
@@ -27,6 +29,7 @@ fn step(with_cancel: bool) -> impl Strategy<Value = Step> {
     prop_oneof![
         6 => (0..3u32, 0..3u32, 0..300_000u64)
             .prop_map(|(from, to, octets)| Step::Start { from, to, octets }),
+        // Small transfers, all addressed to LAN 2.
         2 => (0..3u32, 0..3_000u64)
             .prop_map(|(lan, octets)| Step::Start { from: lan, to: 2, octets }),
         u32::from(with_cancel) * 3 => (0..40u32).prop_map(Step::Cancel),
@@ -49,8 +52,9 @@ struct RunResult {
     cancelled: Vec<u32>,
 }
 
-/// Runs `history` on a chain of three LANs, repairs everything, and runs to completion. With
-/// `extra_updates`, the model's state is also updated halfway between steps.
+/// Runs `history` on a chain of three LANs, repairs everything, and runs to completion. The LANs
+/// `A` and `B` have the indices 0 and 1. With `extra_updates`, the model's state is also updated
+/// halfway between steps.
 fn run_history(history: &[(u64, Step)], extra_updates: bool) -> RunResult {
     let second_bridge = BridgeConfig { joins: vec![B, LanId(2)], ..bridge() };
     let harness = Harness::new(&[lan(), lan(), lan()], &[bridge(), second_bridge]);
@@ -92,10 +96,10 @@ proptest! {
     #[test]
     fn every_byte_sent_arrives_exactly_once(history in history(false)) {
         let result = run_history(&history, false);
-        let mut arrived: Vec<u32> =
+        let mut arrived_tokens: Vec<u32> =
             result.harness.driver.arrivals.iter().map(|&(_, token)| token).collect();
-        arrived.sort_unstable();
-        prop_assert_eq!(&arrived, &result.started.keys().copied().collect::<Vec<_>>());
+        arrived_tokens.sort_unstable();
+        prop_assert_eq!(&arrived_tokens, &result.started.keys().copied().collect::<Vec<_>>());
         for lan in 0..3 {
             let crossing = result.started.values().filter(|&&(from, to, _)| {
                 (from.min(to)..=from.max(to)).contains(&lan)
@@ -109,11 +113,11 @@ proptest! {
     #[test]
     fn transfer_arrives_if_and_only_if_not_cancelled(history in history(true)) {
         let result = run_history(&history, false);
-        let mut accounted: Vec<u32> =
+        let mut arrived_or_cancelled: Vec<u32> =
             result.harness.driver.arrivals.iter().map(|&(_, token)| token).collect();
-        accounted.extend(&result.cancelled);
-        accounted.sort_unstable();
-        prop_assert_eq!(accounted, result.started.keys().copied().collect::<Vec<_>>());
+        arrived_or_cancelled.extend(&result.cancelled);
+        arrived_or_cancelled.sort_unstable();
+        prop_assert_eq!(arrived_or_cancelled, result.started.keys().copied().collect::<Vec<_>>());
         prop_assert!(result.harness.driver.pending.is_empty());
         prop_assert!(result.harness.fluid.in_flight.is_empty());
     }
