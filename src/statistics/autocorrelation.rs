@@ -46,9 +46,11 @@ impl SuccessiveDifferences {
     }
 
     /// Estimates the autocorrelation by von Neumann's ratio, in the form of Fishman (1978,
-    /// Management Science 24, 510-521). `moments` must describe the same values. The test against
-    /// independence is one of `family_size` tests, whose joint confidence level is `confidence`.
-    /// Returns `None` for fewer than ten pairs or zero variance.
+    /// Management Science 24, 510-521). `moments` must describe the same values.
+    ///
+    /// The significance test counts as one of `family_size` tests, whose joint confidence level is
+    /// `confidence` (the Bonferroni correction). Returns `None` for fewer than ten pairs of
+    /// consecutive values, or for zero variance.
     pub fn correlation(
         &self,
         moments: &Moments,

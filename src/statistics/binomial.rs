@@ -1,4 +1,4 @@
-//! The number of false alarms to expect among several independent statistical checks.
+//! An upper bound on the number of false alarms among several independent statistical checks.
 
 use statrs::distribution::{Binomial, DiscreteCDF};
 
@@ -25,8 +25,8 @@ mod tests {
         // For n = 20 and p = 0.05, P(X > 3) = 0.0159 and P(X > 4) = 0.0026.
         assert_eq!(max_chance_failures(20, 0.05, 0.02), 3);
         assert_eq!(max_chance_failures(20, 0.05, 0.01), 4);
-        // For p = 0.01, no failure is allowed in a single check. In 300 checks, 8 are allowed:
-        // P(X > 8) = 0.0038 and P(X > 7) = 0.0118.
+        // With a failure probability and a risk of 0.01, no failure is allowed in a single check.
+        // In 300 checks, 8 are allowed: P(X > 8) = 0.0038 and P(X > 7) = 0.0118.
         assert_eq!(max_chance_failures(1, 0.01, 0.01), 0);
         assert_eq!(max_chance_failures(300, 0.01, 0.01), 8);
         assert_eq!(max_chance_failures(0, 0.01, 0.01), 0);

@@ -26,8 +26,8 @@ pub fn delay(lines: u32, offered: f64) -> f64 {
     n * blocking_probability / (n - offered * (1.0 - blocking_probability))
 }
 
-/// Erlang C: returns the fraction of calls that wait longer than `wait`, which is in mean holding
-/// times.
+/// Erlang C: returns the fraction of calls that wait longer than `wait`, which is measured in units
+/// of the mean holding time.
 pub fn delay_beyond(lines: u32, offered: f64, wait: f64) -> f64 {
     let spare_erlangs = f64::from(lines) - offered;
     if spare_erlangs <= 0.0 {
@@ -37,15 +37,15 @@ pub fn delay_beyond(lines: u32, offered: f64, wait: f64) -> f64 {
     }
 }
 
-/// Returns the mean wait over all calls, in mean holding times, or `None` if the lines cannot carry
-/// the traffic.
+/// Erlang C: returns the mean wait over all calls, in units of the mean holding time, or `None` if
+/// the lines cannot carry the traffic.
 pub fn mean_wait(lines: u32, offered: f64) -> Option<f64> {
     let spare_erlangs = f64::from(lines) - offered;
     (spare_erlangs > 0.0).then(|| delay(lines, offered) / spare_erlangs)
 }
 
-/// Returns the smallest number of lines in `1..=max_lines` that satisfies `is_enough`. The
-/// predicate must be monotonic: once true, it is true for all larger numbers.
+/// Returns the smallest number of lines in `1..=max_lines` that satisfies `is_enough`, or `None` if
+/// there is none. The predicate must be monotonic: once true, it is true for all larger numbers.
 pub fn min_lines(max_lines: u32, is_enough: impl Fn(u32) -> bool) -> Option<u32> {
     let (mut too_few, mut enough) = (0, 1);
     while !is_enough(enough) {
@@ -92,8 +92,8 @@ mod tests {
         assert_near(delay(5, 4.0), 0.554_112_554_113);
         assert_near(delay(10, 8.0), 0.409_180_150_796);
         assert_near(delay(3, 3.0), 1.0);
-        // Bronson 1982, example 24.6: a mean wait of 0.001175 years at a service rate of 182.5 per
-        // year.
+        // Bronson 1982, example 24.6: with 3 servers, 300 arrivals per year and a service rate of
+        // 182.5 per year, the mean wait is 0.001175 years.
         assert!((mean_wait(3, 300.0 / 182.5).unwrap() / 182.5 - 0.001_175).abs() < 1e-5);
         assert_eq!(mean_wait(3, 4.0), None);
         assert_near(delay_beyond(5, 4.0, 0.0), delay(5, 4.0));

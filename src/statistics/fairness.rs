@@ -1,4 +1,4 @@
-//! Measures of how evenly load is distributed.
+//! Measures of how evenly load is distributed. Throughout, n is the number of loads.
 
 /// Returns Jain's fairness index (Jain, Chiu and Hawe, DEC-TR-301, 1984): the squared sum divided
 /// by n times the sum of squares. The index is 1 if all loads are equal, and 1/n if only one is

@@ -1,6 +1,6 @@
-//! Confidence intervals for the mean of independent replications. The last bit of an interval's
-//! ends may differ between platforms, so intervals are used only in reports, where they are
-//! rounded.
+//! Confidence intervals for the mean of independent replications. The least significant bit of an
+//! interval's ends may differ between platforms, so intervals are used only in reports, where they
+//! are rounded.
 
 use statrs::distribution::{ContinuousCDF, StudentsT};
 

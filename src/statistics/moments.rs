@@ -6,6 +6,7 @@
 pub struct Moments {
     count: u64,
     mean: f64,
+    /// The sum of the squared deviations from the mean.
     squared_deviations: f64,
 }
 

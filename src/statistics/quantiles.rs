@@ -1,5 +1,6 @@
-//! Quantiles of a growing sample, in bounded memory. They are exact up to a sample size that covers
-//! most runs, and approximated by a logarithmic histogram beyond it.
+//! Quantiles of a growing sample, in bounded memory. They are exact up to a sample size that most
+//! simulation runs stay below. For larger samples, they are approximated by a logarithmic
+//! histogram.
 
 use std::collections::BTreeMap;
 
@@ -14,8 +15,8 @@ pub const MAX_EXACT_VALUES: usize = 1 << 17;
 /// The number of leading significant bits that determine a value's bucket.
 const SIGNIFICANT_BITS: u32 = 13;
 
-/// The width of a bucket relative to its values. This bounds the relative error of a quantile when
-/// there are more than [`MAX_EXACT_VALUES`] values.
+/// The maximum width of a bucket relative to its values. This bounds the relative error of a
+/// quantile when there are more than [`MAX_EXACT_VALUES`] values.
 pub const MAX_RELATIVE_ERROR: f64 = 1.0 / (1 << (SIGNIFICANT_BITS - 1)) as f64;
 
 /// Collects integer values and estimates their quantiles.
@@ -140,9 +141,9 @@ mod tests {
 
     #[test]
     fn small_sample_quantiles_are_exact() {
-        let ten = sketch_of((1..=10).rev());
+        let one_to_ten = sketch_of((1..=10).rev());
         assert_eq!(
-            ten.quantiles([0, 1, 1_000, 1_001, 5_000, 9_500, 10_000]),
+            one_to_ten.quantiles([0, 1, 1_000, 1_001, 5_000, 9_500, 10_000]),
             [1, 1, 1, 2, 5, 10, 10]
         );
         assert_eq!(sketch_of([]).quantiles([5_000]), [0]);

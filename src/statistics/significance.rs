@@ -30,7 +30,7 @@ pub struct Difference {
     /// intervals of a family of comparisons hold simultaneously at the requested confidence level.
     pub interval: Option<Interval>,
     /// The result of the test. A difference is significant if the whole interval lies on one side
-    /// of zero.
+    /// of zero. If all differences are equal, a sign test decides instead.
     pub verdict: PairedVerdict,
 }
 
@@ -44,8 +44,7 @@ pub fn difference(moments: &Moments, confidence: f64, family_size: usize) -> Opt
     let interval = interval::mean_from_moments(moments, 1.0 - alpha).and_then(|mean| mean.interval);
     let is_significant = match interval {
         // With zero variance, the t interval is meaningless, so use a sign test instead. Its
-        // p-value is the probability that all n differences have the same sign by chance, 2^(1 -
-        // n).
+        // p-value is 2^(1-n), the probability that all n differences have the same sign by chance.
         Some(Interval { low, high }) if low.total_cmp(&high).is_eq() => {
             libm::ldexp(1.0, 1 - moments.count().min(1_000) as i32) <= alpha
         }

@@ -9,11 +9,13 @@ const MIN_BATCHES: usize = 10;
 /// Returns the number of initial observations to discard, by the MSER-5 rule (White, Cobb and
 /// Spratt 2000, Proceedings of the Winter Simulation Conference, 755-760).
 ///
-/// The rule averages the observations in batches of five. It discards the number of batches that
-/// minimises the standard error of the mean of the rest, treating them as independent. It never
-/// discards more than half, because the error of the last few batches can be small by chance, or
-/// because they are all equal. Returns `None` if even half may not be enough, or if there are fewer
-/// than ten batches.
+/// The rule averages the observations in batches of five. It discards as many initial batches as
+/// minimises the standard error of the mean of the remaining batches, which it treats as
+/// independent. It considers discarding at most half. With only a few batches left, the standard
+/// error could be small by chance, or because those batches are all equal.
+///
+/// Returns `None` if the minimum lies at that limit, which suggests that the warm-up lasts longer,
+/// or if there are fewer than ten batches.
 pub fn mser5(observations: &[f64]) -> Option<usize> {
     let means: Vec<f64> = observations
         .chunks_exact(BATCH_SIZE)
