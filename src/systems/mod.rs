@@ -1,8 +1,9 @@
 //! The policies that a scenario can select with its `rules` key, and the nodes that each one
-//! creates. A node is the protocol state machine of one server, queue or dispatcher. The protocols
-//! themselves are implemented in [`protocol`].
+//! creates. A policy is a protocol together with its settings; the protocols themselves are
+//! implemented in [`protocol`]. A node is the protocol state machine of one server, queue or
+//! dispatcher.
 //!
-//! `registry` lists all policies, including those that downstream code adds by implementing
+//! `registry` lists all protocols, including those that downstream code adds by implementing
 //! [`protocol::Protocol`]. `node` provides a type-erased node of any protocol.
 //!
 //! As in [`protocol`], a node is a value whose step function accepts any input in any state. A node
@@ -40,6 +41,9 @@ pub struct PolicyInfo {
 }
 
 /// The built-in policies. [`entries`] also includes those that downstream code registers.
+///
+/// "The patent" is the fax server patent that this crate simulates. Its invention is the policy
+/// named `seed`, or `patent`; the name has nothing to do with random seeds.
 pub const BUILT_IN_POLICIES: [PolicyInfo; 8] = [
     PolicyInfo {
         name: "conventional",
@@ -85,7 +89,7 @@ pub enum Rules {
     SharedQueue(SharedQueueSettings),
     /// Servers that a single dispatcher operates as one pool.
     IdealPool,
-    /// Any other protocol in the registry.
+    /// A protocol without a variant of its own, such as one that downstream code has registered.
     Registered(RegisteredProtocol),
 }
 
@@ -96,7 +100,8 @@ impl From<protocol::Rules> for Rules {
 }
 
 impl Rules {
-    /// Returns the settings if this is the `hardened` policy.
+    /// Returns the settings if this is the `hardened` policy. [`HardenedSettings`] holds only the
+    /// subset of them that is in the public API.
     pub const fn hardened(&self) -> Option<&HardenedSettings> {
         match self {
             Self::Servers(rules) => rules.public_hardened_settings(),
@@ -104,8 +109,7 @@ impl Rules {
         }
     }
 
-    /// Returns the complete settings, including those outside [`HardenedSettings`], if this is the
-    /// `hardened` policy.
+    /// Like `hardened`, but also returns the settings that are not in the public API.
     pub(crate) fn full_hardened_settings(&self) -> Option<hardened::Settings> {
         match self {
             Self::Servers(rules) => rules.full_hardened_settings(),
@@ -113,13 +117,14 @@ impl Rules {
         }
     }
 
-    /// Returns the bug that is injected to test the invariant checks, if there is one.
+    /// Returns the bug that is deliberately injected into the protocol to test the invariant
+    /// checks, if there is one.
     pub(crate) fn mutant(&self) -> Option<Mutant> {
         self.hardened().and_then(|settings| settings.mutant)
     }
 
-    /// Returns whether the policy follows the patent's text literally: `conventional` (its prior
-    /// art) or `seed` (its invention).
+    /// Returns whether the policy follows the patent's text literally. These policies are
+    /// `conventional`, the patent's prior art, and `seed`, its invention.
     pub const fn are_literal(&self) -> bool {
         use protocol::Rules::{Conventional, Seed};
         matches!(self, Self::Servers(Conventional | Seed(_)))
@@ -155,7 +160,7 @@ impl Rules {
     }
 }
 
-/// Receives the actions of a step, in order.
+/// Receives the actions that a node emits while it handles one input, in order.
 #[deprecated = "nodes put their outputs into a `protocol::Outbox`"]
 pub trait Outbox {
     /// Appends an action.

@@ -36,27 +36,37 @@ struct ConfiguredNode<P: Protocol> {
     settings: &'static P::Settings,
 }
 
-/// A dyn-compatible version of [`Protocol`]. See that trait for the documentation of the methods.
+/// A dyn-compatible version of [`Protocol`]. See that trait for the full documentation of the
+/// methods.
 pub trait AnyNode: Any + Send + Sync {
     fn step(&mut self, input: Input, out: &mut dyn Outbox);
+    /// Like `step`, for a dispatcher: `server` is where the input occurred.
     fn step_for(&mut self, server: ServerId, input: Input, out: &mut dyn Outbox);
-    /// Warns a dispatcher that `part` of `server` is about to fail; `None` means the whole server.
+    /// Warns a dispatcher that `part` (a component such as the disk) of `server` is about to fail.
+    /// `None` means the whole server.
     fn foresee(&mut self, server: ServerId, part: Option<Part>, out: &mut dyn Outbox);
+    /// Returns the node's job counts.
     fn view(&self) -> NodeView;
+    /// Like `view`, restricted to the jobs at `server`.
     fn view_of(&self, server: ServerId) -> NodeView;
+    /// Returns the number of faxes waiting for one of this node's telephone lines, or `None` if
+    /// servers have no queues of their own.
     fn waiting_for_line(&self) -> Option<usize>;
-    /// Returns the priority and job of the next document that is waiting for a line.
+    /// Returns the priority and ID of the job that is next in the queue for a line.
     fn next_for_line(&self) -> Option<(u8, JobId)>;
     /// Returns the peer that this node believes to hold the replica of `job`.
     fn counts_on(&self, job: JobId) -> Option<ServerId>;
 
-    // Used by the exhaustive search.
+    // Used by the model checker. `heartbeat` and `heeds` also speed up simulations.
 
+    /// Returns the heartbeat that the node would send now.
     fn heartbeat(&self) -> Option<Message>;
     /// Returns whether handling `heartbeat` would do more than restart the peer's silence timer.
     fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool;
     fn owns(&self, job: JobId) -> bool;
-    /// Returns whether `message`, which has no effect now, can never have one later.
+    /// Returns whether `message`, which has no effect now, can never have one later. For a
+    /// `Message::Void`, the last argument says whether another message in flight refers to the same
+    /// handover.
     fn stays_idle(&self, from: ServerId, message: &Message, is_named: bool) -> bool;
     /// Lets a permanently failed node return to its initial state.
     fn begin_anew(&mut self);
@@ -64,21 +74,29 @@ pub trait AnyNode: Any + Send + Sync {
     fn forget(&mut self);
     /// Returns the latest round (handover number) seen from `peer`.
     fn heard(&self, peer: ServerId) -> HandoverId;
+    /// Forgets the latest round seen from `peer`.
     fn forget_heard(&mut self, peer: ServerId);
+    /// Returns whether the result of a probe call, which checks whether `peer` is up, would have no
+    /// effect.
     fn ignores_call_to(&self, peer: ServerId) -> bool;
-    /// Returns whether the search may renumber the rounds.
+    /// Returns whether the model checker may renumber the rounds.
     fn renumbers(&self) -> bool;
+    /// Visits every round number stored in this node, together with the node that issued it.
     fn rounds(&self, own_id: ServerId, visit: &mut dyn FnMut(ServerId, &HandoverId));
     fn rounds_mut(&mut self, own_id: ServerId, visit: &mut dyn FnMut(ServerId, &mut HandoverId));
+    /// Returns the last round number that this node issued, if `rounds` omits it.
     fn last_round(&self) -> Option<HandoverId>;
     fn last_round_mut(&mut self) -> Option<&mut HandoverId>;
-    /// Replaces this node with a copy of `other` in which server IDs are mapped by `map_id`.
+    /// Moves this node to the position of `other`, for symmetry reduction. The node keeps its own
+    /// state, with every server ID mapped by `map_id`, and takes its fixed setup from `other`.
     fn take_place_of(&mut self, other: &DynNode, map_id: &dyn Fn(ServerId) -> ServerId);
+    /// Visits the term (ownership number) of each job that this node knows.
     fn terms(&self, visit: &mut dyn FnMut(Term));
 
     // Type-erased `Clone`, `PartialEq`, `Hash` and `Debug`.
 
     fn copied(&self) -> DynNode;
+    /// Returns whether `other` has the same type and state. Settings are not compared.
     fn is_as(&self, other: &DynNode) -> bool;
     fn hash_into(&self, hasher: &mut dyn Hasher);
     fn debug(&self) -> &dyn fmt::Debug;

@@ -66,8 +66,8 @@ impl RegisteredProtocol {
         self.0.assumptions
     }
 
-    /// Returns the protocol with its settings normalized for the exhaustive search, which has no
-    /// clock.
+    /// Returns the protocol with all durations in its settings made equal, for the model checker,
+    /// which has no clock.
     pub(super) fn without_timing(self) -> Self {
         self.0.protocol.without_timing()
     }
@@ -118,7 +118,7 @@ impl Hash for RegisteredProtocol {
 /// A type-erased protocol with its settings.
 trait AnyProtocol: Send + Sync {
     fn nodes(&'static self, layout: &ClusterLayout<'_>) -> Vec<DynNode>;
-    /// Returns the protocol with its settings normalized for the exhaustive search.
+    /// Returns the protocol with all durations in its settings made equal.
     fn without_timing(&self) -> RegisteredProtocol;
     fn with_default_settings(&self) -> RegisteredProtocol;
 }
@@ -135,6 +135,8 @@ where
     fn nodes(&'static self, layout: &ClusterLayout<'_>) -> Vec<DynNode> {
         let nodes = DynNode::create_all::<P>(&self.settings, layout);
         let Assumptions { has_queue, one_dispatcher, .. } = P::assumptions(&self.settings);
+        // An ideal pool has only its dispatcher. Otherwise there is one node per server, plus the
+        // shared queue if there is one.
         let expected_count =
             if one_dispatcher { 1 } else { layout.servers.len() + usize::from(has_queue) };
         assert_eq!(nodes.len(), expected_count, "`{}` must create one node per server", self.name);

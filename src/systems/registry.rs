@@ -1,5 +1,5 @@
 //! The registry of protocols by name. The built-in protocols are listed here, and downstream code
-//! can register more.
+//! can register more. A *policy* ([`Rules`]) is a protocol together with its settings.
 
 use std::collections::BTreeSet;
 use std::sync::{Mutex, OnceLock};
@@ -23,16 +23,18 @@ pub struct Entry {
     info: PolicyInfo,
     /// Builds the policy from its name and its settings, or returns an error message.
     build: fn(&'static str, &Json) -> Result<Rules, String>,
+    /// Descriptions of the settings, as `(key, description)` pairs.
     key_descriptions: &'static [(&'static str, &'static str)],
 }
 
-/// The built-in protocols. To add one, append `Entry::new::<NodeType>(name, description)`, as
-/// downstream code would.
+/// The built-in protocols. Each closure builds the policy from its JSON settings. To add a
+/// protocol, append `Entry::new::<NodeType>(name, description)`, as downstream code would.
 static BUILT_IN: &[Entry] = &[
     Entry::built_in(BUILT_IN_POLICIES[0], |_, it| {
         require_no_settings(it, ServerRules::Conventional)
     }),
     Entry::built_in(BUILT_IN_POLICIES[1], |_, it| {
+        // `Seed` is the patent's protocol.
         Ok(ServerRules::Seed(from_json::<PatentSettings>(it)?).into())
     }),
     Entry::built_in(BUILT_IN_POLICIES[2], |_, it| {
@@ -133,8 +135,9 @@ pub fn entries() -> impl Iterator<Item = &'static Entry> {
     BUILT_IN.iter().chain(added())
 }
 
-/// Returns the entries created with [`Entry::new`], as opposed to those with their own variant of
-/// [`Rules`]. All that is known about their settings is how they serialize.
+/// Returns the entries that have no variant of [`Rules`] to themselves, and so build a
+/// `Rules::Registered`. These are the ones created with [`Entry::new`]. Their settings are
+/// accessible only as JSON.
 pub(crate) fn generic_entries() -> impl Iterator<Item = &'static Entry> {
     entries().filter(|entry| matches!(entry.default_rules(), Rules::Registered(_)))
 }
@@ -169,6 +172,7 @@ impl Rules {
     /// Creates all nodes in their initial state: the servers in order, followed by the queue if
     /// there is one. An ideal pool has only its dispatcher.
     pub(crate) fn nodes(&self, layout: &ClusterLayout<'_>) -> Vec<DynNode> {
+        // Nodes hold a `&'static` reference to their settings, so the settings are interned.
         static INTERNED_RULES: Mutex<BTreeSet<&Rules>> = Mutex::new(BTreeSet::new());
         static INTERNED_HARDENED: Mutex<BTreeSet<&hardened::Settings>> =
             Mutex::new(BTreeSet::new());
@@ -177,6 +181,8 @@ impl Rules {
             return DynNode::create_all::<hardened::Server>(settings, layout);
         }
         match intern(&INTERNED_RULES, Box::new(*self)) {
+            // `PatentServer` implements every remaining protocol of this variant, not only the
+            // patent's.
             Self::Servers(rules) => DynNode::create_all::<patent::PatentServer>(rules, layout),
             Self::SharedQueue(settings) => {
                 DynNode::create_all::<shared_queue::SharedQueueNode>(settings, layout)
@@ -186,8 +192,9 @@ impl Rules {
         }
     }
 
-    /// Returns the policy normalized for the exhaustive search, which has no clock. All durations
-    /// in the settings are made equal, so that no two states differ only in a duration.
+    /// Returns the policy normalized for the model checker, which has no clock. For `hardened`,
+    /// `shared-queue` and registered protocols, all durations in the settings are made equal, so
+    /// that no two states differ only in a duration. Other policies are returned unchanged.
     #[must_use]
     pub fn timeless(self) -> Self {
         if let Some(settings) = self.full_hardened_settings() {
@@ -202,7 +209,8 @@ impl Rules {
         }
     }
 
-    /// Returns the name used in scenarios, without the strategy for selecting a helper.
+    /// Returns the name used in scenarios. A scenario may qualify that name with a [selection
+    /// strategy](Self::choose), which is not included.
     pub const fn name(&self) -> &'static str {
         // The index into `BUILT_IN_POLICIES`.
         let index = match self {
@@ -219,8 +227,8 @@ impl Rules {
         BUILT_IN_POLICIES[index].name
     }
 
-    /// Returns the strategy for selecting a helper (the peer that takes over a fax), if the policy
-    /// asks peers for help.
+    /// Returns the strategy for selecting a helper (the peer that takes over a fax), or `None` if
+    /// the policy has no such setting.
     pub const fn choose(&self) -> Option<SelectionStrategy> {
         match self {
             Self::Servers(ServerRules::Seed(settings)) => Some(settings.choose),
@@ -255,14 +263,15 @@ impl Rules {
         }
         let entry = entries().find(|entry| entry.name() == self.name());
         let rules = entry.map_or(Ok(*self), |entry| entry.rules(&merged))?;
+        // The JSON settings omit the selection strategy, so copy it from `self`.
         Ok(match (rules, self.choose()) {
             (Self::Servers(rules), Some(strategy)) => Self::Servers(rules.with_strategy(strategy)),
             (rules, _) => rules,
         })
     }
 
-    /// Returns the settings as a JSON object. The selection strategy is omitted, because it is part
-    /// of the policy's name.
+    /// Returns the settings as a JSON object. The selection strategy is omitted, because a scenario
+    /// gives it together with the policy's name instead of in the settings table.
     pub fn settings(&self) -> Json {
         if let Some(settings) = self.full_hardened_settings() {
             return to_json(&settings);

@@ -1,6 +1,6 @@
 //! Tests of the registry, and a property test of the nodes (protocol state machines) of the shared
-//! queue and the ideal pool. These must accept any input in any state: no step panics, whatever the
-//! order of inputs, and every action refers to an existing node.
+//! queue and the ideal pool. These nodes must accept any input in any state: no step panics,
+//! whatever the order of inputs, and every dispatcher action is addressed to an existing node.
 
 use proptest::prelude::*;
 
@@ -16,10 +16,11 @@ use crate::protocol::{
 };
 use crate::units::{Octets, Span};
 
-const SERVERS: u32 = 3;
+const SERVER_COUNT: u32 = 3;
 const TERMINAL: TerminalId = TerminalId(0);
 
-/// Records the actions of a dispatcher.
+/// Records the actions of a dispatcher and discards other outputs. At every random choice it picks
+/// the last option.
 #[derive(Default)]
 struct RecordingOutbox(Vec<DispatcherAction>);
 
@@ -38,24 +39,26 @@ impl Outbox for RecordingOutbox {
 fn create_nodes(rules: &Rules) -> Vec<DynNode> {
     let setup = |id: u32| ServerSetup {
         id: ServerId(id),
-        peers: (0..SERVERS).filter(|&peer| peer != id).map(ServerId).collect(),
+        peers: (0..SERVER_COUNT).filter(|&peer| peer != id).map(ServerId).collect(),
         near: Vec::new(),
         waiting_room: None,
         proxy: None,
         call_cost: Span::ZERO,
         retries: RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() },
     };
-    let setups: Vec<ServerSetup> = (0..SERVERS).map(setup).collect();
+    let setups: Vec<ServerSetup> = (0..SERVER_COUNT).map(setup).collect();
+    // The only terminal has server 0 as its home server.
     rules.nodes(&ClusterLayout::new(&setups, &[ServerId(0)]))
 }
 
+/// Generates one of the three job IDs 1, 2 and 3.
 fn any_job() -> impl Strategy<Value = JobId> {
     (1..4_u32).prop_map(JobId)
 }
 
-/// Generates the ID of a server or of the shared queue, which follows the servers.
+/// Generates the ID of a server or of the shared queue, whose ID comes after those of the servers.
 fn any_node() -> impl Strategy<Value = ServerId> {
-    (0..=SERVERS).prop_map(ServerId)
+    (0..=SERVER_COUNT).prop_map(ServerId)
 }
 
 fn any_message() -> impl Strategy<Value = Message> {
@@ -86,6 +89,7 @@ fn any_message() -> impl Strategy<Value = Message> {
     ]
 }
 
+/// Generates a part: a component of a server that can fail. `Unit` is the fax modem.
 fn any_part() -> impl Strategy<Value = Part> {
     prop::sample::select(vec![Part::Storage, Part::Line, Part::Unit, Part::Imaging])
 }
@@ -132,7 +136,7 @@ fn any_input() -> impl Strategy<Value = Input> {
         2 => any_job().prop_map(Input::Told),
         1 => (any_node(), any_job(), 0..4_u32)
             .prop_map(|(from, job, round)| Input::Arriving { from, job, round }),
-        2 => ((0..SERVERS).prop_map(ServerId), any_job(), 0..4_u32, any_side, any::<bool>()).prop_map(
+        2 => ((0..SERVER_COUNT).prop_map(ServerId), any_job(), 0..4_u32, any_side, any::<bool>()).prop_map(
             |(peer, job, round, side, whole)| {
                 Input::TransferEnded { peer, job, round, side, whole }
             }
@@ -167,9 +171,9 @@ fn every_built_in_policy_is_in_the_registry() {
         );
         assert!(entry.rules(&json!({ "no-setting": 1 })).is_err(), "{}", entry.name());
     }
-    let hardened_with_misses = |hardened_with_misses: u32| {
-        entries().nth(2).unwrap().rules(&json!({ "misses": hardened_with_misses }))
-    };
+    // The entry at index 2 is `hardened`. Its setting `misses` is a number of missed heartbeats.
+    let hardened_with_misses =
+        |misses: u32| entries().nth(2).unwrap().rules(&json!({ "misses": misses }));
     assert_eq!(hardened_with_misses(7).unwrap().hardened().unwrap().misses, 7);
 }
 
@@ -181,7 +185,9 @@ fn registered_protocols_compare_by_their_settings() {
     };
     assert_eq!(queue(3), queue(3));
     assert_ne!(queue(3), queue(4));
+    // The default for `misses` is 3.
     assert_eq!(queue(4).with_default_settings(), queue(3));
+    // Normalizing the timing also resets `misses`.
     assert_eq!(queue(4).without_timing(), queue(5).without_timing());
 }
 
@@ -190,8 +196,9 @@ proptest! {
     fn nodes_accept_any_input_in_any_state(events in prop::collection::vec(any_event(), 0..60)) {
         for rules in [Rules::SharedQueue(SharedQueueSettings::default()), Rules::IdealPool] {
             let mut nodes = create_nodes(&rules);
+            // In an ideal pool, a single dispatcher node handles the events of all servers.
             let node_index = |node: u32| if rules.are_ideal() { 0 } else { node as usize };
-            let id_count = SERVERS + u32::from(rules.have_queue());
+            let id_count = SERVER_COUNT + u32::from(rules.have_queue());
             for &(node, event) in events.iter().filter(|(node, _)| node.0 < id_count) {
                 let mut outbox = RecordingOutbox::default();
                 match event {
@@ -203,6 +210,7 @@ proptest! {
                         action;
                     prop_assert!(at.0 < id_count, "{:?}", action);
                 }
+                // No node counts more jobs than the three that exist.
                 (0..id_count).for_each(|node| {
                     assert!(nodes[node_index(node)].view_of(ServerId(node)).jobs <= 3);
                 });

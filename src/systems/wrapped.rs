@@ -13,8 +13,8 @@ use super::{RegisteredProtocol, Rules};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct DelegatingNode<P>(P);
 
-/// Returns the shared queue or the ideal pool as a registered protocol, as if downstream code had
-/// added it.
+/// Returns `rules` as a registered protocol, as if downstream code had added it. `rules` must be
+/// the shared queue or the ideal pool; any other policy yields the ideal pool.
 pub(crate) fn wrap_as_registered(rules: Rules) -> Rules {
     Rules::Registered(match rules {
         Rules::SharedQueue(settings) => RegisteredProtocol::new::<
