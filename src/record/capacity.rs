@@ -2,8 +2,9 @@
 //! its targets, how many it needs, and how certain that is. Does not depend on how runs are
 //! executed.
 //!
-//! "Capacity" means the number of lines or channels throughout this module. A "situation" is a
-//! condition under which the targets must hold, such as normal operation, higher load or an outage.
+//! "Capacity" means the number of lines or channels throughout this module. A "target" is a bound
+//! that a metric must satisfy. A "situation" is a condition under which the targets must hold, such
+//! as normal operation, higher load or an outage.
 
 use super::causes::Cause;
 use super::findings::Component;
@@ -17,7 +18,7 @@ use crate::units::{Span, Time};
 pub(crate) enum SituationKind {
     /// The scenario as written.
     Baseline,
-    /// The fax volume is multiplied by this factor.
+    /// The fax volume is multiplied by this factor, which may also be less than 1.
     HigherLoad(f64),
     Outage(OutageSpec),
     /// These values of the scenario file are overridden.
@@ -33,7 +34,7 @@ impl SituationKind {
 /// An outage that the site should withstand.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct OutageSpec {
-    pub(crate) part: OutageTarget,
+    pub(crate) part: OutageSubject,
     pub(crate) at: Time,
     /// The duration, or `None` if the part is never repaired.
     pub(crate) duration: Option<Span>,
@@ -43,7 +44,7 @@ pub(crate) struct OutageSpec {
 
 /// The part that fails in an outage.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum OutageTarget {
+pub(crate) enum OutageSubject {
     /// Each of the servers in turn.
     EachServer,
     /// Each of the trunks in turn.
@@ -55,13 +56,13 @@ pub(crate) enum OutageTarget {
 /// The result of capacity planning for all situations.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct CapacityPlan {
-    /// The resource being sized: "lines" or "channels".
+    /// The plural noun for the resource being sized: "lines" or "channels".
     pub(crate) resource: &'static str,
-    /// The number of servers that each have the stated capacity; 1 if the capacity is shared.
+    /// If capacities are stated per server, the number of servers. 1 if they are stated in total.
     pub(crate) servers: u32,
     /// The capacity in the scenario file.
     pub(crate) current: u32,
-    /// The baseline comes first.
+    /// The result for each situation. The baseline comes first.
     pub(crate) situations: Vec<SituationResult>,
     /// The start and end of the busy hour. Has several entries if several hours are equally busy,
     /// and none if the arrival rate is constant.
@@ -70,7 +71,7 @@ pub(crate) struct CapacityPlan {
     pub(crate) has_constant_rate: bool,
     /// The start of a run, as an offset from Monday 00:00.
     pub(crate) start: Span,
-    /// The measured time in days, which may be less than 1.
+    /// The length of the measured part of a run, in days. It may be less than 1.
     pub(crate) days: f64,
     /// The end of a run.
     pub(crate) end: Time,
@@ -78,7 +79,7 @@ pub(crate) struct CapacityPlan {
     pub(crate) shown_day_start: Time,
     /// The analytical estimate for the first target that has a formula.
     pub(crate) formula: Option<FormulaEstimate>,
-    /// The metric name and value of the fraction of calls that get a busy signal. Set when a target
+    /// The fraction of calls that get a busy signal, as `(metric name, value)`. Set when a target
     /// limits blocked faxes and callers redial. Such a target hides busy signals, because a fax
     /// that gets through on a redial does not count as blocked.
     pub(crate) call_blocking: Option<(String, f64)>,
@@ -94,11 +95,11 @@ pub(crate) struct SituationResult {
     pub(crate) at_current_capacity: Assessment,
     /// The capacity that meets all targets.
     pub(crate) needed: RequiredCapacity,
-    /// The index of the limiting target, which rules out any smaller capacity.
+    /// The index of the limiting target: the one that rules out a smaller capacity than `needed`.
     pub(crate) limiting_target: usize,
     /// Pairs of a capacity and the value of the limiting target's metric at that capacity.
     pub(crate) curve: Vec<(u32, f64)>,
-    /// The other change that is required if no capacity is enough.
+    /// What must change besides the capacity, if no capacity is enough.
     pub(crate) remedy: Option<Remedy>,
     /// How far the inputs can change before the verdict does.
     pub(crate) headroom: Vec<Headroom>,
@@ -106,16 +107,19 @@ pub(crate) struct SituationResult {
     pub(crate) expected_faxes: f64,
 }
 
-/// The results for one capacity in one situation. An outage of each server or trunk in turn has one
-/// case per failed part. All fields except `targets` describe the worst case.
+/// The results for one capacity in one situation. If each server or trunk fails in turn, each
+/// failure is simulated as a separate case. All fields except `targets` then describe the worst
+/// case.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Assessment {
     /// The worst verdict of all targets.
     pub(crate) verdict: TargetVerdict,
+    /// The result for each target, in the case that is worst for that target.
     pub(crate) targets: Vec<TargetResult>,
     /// The part that is down in the worst case.
     pub(crate) failed_part: Option<Component>,
-    /// The busy hours within an outage in which the targets were also evaluated.
+    /// The busy hours that lie within the outage. The targets are evaluated over each of them, as
+    /// well as over the whole outage.
     pub(crate) busy_hours: Vec<Window>,
     pub(crate) blind_spots: Vec<BlindSpot>,
     /// Means over the runs.
@@ -150,6 +154,7 @@ pub(crate) struct BlindSpot {
     /// The fraction of calls that are not answered, or of outbound faxes that are not delivered in
     /// time.
     pub(crate) fraction: f64,
+    /// The outage period in which `fraction` was measured, or `None` for the whole run.
     pub(crate) window: Option<Window>,
     pub(crate) failed_part: Option<Component>,
 }
@@ -170,9 +175,9 @@ pub(crate) enum Bottleneck {
     Channels(Option<String>),
     /// The disk of the named server.
     Disk(String),
-    /// No peer is available to store the second copy.
+    /// No peer is available to store a fax's second copy (its replica).
     SecondCopy,
-    /// Faxes are lost with the only server that has them.
+    /// Faxes have no second copy, and are lost when their server fails.
     SingleCopy,
     /// A delay that is unrelated to capacity.
     Delay(Cause),
@@ -182,9 +187,10 @@ pub(crate) enum Bottleneck {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Remedy {
     pub(crate) bottleneck: Bottleneck,
-    /// The current and the required capacity, from runs with the bottleneck removed. Both count the
-    /// bottleneck resource or, for [`Bottleneck::NoFailover`], the resource being sized.
-    pub(crate) capacities: Option<(u32, RequiredCapacity)>,
+    /// The current and the required capacity, from further runs. For [`Bottleneck::NoFailover`],
+    /// these runs have failover enabled, and both numbers count the resource being sized. Otherwise
+    /// both count the lines or channels that are the bottleneck.
+    pub(crate) current_and_required: Option<(u32, RequiredCapacity)>,
     /// The bottleneck that remains in those runs.
     pub(crate) next_bottleneck: Option<Bottleneck>,
 }
@@ -201,7 +207,7 @@ pub(crate) struct ServiceTarget {
     pub(crate) text: String,
 }
 
-/// The result for a target, in the failure case and the window in which it does worst.
+/// The result for a target, in the case and the time window in which it does worst.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct TargetResult {
     pub(crate) target: ServiceTarget,
@@ -209,12 +215,13 @@ pub(crate) struct TargetResult {
     pub(crate) applies: bool,
     pub(crate) mean: Option<MeanEstimate>,
     pub(crate) verdict: TargetVerdict,
-    /// The sampling error: the verdict is undecided only if the mean is within this distance of the
-    /// limit.
+    /// The sampling error. The verdict can be `Undecided` only if the mean is within this distance
+    /// of the target's limit.
     pub(crate) margin: Option<f64>,
     /// The metric that was measured. Within a window, a busy-hour metric is replaced by its
     /// all-hours counterpart.
     pub(crate) metric: String,
+    /// The time window in which the metric was measured, or `None` for the whole run.
     pub(crate) window: Option<Window>,
     pub(crate) failed_part: Option<Component>,
 }
@@ -222,7 +229,8 @@ pub(crate) struct TargetResult {
 /// The outcome of the search for the smallest sufficient capacity.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct RequiredCapacity {
-    /// The smallest capacity known to be enough, or `None` if not even `max_tried` is.
+    /// The smallest capacity known to be enough, or `None` if none up to `max_tried` is known to
+    /// be.
     pub(crate) min_sufficient: Option<u32>,
     /// Smaller capacities that may also be enough.
     pub(crate) undecided: Vec<u32>,
@@ -280,7 +288,8 @@ pub(crate) struct CostEstimate {
     pub(crate) loss_cost: f64,
 }
 
-/// How far an input can change before the verdict does, as factors of its current value.
+/// How far an input can change before the verdict does. `met_at` and `missed_at` are factors by
+/// which the current value is multiplied.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Headroom {
     pub(crate) input: PlanningInput,
@@ -295,7 +304,7 @@ pub(crate) struct Headroom {
 /// An input whose headroom is estimated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PlanningInput {
-    /// Faxes per day, or per hour for a shorter run.
+    /// The fax volume.
     Faxes,
     /// Pages per fax.
     Pages,
@@ -306,6 +315,7 @@ pub(crate) enum PlanningInput {
 /// An analytical estimate of the required capacity.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct FormulaEstimate {
+    /// The name of the formula.
     pub(crate) name: &'static str,
     /// The number of calls in the busy hour, or in a bulk mailing.
     pub(crate) calls: f64,
@@ -329,8 +339,8 @@ impl FormulaEstimate {
     }
 }
 
-/// A quantity counted in a run. For an outage, a fax is counted if it is offered during the outage
-/// or harmed by it.
+/// A quantity counted in a run. In a situation with an outage, a counter covers only the faxes that
+/// are offered during the outage or harmed by it, unless its description says "the whole run".
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Counter {
     /// Faxes whose callers gave up.
@@ -345,7 +355,7 @@ pub(crate) enum Counter {
     TooLarge,
     /// Received faxes that stay unread on a server that is not repaired.
     Unread,
-    /// Other faxes that are lost.
+    /// Lost faxes that none of the counters above covers.
     Lost,
     /// Deliveries beyond the first.
     Duplicates,
@@ -384,7 +394,7 @@ impl Counter {
     ];
 }
 
-/// A value for each [`Counter`].
+/// A value for each [`Counter`]. The array's length relies on `CallSeconds` being the last variant.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Counters([f64; Counter::CallSeconds as usize + 1]);
 

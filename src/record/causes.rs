@@ -1,5 +1,8 @@
 //! Attributes a fax's time in the system to causes. Every moment from its offer (its submission, or
 //! its first call if inbound) to its outcome has exactly one cause.
+//!
+//! A part is a component that can fail, such as a server, a disk or a trunk. In the two macro
+//! tables, each row has a variant, its name in output files and its wording in the event log.
 
 use std::ops::AddAssign;
 
@@ -13,9 +16,9 @@ pub use crate::compat::record_causes::*;
 
 macro_rules! causes {
     ($($(#[doc = $doc:literal])* $cause:ident $name:literal $story_text:literal,)*) => {
-        /// The activity or wait to which a fax's time is attributed. Time lost to a failed part
-        /// counts as [`Cause::Down`], whatever the fax appears to wait for. A fax that lacks both a
-        /// line and a channel counts as waiting for a line.
+        /// The activity or wait to which a fax's time is attributed. Time lost because a part has
+        /// failed counts as [`Cause::Down`], whatever the fax appears to wait for. A fax that lacks
+        /// both a line and a channel counts as waiting for a line.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         #[non_exhaustive]
         pub enum Cause {
@@ -33,7 +36,7 @@ macro_rules! causes {
                 }
             }
 
-            /// Returns the wording used in stories, the event logs in sentences.
+            /// Returns the wording used in stories (event logs written as sentences).
             pub(crate) const fn story_words(self) -> &'static str {
                 match self {
                     $(Self::$cause => $story_text,)*
@@ -49,7 +52,8 @@ causes! {
     Transfer "lan" "the LAN",
     /// Image processing is encoding or decoding the fax, or faxes queued ahead of it.
     Coding "coding" "image processing",
-    /// The fax is waiting for its send window (`send-at` or `hours`).
+    /// The fax is waiting for its send window: the time from which, or the hours in which, it may
+    /// be sent (the scenario keys `send-at` and `hours`).
     Later "later" "the send window",
     /// The server is waiting between two call attempts.
     Pause "pauses" "retry intervals",
@@ -68,7 +72,7 @@ causes! {
     Peers "peers" "the answers of other servers",
     /// The recipient has not requested the fax yet.
     Reader "reader" "its reader",
-    /// The caller is waiting to redial, or for a line of its own.
+    /// The remote caller is waiting to redial, or for one of its own lines to become free.
     Caller "caller" "the caller's redials",
     /// The server is waiting for a peer to store a second copy (a replica) before it accepts the
     /// fax.
@@ -92,7 +96,7 @@ macro_rules! failure_reasons {
                 }
             }
 
-            /// Returns the wording used in stories, the event logs in sentences.
+            /// Returns the wording used in stories (event logs written as sentences).
             pub(crate) const fn story_words(self) -> &'static str {
                 match self {
                     $(Self::$reason => $story_text,)*
@@ -196,9 +200,9 @@ impl TimeByCause {
         delays.copied().filter(|&cause| self.on(cause) > Span::ZERO).max_by_key(|&it| self.on(it))
     }
 
-    /// Returns the times that explain why a fax took longer than `allowed`. Outage time is excluded
-    /// if the fax would have been late even without it.
-    pub(crate) fn lateness_causes(self, allowed: Span) -> Self {
+    /// Returns the times that explain why a fax took longer than `allowed`. If the fax would have
+    /// been late even without outages, the time lost to them is set to zero.
+    pub(crate) fn times_explaining_lateness(self, allowed: Span) -> Self {
         let mut without_outage = self;
         without_outage.0[Cause::Down as usize] = Span::ZERO;
         if without_outage.total() > allowed { without_outage } else { self }
@@ -239,7 +243,8 @@ pub struct LatencyBreakdown {
     pub(crate) spent_until_destination: Option<TimeByCause>,
     /// The earliest time at which the fax was allowed to be sent.
     pub(crate) due: Time,
-    /// The failed part that is the root cause of the fax's failure, or else of its longest delay.
+    /// The failed part that is the root cause of the fax's failure or, if the fax did not fail, of
+    /// its longest delay.
     pub(crate) failed_part: Option<Part>,
     /// The server's lines or the trunk, if the fax's last call found them working but fully
     /// occupied.
@@ -253,7 +258,7 @@ pub struct LatencyBreakdown {
 pub(crate) struct OutageDelay {
     /// The part that caused most of the delay.
     pub(crate) part: Part,
-    /// The portion of the delay spent behind the outage's backlog.
+    /// The portion of the delay spent queueing behind the backlog that the outage left.
     pub(crate) in_backlog: Span,
     /// Whether the backlog waited for channels rather than lines.
     pub(crate) backlog_lacked_channel: bool,
@@ -302,6 +307,7 @@ impl CauseTotals {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct CauseTracker {
     spent: TimeByCause,
+    /// The current activity or wait.
     cause: Cause,
     /// The failed part that currently blocks the fax.
     blocked_by: Option<Part>,
@@ -311,8 +317,8 @@ pub(crate) struct CauseTracker {
     /// it.
     due: Time,
     outage: Option<OutageDelay>,
-    /// The counter of the weighted majority vote in [`Self::add_outage`]: by how much delay the
-    /// part in `outage` leads the other parts.
+    /// The counter of the weighted majority vote in [`Self::add_outage`]: the amount of delay by
+    /// which the current candidate, `outage.part`, leads the other parts.
     vote_lead: Span,
 }
 
@@ -331,7 +337,7 @@ impl CauseTracker {
         }
     }
 
-    /// Returns the fax's current activity or wait, whether or not an outage is behind it.
+    /// Returns the fax's current activity or wait, even while its time is attributed to an outage.
     pub(crate) const fn cause(&self) -> Cause {
         self.cause
     }
@@ -355,7 +361,8 @@ impl CauseTracker {
 
     /// Attributes the time since the last change to the current cause or outage.
     fn accrue(&mut self, now: Time) {
-        // If the second copy was stored promptly, the peer's outage did not delay the fax.
+        // A wait for the second copy counts as an outage only if it is noticeably long. If the copy
+        // was stored promptly, the peer's outage did not delay the fax.
         let blocked_by = self.blocked_by.filter(|_| {
             self.cause != Cause::SecondCopy || now.since(self.since) >= MIN_NOTICEABLE_DELAY
         });
@@ -363,6 +370,7 @@ impl CauseTracker {
         let Some(part) = blocked_by else {
             return self.spent.0[self.cause as usize] += now.since(since);
         };
+        // Until `due`, the fax would have waited for its send window anyway.
         let blocked_from = self.due.clamp(since, now);
         self.spent.0[Cause::Later as usize] += blocked_from.since(since);
         if now > blocked_from {
@@ -376,13 +384,13 @@ impl CauseTracker {
     /// delay, if there is one.
     fn add_outage(&mut self, part: Part, span: Span) -> &mut OutageDelay {
         self.spent.0[Cause::Down as usize] += span;
-        let first = OutageDelay {
+        let initial_delay = OutageDelay {
             part,
             in_backlog: Span::ZERO,
             backlog_lacked_channel: false,
             lacked_second_copy: false,
         };
-        let outage = self.outage.get_or_insert(first);
+        let outage = self.outage.get_or_insert(initial_delay);
         if outage.part == part {
             self.vote_lead += span;
         } else if span > self.vote_lead {
@@ -393,8 +401,9 @@ impl CauseTracker {
         outage
     }
 
-    /// Reattributes the fax's queueing time to the outage of `part`. Repeated calls together
-    /// reattribute no more than `backlog`.
+    /// Reattributes the fax's queueing time to the outage of `part`, because the fax queued behind
+    /// the backlog of that outage. The total reattributed for this fax, including earlier
+    /// invocations, is limited to `backlog`.
     pub(crate) fn charge_backlog(&mut self, now: Time, part: Part, backlog: Span) {
         self.accrue(now);
         let charged = self.outage.map_or(Span::ZERO, |outage| outage.in_backlog);
@@ -447,12 +456,15 @@ mod tests {
 
     #[test]
     fn blocked_time_counts_for_the_part_that_caused_most_of_it() {
-        let at = |times| Time::ZERO + Span::from_secs(times);
+        let at = |seconds| Time::ZERO + Span::from_secs(seconds);
         let [first, second] = [0_usize, 1].map(|it| Part::Server(it.into()));
+        // The fax is due at 10 s, so `first` blocks it for only 3 s. `second` blocks it for 5 s.
         let mut tracker = CauseTracker::new(at(0), at(10), Cause::Later);
         tracker.switch_cause(at(4), Cause::Later, Some(first));
         tracker.switch_cause(at(13), Cause::Pause, Some(second));
         tracker.switch_cause(at(18), Cause::Line, None);
+        // Of the 10 s spent waiting for a line, 4 s move to the outage. Repeating this has no
+        // effect.
         tracker.charge_backlog(at(28), second, Span::from_secs(4));
         tracker.charge_backlog(at(28), second, Span::from_secs(4));
         let (spent, outage) = tracker.totals_at(at(28));

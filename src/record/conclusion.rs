@@ -1,9 +1,10 @@
-//! The overall conclusion of a study: its worst cases, and which policy beats the baseline in the
-//! worst variation. The conclusion is computed once from the study's findings; the console, HTML
-//! and JSON outputs only format it.
+//! The overall conclusion of a study: its worst cases, and which policy, if any, beats the baseline
+//! policy. The conclusion is computed once from the study's findings; the console, HTML and JSON
+//! outputs only format it.
 //!
-//! A finding is the result for one metric, in one variation of the scenario, under one policy. A
-//! harm is a bad outcome for a fax, such as being lost or late.
+//! A finding is the result for one metric, in one variation of the scenario, under one policy. Its
+//! field `at` holds the indices `[variation, policy, metric]`. A harm is a bad outcome for a fax,
+//! such as being lost or late. The plan's field `rules` lists the policies.
 
 use super::metrics::Better;
 use super::study::{Finding, StudyPlan};
@@ -11,12 +12,13 @@ use crate::ordering::StableSort as _;
 use crate::statistics::interval::Interval;
 use crate::statistics::significance::PairedVerdict;
 
-/// The idealised reference policy. No real server could implement it, so it is not recommended over
-/// other alternatives to the baseline.
+/// The name of the idealised reference policy. No real server could implement it, so it is
+/// recommended only if it is the sole alternative to the baseline.
 pub(crate) const IDEAL_POLICY: &str = "ideal-pool";
 
 /// The metrics that count harm, from most to least severe. Each is matched against the part of a
-/// metric's name after the last dot.
+/// metric's name after the last dot. `doubled` counts duplicates, and `given_up` counts faxes whose
+/// outcome is unknown.
 const HARM_METRICS: [&str; 7] =
     ["lost", "doubled", "refused", "abandoned", "given_up", "blocked", "late"];
 
@@ -29,8 +31,8 @@ pub(crate) struct Conclusion {
     /// The finding with the worst mean for each kind of harm that occurs, most severe first. If no
     /// harm occurs, the worst finding of the first metric that varies.
     pub(crate) worst_findings: Vec<FindingIndex>,
-    /// The worst variation, ranked by the most severe harm. Where confidence intervals overlap, the
-    /// next harm decides.
+    /// The index of the variation with the worst mean of the most severe harm. Where confidence
+    /// intervals overlap, the next most severe harm decides.
     pub(crate) worst_variation: usize,
     /// Other variations that may be as bad: their confidence intervals overlap those of the worst
     /// variation in all metrics of `worst_findings`.
@@ -42,17 +44,23 @@ pub(crate) struct Conclusion {
 /// How the other policies compare with the baseline.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Comparison {
-    /// A policy is significantly better. `at` is the finding that shows this best. In order of
-    /// precedence, it is in the worst variation, comes with no increase in a more severe harm, has
-    /// the most severe metric, and has the best mean. `worse` lists the findings in which the same
-    /// policy is significantly worse.
+    /// A policy is significantly better. `at` is the finding that shows this best, chosen by these
+    /// preferences, in order:
+    ///
+    /// 1. It is in the worst variation.
+    /// 2. Its policy does not increase a more severe harm in the same variation.
+    /// 3. It has the most severe metric.
+    /// 4. It is in the latest variation of the plan.
+    /// 5. It has the best mean.
+    ///
+    /// `worse` lists the findings in which the same policy is significantly worse.
     Better { at: FindingIndex, worse: Vec<FindingIndex> },
-    /// No policy that can be recommended is significantly better anywhere. Lists the findings that
-    /// differ significantly all the same, such as worse ones and those of a metric without a
-    /// preferred direction.
+    /// No policy that can be recommended is significantly better anywhere, but these findings
+    /// differ significantly from the baseline. Each is worse, belongs to the idealised policy, or
+    /// has a metric without a preferred direction.
     Different(Vec<FindingIndex>),
-    /// No difference is significant. Holds the index of the metric that needs the fewest
-    /// replications to show a difference, and that number of replications.
+    /// No difference is significant. Holds `(metric index, replications)` for the metric whose
+    /// difference would become significant with the fewest replications, if that can be estimated.
     NotSignificant(Option<(usize, f64)>),
     /// Every run of every variation had the same results under all policies.
     Identical,
@@ -98,8 +106,8 @@ impl<'a> FindingsTable<'a> {
         finding.mean.map(|mean| sign * mean.value)
     }
 
-    /// Returns a sort key for `metric`: harms by severity, then metrics with a preferred direction,
-    /// then the rest.
+    /// Returns a sort key for `metric` that puts harms first, by severity, then other metrics with
+    /// a preferred direction, then the rest. The key's first element is the rank of the harm.
     fn severity_key(&self, metric: usize) -> (usize, bool, usize) {
         let study_metric = &self.plan.metrics[metric];
         (
@@ -124,7 +132,7 @@ impl<'a> FindingsTable<'a> {
     /// worst remaining one.
     fn worst_variation(&self, metrics: &mut dyn Iterator<Item = usize>) -> (usize, Vec<usize>) {
         let mut candidates: Vec<_> = (0..self.plan.variations.len()).collect();
-        let mut variation = None;
+        let mut worst_so_far = None;
         for metric in metrics {
             let Some(worst) = self.worst_finding(metric, &|it| candidates.contains(&it)) else {
                 continue;
@@ -143,11 +151,11 @@ impl<'a> FindingsTable<'a> {
             candidates.retain(|&candidate| {
                 self.worst_finding(metric, &|it| it == candidate).is_some_and(overlaps)
             });
-            if variation.is_none() || candidates.len() < count_before {
-                variation = Some(worst.at[0]);
+            if worst_so_far.is_none() || candidates.len() < count_before {
+                worst_so_far = Some(worst.at[0]);
             }
         }
-        let variation = variation.unwrap_or(0);
+        let variation = worst_so_far.unwrap_or(0);
         candidates.retain(|it| *it != variation);
         (variation, candidates)
     }
@@ -158,9 +166,9 @@ impl<'a> FindingsTable<'a> {
         metrics.stable_sort_by_key(|&metric| self.severity_key(metric));
         let worst_by_metric =
             || metrics.iter().filter_map(|&metric| self.worst_finding(metric, &|_| true));
-        let harms = worst_by_metric().filter(|it| self.badness(it) > Some(0.0));
-        let worst_by_harm =
-            harms.filter_map(|it| Some((harm_rank(&self.plan.metrics[it.at[2]].name)?, it.at)));
+        let nonzero_findings = worst_by_metric().filter(|it| self.badness(it) > Some(0.0));
+        let worst_by_harm = nonzero_findings
+            .filter_map(|it| Some((harm_rank(&self.plan.metrics[it.at[2]].name)?, it.at)));
         let mut worst_by_harm: Vec<_> = worst_by_harm.collect();
         worst_by_harm.dedup_by_key(|(kind, _)| *kind);
         if worst_by_harm.is_empty() {
@@ -209,19 +217,25 @@ impl<'a> FindingsTable<'a> {
                 worse: worse().map(|it| it.at).filter(|it| it[1] == at[1]).collect(),
             };
         }
-        let others = || self.findings.iter().filter(|it| it.at[1] != self.plan.baseline);
+        let non_baseline_findings =
+            || self.findings.iter().filter(|it| it.at[1] != self.plan.baseline);
         let mut significant: Vec<_> =
-            others().filter(|it| is_significant(it)).map(|it| it.at).collect();
+            non_baseline_findings().filter(|it| is_significant(it)).map(|it| it.at).collect();
         if !significant.is_empty() {
             significant
                 .stable_sort_by_key(|at| (self.severity_key(at[2]), at[0] != worst_variation));
             return Comparison::Different(significant);
         }
-        if others().all(|it| it.difference.is_none_or(|it| it.verdict == PairedVerdict::Same)) {
+        if non_baseline_findings()
+            .all(|it| it.difference.is_none_or(|it| it.verdict == PairedVerdict::Same))
+        {
             return Comparison::Identical;
         }
-        let needed = others().filter_map(|it| Some((it.at[2], replications_needed(it)?)));
-        Comparison::NotSignificant(needed.min_by(|first, other| first.1.total_cmp(&other.1)))
+        let replications_by_metric =
+            non_baseline_findings().filter_map(|it| Some((it.at[2], replications_needed(it)?)));
+        Comparison::NotSignificant(
+            replications_by_metric.min_by(|first, other| first.1.total_cmp(&other.1)),
+        )
     }
 }
 
@@ -247,8 +261,8 @@ pub(crate) fn is_significant(finding: &Finding) -> bool {
 }
 
 /// Estimates the number of replications at which a difference of the observed size would be
-/// significant: halving a confidence interval takes four times as many. Returns `None` if no
-/// difference was observed.
+/// significant. The confidence interval must shrink until it excludes zero, and halving its width
+/// takes four times as many replications. Returns `None` if no difference was observed.
 fn replications_needed(finding: &Finding) -> Option<f64> {
     let difference = finding.difference.filter(|it| it.value.abs() > 0.0)?;
     let Interval { low, high } = difference.interval?;
@@ -258,6 +272,7 @@ fn replications_needed(finding: &Finding) -> Option<f64> {
 
 /// Returns the metric's value if it is the same in every run of all `findings`.
 pub fn constant_value(findings: &[&Finding]) -> Option<f64> {
+    // A confidence interval of zero width means that all runs had the same value.
     let single_value = |finding: &&Finding| {
         let mean = finding.mean?;
         let Interval { low, high } = mean.interval?;

@@ -1,7 +1,12 @@
 //! The trace events of a run, which observers receive and from which reports are built.
 //!
-//! A job is one fax, a terminal is a client PC, and a facsimile is a remote fax machine. A helper
-//! is a peer that takes over a job from a server that lacks a part, such as a line or disk space.
+//! A job is one fax, and its document is the pages. A terminal is a client PC, and a facsimile is a
+//! remote fax machine. A helper is a peer that takes over a job from a server that lacks a
+//! resource, such as a line or disk space.
+//!
+//! Two types are called "part". `Part` is a kind of resource within a server, as the protocol sees
+//! it. `FailingPart` identifies one component of the network that can fail, such as a particular
+//! disk or LAN.
 
 use super::causes::Cause;
 use crate::ids::{FacsimileId, JobId, Part as FailingPart, ServerId, TerminalId, TrunkId};
@@ -59,12 +64,13 @@ pub enum MessageFault {
     Late,
 }
 
-/// An event in the trace of a run. Job events are reported only for jobs offered after the warm-up,
-/// except for [`TraceEvent::Departure`]. Heartbeats are reported as [`TraceEvent::Heartbeat`]
-/// rather than as departures.
+/// An event in the trace of a run. Events about a job are reported only if the job was offered
+/// after the warm-up, except for [`TraceEvent::Offered`] and [`TraceEvent::Departure`]. Heartbeats
+/// are reported as [`TraceEvent::Heartbeat`] rather than as departures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TraceEvent {
-    /// A message is sent.
+    /// A message is sent. For a fax call whose length is fixed in advance, the event may be
+    /// reported only once that time has passed.
     Departure(Departure),
     /// A job is offered to the system.
     Offered {
@@ -91,7 +97,7 @@ pub enum TraceEvent {
     /// received one. Holds the time since the job was first offered.
     Result(Direction, Span),
     /// The client of a delivered or lost job has not been notified of the result. Holds how long
-    /// the client has waited.
+    /// the client has waited, or `Span::MAX` if it will never be notified.
     NoResult(Span),
     /// A terminal has received an image. Holds the time since the terminal first requested it.
     Shown(Span),
@@ -100,7 +106,8 @@ pub enum TraceEvent {
     Doubled(JobId),
     /// A job has ended, or is still in flight at the end of the run.
     Settled(Settlement),
-    /// A document is being handed over.
+    /// A server starts to hand a document over to a helper. [`TraceEvent::TakenOver`] follows if
+    /// the document arrives.
     Takeover(Takeover),
     /// A handed-over document has arrived at its helper. Holds the time since the peers were asked.
     TakenOver(Span),
@@ -130,7 +137,7 @@ pub enum TraceEvent {
         /// The job of the call.
         job: JobId,
     },
-    /// None of a server's trunks carried a call, because each was full or down.
+    /// A call could not be connected, because every trunk of the server was full or down.
     TurnedAway {
         /// The last trunk that was tried.
         trunk: TrunkId,
@@ -140,15 +147,16 @@ pub enum TraceEvent {
         job: JobId,
         /// Whether the trunk is out of service.
         is_down: bool,
-        /// Whether the server detects the blocking, so that the document waits for a channel.
-        /// Otherwise the call was rejected.
+        /// `true` if the server knows that no channel is idle and does not dial, so that the
+        /// document waits for one. `false` if the call was dialled and the network rejected it.
         waits: bool,
     },
-    /// A call for a job begins.
+    /// A call for a job begins, either with a facsimile or between two servers.
     CallBegins(CallParties),
-    /// A call for a job ends.
+    /// A call for a job ends. This is the counterpart of [`TraceEvent::CallBegins`].
     CallEnds(CallParties),
-    /// A call between a server and a facsimile has ended, with any result.
+    /// The full details of a call between a server and a facsimile that has ended, with any result.
+    /// Reported in addition to [`TraceEvent::CallEnds`].
     CallOver(FinishedCall),
     /// A call between a server and a facsimile has transmitted a complete document.
     CallComplete {
@@ -178,8 +186,8 @@ pub enum TraceEvent {
         /// The one-based page number.
         page: u32,
     },
-    /// A server keeps a facsimile waiting for the confirmation of a page (T.30 RNR), for longer
-    /// than it takes to check for disk space.
+    /// A server keeps a facsimile waiting for the confirmation of a page (with the T.30 signal
+    /// "receive not ready"), for longer than it takes to check for disk space.
     Held {
         /// The server that delays the confirmation.
         server: ServerId,
@@ -211,7 +219,7 @@ pub enum TraceEvent {
         /// The reserved parts.
         parts: Parts,
     },
-    /// The unused part of a reservation has been released.
+    /// A server has released whatever it still had reserved for a peer's job.
     Released {
         /// The server that held the reservation.
         server: ServerId,
@@ -220,7 +228,7 @@ pub enum TraceEvent {
         /// The peer's job.
         job: JobId,
     },
-    /// A peer has received a complete second copy of a document.
+    /// A peer has received a complete second copy (a replica) of a document.
     Mirrored {
         /// The sending server.
         from: ServerId,
@@ -250,7 +258,7 @@ pub enum TraceEvent {
     },
     /// No server can tell whether the facsimile received the job's document.
     InDoubt {
-        /// The server that detected the doubt.
+        /// The server that reports the job as in doubt.
         server: ServerId,
         /// The job in doubt.
         job: JobId,
@@ -264,7 +272,8 @@ pub enum TraceEvent {
     },
     /// The client has been notified that the outcome is unknown.
     GivenUp(JobId),
-    /// A job has been taken over from a dead server.
+    /// A server has permanently taken over a job from a peer that is dead or drained. Compare
+    /// [`TraceEvent::Takeover`], which the job's own server starts.
     Adopted {
         /// The server that took the job over.
         server: ServerId,
@@ -280,8 +289,8 @@ pub enum TraceEvent {
         /// The medium over which the server believes the peer reachable, or `None` if it considers
         /// the peer dead.
         way: Option<Medium>,
-        /// The ground truth: whether the peer could be called now. It must be up, and either answer
-        /// or be busy.
+        /// The ground truth, to compare with the server's belief: whether the server could call the
+        /// peer now and would get an answer or a busy signal.
         answers: bool,
     },
     /// A fault affects a LAN message as it reaches its receiver.
@@ -368,8 +377,9 @@ impl TraceEvent {
     }
 }
 
-/// Extra detail for the findings of a run. Annotations are separate from [`TraceEvent`], because
-/// downstream code matches that enum exhaustively.
+/// Extra detail about an event, for analyses such as why faxes failed or were late. Annotations are
+/// not variants of [`TraceEvent`], because downstream code matches that enum exhaustively and new
+/// variants would break it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Annotation(pub(crate) AnnotationKind);
 
@@ -377,8 +387,9 @@ pub struct Annotation(pub(crate) AnnotationKind);
 pub(crate) enum AnnotationKind {
     /// An inbound call did not get through.
     Unanswered(UnansweredCall),
-    /// A call of predetermined length begins. The [`TraceEvent::Departure`] of its fax is reported
-    /// only when that time has passed.
+    /// A fax call begins whose length is fixed in advance, rather than simulated page by page.
+    /// Holds the departure of the fax, which [`TraceEvent::Departure`] reports only when that
+    /// length of time has passed.
     TimedCall(Departure),
     /// A fax is accepted without its second copy.
     OneCopy,
@@ -417,7 +428,7 @@ pub(crate) enum Obstacle {
     Disk(ServerId),
     /// No peer is available to store the second copy.
     SecondCopy,
-    /// The fax itself is slow, or waits for something other than capacity.
+    /// Any other cause, such as a long call or a wait that is unrelated to capacity.
     Other(Cause),
 }
 
@@ -433,7 +444,8 @@ pub struct Departure {
     /// The message. A document between a server and a facsimile appears as [`Message::Image`] when
     /// inbound, and as [`Message::CodedData`] when outbound.
     pub message: Message,
-    /// Whether only the document's header is sent, because the receiver already has the image.
+    /// Whether only the document's header (the job's metadata) is sent, because the receiver
+    /// already has the image.
     pub header_only: bool,
 }
 
@@ -537,8 +549,8 @@ pub struct Takeover {
     pub asker: ServerId,
     /// The server that takes over.
     pub helper: ServerId,
-    /// The part that the requester lacked, or `None` if the helper can merely make the call more
-    /// cheaply.
+    /// The part that the requester lacked, or `None` if the only reason is that the call costs less
+    /// from the helper.
     pub cause: Option<Part>,
     /// The medium over which the document is transferred.
     pub way: Medium,

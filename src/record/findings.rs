@@ -1,6 +1,6 @@
-//! The findings of one run: the harm done (faxes that were lost, duplicated, failed or late), its
-//! root causes, the outages, and where the time went. The findings are computed once; the console,
-//! HTML and JSON outputs only format them.
+//! The findings of one run, that is, the analysis of what went wrong in it: the harm done (faxes
+//! that were lost, duplicated, failed or late), its root causes, the outages, and where the time
+//! went. The findings are computed once; the console, HTML and JSON outputs only format them.
 
 use super::Record;
 use super::causes::{Cause, FailureReason};
@@ -20,12 +20,13 @@ pub(crate) struct RunFindings {
     pub(crate) outages: Vec<OutageFinding>,
     /// One entry for each direction in which faxes were delivered.
     pub(crate) times: Vec<TimeBreakdown>,
-    /// The saturated resource behind waits for disk space, if these are the main delay.
+    /// If waiting for disk space is the main delay, the bottleneck that made the disks fill up: the
+    /// lines, the trunk channels or image processing.
     pub(crate) disks_filled_by: Option<Cause>,
 }
 
-/// The number of faxes with each outcome. All fields except `duplicates`, `duplicate_results` and
-/// `late` add up to `offered`.
+/// The number of faxes with each outcome. `delivered`, `unread`, `in_flight`, `lost` and `failed`
+/// add up to `offered`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct FaxCounts {
     pub(crate) offered: u64,
@@ -40,7 +41,8 @@ pub(crate) struct FaxCounts {
     pub(crate) duplicates: u64,
     /// Result reports to a sender beyond the first.
     pub(crate) duplicate_results: u64,
-    /// Faxes that were delivered after the time limit, or were still in flight after it.
+    /// Faxes that took longer than `RunFindings::late_after`, whether they were delivered or are
+    /// still in flight.
     pub(crate) late: u64,
 }
 
@@ -118,13 +120,14 @@ impl HarmReason {
     }
 }
 
-/// A part of the network, with the name of the server, trunk or LAN that it is or belongs to.
+/// A part of the network that can fail, together with the name under which reports show it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Component {
     pub(crate) part: Part,
-    /// The name of the server, trunk or LAN.
+    /// The name of the server, LAN, bridge, trunk or remote fax machine that the part is or belongs
+    /// to.
     pub(crate) owner: String,
-    /// Whether the owner is the shared queue rather than a server.
+    /// Whether the owner is not a server but the queue that all servers share under some policies.
     pub(crate) is_queue: bool,
 }
 
@@ -150,7 +153,7 @@ pub(crate) struct OutageFinding {
     pub(crate) delayed: [u64; 3],
     /// The total delay of those faxes, in seconds.
     pub(crate) delay: f64,
-    /// The number of delayed faxes for which no server could store the second copy.
+    /// The number of delayed faxes for which no server could store the second copy (the replica).
     pub(crate) lacked_second_copy: u64,
 }
 
@@ -174,11 +177,14 @@ pub(crate) enum PartState {
     Down,
     /// The server was frozen for a while, but did not crash.
     Paused,
+    /// The server was given no new faxes, in preparation for a planned stop.
     Drained,
+    /// Image processing was slower than normal.
     Slow,
 }
 
-/// The time by cause that faxes took to reach the remote machine or a server's disk.
+/// The time that the faxes of one direction took to reach the remote machine or a server's disk,
+/// broken down by cause.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct TimeBreakdown {
     pub(crate) direction: Direction,

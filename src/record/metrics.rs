@@ -1,9 +1,9 @@
 //! Defines the metrics and looks them up by name. Tables, CSV files and all other outputs use these
-//! names only. Each metric has one row in `table`, which defines its properties, so that they need
-//! not be derived from its name.
+//! names only. The module `table` has one row per metric, which states its main properties, such as
+//! its unit and whether lower is better.
 //!
 //! In this module, a "part" is a server, LAN, bridge, trunk or traffic source that has metrics of
-//! its own.
+//! its own. A job is one fax.
 
 mod table;
 
@@ -24,8 +24,8 @@ pub use crate::compat::record_metrics::*;
 /// A metric's name, unit and definition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Metric {
-    /// The name. `SERVER`, `LAN`, `BRIDGE`, `HUNT_GROUP_AND_TRUNK` and `TRAFFIC` are placeholders
-    /// for a part's name, and `SPAN` for a duration.
+    /// The name. `SERVER`, `LAN`, `BRIDGE`, `TRUNK` and `TRAFFIC` are placeholders for a part's
+    /// name, and `SPAN` for a duration.
     pub name: &'static str,
     /// The unit, such as `s`, `B` or `erlang`; `1` for a count or a ratio.
     pub unit: &'static str,
@@ -33,7 +33,7 @@ pub struct Metric {
     pub definition: &'static str,
 }
 
-/// The preferred direction of a metric.
+/// Whether lower or higher values of a metric are better: its preferred direction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Better {
     /// Lower is better.
@@ -63,8 +63,8 @@ pub(crate) enum ValueKind {
     Fraction,
     /// A ratio that is not a fraction, such as a fairness index.
     Index,
-    /// A duration. The text is a suffix for the metric's label that says which faxes it covers, or
-    /// is empty if the label has no suffix.
+    /// A duration. The text is appended to the metric's label to say which faxes it covers, such as
+    /// ", delivered faxes only". It may be empty.
     Time(&'static str),
     Octets,
     Erlang,
@@ -85,7 +85,7 @@ impl ValueKind {
 #[derive(Clone, Copy, Debug)]
 enum Accessor {
     Run(fn(MetricSource<'_, Record>) -> Option<f64>),
-    /// One delivery time limit, as in `within(5 min)`.
+    /// The service level for one delivery time limit, as in `within(5 min)`.
     Within(fn(&ServiceLevel) -> Option<f64>),
     Server(fn(MetricSource<'_, ServerRecord>) -> Option<f64>),
     Lan(fn(&LanRecord) -> Option<f64>),
@@ -94,7 +94,8 @@ enum Accessor {
     Traffic(fn(MetricSource<'_, TrafficRecord>) -> Option<f64>),
 }
 
-/// The results of a run or of one of its parts: the record's fields, and the extended metrics.
+/// What a metric is read from: the record of a run or of one of its parts (`base`), and the
+/// corresponding extended metrics.
 #[derive(Clone, Copy, Debug)]
 struct MetricSource<'a, T> {
     base: &'a T,
@@ -181,8 +182,9 @@ pub fn is_about_jobs(name: &str) -> bool {
     MetricSpec::find(name).is_none_or(|spec| spec.needs_jobs)
 }
 
-/// Returns the name of the metric that counts the faxes covered by `name`: those of a traffic
-/// source, those of a direction, or all.
+/// Returns the name of the metric that counts the offered faxes to which the metric `name` refers:
+/// those of its traffic source, those of its direction, or else all. A metric that itself counts
+/// offered faxes refers to all of them.
 pub(crate) fn offered_metric(name: &str) -> String {
     const OFFERED: &str = "offered";
     let Some((scope, rest)) = name.split_once('.') else { return OFFERED.to_owned() };
@@ -207,14 +209,14 @@ pub(crate) fn denominator(name: &str) -> Option<String> {
     if let Some((calls_prefix, _)) =
         all_hours_name.rsplit_once('.').filter(|_| name.contains("calls."))
     {
-        // Servers, trunks and traffic sources have call counts only for the whole run, not for the
-        // busy hour.
+        // Only the run as a whole has a call count for the busy hour. For a server, trunk or
+        // traffic source, use the count over all hours instead.
         let hour_suffix =
             if name.starts_with("calls.") { &name[all_hours_name.len()..] } else { "" };
         return Some(format!("{calls_prefix}.made{hour_suffix}"));
     }
-    let job_fractions = ["blocked", "accessibility", "wait.share", "wait.too_long"];
-    (span(name).is_some() || job_fractions.iter().any(|it| name.ends_with(it)))
+    let fractions_of_offered = ["blocked", "accessibility", "wait.share", "wait.too_long"];
+    (span(name).is_some() || fractions_of_offered.iter().any(|it| name.ends_with(it)))
         .then(|| offered_metric(name))
 }
 
@@ -223,7 +225,8 @@ pub(crate) fn without_busy_hour(name: &str) -> &str {
     name.strip_suffix(".busiest_hour").unwrap_or(name)
 }
 
-/// Returns the direction of the calls or faxes that a metric covers, if it covers only one.
+/// Returns the direction (outgoing, incoming or internal) of the calls or faxes that a metric
+/// covers, if it covers only one.
 pub(crate) fn direction(name: &str) -> Option<Direction> {
     let has_segment = |word: &str| name.split('.').any(|segment| segment == word);
     let is_outbound_wait = has_segment("wait") && !is_count(name);
@@ -289,8 +292,8 @@ fn collect_values(
 ) -> Vec<MetricValue> {
     let empty = ExtendedMetrics::default();
     let mut values = Vec::new();
-    // Adds the metrics of one scope. `get` returns `None` for a metric of another scope, and
-    // `Some(None)` for a metric without a value.
+    // Adds the metrics of one scope, with `name` in place of `placeholder`. `get` returns `None`
+    // for a metric of another scope, and `Some(None)` for a metric without a value.
     let mut add = |placeholder: &str, name: &str, get: &dyn Fn(Accessor) -> Option<Option<f64>>| {
         values.extend(METRICS.iter().filter_map(|spec| {
             let value = get(spec.accessor)?;
@@ -372,6 +375,7 @@ mod tests {
         assert_eq!((better("takeovers"), better("nonsense")), (None, None));
         assert!(is_count("server14.lines_busy.max") && !is_count("server14.lines_busy.share"));
         assert!(is_fraction("server14.lines_busy.share") && !is_fraction("fairness.traffic.jain"));
+        // Here and below, `letters` is the name of a traffic source.
         assert_eq!(population_suffix("letters.wait.mean"), ", dialled faxes only");
         assert!(is_about_jobs("late") && !is_about_jobs("server14.running"));
         let metric_names =
@@ -382,6 +386,7 @@ mod tests {
 
     #[test]
     fn every_denominator_is_a_count() {
+        // `letters` stands for the name of any traffic source.
         let names =
             all().map(|metric| metric.name.replace("SPAN", "5 min").replace("TRAFFIC", "letters"));
         for denominator in names.filter_map(|name| denominator(&name)) {

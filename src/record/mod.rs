@@ -1,8 +1,10 @@
 //! The results of runs and studies, as plain data. Does not depend on the code that produces or
 //! formats them.
 //!
-//! A job is one fax, a terminal is a client PC, and a facsimile is a remote fax machine. In a
-//! takeover, a server that lacks a part, such as a line, hands a job over to a peer, the helper.
+//! A job is one fax, and its document is the pages. A terminal is a client PC, and a facsimile is a
+//! remote fax machine. A part is a component that can fail. In a takeover, a server that lacks a
+//! part, such as a line, hands a job over to a peer. That server is the requester, and the peer is
+//! the helper.
 
 pub(crate) mod capacity;
 pub mod causes;
@@ -68,7 +70,7 @@ pub struct Record {
     pub stranded: u64,
     /// The time from when a document was ready to send until its first call attempt.
     pub wait: TimeStats,
-    /// Documents that had to wait for their first call attempt, whether or not it was made.
+    /// Documents that had to wait for their first call attempt, including those that never got one.
     pub waited: u64,
     /// Documents that waited longer than the scenario's `acceptable-wait` for their first call
     /// attempt, or were abandoned without one.
@@ -116,7 +118,8 @@ pub struct Record {
     pub given_up: u64,
     /// Jobs taken over from dead servers.
     pub adopted: u64,
-    /// The servers in the scenario's order, followed by the shared queue if the policy has one.
+    /// The servers in the scenario's order. If the policy has one queue for all servers, that queue
+    /// follows as an extra entry.
     pub servers: Vec<ServerRecord>,
     /// The LANs, in the scenario's order.
     pub lans: Vec<LanRecord>,
@@ -181,13 +184,13 @@ impl std::ops::Add for JobCounts {
     }
 }
 
-/// The number of documents delivered within a time limit, out of those offered at least that long
-/// before the end of the run. A document for a terminal counts as delivered once a server has
-/// stored all of it.
+/// The number of jobs offered, and how many were delivered within a time limit. A document for a
+/// terminal counts as delivered once a server has stored all of it. Jobs still in flight at the end
+/// of the run are included by estimate, from the finished jobs that had taken as long.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ServiceLevel {
-    /// The time limit, measured from a job's offer.
+    /// The time limit, measured from the earliest time at which a job may be sent.
     pub limit: Span,
     /// Jobs from terminals to facsimiles.
     pub outgoing: OnTimeCounts,
@@ -197,7 +200,7 @@ pub struct ServiceLevel {
     pub internal: OnTimeCounts,
 }
 
-/// The numbers of jobs offered and delivered in time.
+/// The number of jobs offered, and how many of them were delivered in time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct OnTimeCounts {
@@ -302,13 +305,13 @@ pub struct ServerRecord {
     pub lines_none_busy: f64,
     /// The fraction of the time in which all lines were busy.
     pub lines_all_busy: f64,
-    /// The time-averaged number of documents waiting for a line; `None` if servers have no queues
-    /// of their own.
+    /// The time-averaged number of documents waiting for a line; `None` if the policy has one queue
+    /// for all servers.
     pub waiting_mean: Option<f64>,
     /// Availability: the fraction of the time in which the server was up.
     pub running: f64,
-    /// The fraction of the time in which the server was low on disk space: documents left no more
-    /// than the scenario's `low-water` amount free.
+    /// The fraction of the time in which the server was low on disk space, with no more than the
+    /// scenario's `low-water` amount free.
     pub storage_short: f64,
     /// The time from the end of the warm-up until free space first fell to `low-water`, in seconds.
     pub storage_first_short: Option<f64>,
@@ -335,7 +338,7 @@ pub struct TrafficRecord {
     pub takeovers: u64,
     /// Documents for which a call was attempted.
     pub dialled: u64,
-    /// Documents that had to wait for their first call attempt, whether or not it was made.
+    /// Documents that had to wait for their first call attempt, including those that never got one.
     pub waited: u64,
     /// The total wait of the `dialled` documents for their first call attempt, in seconds.
     pub wait_total: f64,
@@ -350,7 +353,7 @@ pub struct LanRecord {
     pub utilisation: f64,
     /// The utilisation including the background traffic of other hosts.
     pub load: f64,
-    /// The fraction of the time in which the LAN's interfaces found it congested.
+    /// The fraction of the time in which the network interfaces on the LAN detected congestion.
     pub congested: f64,
 }
 

@@ -1,5 +1,5 @@
-//! The complete results of a run. Downstream code may construct a [`Record`], so no fields can be
-//! added to it or to its parts. Any further measurements go here.
+//! The complete results of a run. Downstream code may construct a [`Record`] and the structs in it,
+//! so adding a field to those would be a breaking change. Any further measurements go here.
 
 use super::causes::CauseTotals;
 use super::findings::RunFindings;
@@ -10,7 +10,7 @@ use super::{CallStats, Record, TimeStats};
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Results {
-    /// The record.
+    /// The summary metrics.
     pub record: Record,
     /// The extended metrics of the whole run.
     pub run: ExtendedMetrics,
@@ -25,7 +25,8 @@ pub struct Results {
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct ExtendedMetrics {
-    /// Runs only: the time by cause of outbound, inbound and internal faxes, in that order.
+    /// Runs only: how the faxes' time divides among causes, such as calls or waits for a line. The
+    /// entries are for outbound, inbound and internal faxes, in that order.
     pub causes: [CauseTotals; 3],
     /// Runs only: the time from the first call of an inbound fax until a server has stored all of
     /// it.
@@ -38,10 +39,10 @@ pub struct ExtendedMetrics {
     /// Runs only: faxes that reached their destination. An inbound fax counts once a server has it,
     /// whether or not it has been read.
     pub arrived: u64,
-    /// Only for a server that shares its number with no other server: callers who gave up after
-    /// getting a busy signal on every attempt.
+    /// Callers who gave up after getting a busy signal on every attempt. Set only for a server that
+    /// shares its telephone number with no other server.
     pub always_busy: u64,
-    /// Runs only: faxes that were accepted without a second copy.
+    /// Runs only: faxes that were accepted without a second copy (a replica on a peer).
     pub(crate) with_one_copy: u64,
     /// Runs only: referrals of clients to a peer with disk space.
     pub(crate) referred: u64,

@@ -1,5 +1,6 @@
-//! The result of a search for the smallest value that meets a target: the values tried, and the
-//! estimates of theory and rules of thumb. Does not depend on how runs are executed.
+//! The result of a search for the smallest value of a scenario parameter, such as the number of
+//! lines, that meets a target (a bound on a metric). Holds the values tried, and what formulas and
+//! rules of thumb recommend. Does not depend on how runs are executed.
 
 use crate::statistics::interval::MeanEstimate;
 use crate::units::Span;
@@ -15,9 +16,9 @@ pub struct Sizing {
     pub target: String,
     /// The unit of the target's metric; `1` if there are several targets.
     pub unit: &'static str,
-    /// The path of the varied value, as in `--set`.
+    /// The key path of the varied parameter in the scenario file, as in the option `--set`.
     pub path: String,
-    /// The values tried, in order, with one entry per target.
+    /// The results for the values tried, with one entry for each value and target.
     pub tried: Vec<SizingTrial>,
     /// The result: the smallest value known to meet the target, if any.
     pub answer: Option<String>,
@@ -82,11 +83,11 @@ pub enum TargetVerdict {
 /// the warm-up.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AnalyticEstimates {
-    /// The name of the server whose lines are sized. For a group of servers, the name is preceded
-    /// by "each server of", and all figures are per server.
+    /// The name of the server whose lines are sized, called "this server" below. For a group of
+    /// servers, the name is preceded by "each server of", and all figures are per server.
     pub server: String,
-    /// The number of lines per server in the runs that measured the traffic. It is more than any
-    /// server ever needs.
+    /// The number of lines per server in the runs that measured the traffic. The number is so high
+    /// that no server ever uses all its lines.
     pub with: String,
     /// The mean traffic offered to this server's lines, in erlangs.
     pub own: f64,

@@ -4,7 +4,7 @@ use super::{TimeStats, TimesByDirection};
 use crate::statistics::quantiles::QuantileSketch;
 use crate::units::Span;
 
-/// A sample of durations, stored in nanoseconds.
+/// A sample of durations, kept as running totals and a quantile sketch of nanoseconds.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SpanSample {
     sketch: QuantileSketch,

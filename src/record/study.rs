@@ -1,6 +1,6 @@
 //! The plan and the findings of a study, as plain data. A study compares policies over replicated
-//! runs of one or more variations of a scenario. This module does not depend on how runs are
-//! executed.
+//! runs of one or more variations of a scenario. A finding is the result for one metric in one
+//! variation under one policy. This module does not depend on how runs are executed.
 
 use super::metrics::Better;
 use crate::statistics::autocorrelation::Correlation;
@@ -16,12 +16,13 @@ pub use crate::compat::record_study::*;
 pub struct Variation {
     /// The variation's name.
     pub name: String,
-    /// The overrides, as arguments of `--set`.
+    /// The overrides, each `path=value` as for the option `--set`.
     pub set: Vec<String>,
 }
 
 impl Variation {
-    /// Returns the `(path, value)` overrides that appear in the variation's name.
+    /// Returns the overrides that the study varies, as `(path, value)`. These are the ones that
+    /// also appear in the variation's name, which has the form `path=value, path=value`.
     pub fn varied(&self) -> impl Iterator<Item = (&str, &str)> {
         let overrides = self.set.iter().filter_map(|assignment| assignment.split_once('='));
         overrides.map(|(path, value)| (path.trim(), value.trim().trim_matches('"'))).filter(
@@ -45,7 +46,8 @@ pub struct StudyPlan {
     pub baseline: usize,
     /// The metrics to compare.
     pub metrics: Vec<StudyMetric>,
-    /// The number of batches into which each run is divided; 1 if runs are measured as a whole.
+    /// The number of consecutive periods into which each run is divided for the method of batch
+    /// means; 1 if runs are measured as a whole.
     pub batches: u32,
 }
 
@@ -56,7 +58,7 @@ pub struct StudyMetric {
     pub name: String,
     /// The metric's unit.
     pub unit: &'static str,
-    /// The preferred direction, if there is one.
+    /// Whether lower or higher values are better, if either is.
     pub better: Option<Better>,
     /// The exact values from theory, if known.
     pub exact: Option<ExactValues>,
@@ -72,8 +74,8 @@ pub struct ExactValues {
 }
 
 impl StudyPlan {
-    /// Returns the paths of the varied values, or an empty list if the variations do not all vary
-    /// the same paths.
+    /// Returns the key paths of the parameters that the study varies, or an empty list if the
+    /// variations do not all vary the same ones.
     pub fn varied(&self) -> Vec<&str> {
         let paths = |variation: &'_ Variation| {
             variation.varied().map(|(path, _)| path.to_owned()).collect::<Vec<_>>()

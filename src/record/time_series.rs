@@ -1,4 +1,5 @@
-//! The time series of a run, as plain data. Their size does not depend on the length of the run.
+//! The time series of a run, as plain data. Their size does not depend on the length of the run. A
+//! job is one fax.
 
 use super::Record;
 
@@ -22,7 +23,7 @@ pub struct TimeSeries {
     pub trunks: Vec<TrunkSeries>,
     /// The mean number of unfinished jobs in each interval.
     pub in_system: Vec<f64>,
-    /// The earliest failures and drains, in chronological order. Their number is limited.
+    /// The earliest outages, up to a fixed number, in chronological order.
     pub outages: Vec<OutagePeriod>,
     /// The number of further outages omitted from `outages`.
     pub more_outages: u64,
@@ -72,17 +73,18 @@ pub struct TrunkSeries {
     pub channels_busy: Vec<f64>,
     /// The fraction of each interval in which all channels were busy.
     pub full: Vec<f64>,
-    /// Calls rejected in each interval because the trunk was full or out of service.
+    /// Calls in each interval that could not be connected because the trunk was full or out of
+    /// service.
     pub turned_away: Vec<u32>,
 }
 
-/// A period in which a part was down, or a server was drained.
+/// A period in which a component was down or slow, or a server was drained for a planned stop.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OutagePeriod {
-    /// The name of the affected server, LAN or bridge.
+    /// The name of the affected server, LAN, bridge, trunk or remote fax machine.
     pub of: String,
-    /// The kind of outage: `drain`, or the failed part, such as `server`, `storage`, `line`, `unit`
-    /// (the modem), `imaging`, `LAN` or `bridge`.
+    /// The kind of outage: `drain`, `slow imaging`, or the failed component, such as `server`,
+    /// `storage`, `line`, `unit` (the modem), `imaging`, `LAN` or `bridge`.
     pub what: &'static str,
     /// The start, in seconds since the start of the run.
     pub from: f64,
@@ -119,7 +121,7 @@ pub struct NotableJob {
 /// The network's topology, by name.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NetworkLayout {
-    /// For each LAN: its name, its servers, and its number of terminals.
+    /// For each LAN: its name, its servers, and its number of terminals (client PCs).
     pub lans: Vec<(String, Vec<String>, usize)>,
     /// For each bridge: its name and the LANs that it joins.
     pub bridges: Vec<(String, Vec<String>)>,

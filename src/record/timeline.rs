@@ -24,7 +24,7 @@ pub(crate) const SLOW_AFTER_SECS: f64 = 300.0;
 /// [`TimeSeries`](super::time_series::TimeSeries).
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct RunTimeline {
-    /// Faxes offered in each interval, indexed by [`DeliveryClass`].
+    /// For each interval, the number of faxes offered in each [`DeliveryClass`].
     pub(crate) faxes: Vec<[u32; 4]>,
     /// One entry per server, in the scenario's order.
     pub(crate) servers: Vec<ServerTimeline>,
@@ -42,7 +42,7 @@ pub(crate) struct ServerTimeline {
     pub(crate) peak_busy_lines: Vec<u32>,
     /// The mean number of lines busy on behalf of peers.
     pub(crate) lines_for_peers: Vec<f64>,
-    /// Calls that found no idle line or channel.
+    /// Inbound calls that got a busy signal for lack of an idle line or of an idle trunk channel.
     pub(crate) blocked_calls: Vec<u32>,
     /// Callers who gave up.
     pub(crate) gave_up: Vec<u32>,
@@ -69,9 +69,9 @@ pub(crate) type SecondsByCause = [f64; Cause::ALL.len()];
 pub(crate) struct LatencyHistogram {
     /// The number of faxes that were not delivered.
     pub(crate) failed: u64,
-    /// The count and total time by cause of the delivered faxes, in logarithmic buckets that are
-    /// 2 % wide. A key is the natural logarithm of the bucket's upper bound in seconds, times
-    /// [`BUCKETS_PER_LOG_UNIT`].
+    /// The delivered faxes, in logarithmic buckets that are 2 % wide. A key is the natural
+    /// logarithm of the bucket's upper bound in seconds, times [`BUCKETS_PER_LOG_UNIT`]. A value is
+    /// the number of faxes in the bucket and their total time by cause.
     buckets: BTreeMap<i32, (u64, SecondsByCause)>,
 }
 
@@ -104,8 +104,9 @@ impl LatencyHistogram {
         points.collect()
     }
 
-    /// Returns the mean time by cause of the slowest `1 / one_in` of the delivered faxes, or `None`
-    /// if that rounds down to no fax.
+    /// Returns the mean time by cause of the slowest `1 / one_in` of the delivered faxes, such as
+    /// the slowest 5 % if `one_in` is 20. Returns `None` if fewer than `one_in` faxes were
+    /// delivered.
     pub(crate) fn slowest_mean(&self, one_in: u64) -> Option<SecondsByCause> {
         let tail_count = self.delivered_count() / one_in;
         let mut remaining = tail_count;
@@ -136,7 +137,9 @@ mod tests {
         assert_eq!(histogram.slowest_mean(20), None);
         histogram.add(600.0, by_cause(Cause::Line, 600.0));
         assert_eq!(histogram.slowest_mean(20), Some(by_cause(Cause::Line, 600.0)));
+        // The mean over all 20 delivered faxes: 19 * 60 s / 20.
         assert_eq!(histogram.slowest_mean(1).map(|mean| mean[Cause::Call as usize]), Some(57.0));
+        // The distribution ends at 0.5, because 20 of the 40 faxes failed.
         let points = histogram.cdf();
         assert!(
             points.len() == 2 && points[0].0 < 62.0 && (points[1].1 - 0.5).abs() < 1e-9,

@@ -70,8 +70,9 @@ pub struct ExactComparison {
 }
 
 impl ExactComparison {
-    /// Returns the signed deviation of the mean from the exact value beyond the allowance, in
-    /// half-widths of the confidence interval. Returns `None` if the interval has zero width.
+    /// Returns the signed deviation of the mean from the exact value, after reducing its magnitude
+    /// by the allowance (to no less than zero). The unit is the half-width of the confidence
+    /// interval. Returns `None` if the interval has zero width.
     pub fn distance(self) -> Option<f64> {
         let half_width = (self.high - self.low) / 2.0;
         let deviation = self.mean - self.value;

@@ -1,4 +1,4 @@
-//! A time window of a run over which a metric is measured, such as an outage.
+//! A time window of a run, such as the period of an outage, over which a metric is measured.
 
 use crate::units::{Span, Time};
 
@@ -28,8 +28,8 @@ impl Window {
 /// A metric restricted to the calls and faxes offered in a window, or taken over the whole run if
 /// `window` is `None`.
 ///
-/// Metrics that count faxes also include those in flight when the window opens, because an outage
-/// affects those first.
+/// Metrics that count faxes also include the faxes that are in flight when the window opens. A
+/// window is typically an outage, and these faxes are the first that it affects.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct WindowedMetric {
     pub(crate) metric: String,

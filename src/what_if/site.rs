@@ -9,7 +9,7 @@ use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::situations::default_failure_time;
 use crate::experiment::capacity::{CapacityRequest, default_targets};
 use crate::experiment::criteria::Targets;
-use crate::record::capacity::{OutageSpec, OutageTarget, SituationKind};
+use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::report::format;
 use crate::report::page::what_if::{Control, ControlKind};
 use crate::scenario::{
@@ -336,7 +336,7 @@ impl Site {
             .outage_window(at, duration)
             .ok_or("the outage lies outside the measured period")?;
         Ok(SituationKind::Outage(OutageSpec {
-            part: OutageTarget::Scripted(scenario.component(*part)),
+            part: OutageSubject::Scripted(scenario.component(*part)),
             at,
             duration,
             window,

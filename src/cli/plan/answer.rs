@@ -10,7 +10,7 @@ use crate::experiment::Source;
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{CapacityRequest, plan_capacity, situations};
 use crate::experiment::criteria::Targets;
-use crate::record::capacity::{CapacityPlan, OutageTarget, SituationKind};
+use crate::record::capacity::{CapacityPlan, OutageSubject, SituationKind};
 use crate::report::page;
 use crate::report::{capacity, json};
 use crate::scenario::{Axis, LoadedScenario, unquote};
@@ -111,7 +111,7 @@ impl Plan {
         }
         if let Some(duration) = self.survive_server {
             let outage =
-                situations::schedule_outage(OutageTarget::EachServer, None, duration, scenario)
+                situations::schedule_outage(OutageSubject::EachServer, None, duration, scenario)
                     .map_err(usage)?;
             situations.push((SituationKind::Outage(outage), targets.clone()));
         }

@@ -15,7 +15,7 @@ use crate::experiment::capacity::{Situation, assess, situations};
 use crate::experiment::criteria::{Criteria, Period, Targets};
 use crate::experiment::design::{Design, variations};
 use crate::experiment::sizing::Search;
-use crate::record::capacity::{Assessment, Bottleneck, OutageTarget, SituationKind};
+use crate::record::capacity::{Assessment, Bottleneck, OutageSubject, SituationKind};
 use crate::record::metrics::{canonical_name, offered_metric};
 use crate::record::sizing::{ServerOutage, Sizing, TargetVerdict};
 use crate::report::capacity::{RunClock, details, verdict};
@@ -224,7 +224,7 @@ impl Plan {
         let resource =
             SizedResource::from_axis(Source { name: &name, text: loaded.text() }, &self.set, axis);
         let outage = self.survive_server.map(|duration| {
-            situations::schedule_outage(OutageTarget::EachServer, None, duration, &loaded.scenario)
+            situations::schedule_outage(OutageSubject::EachServer, None, duration, &loaded.scenario)
         });
         let kinds = std::iter::once(SituationKind::Baseline)
             .chain(outage.into_iter().flatten().map(SituationKind::Outage));

@@ -204,7 +204,11 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         }
         let Some(resource) = remedied.resource.clone().filter(|_| request.varies_other_inputs)
         else {
-            return Ok(Some(Remedy { bottleneck, capacities: None, next_bottleneck: None }));
+            return Ok(Some(Remedy {
+                bottleneck,
+                current_and_required: None,
+                next_bottleneck: None,
+            }));
         };
         let candidates = if bottleneck == Bottleneck::NoFailover {
             request.candidates.clone()
@@ -226,7 +230,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         let next = remedy.map(|it| it.bottleneck).filter(|next| *next != bottleneck);
         Ok(Some(Remedy {
             bottleneck,
-            capacities: Some((planner.current_capacity, needed)),
+            current_and_required: Some((planner.current_capacity, needed)),
             next_bottleneck: next,
         }))
     }

@@ -2,7 +2,7 @@
 //! down" or `key=value` overrides, and expands them into scenarios.
 
 use crate::experiment::busy_hour::busy_hour;
-use crate::record::capacity::{OutageSpec, OutageTarget, SituationKind};
+use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::scenario::{Arrivals, Fault, FaultSchedule, Part, Scenario, Traffic};
 use crate::units::{Span, Time};
 
@@ -42,8 +42,8 @@ fn parse_kind(description: &str, baseline: &Scenario) -> Result<SituationKind, S
     let mut words =
         description.split_whitespace().filter(|word| !["a", "one", "the", "is"].contains(word));
     let target = match words.next() {
-        Some("server") => OutageTarget::EachServer,
-        Some("provider" | "trunk") => OutageTarget::EachTrunk,
+        Some("server") => OutageSubject::EachServer,
+        Some("provider" | "trunk") => OutageSubject::EachTrunk,
         _ => return Err(unknown()),
     };
     if words.next() != Some("down") {
@@ -85,7 +85,7 @@ pub(crate) fn default_failure_time(scenario: &Scenario) -> Time {
 /// Creates an outage that starts at the time of day `at` on the day of the busy hour, or at
 /// [`default_failure_time`] if `at` is `None`.
 pub(crate) fn schedule_outage(
-    target: OutageTarget,
+    target: OutageSubject,
     at: Option<Span>,
     duration: Option<Span>,
     baseline: &Scenario,
@@ -153,13 +153,13 @@ pub(super) fn expand_cases(
         }
     };
     let parts: Vec<_> = match target {
-        OutageTarget::Scripted(component) => {
+        OutageSubject::Scripted(component) => {
             return Ok(vec![Case { scenario, failed: Some(component.part) }]);
         }
-        OutageTarget::EachServer => {
+        OutageSubject::EachServer => {
             (0..scenario.servers.len()).map(|it| Part::Server(it.into())).collect()
         }
-        OutageTarget::EachTrunk => {
+        OutageSubject::EachTrunk => {
             (0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())).collect()
         }
     };

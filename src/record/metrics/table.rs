@@ -18,11 +18,12 @@ const NEITHER: Option<Better> = None;
 const DELIVERED_ONLY: &str = ", delivered faxes only";
 const DIALLED_ONLY: &str = ", dialled faxes only";
 
-/// All metrics, in output order. The columns are: name, kind of value, preferred direction,
+/// All metrics, in output order. The columns are: name, kind of value, which values are better,
 /// definition, and scope with accessor.
 ///
-/// The argument of `Time` is a suffix for the metric's label; `Time("")` has none. In the
-/// accessors, `causes[0]` covers outbound faxes and `causes[1]` inbound faxes.
+/// The argument of `Time` is a suffix for the metric's label; `Time("")` has none. An accessor's
+/// parameter is the record of its scope, such as `r` for the run or `s` for a server. `causes[0]`
+/// covers outbound faxes and `causes[1]` inbound faxes.
 #[rustfmt::skip]
 pub(super) const METRICS: &[MetricSpec] = &[
     row("offered", Count, NEITHER, "faxes offered after the warm-up: submitted by a client, or first dialled by a remote fax machine", Run(|r| count(r.jobs().offered))),
@@ -282,6 +283,7 @@ impl MetricSpec {
     }
 }
 
+/// Converts a count to a metric value. It is never `None`, but accessors must return an `Option`.
 #[allow(clippy::unnecessary_wraps)]
 fn count(count: u64) -> Option<f64> {
     Some(count as f64)
@@ -300,13 +302,14 @@ fn blocking_probability(calls: CallCounts) -> Option<f64> {
 }
 
 fn answered_fraction(calls: CallCounts) -> Option<f64> {
-    // The subtraction saturates because `unanswered` can exceed `made` when a run is measured in
-    // batches: a call dialled in one batch may end unanswered in the next.
+    // The subtraction saturates because `unanswered` can exceed `made` when a run is divided into
+    // periods for the method of batch means: a call dialled in one batch may end unanswered in the
+    // next.
     ratio(calls.made.saturating_sub(calls.unanswered) as f64, calls.made)
 }
 
-fn time_statistic(times: TimeStats, value: fn(TimeStats) -> f64) -> Option<f64> {
-    (times.count > 0).then(|| value(times))
+fn time_statistic(times: TimeStats, statistic: fn(TimeStats) -> f64) -> Option<f64> {
+    (times.count > 0).then(|| statistic(times))
 }
 
 fn count_takeovers(record: &Record, predicate: fn(&TakeoverCount) -> bool) -> Option<f64> {
@@ -320,13 +323,13 @@ fn count_takeovers(record: &Record, predicate: fn(&TakeoverCount) -> bool) -> Op
     )
 }
 
-/// Applies a fairness `index` to the servers' `load`.
+/// Applies the function `fairness_index` to the loads of the servers, which `load` reads.
 fn fairness(
     record: &Record,
-    index: fn(&[f64]) -> Option<f64>,
+    fairness_index: fn(&[f64]) -> Option<f64>,
     load: fn(&ServerRecord) -> f64,
 ) -> Option<f64> {
     // A node without lines, such as the shared queue, is not a server and is excluded.
     let servers = record.servers.iter().filter(|server| server.lines > 0);
-    index(&servers.map(load).collect::<Vec<_>>())
+    fairness_index(&servers.map(load).collect::<Vec<_>>())
 }

@@ -7,7 +7,7 @@
 
 use super::{RunClock, TargetLabels, format_approx, rate_period, spell_out_span};
 use crate::record::capacity::{
-    Assessment, CapacityPlan, Counter, Headroom, OutageTarget, PlanningInput, SituationKind,
+    Assessment, CapacityPlan, Counter, Headroom, OutageSubject, PlanningInput, SituationKind,
     SituationResult, TargetResult,
 };
 use crate::record::causes::FailureReason;
@@ -62,7 +62,7 @@ pub(crate) fn outage_notes(
 ) -> Vec<String> {
     let Assessment { failed_part: failed, busy_hours, counts, .. } = assessment;
     let mut sentences = Vec::new();
-    if let (Some(part), Some(OutageTarget::EachServer | OutageTarget::EachTrunk)) =
+    if let (Some(part), Some(OutageSubject::EachServer | OutageSubject::EachTrunk)) =
         (failed, kind.outage().map(|it| &it.part))
     {
         sentences.push(format!("Worst case: {} fails.", component_name(part)));

@@ -23,7 +23,7 @@ pub(crate) use self::terminal::render_text;
 use super::format::{self, capitalise};
 use super::headline::component_name;
 use crate::record::capacity::{
-    CapacityPlan, CostAnalysis, OutageSpec, OutageTarget, SituationKind, SituationResult,
+    CapacityPlan, CostAnalysis, OutageSpec, OutageSubject, SituationKind, SituationResult,
 };
 use crate::record::window::Window;
 use crate::units::{Span, Time};
@@ -125,9 +125,9 @@ pub(crate) fn situation_label(plan: &CapacityPlan, situation: &SituationResult) 
             let [from, until] =
                 [window.from, window.until].map(|at| RunClock::for_plan(plan).format_instant(at));
             let name = match part {
-                OutageTarget::EachServer => "Server outage".to_owned(),
-                OutageTarget::EachTrunk => "Carrier outage".to_owned(),
-                OutageTarget::Scripted(_) => capitalise(&describe_change(&situation.kind)),
+                OutageSubject::EachServer => "Server outage".to_owned(),
+                OutageSubject::EachTrunk => "Carrier outage".to_owned(),
+                OutageSubject::Scripted(_) => capitalise(&describe_change(&situation.kind)),
             };
             [name, format!("{from} to {until}")]
         }
@@ -180,13 +180,13 @@ fn describe_change(kind: &SituationKind) -> String {
         SituationKind::HigherLoad(factor) => {
             format!("{} fewer faxes", format_percent(1.0 - factor))
         }
-        SituationKind::Outage(OutageSpec { part: OutageTarget::EachServer, .. }) => {
+        SituationKind::Outage(OutageSpec { part: OutageSubject::EachServer, .. }) => {
             "a server down".to_owned()
         }
-        SituationKind::Outage(OutageSpec { part: OutageTarget::EachTrunk, .. }) => {
+        SituationKind::Outage(OutageSpec { part: OutageSubject::EachTrunk, .. }) => {
             "the carrier down".to_owned()
         }
-        SituationKind::Outage(OutageSpec { part: OutageTarget::Scripted(part), .. }) => {
+        SituationKind::Outage(OutageSpec { part: OutageSubject::Scripted(part), .. }) => {
             format!("{} down", component_name(part))
         }
         SituationKind::Overrides(overrides) => overrides.join(" and "),

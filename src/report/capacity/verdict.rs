@@ -221,7 +221,7 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
 /// is unknown, names the next bottleneck instead, if there is one.
 fn describe_remedy(
     plan: &CapacityPlan,
-    Remedy { bottleneck, capacities, next_bottleneck: next }: &Remedy,
+    Remedy { bottleneck, current_and_required: capacities, next_bottleneck: next }: &Remedy,
 ) -> String {
     let description = describe_bottleneck(bottleneck);
     let Some((capacity, Some(range))) =

@@ -24,7 +24,9 @@ pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
         object["needed"] = needed_json(&situation.needed);
         object["headroom"] = situation.headroom.iter().map(headroom_json).collect();
         if let Some(Remedy {
-            capacities: Some((capacity, required)), next_bottleneck: next, ..
+            current_and_required: Some((capacity, required)),
+            next_bottleneck: next,
+            ..
         }) = &situation.remedy
         {
             object["remedy"]["capacity"] = json!(capacity);

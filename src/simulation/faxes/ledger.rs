@@ -139,7 +139,7 @@ pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> Laten
         let delays = || {
             spent_until_destination
                 .unwrap_or(spent)
-                .lateness_causes(job.due.since(job.arrived) + late_after)
+                .times_explaining_lateness(job.due.since(job.arrived) + late_after)
         };
         let is_affected = outage.is_some() || job.attribution.affected_by.is_some();
         (

@@ -63,7 +63,8 @@ pub(crate) fn classify_harm(
             let is_late = job.arrived + spent.total() > breakdown.due + late_after;
             let allowed = breakdown.due.since(job.arrived) + late_after;
             // `Cause::Later` is the wait for the send window.
-            let cause = || spent.lateness_causes(allowed).main_delay().unwrap_or(Cause::Later);
+            let cause =
+                || spent.times_explaining_lateness(allowed).main_delay().unwrap_or(Cause::Later);
             is_late.then(|| (HarmKind::Late, HarmReason::Delay(cause())))
         }
     }
