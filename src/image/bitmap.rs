@@ -1,6 +1,6 @@
 //! A black-and-white image in memory, stored as rows of packed pixels.
 
-/// The maximum image size: twice an A3 page at 1,200 dpi.
+/// The maximum image size in pixels: almost twice an A3 page at 1,200 dpi.
 const MAX_PIXELS: u64 = 1 << 29;
 
 /// A black-and-white image. Each row starts on an octet boundary, the most significant bit is the
@@ -87,6 +87,7 @@ impl Bitmap {
 pub(super) fn colour_changes(row: &[u8], width: u32) -> Vec<u32> {
     let (mut changes, mut is_black) = (Vec::new(), false);
     for (octet_index, &pixels) in (0..).zip(row) {
+        // The bits of the remaining pixels that differ from the current colour.
         let mut differing = if is_black { !pixels } else { pixels };
         while differing != 0 {
             let bit_index = differing.leading_zeros();

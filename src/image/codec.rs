@@ -1,7 +1,7 @@
-//! Encodes and decodes images with the fax compression schemes MH and MR (T.4) and MMR (T.6).
-//!
-//! A line is represented by its *changes*: the positions at which its colour changes, starting from
-//! white. The names a0, a1, a2, b1 and b2 follow T.4 §4.2.1.
+//! A scan line is represented by its *changes*: the positions at which its colour changes, starting
+//! from white. The names of positions follow T.4 §4.2.1: a0 is the current position, a1 and a2 are
+//! the next two changes in the current line, and b1 and b2 are the corresponding changes in the
+//! line above.
 
 use super::bitmap::{Bitmap, colour_changes};
 use super::codes::{self, CodeWord, CodingMode, END_OF_LINE, MAX_CODE_BITS, MAX_CODED_RUN, MODES};
@@ -29,7 +29,7 @@ pub(super) enum DecodeError {
     Truncated(u32),
     /// The given line is invalid.
     InvalidLine(u32),
-    /// The image exceeds the maximum size.
+    /// The image has so many lines that it exceeds the maximum size.
     TooLong,
 }
 
@@ -63,6 +63,7 @@ pub(super) fn encode_lines(bitmap: &Bitmap, scheme: EncodingScheme) -> BitWriter
         };
         match scheme {
             EncodingScheme::Mh | EncodingScheme::Mr(_) => writer.write_eol(scheme, is_1d),
+            // Start the line in a new octet.
             EncodingScheme::CcittRle => writer.free_bits = 0,
             EncodingScheme::Mmr => {}
         }
@@ -178,6 +179,7 @@ impl BitWriter {
     fn write_2d_line(&mut self, reference: &[u32], line: &[u32], width: u32) {
         let mut reference = ReferenceLine { changes: reference, width, cursor: 0 };
         let change_at = |index: usize| line.get(index).copied().unwrap_or(width);
+        // a0 is `None` before the first pixel, and `None` compares as less than any position.
         let (mut a0, mut a1_index) = (None, 0);
         while a0 < Some(width) {
             // The colour at a0 is black after an odd number of changes.
@@ -261,7 +263,7 @@ impl BitReader<'_> {
     }
 
     /// Consumes the EOL codes or padding before the next line, and returns what follows. Returns
-    /// `None` if the data is invalid.
+    /// `None` if the data is invalid. `is_first` is true for the first line of the image.
     fn start_line(&mut self, scheme: EncodingScheme, is_first: bool) -> Option<NextElement> {
         let mut is_1d = scheme != EncodingScheme::Mmr;
         match scheme {
@@ -272,6 +274,7 @@ impl BitReader<'_> {
                 let mut eol_count = 0;
                 while self.skip_eol() {
                     eol_count += 1;
+                    // Two EOL codes in a row are the start of the RTC, which ends the page.
                     if eol_count == 2 {
                         return Some(NextElement::End);
                     }
@@ -305,6 +308,7 @@ impl BitReader<'_> {
         is_eol
     }
 
+    /// Reads the code words of one run, and returns its length in pixels.
     fn read_run(&mut self, is_black: bool) -> Option<u32> {
         let mut pixels = 0_u32;
         loop {

@@ -27,7 +27,7 @@ pub(super) const END_OF_LINE: CodeWord = CodeWord::new("000000000001");
 /// A two-dimensional coding mode, which describes a line relative to the line above (T.4 table 4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CodingMode {
-    /// A run in the line above ends before the next colour change.
+    /// A run in the line above ends before the next colour change in the current line.
     Pass,
     /// Two run lengths follow.
     Horizontal,

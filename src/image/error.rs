@@ -23,7 +23,8 @@ pub(crate) enum ImageError {
 }
 
 impl DecodeError {
-    /// Adds `lines` to the line number, for an error in a strip that follows that many lines.
+    /// Adds `lines` to the line number. This converts a line number within a TIFF strip to one
+    /// within the page, if that many lines precede the strip.
     pub(super) fn offset_by(self, lines: u32) -> Self {
         match self {
             Self::Truncated(line) => Self::Truncated(lines + line),

@@ -1,7 +1,9 @@
 //! Page images: reads image files, converts them to fax pages, and encodes and decodes those pages.
 //!
-//! - `bitmap` holds an image in memory, and `scaling` converts it to a `page`.
-//! - `codec` implements MH, MR and MMR, using the code tables in `codes`.
+//! - `bitmap` holds an image in memory, `page` defines a fax page, and `scaling` converts the one
+//!   to the other.
+//! - `codec` implements the fax compression schemes MH, MR and MMR, using the code tables in
+//!   `codes`.
 //! - `tiff` and `pbm` read files; `tiff` also writes them.
 //! - `sample` generates a test page.
 //!

@@ -66,8 +66,8 @@ impl PageImage {
 }
 
 /// Returns the encoding scheme for a page. MR encodes every second line one-dimensionally at
-/// standard resolution and every fourth at fine resolution, so that an error spoils the same length
-/// of paper in both (T.4 §4.2.2).
+/// standard resolution, and every fourth at fine resolution. A transmission error propagates until
+/// the next such line, so it spoils the same length of paper at both resolutions (T.4 §4.2.2).
 fn scheme_for(coding: Coding, resolution: Resolution) -> EncodingScheme {
     match (coding, resolution) {
         (Coding::Mh, _) => EncodingScheme::Mh,

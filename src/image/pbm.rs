@@ -55,6 +55,7 @@ impl PbmReader<'_> {
         Ok(bitmap)
     }
 
+    /// Reads a row of packed bits that is as long as the rows of `bitmap`.
     fn read_packed_row(&mut self, bitmap: &Bitmap) -> Option<Vec<u8>> {
         let row = self.octets.get(self.position..)?.get(..bitmap.row_len())?;
         self.position += row.len();

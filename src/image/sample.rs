@@ -13,10 +13,11 @@ const MARGIN: u32 = 96;
 const HEADING_SCALE: u32 = 16;
 /// The font scale for body text, in pixels per glyph dot.
 const BODY_SCALE: u32 = 3;
-/// Character pitch and line pitch, in glyph dots.
+/// The horizontal distance between characters and the vertical distance between lines of text, in
+/// glyph dots.
 const PITCH: (u32, u32) = (6, 12);
 
-/// Generates a page labelled with `job` and the 1-based number `page`.
+/// Generates a page labelled with `job`, the number of the fax, and the 1-based page number `page`.
 pub(crate) fn sample_page(job: u64, page: u32) -> PageImage {
     let mut rows = vec![vec![0; WIDTH as usize / 8]; HEIGHT as usize];
     let mut top = MARGIN;
@@ -61,8 +62,8 @@ fn draw_text(rows: &mut [Vec<u8>], top: u32, scale: u32, text: &str) {
     }
 }
 
-/// A font of 5 by 7 dots, with one number for each row from top to bottom. Characters that are not
-/// listed are blank.
+/// A font 5 dots wide and 7 high, with one bit pattern for each row from top to bottom. Characters
+/// that are not listed are blank.
 const GLYPHS: [(char, [u8; 7]); 20] = [
     ('0', [0b01110, 0b10001, 0b10011, 0b10101, 0b11001, 0b10001, 0b01110]),
     ('1', [0b00100, 0b01100, 0b00100, 0b00100, 0b00100, 0b00100, 0b01110]),

@@ -16,8 +16,8 @@ pub(super) struct PixelDensity {
 const MIN_FINE_DENSITY: u64 = 15_000;
 
 /// Converts an image to a fax page, or returns `None` if the page would be too long. An image that
-/// already has a fax machine's width and density is used unchanged. Any other is scaled to its
-/// physical size, and shrunk if it is wider than the paper.
+/// already has a fax machine's width and density is used unchanged. Any other is resampled so that
+/// it keeps its physical size, or shrunk if it is wider than the paper.
 ///
 /// If the density is unknown, an image of page width is used unchanged. As in HylaFAX
 /// (`tiffcheck`), it has standard resolution if it has fewer than 1,450 lines. Any other image of
@@ -29,7 +29,7 @@ pub(super) fn fit_to_page(bitmap: Bitmap, density: Option<PixelDensity>) -> Opti
     };
     let resolution = if is_standard { Resolution::Standard } else { Resolution::Fine };
     let (horizontal, vertical) = resolution.pels_per_100_inches();
-    // Allow 5 % tolerance, because many programs write 200 for 203.2.
+    // Allow 5 % tolerance, because many programs write 200 dpi for the nominal 203.2 dpi.
     let is_near = |source: u64, nominal: u64| source.abs_diff(nominal) * 20 <= nominal;
     let has_fax_density = density.is_none_or(|source| {
         is_near(source.horizontal, horizontal) && is_near(source.vertical, vertical)
@@ -41,6 +41,8 @@ pub(super) fn fit_to_page(bitmap: Bitmap, density: Option<PixelDensity>) -> Opti
         (u128::from(pixels) * u128::from(page_density) + u128::from(source_density) / 2)
             / u128::from(source_density)
     };
+    // If the density is unknown, any equal values will do, because the image is then scaled to the
+    // full width below.
     let source = density.unwrap_or(PixelDensity { horizontal: 1, vertical: 1 });
     let mut width = scale(bitmap.width(), horizontal, source.horizontal).max(1);
     let mut height = scale(bitmap.height(), vertical, source.vertical);
@@ -84,8 +86,8 @@ fn resample(bitmap: &Bitmap, width: u32, height: u32) -> Bitmap {
 
 impl PageImage {
     /// Converts the page to `resolution`. From fine to standard, each pair of lines is merged into
-    /// one that is black wherever either is, as spandsp does for a fax machine that supports only
-    /// standard resolution. From standard to fine, each line is repeated.
+    /// one that is black wherever either is. The spandsp fax library does the same for a machine
+    /// that supports only standard resolution. From standard to fine, each line is repeated.
     #[must_use]
     pub(crate) fn with_resolution(self, resolution: Resolution) -> Self {
         let mut bitmap = Bitmap::new(WIDTH);

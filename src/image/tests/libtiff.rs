@@ -1,6 +1,6 @@
-//! Cross-checks against libtiff: the decoder must read its files, and the encoder must produce
-//! identical octets. Requires `tiffcp` (Debian's libtiff-tools). Without it the tests are skipped,
-//! except in CI, where they fail.
+//! Cross-checks against libtiff: our decoder must read libtiff's files, and our encoder must
+//! produce the same octets as libtiff's. Requires `tiffcp` (Debian's libtiff-tools). Without it the
+//! tests are skipped, except in CI, where they fail.
 
 use std::fs;
 use std::path::Path;
@@ -37,6 +37,8 @@ fn tiffcp(folder: &Path, file: &[u8], options: &str) -> Vec<u8> {
 /// Builds an uncompressed TIFF file from `image`.
 fn uncompressed_tiff(image: &Bitmap, lines_per_inch: u32) -> Vec<u8> {
     let (pixels, entry_count) = (image.octets(), 11_u16);
+    // The rational values follow the 8-octet file header and the directory, which consists of the
+    // entry count, the 12-octet entries and the offset of the next directory.
     let rationals_offset = 8 + 2 + u32::from(entry_count) * 12 + 4;
     // Each entry is a tag (see `tiff::tag`), a type (3 is SHORT, 4 LONG, 5 RATIONAL) and a value.
     let entries = [
@@ -55,6 +57,7 @@ fn uncompressed_tiff(image: &Bitmap, lines_per_inch: u32) -> Vec<u8> {
     let mut file = b"II\x2A\0\x08\0\0\0".to_vec();
     file.extend(entry_count.to_le_bytes());
     for (tag, value_type, value) in entries {
+        // The entry's count of values is 1, written as two 16-bit words.
         file.extend([tag, value_type, 1, 0].map(u16::to_le_bytes).concat());
         file.extend(value.to_le_bytes());
     }
@@ -65,7 +68,8 @@ fn uncompressed_tiff(image: &Bitmap, lines_per_inch: u32) -> Vec<u8> {
 }
 
 /// Returns the test images: one with every encodable run length and some longer runs in both
-/// colours, solid images of many widths, random images, and the ITU charts.
+/// colours, solid images of many widths, random images, and the ITU-T test charts if they are
+/// available.
 fn all_images() -> Vec<Bitmap> {
     let every_run =
         (0..2_700).map(|run| vec![run % 5, run, 3, 2_700 - run, run % 7]).collect::<Vec<_>>();
@@ -102,6 +106,7 @@ fn encoder_output_matches_libtiff() {
             ("g4", EncodingScheme::Mmr, 196),
         ] {
             let file = uncompressed_tiff(image, lines_per_inch);
+            // `-r 9999` allows so many rows per strip that the image fits in one.
             let theirs = tiffcp(folder.path(), &file, &format!("-r 9999 -c {options}"));
             let ours = match scheme {
                 // libtiff writes the end-of-page marker for MMR, but omits the return to control
@@ -129,6 +134,7 @@ fn reads_files_written_by_libtiff() {
     for compression in
         ["none", "packbits", "lzw", "zip", "g3:1d", "g3:2d", "g3:1d:fill", "g3:2d:fill", "g4"]
     {
+        // `-L` and `-B` select the byte order, `-f` the bit order, and `-r` the rows per strip.
         for layout_options in ["-L", "-B", "-B -f lsb2msb", "-L -f lsb2msb -r 100", "-r 1"] {
             let options = format!("{layout_options} -c {compression}");
             assert!(

@@ -68,6 +68,7 @@ proptest! {
                 &decode(&encoded, scheme, image.width(), Some(image.height())),
                 &Ok(image.clone())
             );
+            // Without a height, the decoder needs an end-of-page marker, which `CcittRle` lacks.
             if scheme != EncodingScheme::CcittRle {
                 prop_assert_eq!(&decode(&encoded, scheme, image.width(), None), &Ok(image.clone()));
             }
@@ -75,12 +76,12 @@ proptest! {
     }
 
     #[test]
-    fn truncated_page_is_rejected(image in arbitrary_image(), cut in 0.0..1.0) {
+    fn truncated_page_is_rejected(image in arbitrary_image(), kept_fraction in 0.0..1.0) {
         for scheme in [EncodingScheme::Mh, EncodingScheme::Mr(4), EncodingScheme::Mmr] {
             let encoded = encode(&image, scheme);
             // Cut at least 9 octets, because the tail of the end-of-page marker is not needed for
             // decoding.
-            let truncated = &encoded[..(encoded.len().saturating_sub(9) as f64 * cut) as usize];
+            let truncated = &encoded[..(encoded.len().saturating_sub(9) as f64 * kept_fraction) as usize];
             prop_assert!(decode(truncated, scheme, image.width(), None).is_err());
         }
     }
@@ -88,12 +89,13 @@ proptest! {
     #[test]
     fn corrupt_data_is_rejected_or_keeps_the_image_size(
         image in arbitrary_image(),
-        flips in prop::collection::vec((0.0..1.0, 0..8), 1..9),
+        // Each flip is an octet's position, as a fraction of the data's length, and a bit number.
+        overwrites in prop::collection::vec((0.0..1.0, 0..8), 1..9),
         height in prop::option::of(1..2_000_u32),
     ) {
         for scheme in SCHEMES {
             let mut encoded = encode(&image, scheme);
-            for (at, bit) in &flips {
+            for (at, bit) in &overwrites {
                 let at = (encoded.len() as f64 * at) as usize;
                 encoded[at] ^= 1_u8 << bit;
             }
@@ -115,7 +117,7 @@ proptest! {
 
     #[test]
     fn reading_corrupt_tiff_never_panics(
-        flips in prop::collection::vec((any::<u16>(), any::<u8>()), 1..5),
+        overwrites in prop::collection::vec((any::<u16>(), any::<u8>()), 1..5),
         end in any::<u16>(),
     ) {
         let mut file = write_tiff(&[
@@ -123,7 +125,7 @@ proptest! {
             page_from_runs(&[vec![1_728]]),
         ]);
         let length = file.len();
-        for (at, octet) in flips {
+        for (at, octet) in overwrites {
             file[usize::from(at) % length] = octet;
         }
         let _ = read(&file);
@@ -161,7 +163,8 @@ fn resolution_unit_may_be_inches_or_centimetres() {
         read(&in_centimetres) != Ok(vec![page.clone()]),
         "204 pixels per centimetre shrink the page"
     );
-    // The two resolution values are at the end of the file.
+    // The horizontal and vertical resolutions are two fractions at the end of the file. Replace
+    // them with 80.31 and 77.17 pixels per centimetre, which are 204 and 196 per inch.
     let at = in_centimetres.len() - 16;
     in_centimetres[at..].copy_from_slice(&[8_031, 100, 7_717, 100].map(u32::to_le_bytes).concat());
     assert!(read(&in_centimetres) == Ok(vec![page]));
@@ -199,6 +202,7 @@ fn pages_round_trip_through_every_encoding() {
 fn sample_pages_are_distinct_and_of_realistic_size() {
     assert_ne!(sample_page(1, 1), sample_page(2, 1));
     assert_ne!(sample_page(1, 1), sample_page(1, 2));
+    // The longest labels must not cause a panic.
     let _ = sample_page(u64::MAX, u32::MAX);
     // The encoded size lies between those of the sparsest and the densest ITU chart.
     let (sizes, charts) = (sample_page(1, 1).sizes(), ["itu2", "itu4"]);
@@ -258,11 +262,13 @@ fn fax_sized_images_are_kept_and_others_are_scaled() {
     // Without a density, the height determines the resolution.
     assert_eq!(height_and_resolution(WIDTH, 1_449, None), (1_449, Standard));
     assert_eq!(height_and_resolution(WIDTH, 1_450, None), (1_450, Fine));
-    // A4 and US Letter from scanners and office copiers. A3 is shrunk to the page width.
+    // Scans of A4 at 300 dpi, A4 of unknown density, US Letter at 600 dpi, and landscape A3 at 300
+    // dpi, which is shrunk to the page width.
     assert_eq!(height_and_resolution(2_480, 3_508, dpi(300, 300)), (2_287, Fine));
     assert_eq!(height_and_resolution(2_480, 3_508, None), (2_352, Fine));
     assert_eq!(height_and_resolution(5_100, 6_600, dpi(600, 600)), (2_151, Fine));
     assert_eq!(height_and_resolution(4_961, 3_508, dpi(300, 300)), (1_176, Fine));
+    // A fax with twice the vertical density of fine resolution loses half of its lines.
     assert_eq!(height_and_resolution(WIDTH, 4_000, dpi(204, 391)), (2_001, Fine));
     // An image one pixel wide would be too long after scaling to the page width.
     assert_eq!(fit_to_page(image_from_runs(1, &vec![vec![1]; 1_000]), None), None);
@@ -288,6 +294,7 @@ fn reads_packed_and_ascii_pbm() {
     let ascii = b"P1 12 2 111100000000 # a row\n0 0 0 0 0 0 0 0 1 1 1 1\n";
     let pages = read(packed).unwrap();
     assert_eq!(read(ascii).as_ref(), Ok(&pages));
+    // The image is scaled to the page width, so its first 4 of 12 pixels become 72 black octets.
     assert_eq!(pages[0].bitmap().row(0)[..73], [vec![0xFF; 72], vec![0]].concat());
     assert_eq!(read(&[packed.as_slice(), ascii].concat()).unwrap().len(), 2);
     assert_eq!(read(&packed[..packed.len() - 1]), Err(ImageError::Truncated(1, Some(2))));

@@ -94,8 +94,9 @@ impl Directory<'_> {
         (value_type == 5).then_some((self.file.read_u32(at)?, self.file.read_u32(at + 4)?))
     }
 
-    /// Returns the type, count and offset of the values of `tag`. Values of up to four octets are
-    /// stored in the entry itself.
+    /// Returns the type, count and file offset of the values of `tag`. An entry holds the tag (2
+    /// octets), the type (2), the count (4), and then either the values themselves, if they fit in
+    /// 4 octets, or their offset.
     fn find_entry(&self, tag: u16) -> Option<(u16, usize, usize)> {
         let mut entries = (0..self.entry_count).map(|index| self.offset + 2 + index * ENTRY_SIZE);
         let at = entries.find(|&at| self.file.read_u16(at) == Some(tag))?;

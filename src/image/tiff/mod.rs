@@ -21,6 +21,7 @@ pub(super) fn read(octets: &[u8]) -> Result<Vec<PageImage>, ImageError> {
     let file = TiffFile::open(octets)?;
     let mut pages = Vec::new();
     let mut visited = BTreeSet::new();
+    // The file header ends with the offset of the first image file directory.
     let mut next_offset = file.read_u32(4);
     while next_offset != Some(0) {
         let page_number = pages.len() + 1;
@@ -31,7 +32,7 @@ pub(super) fn read(octets: &[u8]) -> Result<Vec<PageImage>, ImageError> {
             return Err(ImageError::Corrupt(page_number, None));
         }
         next_offset = directory.next_offset();
-        // Skip thumbnails and transparency masks.
+        // Skip thumbnails (bit 0 of the subfile type) and transparency masks (bit 2).
         if directory.value(tag::NEW_SUBFILE_TYPE).unwrap_or(0) & 0b101 == 0 {
             pages.push(read_page(&directory, page_number)?);
         }
@@ -41,12 +42,14 @@ pub(super) fn read(octets: &[u8]) -> Result<Vec<PageImage>, ImageError> {
 
 fn read_page(directory: &Directory, page_number: usize) -> Result<PageImage, ImageError> {
     let value_or = |tag_id, default| directory.value(tag_id).unwrap_or(default);
-    // A `Bitmap` uses 1 for black, so the image must be inverted if a 1 bit is its lighter colour.
-    // The photometric interpretation is 0 for white-is-zero and 1 for black-is-zero.
+    // A `Bitmap` uses 1 for black, so the image must be inverted if the file uses 1 for the lighter
+    // colour. The photometric interpretation is 0 for white-is-zero, 1 for black-is-zero and 3 for
+    // a palette.
     let is_inverted = match value_or(tag::PHOTOMETRIC, 0) {
         0 => Some(false),
         1 => Some(true),
-        // A two-colour palette: both red values, then both green, then both blue.
+        // A two-colour palette holds both red values, then both green, then both blue. Invert the
+        // image if colour 0 (at the even indices) is darker than colour 1.
         3 => directory.values(tag::COLOR_MAP).and_then(|colours| {
             let [red, _, green, _, blue, _] = colours[..] else { return None };
             Some(red + green + blue < colours[1] + colours[3] + colours[5])

@@ -77,7 +77,8 @@ fn read_compression(directory: &Directory) -> Result<Compression, String> {
     Ok(match directory.value(tag::COMPRESSION).unwrap_or(1) {
         1 => Compression::None,
         2 => Compression::Fax(EncodingScheme::CcittRle),
-        // Bit 0 of the T.4 options selects two-dimensional encoding. The decoder does not use K.
+        // Bit 0 of the T.4 options selects two-dimensional encoding (MR). The 4 is arbitrary,
+        // because the decoder does not use MR's parameter K.
         3 if directory.value(tag::T4_OPTIONS).unwrap_or(0) & 1 == 1 => {
             Compression::Fax(EncodingScheme::Mr(4))
         }
@@ -93,7 +94,7 @@ fn read_compression(directory: &Directory) -> Result<Compression, String> {
 }
 
 /// Decompresses `octets` to at least `size` octets. Returns `None` if the data is corrupt or too
-/// short.
+/// short. Fax encodings are not decoded here, but by `codec`.
 fn decompress(octets: &[u8], compression: Compression, size: usize) -> Option<Vec<u8>> {
     let mut output = Vec::new();
     match compression {
@@ -132,10 +133,10 @@ fn decompress(octets: &[u8], compression: Compression, size: usize) -> Option<Ve
 /// Decompresses the first `size` octets of LZW data.
 fn decompress_lzw(octets: &[u8], size: usize) -> Option<Vec<u8>> {
     let mut decoder = weezl::decode::Decoder::with_tiff_size_switch(BitOrder::Msb, 8);
-    let (mut output, mut read, mut written) = (vec![0; size], 0, 0);
+    let (mut output, mut consumed, mut written) = (vec![0; size], 0, 0);
     while written < size {
-        let progress = decoder.decode_bytes(&octets[read..], &mut output[written..]);
-        (read, written) = (read + progress.consumed_in, written + progress.consumed_out);
+        let progress = decoder.decode_bytes(&octets[consumed..], &mut output[written..]);
+        (consumed, written) = (consumed + progress.consumed_in, written + progress.consumed_out);
         if !matches!(progress.status, Ok(LzwStatus::Ok)) {
             break;
         }

@@ -1,4 +1,4 @@
-//! The TIFF tags that are read or written, named as in TIFF 6.0.
+//! The numbers of the TIFF 6.0 tags that are read or written.
 
 pub(super) const NEW_SUBFILE_TYPE: u16 = 254;
 pub(super) const IMAGE_WIDTH: u16 = 256;

@@ -30,9 +30,9 @@ pub(crate) fn write(pages: &[PageImage]) -> Vec<u8> {
         // TIFF-F rounds the T.4 resolutions to whole lines per inch.
         let lines_per_inch = if page.resolution() == Resolution::Fine { 196 } else { 98 };
         let bitmap = page.bitmap();
-        // The coded values mean: one page of a multi-page file (subfile type 2), Group 4
-        // (compression 4), white is zero (photometric 0), most significant bit first (fill order 1)
-        // and inches (resolution unit 2).
+        // Each entry is a tag, a type and a value. The numeric codes mean: one page of a multi-page
+        // file (subfile type 2), Group 4 (compression 4), white is zero (photometric 0), most
+        // significant bit first (fill order 1) and inches (resolution unit 2).
         let entries = [
             (tag::NEW_SUBFILE_TYPE, LONG, 2),
             (tag::IMAGE_WIDTH, LONG, bitmap.width()),
