@@ -41,13 +41,13 @@ pub(crate) struct Call {
     pub(crate) total_pages: Option<u32>,
     /// The name of the modem that handled the call. Empty if the log does not name modems.
     pub(crate) modem: StringId,
-    /// The job number, or the file name of a received fax. May be empty.
+    /// The job number of a sent fax, or the file name of a received fax. May be empty.
     pub(crate) job: StringId,
     /// The site's end of the call.
     pub(crate) near: CallParty,
     /// The remote end of the call.
     pub(crate) far: CallParty,
-    /// Index of the file that contains the call's row.
+    /// Index, among the log's files, of the file that contains the call's row.
     pub(super) file: u32,
     /// Line number of the row, starting at 1.
     pub(super) line: u32,
@@ -56,6 +56,7 @@ pub(crate) struct Call {
 /// The calling or called party of a call, as a row names it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct CallParty {
+    /// The party's phone number, address or station ID. Empty if unknown.
     pub(crate) name: StringId,
     /// The 1-based character position of `name` in the row, for error messages.
     pub(super) column: u32,

@@ -1,5 +1,6 @@
 //! Maps the column names in the header of a table of call detail records to fields. Only the names
-//! are considered here; `layout` checks the candidates against their cells.
+//! are considered here. The `layout` module then checks that each column's cells fit the suggested
+//! field.
 //!
 //! [`VENDOR_NAMES`] lists the column names of well-known systems, as given in their manuals. Other
 //! names are matched exactly ([`EXACT_NAMES`]) or by keywords in several languages.
@@ -23,7 +24,8 @@ pub(crate) enum CallField {
     RingTime,
     Caller,
     Callee,
-    /// The site's number, regardless of the call's direction.
+    /// The number of the site (the organisation that keeps the log), regardless of the call's
+    /// direction.
     LocalNumber,
     /// The remote party's number, regardless of the call's direction.
     RemoteNumber,
@@ -38,7 +40,8 @@ pub(crate) enum CallField {
     Job,
     /// The call type or application, which marks fax calls with a value such as `Fax` or `RxFAX`.
     Kind,
-    /// A user-assigned name of one party, which may contain `Fax`.
+    /// Descriptive text, such as the name of a party, a device or an account. It may contain `Fax`,
+    /// which hints at a fax call.
     Label,
 }
 
@@ -70,8 +73,8 @@ impl CallField {
     }
 }
 
-/// Column names used by well-known systems, which keywords alone would not identify. They are
-/// written in lower case and without punctuation.
+/// Column names used by well-known systems, in lower case and without punctuation. They take
+/// precedence over the keywords, which would miss or misread many of them.
 const VENDOR_NAMES: [(&str, CallField); 51] = [
     ("src", CallField::Caller),
     ("dst", CallField::Callee),

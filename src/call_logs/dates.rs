@@ -12,7 +12,7 @@ pub(crate) struct ParsedDate {
     day: u32,
     month: u32,
     /// Whether the format leaves open which number is the day and which is the month.
-    may_swap: bool,
+    has_ambiguous_format: bool,
     /// The time of day, if the text has one.
     time: Option<Span>,
     /// The offset from UTC in seconds, if the text has one.
@@ -58,7 +58,7 @@ const FILLERS: [&str; 4] = ["uhr", "um", "at", "à"];
 /// Parses `text` as a date, provided that its format fixes the order of day and month.
 pub(super) fn parse_unambiguous(text: &str) -> Option<Date> {
     let parsed = ParsedDate::parse(text)?;
-    if parsed.may_swap { None } else { parsed.resolve(true) }
+    if parsed.has_ambiguous_format { None } else { parsed.resolve(true) }
 }
 
 /// Infers whether the day comes before the month in `dates`. The first rule that applies decides:
@@ -66,12 +66,13 @@ pub(super) fn parse_unambiguous(text: &str) -> Option<Date> {
 /// 1. A number above 12 is the day.
 /// 2. If only one of the two numbers varies, it is the day: a log is far more likely to cover
 ///    several days of one month than the same day of several months.
-/// 3. The order that leaves the records better sorted wins, and then the one that spans less time.
+/// 3. The interpretation under which the records are closer to being sorted wins. On a tie, the one
+///    under which they span less time wins.
 ///
 /// Returns `None` if no rule decides or no date has an ambiguous format.
 pub(super) fn infer_day_first(dates: &[ParsedDate]) -> Option<bool> {
     let by_value = dates.iter().find_map(|date| date.implied_day_first());
-    let mut ambiguous = dates.iter().filter(|date| date.may_swap);
+    let mut ambiguous = dates.iter().filter(|date| date.has_ambiguous_format);
     let first = ambiguous.next()?;
     let varies =
         |part: fn(&ParsedDate) -> u32| ambiguous.clone().any(|date| part(date) != part(first));
@@ -80,6 +81,7 @@ pub(super) fn infer_day_first(dates: &[ParsedDate]) -> Option<bool> {
         (false, true) => Some(false),
         _ => None,
     };
+    // The number of out-of-order steps and the time spanned. Lower is more plausible.
     let disorder = |day_first: bool| {
         let dates: Vec<_> = dates.iter().filter_map(|date| date.resolve(day_first)).collect();
         let backward_steps =
@@ -141,7 +143,7 @@ impl Timestamp {
         }
     }
 
-    /// Returns whether the seconds are zero.
+    /// Returns whether the timestamp falls on a whole minute.
     pub(super) fn is_whole_minute(self) -> bool {
         let nanos_per_minute = 60 * 1_000_000_000;
         match self {
@@ -153,9 +155,9 @@ impl Timestamp {
         }
     }
 
-    /// Returns the date as written and, if the timestamp has one, its offset from UTC in seconds.
-    /// Returns `None` for an invalid date, and for the first two days of 1970, which are
-    /// placeholders for a missing date.
+    /// Returns the date and time without any time zone conversion and, if the timestamp has one,
+    /// its offset from UTC in seconds. Returns `None` for an invalid date, and for any date before
+    /// 3 January 1970, because programs write the Unix epoch in place of a missing date.
     pub(super) fn resolve(self, day_first: bool) -> Option<(Date, Option<i32>)> {
         let epoch = Date::from_ymd(1970, 1, 1)?;
         let (date, utc_offset) = match self {
@@ -206,7 +208,7 @@ impl ParsedDate {
         }
         let time = Some(Span::from_secs(u64::from(hour * 3_600 + minute * 60 + second)));
         let (year, month, day) = (number(0, 4)? as i32, number(5, 7)?, number(8, 10)?);
-        Some(Self { year, day, month, may_swap: false, time, utc_offset: None })
+        Some(Self { year, day, month, has_ambiguous_format: false, time, utc_offset: None })
     }
 
     fn parse_free_form(text: &str) -> Option<Self> {
@@ -223,16 +225,19 @@ impl ParsedDate {
             is_digit(text.as_bytes().get(at.wrapping_sub(1)))
                 && is_digit(text.as_bytes().get(at + 1))
         });
-        let (before, after) = t_position.map_or((&*text, ""), |at| (&text[..at], &text[at + 1..]));
-        for word in [before, after]
+        let (before_t, after_t) =
+            t_position.map_or((&*text, ""), |at| (&text[..at], &text[at + 1..]));
+        for word in [before_t, after_t]
             .into_iter()
             .flat_map(|part| part.split([' ', ',', '\u{a0}', '\u{202f}']))
         {
             let lower = word.to_lowercase();
-            let meridiem = ["am", "pm"].into_iter().position(|meridiem| lower.ends_with(meridiem));
-            let word = if meridiem.is_some() { &lower[..lower.len() - 2] } else { lower.as_str() };
-            if let Some(meridiem) = meridiem {
-                is_pm = Some(meridiem == 1);
+            let meridiem_index =
+                ["am", "pm"].into_iter().position(|suffix| lower.ends_with(suffix));
+            let word =
+                if meridiem_index.is_some() { &lower[..lower.len() - 2] } else { lower.as_str() };
+            if let Some(meridiem_index) = meridiem_index {
+                is_pm = Some(meridiem_index == 1);
             }
             // Some countries write the time as 09.30. A word with dots is a time if the date is
             // already complete.
@@ -269,7 +274,7 @@ impl ParsedDate {
         };
         let [first, second, third] = &date_parts[..] else { return None };
         let number = |word: &str| word.parse::<u32>().ok().filter(|_| word.len() <= 2);
-        let (year, day, month, may_swap) = if first.len() == 4 {
+        let (year, day, month, has_ambiguous_format) = if first.len() == 4 {
             (first, number(third)?, parse_month(second).or_else(|| number(second))?, false)
         } else if let Some(month) = parse_month(first) {
             (third, number(second)?, month, false)
@@ -279,7 +284,7 @@ impl ParsedDate {
             let (first, second) = (number(first)?, number(second)?);
             (third, first, second, !is_dotted_date && first != second)
         };
-        Some(Self { year: parse_year(year)?, day, month, may_swap, time, utc_offset })
+        Some(Self { year: parse_year(year)?, day, month, has_ambiguous_format, time, utc_offset })
     }
 
     pub(super) fn has_time(self) -> bool {
@@ -288,7 +293,7 @@ impl ParsedDate {
 
     /// Returns whether both dates have the same day as written, ignoring the time.
     pub(super) fn is_same_day(self, other: Self) -> bool {
-        let day = |date: Self| (date.year, date.month, date.day, date.may_swap);
+        let day = |date: Self| (date.year, date.month, date.day, date.has_ambiguous_format);
         day(self) == day(other)
     }
 
@@ -296,7 +301,7 @@ impl ParsedDate {
     /// decides it.
     pub(crate) fn implied_day_first(self) -> Option<bool> {
         match self {
-            Self { may_swap: false, .. } => None,
+            Self { has_ambiguous_format: false, .. } => None,
             Self { day: 13.., .. } => Some(true),
             Self { month: 13.., .. } => Some(false),
             _ => None,
@@ -305,19 +310,20 @@ impl ParsedDate {
 
     /// Returns whether the order of day and month cannot be determined from this date alone.
     pub(crate) fn is_ambiguous(self) -> bool {
-        self.may_swap && self.implied_day_first().is_none()
+        self.has_ambiguous_format && self.implied_day_first().is_none()
     }
 
     /// Returns the date, or `None` if it is invalid. `day_first` applies only if the format is
     /// ambiguous.
     pub(crate) fn resolve(self, day_first: bool) -> Option<Date> {
-        let Self { year, day, month, may_swap, time, .. } = self;
-        let (day, month) = if may_swap && !day_first { (month, day) } else { (day, month) };
+        let Self { year, day, month, has_ambiguous_format, time, .. } = self;
+        let (day, month) =
+            if has_ambiguous_format && !day_first { (month, day) } else { (day, month) };
         Date::from_ymd(year, month, day).map(|date| date + time.unwrap_or_default())
     }
 }
 
-/// Parses a year. Two digits mean 1970 to 2069, as in HylaFAX logs.
+/// Parses a year of four or two digits. Two digits mean 1970 to 2069, as in HylaFAX logs.
 fn parse_year(text: &str) -> Option<i32> {
     let year: i32 = text.parse().ok()?;
     match text.len() {
@@ -340,13 +346,13 @@ fn parse_time_of_day(text: &str) -> Option<Span> {
     is_valid.then(|| Span::from_secs(hour * 3_600 + minute * 60 + second))
 }
 
-/// Parses the UTC offset at the end of a time such as `09:30+02:00`, in seconds.
+/// Parses the UTC offset at the end of a time such as `09:30+02:00`, and returns it in seconds.
 fn parse_trailing_offset(time: &str) -> Option<i32> {
     let at = time.rfind(['+', '-'])?;
     parse_offset(&time[at..])
 }
 
-/// Parses a UTC offset such as `+02:00`, `+0200` or `utc`, in seconds.
+/// Parses a UTC offset such as `+02:00`, `+0200` or `utc`, and returns it in seconds.
 fn parse_offset(text: &str) -> Option<i32> {
     if ["utc", "gmt", "z"].contains(&text) {
         return Some(0);
@@ -376,7 +382,8 @@ pub(super) fn add_seconds(date: Date, seconds: i32) -> Date {
     if seconds < 0 { date - span } else { date + span }
 }
 
-/// Converts `date` to UTC, given its offset from UTC in seconds.
+/// Converts `date` to UTC, given its offset from UTC in seconds. Without an offset, it is
+/// unchanged.
 pub(super) fn to_utc(date: Date, utc_offset: Option<i32>) -> Date {
     add_seconds(date, -utc_offset.unwrap_or(0))
 }
@@ -420,6 +427,7 @@ mod tests {
         let ambiguous = ParsedDate::parse("03/04/2026 09:30").unwrap();
         assert!(ambiguous.is_ambiguous());
         assert_eq!(parse_unambiguous("03/04/2026 09:30"), None);
+        // A `Date` is displayed month first: these are 3 April and 4 March.
         let dates =
             [true, false].map(|day_first| ambiguous.resolve(day_first).unwrap().to_string());
         assert_eq!(dates, ["04/03/26 09:30", "03/04/26 09:30"]);

@@ -13,7 +13,8 @@ pub(crate) enum CallLogError {
 }
 
 impl CallLogError {
-    pub(super) fn in_file(name: &str, message: String) -> Self {
-        Self::Content { location: name.to_owned(), message }
+    /// Returns an error that concerns the whole file.
+    pub(super) fn in_file(file_name: &str, message: String) -> Self {
+        Self::Content { location: file_name.to_owned(), message }
     }
 }

@@ -2,9 +2,9 @@
 //! tab-separated fields, with optionally quoted text.
 //!
 //! A row had 14 fields in 1996, and later versions have only appended to them: caller identities,
-//! the owner and the T.30 DCS string (HylaFAX 4.2 and later, up to 19 fields) and `jobinfo`
-//! (HylaFAX+, 20 fields). Other programs write the same rows with their own values in some fields,
-//! so only the fields needed to replay the log in a simulation are parsed.
+//! the job's owner and the T.30 DCS string (HylaFAX 4.2 and later, up to 19 fields) and `jobinfo`
+//! (HylaFAX+, 20 fields). Other programs write this format too, but fill some fields differently.
+//! For that reason, only the fields needed to replay the log in a simulation are parsed.
 
 use super::call::{CallOutcome, Direction};
 use super::dates;
@@ -12,14 +12,14 @@ use super::values::{self, CallStatus};
 use crate::units::{Date, Span};
 
 const MIN_FIELDS: usize = 14;
-/// Record types that do not describe a fax sent or received by this server.
+/// Record types, apart from `SUBMIT`, that do not describe a fax sent or received by this server.
 const OTHER_KINDS: [&str; 6] = ["CALL", "POLL", "PAGE", "UNSENT", "PROXY", "KILLED"];
-/// Skip reason for rows of an unknown record type.
+/// The label under which rows of an unknown record type are counted as skipped.
 const UNKNOWN_KIND: &str = "others";
 /// The largest page count that is accepted.
 const MAX_PAGES: u32 = 10_000;
 
-/// Zero-based indices of the fields that the manual page describes.
+/// Zero-based indices of the fields that are parsed.
 mod field {
     pub(super) const DATE: usize = 0;
     pub(super) const KIND: usize = 1;
@@ -53,11 +53,12 @@ pub(super) struct Attempt<'l> {
     pub(super) start: Option<Date>,
     pub(super) direction: Direction,
     pub(super) modem: &'l str,
-    /// The job number, or the file name of a received fax. May be empty.
+    /// The job number of a sent fax, or the file name of a received fax. May be empty.
     pub(super) job: &'l str,
-    /// The site's end: the sender's address, or the number that was called.
+    /// The local end: the sender's address for a sent fax, or the called number for a received one.
     pub(super) near: FieldText<'l>,
-    /// The remote end: the number dialled, or the caller's identification (TSI).
+    /// The remote end: the number dialled for a sent fax, or the caller's station ID (TSI) for a
+    /// received one.
     pub(super) far: FieldText<'l>,
     /// Pages transferred in this attempt.
     pub(super) pages: u32,
@@ -113,7 +114,7 @@ impl<'l> Row<'l> {
         let date = fields.parse_field(field::DATE, parse_date)?;
         let duration = fields.parse_field(field::JOB_TIME, parse_duration)?;
         let connection_time = fields.parse_field(field::CONNECTION_TIME, parse_duration)?;
-        // `jobinfo` begins with `totpages/ntries/ndials`.
+        // `jobinfo` begins with `totpages/ntries/ndials`, where `totpages` is the fax's page count.
         let total_pages =
             fields.parse_field(field::JOB_INFO, |text| match text.split_once('/') {
                 Some((total, _)) => {
@@ -155,13 +156,13 @@ struct RowFields<'l>(Vec<(&'l str, usize)>);
 impl<'l> RowFields<'l> {
     fn new(line: &'l str) -> Self {
         let mut column = 1;
-        let field = |text: &'l str| {
+        let with_column = |text: &'l str| {
             let start_column = column;
             column += text.chars().count() + 1;
             (text, start_column)
         };
         let mut fields = Vec::with_capacity(20);
-        fields.extend(line.split('\t').map(field));
+        fields.extend(line.split('\t').map(with_column));
         Self(fields)
     }
 
@@ -194,8 +195,8 @@ impl<'l> RowFields<'l> {
     }
 }
 
-/// Parses a record type other than `SEND`, `RECV` or `SUBMIT`. Any upper-case word is accepted,
-/// because other programs add their own types.
+/// Parses a record type other than `SEND`, `RECV` or `SUBMIT`. Other programs add their own types,
+/// so an unknown upper-case word is accepted and gives `UNKNOWN_KIND`.
 fn parse_other_kind(text: &str) -> Result<&'static str, String> {
     if let Some(kind) = OTHER_KINDS.iter().find(|kind| **kind == text) {
         return Ok(kind);
@@ -248,9 +249,10 @@ fn parse_duration(text: &str) -> Result<Option<Span>, String> {
     Ok(Some(Span::from_secs(seconds)))
 }
 
-/// Prefixes of HylaFAX's failure reasons for calls that reached no fax machine
-/// (`ClassModem::callStatus`). Such calls have a connection time even though they did not connect.
-/// Reasons that other programs use too are left to `values::parse_status`.
+/// Prefixes of HylaFAX's failure reasons for calls that reached no fax machine (see
+/// `ClassModem::callStatus` in its source). The log gives such calls a connection time even though
+/// they did not connect. Reasons that are not specific to HylaFAX, such as a busy signal, are
+/// recognised by `values::parse_status`.
 const NO_CONNECTION_REASONS: [&str; 5] =
     ["no carrier", "no local dialtone", "invalid dialing", "glare", "ringback"];
 
@@ -265,8 +267,8 @@ fn classify_outcome(reason: &str, pages: u32, is_connected: bool) -> CallOutcome
         _ if pages > 0 => CallOutcome::Dropped,
         Some(CallStatus::Busy) => CallOutcome::Busy,
         Some(CallStatus::NotReached) => CallOutcome::NoAnswer,
-        // For a call that did not connect, GOfax.IP writes FreeSWITCH's hangup cause and still
-        // reports a connection time.
+        // For a call that did not connect, GOfax.IP (a HylaFAX backend) writes FreeSWITCH's hangup
+        // cause, which is in upper case, and still reports a connection time.
         _ if reason.bytes().all(|octet| octet.is_ascii_uppercase() || octet == b'_') => {
             CallOutcome::NoAnswer
         }
@@ -288,10 +290,12 @@ mod tests {
                         \"0900000000\"\t\"900000000\"\t3416105\t1\t0:57\t0:42\t\"\"\t\"\"\t\"\"\t\"\"\t\
                         \"cba\"\t\"00 00 00\"";
 
-    /// Returns `SEND_ROW` with the field at the 1-based position `number` replaced by `text`.
-    fn with_field(number: usize, text: &str) -> String {
+    /// Returns `SEND_ROW` with the field at the 1-based `position` replaced by `text`. Position 1
+    /// is the date, 2 the record type, 11 the page count, 12 the duration, 13 the connection time
+    /// and 14 the failure reason.
+    fn with_field(position: usize, text: &str) -> String {
         let mut fields: Vec<_> = SEND_ROW.split('\t').collect();
-        fields[number - 1] = text;
+        fields[position - 1] = text;
         fields.join("\t")
     }
 
@@ -352,6 +356,7 @@ mod tests {
 
     #[test]
     fn reason_determines_outcome() {
+        // The row is also changed to have zero pages transferred and the given connection time.
         let outcome = |reason: &str, connection_time: &str| {
             parse_attempt(
                 &with_field(14, reason)

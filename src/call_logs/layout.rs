@@ -12,19 +12,21 @@ use crate::ordering::StableSort as _;
 /// Candidate field delimiters.
 pub(super) const DELIMITERS: [u8; 4] = *b",;\t|";
 /// How many non-blank lines are searched for the start of the table.
-const MAX_START_LINES: usize = 40;
+const MAX_CANDIDATE_LINES: usize = 40;
 /// Maximum length in bytes of the header or the first row.
 const MAX_RECORD_BYTES: usize = 1 << 16;
 /// How many rows are sampled to check a column's content.
 const SAMPLE_ROWS: usize = 200;
 
 /// Formats without a header, each with its name and the column names that the writing program uses.
+/// In order, they are:
 ///
-/// - Asterisk's `cdr_csv.c`. `loguniqueid`, `loguserfield` and `newcdrcolumns` in `cdr.conf` append
-///   further columns. FreeSWITCH's `asterisk` template is identical.
-/// - Asterisk's `cdr_custom.conf.sample`, which moves the account code after these columns.
+/// - Asterisk's `cdr_csv.c`. The options `loguniqueid`, `loguserfield` and `newcdrcolumns` in
+///   `cdr.conf` append further columns. FreeSWITCH's `asterisk` template is identical.
+/// - Asterisk's `cdr_custom.conf.sample`, in which the account code follows the columns listed here
+///   instead of coming first.
 /// - FreeSWITCH's `mod_cdr_csv`. The templates `example`, `snom` and `linksys` in
-///   `cdr_csv.conf.xml` differ only after the hangup cause.
+///   `cdr_csv.conf.xml` differ only in the columns that follow the hangup cause.
 /// - FreeSWITCH's `opencdrrate` template, which has no start time.
 const HEADERLESS_FORMATS: [(&str, &str); 4] = [
     (
@@ -92,14 +94,14 @@ pub(super) struct TableLayout {
 }
 
 /// One of the first lines of a file, at which the table may start.
-struct StartLine {
+struct CandidateLine {
     /// Byte offset of the line.
     offset: usize,
     /// Line number, starting at 1.
     line: usize,
 }
 
-/// The CSV record at a [`StartLine`]. Quoted cells may span several lines.
+/// The CSV record at a [`CandidateLine`]. Quoted cells may span several lines.
 struct FirstRecord {
     cells: Vec<String>,
     /// Byte offset just past the record.
@@ -111,15 +113,15 @@ struct FirstRecord {
 impl TableLayout {
     /// Detects the layout of `text`. The error explains why it is not a CDR table.
     pub(super) fn detect(text: &str, options: &ReadOptions) -> Result<Self, String> {
-        let mut end = 0;
+        let mut next_offset = 0;
         let lines = (1..).zip(text.split_inclusive('\n')).map(|(line, text)| {
-            let offset = end;
-            end += text.len();
-            (text, StartLine { offset, line })
+            let offset = next_offset;
+            next_offset += text.len();
+            (text, CandidateLine { offset, line })
         });
         let lines = lines.filter(|(text, _)| !text.trim().is_empty());
         let candidates: Vec<_> =
-            lines.map(|(_, candidate)| candidate).take(MAX_START_LINES).collect();
+            lines.map(|(_, candidate)| candidate).take(MAX_CANDIDATE_LINES).collect();
         if !options.columns.is_empty() {
             return Self::from_column_mapping(text, &candidates, options);
         }
@@ -129,7 +131,7 @@ impl TableLayout {
                 .filter_map(move |delimiter| Self::from_header(text, candidate, delimiter))
         });
         // Prefer the layout with the most columns, and the first one on a tie.
-        let best = header_layouts.min_by_key(|layout| usize::MAX - layout.columns.len());
+        let with_header = header_layouts.min_by_key(|layout| usize::MAX - layout.columns.len());
         let headerless = || {
             candidates.iter().find_map(|candidate| {
                 DELIMITERS
@@ -137,14 +139,14 @@ impl TableLayout {
                     .find_map(|delimiter| Self::from_first_row(text, candidate, delimiter))
             })
         };
-        best.or_else(headerless).ok_or_else(|| {
+        with_header.or_else(headerless).ok_or_else(|| {
             explain_incomplete_table(text, &candidates)
                 .unwrap_or_else(|| UNRECOGNISED_FORMAT.to_owned())
         })
     }
 
     /// Returns the layout if `candidate` is a header with all required columns.
-    fn from_header(text: &str, candidate: &StartLine, delimiter: u8) -> Option<Self> {
+    fn from_header(text: &str, candidate: &CandidateLine, delimiter: u8) -> Option<Self> {
         let (FirstRecord { cells: header, end, last_line: header_last_line }, columns) =
             parse_header(text, candidate, delimiter)?;
         let has = |name: &str| header.iter().any(|cell| cell.eq_ignore_ascii_case(name));
@@ -163,7 +165,7 @@ impl TableLayout {
     }
 
     /// Returns the layout if `candidate` is the first row of one of the [`HEADERLESS_FORMATS`].
-    fn from_first_row(text: &str, candidate: &StartLine, delimiter: u8) -> Option<Self> {
+    fn from_first_row(text: &str, candidate: &CandidateLine, delimiter: u8) -> Option<Self> {
         let cells = read_record(text, candidate, delimiter).cells;
         let is_valid = |index: usize, field: CallField| {
             let cell = cells[index].as_str();
@@ -201,19 +203,20 @@ impl TableLayout {
     /// Builds the layout from the `columns` option, which gives header names or 1-based positions.
     fn from_column_mapping(
         text: &str,
-        candidates: &[StartLine],
+        candidates: &[CandidateLine],
         options: &ReadOptions,
     ) -> Result<Self, String> {
-        let find_index = |cells: &[String], column: &str| match column.parse::<usize>() {
-            Ok(number) => number.checked_sub(1).filter(|index| *index < cells.len()),
-            Err(_) => cells.iter().position(|cell| cell.eq_ignore_ascii_case(column)),
-        };
+        let find_index =
+            |cells: &[String], name_or_position: &str| match name_or_position.parse::<usize>() {
+                Ok(number) => number.checked_sub(1).filter(|index| *index < cells.len()),
+                Err(_) => cells.iter().position(|cell| cell.eq_ignore_ascii_case(name_or_position)),
+            };
         let map_columns = |cells: &[String]| -> Option<Vec<Column>> {
-            let column = |(field, column): &(CallField, String)| {
-                let index = find_index(cells, column)?;
+            let map_column = |(field, name_or_position): &(CallField, String)| {
+                let index = find_index(cells, name_or_position)?;
                 Some(Column::new(*field, index, &cells[index]))
             };
-            options.columns.iter().map(column).collect()
+            options.columns.iter().map(map_column).collect()
         };
         for candidate in candidates {
             for delimiter in DELIMITERS {
@@ -259,7 +262,8 @@ impl TableLayout {
         ))
     }
 
-    /// Returns the column that dates each call: the start time, or else the answer or end time.
+    /// Returns the column that gives each call's timestamp: the start time, or else the answer or
+    /// end time.
     pub(super) fn start_column(&self) -> &Column {
         find_start_column(&self.columns).expect("a layout has a timestamp column")
     }
@@ -294,7 +298,7 @@ impl Column {
 /// unless at least three column names are recognised.
 fn parse_header(
     text: &str,
-    candidate: &StartLine,
+    candidate: &CandidateLine,
     delimiter: u8,
 ) -> Option<(FirstRecord, Vec<Column>)> {
     let record = read_record(text, candidate, delimiter);
@@ -316,7 +320,7 @@ fn parse_header(
 
 /// Returns an error message for a table whose header is recognised but which has no rows or lacks a
 /// required column.
-fn explain_incomplete_table(text: &str, candidates: &[StartLine]) -> Option<String> {
+fn explain_incomplete_table(text: &str, candidates: &[CandidateLine]) -> Option<String> {
     let headers = candidates.iter().flat_map(|candidate| {
         DELIMITERS.into_iter().filter_map(move |delimiter| parse_header(text, candidate, delimiter))
     });
@@ -343,7 +347,7 @@ fn find_start_column(columns: &[Column]) -> Option<&Column> {
 }
 
 /// Reads the CSV record that starts at `candidate`.
-fn read_record(text: &str, candidate: &StartLine, delimiter: u8) -> FirstRecord {
+fn read_record(text: &str, candidate: &CandidateLine, delimiter: u8) -> FirstRecord {
     let rest = &text.as_bytes()[candidate.offset..];
     let mut reader = csv::ReaderBuilder::new()
         .has_headers(false)
@@ -369,12 +373,12 @@ fn sample_rows(text: &str, delimiter: u8, width: usize) -> Vec<Vec<String>> {
         .delimiter(delimiter)
         .from_reader(text.as_bytes());
     let rows = reader.records().map_while(Result::ok).take(SAMPLE_ROWS);
-    let row = |record: csv::StringRecord| {
+    let to_padded_row = |record: csv::StringRecord| {
         let mut row: Vec<_> = record.iter().map(|cell| cell.trim().to_owned()).collect();
         row.resize(row.len().max(width), String::new());
         row
     };
-    rows.map(row).collect()
+    rows.map(to_padded_row).collect()
 }
 
 /// Returns whether a column has non-empty cells and at least half of them satisfy `predicate`.
@@ -407,8 +411,8 @@ fn is_time_only(cell: &str) -> bool {
 }
 
 /// Assigns fields to columns, checking the field that each name suggests against the sampled cells.
-/// Each entry of `recognised` holds a column's index, its suggested field, and whether it has a
-/// vendor-specific name.
+/// Each entry of `recognised` holds a column's index, its suggested field, and whether its name is
+/// specific to a well-known system (a vendor name).
 fn choose_columns(
     header: &[String],
     recognised: Vec<(usize, CallField, bool)>,
@@ -418,55 +422,57 @@ fn choose_columns(
     let is_duration = |cell: &str| values::parse_duration(cell, 1.0).is_some();
     let mut found: Vec<(bool, Column)> = Vec::new();
     for (index, field, is_vendor) in recognised {
-        let mostly =
+        let half_or_more =
             |predicate: &dyn Fn(&str) -> bool| half_or_more_cells_match(sample, index, predicate);
-        let column = |field: CallField| Some(Column::new(field, index, &header[index]));
+        let column_as = |field: CallField| Some(Column::new(field, index, &header[index]));
         let column = match field {
             CallField::Start | CallField::Answer | CallField::End | CallField::Submitted
-                if mostly(&is_date) =>
+                if half_or_more(&is_date) =>
             {
-                column(field)
+                column_as(field)
             }
-            // In some tables `Call time` is a duration.
+            // A name such as `Call time` can mean a timestamp or a duration, so the cells decide.
             CallField::Start | CallField::Duration
-                if mostly(&is_duration) && !mostly(&is_time_only) =>
+                if half_or_more(&is_duration) && !half_or_more(&is_time_only) =>
             {
-                column(CallField::Duration)
+                column_as(CallField::Duration)
             }
-            CallField::Answer | CallField::TalkTime if mostly(&is_duration) => {
-                column(CallField::TalkTime)
+            CallField::Answer | CallField::TalkTime if half_or_more(&is_duration) => {
+                column_as(CallField::TalkTime)
             }
-            CallField::Duration if mostly(&is_date) => column(CallField::Start),
-            CallField::TalkTime if mostly(&is_date) => column(CallField::Answer),
-            CallField::Duration | CallField::RingTime if mostly(&is_duration) => column(field),
+            CallField::Duration if half_or_more(&is_date) => column_as(CallField::Start),
+            CallField::TalkTime if half_or_more(&is_date) => column_as(CallField::Answer),
+            CallField::Duration | CallField::RingTime if half_or_more(&is_duration) => {
+                column_as(field)
+            }
             CallField::Caller
             | CallField::Callee
             | CallField::LocalNumber
             | CallField::RemoteNumber
-                if mostly(&has_digits) =>
+                if half_or_more(&has_digits) =>
             {
-                column(field)
+                column_as(field)
             }
             CallField::Pages | CallField::TotalPages
-                if mostly(&|it| values::parse_number(it).is_some()) =>
+                if half_or_more(&|it| values::parse_number(it).is_some()) =>
             {
-                column(field)
+                column_as(field)
             }
             CallField::Direction => {
                 let is_boolean = Column::new(field, index, &header[index]).is_boolean;
-                if mostly(&|it| values::parse_direction(it, is_boolean).is_some()) {
-                    column(field)
+                if half_or_more(&|it| values::parse_direction(it, is_boolean).is_some()) {
+                    column_as(field)
                 } else {
                     // A `type` column may instead tell whether a call is a fax.
                     sample
                         .iter()
                         .any(|row| values::mentions_fax(&row[index]))
-                        .then(|| column(CallField::Kind))
+                        .then(|| column_as(CallField::Kind))
                         .flatten()
                 }
             }
             CallField::Result | CallField::Job | CallField::Kind | CallField::Label => {
-                column(field)
+                column_as(field)
             }
             _ => None,
         };
@@ -482,8 +488,8 @@ fn choose_columns(
     found.stable_sort_by_key(|(is_vendor, column)| {
         (column.field, !is_vendor, is_epoch(column), column.index)
     });
-    // Keep the best column for each field. A field that may repeat also keeps further columns, but
-    // generic names do not join vendor-specific ones.
+    // Keep the best column for each field. A field that may repeat also keeps further columns.
+    // However, if the best one has a vendor-specific name, those with generic names are dropped.
     let may_repeat =
         |field: CallField| matches!(field, CallField::Result | CallField::Kind | CallField::Label);
     let mut columns: Vec<(bool, Column)> = Vec::new();
@@ -503,8 +509,8 @@ fn choose_columns(
     {
         columns.retain(|it| !matches!(it.field, CallField::LocalNumber | CallField::RemoteNumber));
     }
-    // Unix time and local time cannot be compared, so drop an answer or end column unless it is of
-    // the same kind as the start column.
+    // Unix time and local time cannot be compared. Keep an answer or end column only if it and the
+    // start column are both in Unix time, or neither is.
     let start_column = columns.iter().find(|it| it.field == CallField::Start).copied();
     if let Some(start_column) = start_column {
         let is_answer_or_end =
@@ -514,8 +520,8 @@ fn choose_columns(
     columns
 }
 
-/// If `column` holds only dates, pairs it with the next column that holds times of day, if any. The
-/// search wraps around to the first column.
+/// If `column` holds dates without a time of day, pairs it with the next column that holds times of
+/// day, if any. The search wraps around to the first column.
 fn pair_with_time_column(column: Column, header: &[String], sample: &[Vec<String>]) -> Column {
     let has_dates_only = matches!(
         column.field,
@@ -548,6 +554,7 @@ fn missing_field(columns: &[Column]) -> Option<&'static str> {
         Some("the start time (`start`)")
     } else if !has(&[CallField::Caller, CallField::Callee, CallField::RemoteNumber]) {
         Some("the calling or called number (`caller`, `callee`)")
+    // A table with a direction column is accepted even without durations or pages.
     } else if !has_duration_or_pages && !has(&[CallField::Direction]) {
         Some("the call duration (`duration`)")
     } else {

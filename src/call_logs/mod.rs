@@ -60,7 +60,8 @@ use crate::ordering::StableSort as _;
 use crate::units::{Date, Span};
 
 const DAY: Span = Span::from_secs(86_400);
-/// Skip reason for a row that also occurs in an earlier file.
+/// Skip reason for a row that also occurs in an earlier file. A skip reason is the label under
+/// which ignored rows are counted and shown to the user.
 const DUPLICATE_ROWS: &str = "doubles";
 /// Skip reason for an incomplete last row.
 const TRUNCATED_ROW: &str = "cut off";
@@ -69,8 +70,8 @@ pub(crate) const OTHER_CALLS: &str = "other calls";
 /// How many lines at the start of a file are checked for a HylaFAX row.
 const DETECTION_LINES: usize = 20;
 
-/// What a HylaFAX log records about its calls. A `SEND` is timed from dialling, a `RECV` from the
-/// answer.
+/// What a HylaFAX log records about its calls. The duration in a `SEND` row starts at dialling, and
+/// that in a `RECV` row at the answer.
 const HYLAFAX_CAPABILITIES: LogCapabilities = LogCapabilities {
     has_seconds: false,
     has_durations: true,
@@ -94,7 +95,7 @@ pub(crate) struct CallLog {
     pub(crate) capabilities: LogCapabilities,
     /// Names of the log formats that were recognised.
     pub(crate) formats: Vec<String>,
-    /// Names of the fields that were recognised.
+    /// Names of the fields that were recognised, such as `duration` and `pages`.
     pub(crate) fields: Vec<&'static str>,
     /// The site's fax numbers as found in CDR tables, each with its call count, busiest first.
     pub(crate) fax_numbers: Vec<(String, usize)>,
@@ -130,6 +131,7 @@ impl CallLog {
             let text = LogText::open(path)
                 .map_err(|reason| CallLogError::Unreadable(path.clone(), reason))?;
             let mut line_hashes = HashSet::new();
+            // Rotated files may overlap, so a line is not new if an earlier file has it.
             let is_new = |line: &str| {
                 if paths.len() == 1 {
                     return true;
@@ -258,9 +260,9 @@ impl CallLog {
     }
 
     fn add_attempt(&mut self, row: &hylafax::Attempt<'_>, file: u32, line: u32) {
-        let mut intern_party = |cell: hylafax::FieldText| {
-            let text = if values::is_unknown_party(cell.text) { "" } else { cell.text };
-            CallParty { name: self.interner.intern(text), column: cell.column as u32 }
+        let mut intern_party = |field: hylafax::FieldText| {
+            let text = if values::is_unknown_party(field.text) { "" } else { field.text };
+            CallParty { name: self.interner.intern(text), column: field.column as u32 }
         };
         let (near, far) = (intern_party(row.near), intern_party(row.far));
         self.calls.push(Call {
@@ -307,12 +309,13 @@ impl CallLog {
         Ok(self)
     }
 
-    /// Gives each attempt without a date the date of the preceding row, since rows are written as
-    /// calls end. Undated attempts at the start of the log get the first date that follows.
+    /// Gives each attempt without a date the date of the preceding attempt. That is a good
+    /// estimate, because rows are appended as calls end. Undated attempts at the start of the log
+    /// get the first date that follows.
     ///
-    /// Some programs write their epoch (1 January 1970 or 2001) in place of a missing date. That
-    /// day counts as missing if it is the only day of its year in the log and other years occur as
-    /// well.
+    /// Some programs write their epoch (1 January 1970 or 2001) in place of a missing date. Such a
+    /// date counts as missing if the log has no other day of that year and does have dates in other
+    /// years.
     fn fill_missing_dates(&mut self, mut has_date: Vec<bool>) -> Result<(), CallLogError> {
         let calls = &mut self.calls;
         for year in [2001, 1970] {
@@ -366,7 +369,7 @@ impl CallLog {
         has_hylafax_rows: bool,
     ) -> Result<(), CallLogError> {
         let file_names = self.files.join(", ");
-        let (sides, calls_by_fax_number) =
+        let (sides_by_row, calls_by_fax_number) =
             sides::classify(&table.rows, &self.interner, &options.fax_numbers)
                 .map_err(|reason| CallLogError::in_file(&file_names, reason))?;
         if calls_by_fax_number.is_empty() {
@@ -377,37 +380,39 @@ impl CallLog {
         self.capabilities =
             if has_hylafax_rows { self.capabilities.intersect(capabilities) } else { capabilities };
         let modem = self.interner.intern("");
-        let outcome = |row: &CdrRow| values::classify_outcome(row.is_answered, row.status);
+        let outcome_of = |row: &CdrRow| values::classify_outcome(row.is_answered, row.status);
         let is_connected =
-            |row: &CdrRow| matches!(outcome(row), CallOutcome::Completed | CallOutcome::Dropped);
-        // If a call that never connected has pages, the column holds the fax's total page count.
+            |row: &CdrRow| matches!(outcome_of(row), CallOutcome::Completed | CallOutcome::Dropped);
+        // A call that never connected cannot have transferred pages. If such a call has a page
+        // count, the pages column must hold each fax's total instead of the pages transferred.
         let pages_are_totals =
             table.rows.iter().any(|row| row.pages > Some(0) && !is_connected(row));
         let mut seen_calls = HashSet::new();
-        for (row, side) in table.rows.iter().zip(sides) {
+        for (row, call_sides) in table.rows.iter().zip(sides_by_row) {
             // Telephone systems may write a row for each leg of a call.
             if !seen_calls.insert((row.start, row.duration, row.caller, row.callee)) {
                 self.count_skipped("legs", 1);
                 continue;
             }
-            // An internal call, between two of the site's own numbers, has no sides.
-            let Some(side) = side else {
+            // An internal call, between two of the site's own numbers, has no local and remote side
+            // and is skipped.
+            let Some(call_sides) = call_sides else {
                 self.count_skipped("inside", 1);
                 continue;
             };
-            if !side.is_fax {
+            if !call_sides.is_fax {
                 self.other_calls.push((row.start, row.duration.unwrap_or_default()));
                 self.count_skipped(OTHER_CALLS, 1);
                 continue;
             }
-            let outcome = outcome(row);
+            let outcome = outcome_of(row);
             let total_pages = row.total_pages.or(row.pages.filter(|_| pages_are_totals));
             let pages = row.pages.filter(|_| !pages_are_totals);
             self.calls.push(Call {
                 start: row.start,
                 submitted: row.submitted,
                 duration: row.duration,
-                direction: side.direction,
+                direction: call_sides.direction,
                 outcome,
                 pages: pages
                     .or(total_pages.filter(|_| outcome == CallOutcome::Completed))
@@ -415,8 +420,8 @@ impl CallLog {
                 total_pages: total_pages.filter(|pages| *pages > 0),
                 modem,
                 job: row.job,
-                near: CallParty { name: side.near, column: 1 },
-                far: CallParty { name: side.far, column: 1 },
+                near: CallParty { name: call_sides.near, column: 1 },
+                far: CallParty { name: call_sides.far, column: 1 },
                 file: row.file,
                 line: row.line,
             });
@@ -447,18 +452,19 @@ impl CallLog {
         CallLogError::Content { location, message: message.replace(char::is_control, " ") }
     }
 
-    /// Returns an error located at `party` in the row of `call`.
+    /// Returns an error that points at the name of `party` in the log row of `call`.
     pub(crate) fn party_error(&self, call: &Call, party: CallParty, message: &str) -> CallLogError {
         self.error_at(call.file, call.line, party.column, message)
     }
 
+    /// Returns the text of an interned string.
     pub(crate) fn resolve(&self, id: StringId) -> &str {
         self.interner.resolve(id)
     }
 
     /// Returns the start of the log: the start of the first call, or the timestamp of an earlier
     /// row that is not a call. A timestamp more than a day before the first call is assumed to be
-    /// wrong.
+    /// wrong and is ignored.
     pub(crate) fn first_date(&self) -> Date {
         let first = self.calls[0].start;
         let candidates = self.other_row_dates.iter().filter(|date| first.since(**date) <= DAY);

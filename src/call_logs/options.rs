@@ -11,12 +11,12 @@ use crate::units::{Date, Span};
 pub(crate) struct ReadOptions {
     /// Maps fields to columns, each given by its header name or its 1-based position.
     pub(super) columns: Vec<(CallField, String)>,
-    /// The site's fax numbers.
+    /// The fax numbers of the site (the organisation that keeps the log).
     pub(crate) fax_numbers: Vec<String>,
-    /// Whether the day comes before the month.
+    /// Whether the day comes before the month in dates. If `None`, the order is inferred.
     pub(super) day_first: Option<bool>,
-    /// The name of the site's time zone. Setting it declares that timestamps without an offset are
-    /// in UTC, and all timestamps are then converted to this zone.
+    /// The name of the site's time zone. If it is set, all timestamps in tables of call detail
+    /// records are converted to this zone, and those without a UTC offset are taken to be in UTC.
     pub(super) time_zone: Option<&'static str>,
 }
 
@@ -74,7 +74,7 @@ impl ReadOptions {
 }
 
 /// Converts UTC to the site's local time. Uses the time zone database bundled with the program
-/// instead of the system's, so that a log gives the same model on every machine.
+/// instead of the system's, so that a log is read the same way on every machine.
 pub(super) struct SiteTimeZone(TimeZone);
 
 impl SiteTimeZone {

@@ -39,14 +39,15 @@ pub(super) struct CdrRow {
     pub(super) caller: StringId,
     pub(super) callee: StringId,
     pub(super) direction: Option<CallDirection>,
-    /// Whether the call type marks the call as a fax.
+    /// Whether the call type column marks the call as a fax.
     pub(super) is_fax: bool,
-    /// Whether a name in the row contains `fax`.
+    /// Whether a label in the row, such as a party's or a device's name, mentions fax.
     pub(super) has_fax_label: bool,
     pub(super) pages: Option<u32>,
     pub(super) total_pages: Option<u32>,
     pub(super) job: StringId,
-    /// Index of the file that contains the row. Filled in by `CdrTable`, as is `line`.
+    /// Index, among the log's files, of the file that contains the row. `CdrTable` fills in this
+    /// field and `line`.
     pub(super) file: u32,
     /// Line number of the row, starting at 1.
     pub(super) line: u32,
@@ -58,7 +59,8 @@ pub(super) struct CellError {
     message: String,
     /// The line number, if known.
     line: Option<usize>,
-    /// Whether the cell should hold the start time. A row without a start time is not a call.
+    /// Whether the invalid cell is the one for the start time. If so, the row may not be a call at
+    /// all, but a line of totals, for example.
     pub(super) is_start_cell: bool,
 }
 
@@ -67,23 +69,33 @@ impl CellError {
         Self { column_index, message, line: None, is_start_cell: false }
     }
 
-    /// Converts to an error in the file `name` at `line`, whose text is `content`.
+    /// Converts to a `CallLogError` at the given line of the file. `content` is the text of that
+    /// line.
     pub(super) fn into_error_at(
         self,
-        name: &str,
+        file_name: &str,
         line: usize,
         content: &str,
         layout: &TableLayout,
     ) -> CallLogError {
         let column = field_start_column(content, self.column_index, layout.delimiter);
-        CallLogError::Content { location: format!("{name}:{line}:{column}"), message: self.message }
+        CallLogError::Content {
+            location: format!("{file_name}:{line}:{column}"),
+            message: self.message,
+        }
     }
 
-    /// Converts to an error in the file `name`, looking up the line in the file's `text`.
-    pub(super) fn into_error(self, name: &str, text: &str, layout: &TableLayout) -> CallLogError {
+    /// Like `into_error_at`, but takes the line number from the error itself (by default, the first
+    /// data row) and looks up that line in the file's `text`.
+    pub(super) fn into_error(
+        self,
+        file_name: &str,
+        text: &str,
+        layout: &TableLayout,
+    ) -> CallLogError {
         let line = self.line.unwrap_or(layout.lines_before_data + 1);
         let content = text.lines().nth(line - 1).unwrap_or_default().to_owned();
-        self.into_error_at(name, line, &content, layout)
+        self.into_error_at(file_name, line, &content, layout)
     }
 }
 
@@ -113,7 +125,7 @@ pub(super) fn csv_reader<'t>(layout: &TableLayout, text: &'t str) -> csv::Reader
 pub(super) struct RowParser<'l> {
     columns: &'l [Column],
     start_column: &'l Column,
-    /// The site's time zone, if known.
+    /// The time zone of the site (the organisation that keeps the log), if known.
     time_zone: Option<SiteTimeZone>,
     day_first: bool,
     /// Whether all start times are whole minutes.
@@ -302,7 +314,8 @@ impl<'l> RowParser<'l> {
 
 impl CellValues {
     /// Returns the caller and the callee. For a table with local and remote numbers, the call's
-    /// direction decides which is which. `empty` stands for an unknown number.
+    /// direction decides which is which. `empty` is the interned empty string, which stands for an
+    /// unknown number.
     fn parties(&self, empty: StringId) -> (StringId, StringId) {
         let (from, to) = (self.caller.unwrap_or(empty), self.callee.unwrap_or(empty));
         match self.remote_number {
@@ -318,8 +331,8 @@ impl CellValues {
         }
     }
 
-    /// Returns the length of the call. Uses the start and end timestamps if they have seconds, and
-    /// otherwise the longest duration that the row states.
+    /// Returns the length of the call. Uses the start and end timestamps if both exist and the
+    /// table's timestamps have seconds. Otherwise uses the longest duration that the row states.
     fn call_duration(&self, is_minute_precision: bool) -> Option<Span> {
         let start = self.start.or(self.answer);
         let from_timestamps =
@@ -351,7 +364,7 @@ impl CellValues {
     }
 }
 
-/// Returns the error for a cell that is not a valid `expected`.
+/// Returns the error for an invalid cell. `expected` describes what it should hold, such as "date".
 fn invalid_cell(column: &Column, text: &str, expected: &str) -> CellError {
     let (field, text) = (column.field.name(), text.replace(char::is_control, " "));
     CellError::new(column.index, format!("the {field} `{text}` is not a valid {expected}"))
@@ -359,6 +372,7 @@ fn invalid_cell(column: &Column, text: &str, expected: &str) -> CellError {
 
 fn parse_duration_cell(column: &Column, text: &str) -> Result<Option<Span>, CellError> {
     let span = values::parse_duration(text, column.unit_secs);
+    // An empty cell, a dash or a placeholder such as `unknown` or `null` means no duration.
     if span.is_none() && !text.is_empty() && text != "-" && !values::is_unknown_party(text) {
         return Err(invalid_cell(
             column,

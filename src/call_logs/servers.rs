@@ -1,5 +1,6 @@
 //! Assigns the calls of a log to servers. A modem name may include its server, as in `north.line2`
-//! or `north:ttyS0`. Otherwise each file counts as one server, with rotated files grouped together.
+//! or `north:ttyS0`. Otherwise each log file is taken to come from its own server, except that
+//! rotated versions of a file share one.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +12,7 @@ pub(crate) struct LogServers {
     pub(crate) names: Vec<String>,
     /// Server index for each modem whose name includes a server.
     by_modem: BTreeMap<StringId, usize>,
-    /// Server index for each file.
+    /// Server index for each file. It applies to calls whose modem name includes no server.
     by_file: Vec<usize>,
 }
 

@@ -1,11 +1,12 @@
 //! Determines which party of each call is the site (the organisation that keeps the log) and which
 //! calls are faxes, using all of the log's call detail records.
 //!
-//! - If no column gives a call's direction, it follows from the site's numbers. These are either
-//!   configured or inferred: a site number has calls with many other numbers, whereas a remote
-//!   number has calls with few.
-//! - A table may also contain voice calls. If fax numbers are configured, all other calls count as
-//!   voice calls. Otherwise a call's type or a party's name may mark it as a fax.
+//! - If no column gives a call's direction, the direction follows from which party has one of the
+//!   site's numbers. These numbers are either configured or inferred: a site number has calls with
+//!   many other numbers, whereas a remote number has calls with few.
+//! - A table may also contain voice calls. If the site's fax numbers are configured, calls on any
+//!   other number count as voice calls. Otherwise a call's type or a party's name may mark it as a
+//!   fax, and if nothing is marked, all calls count as faxes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +16,8 @@ use super::row::CdrRow;
 use super::values::CallDirection;
 use crate::ordering::CollectByInsertion as _;
 
-/// Numbers with fewer digits must match exactly instead of by suffix.
+/// Two phone numbers match if one ends with the other, provided that both have at least this many
+/// digits. Shorter numbers must match exactly.
 const MIN_SUFFIX_DIGITS: usize = 5;
 
 /// A call as seen from the site: `near` is the site's party and `far` the remote one.
@@ -62,10 +64,12 @@ pub(super) fn classify(
                     (true, true) => return None,
                     (true, false) => Direction::Outgoing,
                     (false, true) => Direction::Incoming,
-                    // A log of only outgoing or only incoming calls may list just the remote party.
+                    // The other party may be blank, because a log of only outgoing or only incoming
+                    // calls may list just the remote party. The blank party is then the site.
                     (false, false) if is_unknown(row.caller) => Direction::Outgoing,
                     (false, false) if is_unknown(row.callee) => Direction::Incoming,
                     // Neither party is a site number, so the call is not one of the site's faxes.
+                    // Its direction is arbitrary.
                     (false, false) => {
                         let (near, far) = (row.caller, row.callee);
                         return Some(CallSides {
@@ -116,8 +120,8 @@ fn match_site_numbers(interner: &StringInterner, fax_numbers: &[String]) -> BTre
         .collect_by_insertion()
 }
 
-/// Infers the site's numbers from the direction of each call or, if that is unknown, from which
-/// party has calls with more distinct numbers.
+/// Infers the site's numbers. If a row gives the call's direction, that identifies the site's
+/// party. Otherwise the party that has calls with more distinct numbers is taken to be the site.
 fn infer_site_numbers(rows: &[CdrRow], interner: &StringInterner) -> BTreeSet<StringId> {
     let mut pairs: Vec<_> =
         rows.iter().flat_map(|row| [(row.caller, row.callee), (row.callee, row.caller)]).collect();
@@ -153,10 +157,10 @@ fn infer_site_numbers(rows: &[CdrRow], interner: &StringInterner) -> BTreeSet<St
 
 /// Clears `is_fax` for calls that the call types or party names show to be voice calls.
 fn mark_voice_calls(rows: &[CdrRow], sides: &mut [Option<CallSides>]) {
-    // If the call types mark some calls as faxes but not all, they decide.
+    // If the call type column marks some but not all calls as faxes, that column decides.
     if rows.iter().any(|row| row.is_fax) && !rows.iter().all(|row| row.is_fax) {
-        // An unanswered fax call may never have reached the fax application, so it is recognised by
-        // its remote number.
+        // An unanswered fax call may never have reached the fax application, and then lacks the
+        // call type. It counts as a fax if its remote number also occurs in a marked call.
         let fax_rows = rows.iter().zip(sides.iter()).filter(|(row, _)| row.is_fax);
         let remote_fax_numbers: BTreeSet<_> =
             fax_rows.filter_map(|(_, side)| side.map(|it| it.far)).collect_by_insertion();
@@ -168,8 +172,9 @@ fn mark_voice_calls(rows: &[CdrRow], sides: &mut [Option<CallSides>]) {
         }
         return;
     }
-    // Otherwise a site number counts as a fax number if most of its calls have a name that contains
-    // `fax`.
+    // Otherwise a site number counts as a fax number if most of its rows have a label, such as a
+    // party's name, that mentions fax. If there is such a number, calls on all others are voice
+    // calls.
     let mut counts_by_site_number: BTreeMap<StringId, (usize, usize)> = BTreeMap::new();
     for (row, side) in rows.iter().zip(sides.iter()) {
         if let Some(side) = side {

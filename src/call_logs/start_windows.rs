@@ -10,8 +10,8 @@ use crate::units::{Date, Span};
 const LAST_SECOND: Span = Span::from_secs(59);
 
 impl CallLog {
-    /// Returns the earliest and latest possible start of each call, as offsets from its logged
-    /// start time.
+    /// Returns the start window of each call: its earliest and latest possible start, as offsets
+    /// from its logged start time.
     pub(crate) fn start_windows(&self) -> Vec<(Span, Span)> {
         if self.capabilities.has_seconds {
             return vec![(Span::ZERO, Span::ZERO); self.calls.len()];
@@ -21,24 +21,27 @@ impl CallLog {
         for (index, call) in self.calls.iter().enumerate() {
             calls_by_modem.entry((call.file, call.modem)).or_default().push(index);
         }
-        for calls in calls_by_modem.values() {
-            if let Some(windows) = self.modem_start_windows(calls) {
-                calls.iter().zip(windows).for_each(|(&call, window)| all_windows[call] = window);
+        for call_indices in calls_by_modem.values() {
+            if let Some(windows) = self.modem_start_windows(call_indices) {
+                call_indices
+                    .iter()
+                    .zip(windows)
+                    .for_each(|(&index, window)| all_windows[index] = window);
             }
         }
         all_windows
     }
 
-    /// Returns the start windows for the calls of one modem, given by their indices. Returns `None`
-    /// if the calls overlap, which means that several modems share the name.
-    fn modem_start_windows(&self, calls: &[usize]) -> Option<Vec<(Span, Span)>> {
+    /// Returns the start windows for the calls of one modem. Returns `None` if the calls must have
+    /// overlapped, which means that several modems share one name.
+    fn modem_start_windows(&self, call_indices: &[usize]) -> Option<Vec<(Span, Span)>> {
         let start_and_duration = |&index: &usize| {
             (self.calls[index].start, self.calls[index].duration.unwrap_or_default())
         };
-        let mut windows = Vec::with_capacity(calls.len());
+        let mut windows = Vec::with_capacity(call_indices.len());
         // Forward pass: a call starts no earlier than the previous call can have ended.
         let mut modem_free_at = None;
-        for (start, duration) in calls.iter().map(start_and_duration) {
+        for (start, duration) in call_indices.iter().map(start_and_duration) {
             let earliest =
                 modem_free_at.map_or(Span::ZERO, |modem_free_at: Date| modem_free_at.since(start));
             if earliest > LAST_SECOND {
@@ -50,7 +53,7 @@ impl CallLog {
         // Backward pass: a call must end by the latest start of the next call.
         let mut latest_next_start: Option<Date> = None;
         for ((start, duration), (earliest, latest)) in
-            calls.iter().map(start_and_duration).zip(&mut windows).rev()
+            call_indices.iter().map(start_and_duration).zip(&mut windows).rev()
         {
             *latest = latest_next_start
                 .map_or(LAST_SECOND, |latest_next_start| {

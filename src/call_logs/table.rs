@@ -1,5 +1,6 @@
 //! Collects the rows of tables of call detail records (CDRs) in any format. The `sides` module
-//! determines afterwards which party is the site and which calls are faxes.
+//! determines afterwards which party is the site (the organisation that keeps the log) and which
+//! calls are faxes.
 
 use std::collections::BTreeSet;
 
@@ -22,8 +23,9 @@ pub(super) struct CdrTable {
 }
 
 impl CdrTable {
-    /// Adds the rows of a file for which `is_new` returns true. `file` is the file's index in the
-    /// log. Returns the number of duplicate rows and the number of rows that are not calls.
+    /// Adds a file's rows, except those for which `is_new` returns false. `file` is the file's
+    /// index in the log. Returns the number of duplicate rows and the number of rows that are not
+    /// calls.
     pub(super) fn add_file(
         &mut self,
         (file, file_name): (u32, &str),
@@ -95,13 +97,15 @@ impl CdrTable {
                 .iter()
                 .all(|layout| fields.iter().any(|field| layout.column_for(*field).is_some()))
         };
+        // Whether any answered call (for `true`) or any unanswered call (for `false`) has a
+        // duration.
         let has_durations = |is_answered: bool| {
             let rows = self.rows.iter().filter(move |row| row.is_answered == is_answered);
             rows.filter_map(|row| row.duration).any(|duration| duration > Span::ZERO)
         };
-        // Decide whether durations include the call setup (dialling and ringing). A table with only
-        // a start and a duration may time its calls from the answer. It does not if even unanswered
-        // calls have a duration.
+        // Decide whether durations include the call setup (dialling and ringing). They do if the
+        // table has an answer or talk time in addition to the start time. Without those columns, it
+        // may time its calls from the answer, unless unanswered calls have a duration too.
         let includes_setup = has(&[CallField::Start])
             && (has(&[CallField::Answer, CallField::TalkTime]) || has_durations(false));
         let nanos_per_minute = Span::from_secs(60).as_nanos();
@@ -122,7 +126,8 @@ impl CdrTable {
     }
 
     /// Converts all start times to the most common UTC offset. Leaves them unchanged if the offset
-    /// changes only a few times over the log, as it does for daylight saving time.
+    /// changes only a few times over the log: such changes are due to daylight saving time, so the
+    /// times are already local.
     pub(super) fn unify_utc_offsets(&mut self) {
         let offsets: BTreeSet<_> =
             self.rows.iter().filter_map(|row| row.utc_offset).collect_by_insertion();

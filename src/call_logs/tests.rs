@@ -6,9 +6,10 @@ use super::*;
 
 type TestCall = (u32, &'static str, Option<u64>, u64, &'static str, bool);
 
-/// Calls of the site 5550100 in May 2026. Each has the day, the start time, the seconds until the
-/// answer (`None` if unanswered), the seconds until the end, the remote number, and whether the
-/// call is outgoing.
+/// Calls to and from the site's own number, 5550100, in May 2026. Each has the day of the month,
+/// the start time, the seconds until the answer (`None` if the number was busy), the seconds until
+/// the end, the remote number, and whether the call is outgoing. The third call retries the second,
+/// so the seven calls make six faxes.
 const CALLS: [TestCall; 7] = [
     (11, "08:05:48", Some(5), 253, "5550266", false),
     (11, "08:28:04", None, 3, "5550273", true),
@@ -53,6 +54,7 @@ fn iso(date: Date) -> String {
     format_date(date, "%Y-%m-%d %H:%M:%S")
 }
 
+/// Writes each of `texts` to a file (`log0`, `log1` and so on) and reads the files as one log.
 fn read_with(texts: &[&[u8]], options: &ReadOptions) -> Result<CallLog, String> {
     let folder = tempfile::tempdir().expect("a folder");
     let paths: Vec<_> =
@@ -79,11 +81,11 @@ fn read(text: &str) -> CallLog {
 /// Summarises a log for comparison: one line per call with its start, direction, remote number and
 /// outcome, and the number of faxes.
 fn summarize(log: &CallLog) -> (Vec<String>, usize) {
-    let call = |call: &Call| {
+    let format_call = |call: &Call| {
         let far = log.resolve(call.far.name).trim_start_matches("49");
         format!("{} {:?} {far} {:?}", iso(call.start), call.direction, call.outcome)
     };
-    (log.calls.iter().map(call).collect(), log.faxes().len())
+    (log.calls.iter().map(format_call).collect(), log.faxes().len())
 }
 
 fn total_seconds(log: &CallLog) -> u64 {
@@ -94,6 +96,7 @@ fn total_seconds(log: &CallLog) -> u64 {
         .sum()
 }
 
+/// Returns a FreeSWITCH `Master.csv` in which every caller's name is `Fax` and every UUID is `0-1`.
 fn freeswitch_log() -> String {
     format_rows(|start, answer, end, [from, to], is_busy| {
         let cause = if is_busy { "USER_BUSY" } else { "NORMAL_CLEARING" };
@@ -115,11 +118,11 @@ fn asterisk_log(extra_fields: usize) -> String {
         let talk = answer.map_or(0, |answer| end.since(answer).as_nanos() / 1_000_000_000);
         let duration = end.since(start).as_nanos() / 1_000_000_000;
         let answer = answer.map(|answer| format!("\"{}\"", iso(answer))).unwrap_or_default();
-        let fields = ["\"1778486748.7\"", "\"\"", "\"\"", "\"1778486748.7\"", "7"];
-        let extra_fields = [&[""], &fields[..extra_fields]].concat().join(",");
+        let optional_fields = ["\"1778486748.7\"", "\"\"", "\"\"", "\"1778486748.7\"", "7"];
+        let extra_text = [&[""], &optional_fields[..extra_fields]].concat().join(",");
         format!(
             "\"\",\"{from}\",\"{to}\",\"trunk\",\"\"\"A, B\"\" <{from}>\",\"SIP/a-1\",\"SIP/b-1\",\"Dial\",\"SIP/b/{to},60\",\
-             \"{}\",{answer},\"{}\",{duration},{talk},\"{disposition}\",\"DOCUMENTATION\"{extra_fields}\n",
+             \"{}\",{answer},\"{}\",{duration},{talk},\"{disposition}\",\"DOCUMENTATION\"{extra_text}\n",
             iso(start),
             iso(end),
         )
@@ -298,14 +301,12 @@ fn log_of_answered_calls_reports_limited_capabilities() {
     });
     let log = read(&format!("startTime,duration,caller,callee,direction,price\n{answered}"));
     assert_eq!((log.calls.len(), log.faxes().len()), (6, 6));
-    let LogCapabilities {
-        has_failures: failures,
-        has_pages: pages,
-        includes_dialling: dialling,
-        has_seconds: seconds,
-        ..
-    } = log.capabilities;
-    assert_eq!([failures, pages, dialling, seconds], [false, false, false, true]);
+    let LogCapabilities { has_failures, has_pages, includes_dialling, has_seconds, .. } =
+        log.capabilities;
+    assert_eq!(
+        [has_failures, has_pages, includes_dialling, has_seconds],
+        [false, false, false, true]
+    );
 }
 
 /// FreeSWITCH's `opencdrrate` template has no start time, so the answer time is used, or the end
@@ -323,6 +324,7 @@ fn missing_start_falls_back_to_answer_time() {
     });
     let log = read(&text);
     assert_eq!((log.calls.len(), log.faxes().len()), (7, 6));
+    // Only the talk times of the six answered calls are known.
     assert_eq!(total_seconds(&log), 248 + 58 + 66 + 85 + 95 + 55);
     assert_eq!(iso(log.calls[1].start), "2026-05-11 08:28:07");
     assert!(!log.capabilities.includes_dialling && log.capabilities.has_failures);
@@ -347,6 +349,7 @@ fn error_names_the_missing_column() {
             format_rows(|start, _, _, [from, to], _| format!("{},{from},{to},3\n", iso(start)));
         read_with(&[format!("{header}\n{rows}").as_bytes()], &ReadOptions::default()).unwrap_err()
     };
+    // `Wann` (German for "when") is not a recognised column name, unlike the other three.
     let message = error_for("Wann,Anrufer,Angerufener,Dauer");
     assert!(message.contains("line 1 has duration, caller, callee"), "{message}");
     assert!(message.contains("the start time (`start`)"), "{message}");
@@ -354,6 +357,7 @@ fn error_names_the_missing_column() {
 
 #[test]
 fn voice_calls_are_detected_by_number_name_or_application() {
+    // The same calls again, under the name `Anna` and on a second site number, 5550199.
     let voice = freeswitch_log()
         .replace("\"Fax\"", "\"Anna\"")
         .replace("5550100", "5550199")
@@ -379,7 +383,7 @@ fn voice_calls_are_detected_by_number_name_or_application() {
             .unwrap_err()
             .contains("no call is from or to 77")
     );
-    // Asterisk logs the last application that ran.
+    // Asterisk logs the last application that ran: `SendFAX` for a fax, `Dial` for a voice call.
     let fax = asterisk_log(0).replace("\"Dial\"", "\"SendFAX\"");
     let voice = asterisk_log(0).replace("5550", "5560").replace("5560100", "5550100");
     let log = read(&(fax + &voice));
@@ -388,6 +392,7 @@ fn voice_calls_are_detected_by_number_name_or_application() {
 
 #[test]
 fn ambiguous_date_order_is_inferred_or_must_be_set() {
+    // The calls are moved six days back, to 5 to 8 May, so that no day above 12 reveals the order.
     let table_with_format = |format: &str| {
         let row = |start: Date, _: Option<Date>, end: Date, [from, to]: [&str; 2], _: bool| {
             let duration = end.since(start).as_nanos() / 1_000_000_000;
@@ -442,6 +447,7 @@ fn handles_daylight_saving_and_mixed_utc_offsets() {
         "2026-05-11 10:00:00",
         "converted to the most common offset"
     );
+    // Cisco's timestamps are in UTC, which is two hours behind Berlin in May.
     let mut options = ReadOptions::default();
     options.set_time_zone("Europe/Berlin").expect("a zone");
     let log = read_with(&[cisco_log().as_bytes()], &options).expect("a log");
@@ -505,6 +511,7 @@ fn errors_report_line_and_column() {
 fn several_files_are_merged_into_one_log() {
     let text = freeswitch_log();
     let lines: Vec<_> = text.lines().collect();
+    // The two files overlap by one row.
     let [older, newer] = [&lines[..4], &lines[3..]].map(|lines| lines.join("\n") + "\n");
     let log =
         read_with(&[newer.as_bytes(), older.as_bytes()], &ReadOptions::default()).expect("a log");

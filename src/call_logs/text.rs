@@ -177,7 +177,8 @@ mod tests {
             TEXT.replace('\n', "\r\n").into_bytes(),
             TEXT.replace('\n', "\r").into_bytes(),
             gzip(TEXT.as_bytes()),
-            // Two concatenated gzip members, one of them in Latin-1.
+            // Two concatenated gzip members: the first line in Latin-1 (8 bytes, where UTF-8 takes
+            // 9), and the second line in UTF-8.
             [gzip(&latin1[..8]), gzip(&TEXT.as_bytes()[9..])].concat(),
             latin1,
         ] {

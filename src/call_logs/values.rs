@@ -58,7 +58,8 @@ pub(super) fn parse_number(text: &str) -> Option<f64> {
         .filter(|it: &f64| it.is_finite())
 }
 
-/// The direction of a call, as seen from the site.
+/// The direction of a call, as seen from the site (the organisation that keeps the log). Unlike
+/// `Direction`, it also covers internal calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CallDirection {
     External(Direction),
@@ -118,8 +119,8 @@ pub(super) enum CallStatus {
 }
 
 /// Parses a call result from a word, an ITU-T Q.850 cause code (as in Cisco's `destCause_value`) or
-/// a SIP response code. If `is_success_flag` is set, `text` may be a yes/no value that tells
-/// whether the call succeeded.
+/// a SIP response code. An unrecognised word counts as a success. If `is_success_flag` is set,
+/// `text` may be a yes/no value that tells whether the call succeeded.
 pub(super) fn parse_status(text: &str, is_success_flag: bool) -> Option<CallStatus> {
     let text = text.trim();
     if text.is_empty() {
@@ -140,7 +141,7 @@ pub(super) fn parse_status(text: &str, is_success_flag: bool) -> Option<CallStat
         return match code {
             // Codes below 128 are Q.850 causes, where 0 means no cause and 31 a normal release.
             // Codes from 200 to 603 are SIP responses. Cisco adds its own codes for calls that were
-            // split or redirected.
+            // split or redirected, which count as successes.
             0 => None,
             200 | 31 | 126..=130 | 1_000.. => Some(CallStatus::Success),
             486 | 600 => Some(CallStatus::Busy),
@@ -240,6 +241,7 @@ pub(super) fn normalize_phone(text: &str) -> Cow<'_, str> {
     };
     // Spreadsheets mark a number as text with `'0555` or `="0555"`.
     let text = text.trim_start_matches(['\'', '=', '"']).trim_end_matches('"');
+    // In a dial string such as `sofia/gateway/provider/555`, the number comes last.
     let text = text.rsplit('/').next().filter(|_| text.contains("gateway")).unwrap_or(text);
     let text =
         ["sip:", "sips:", "tel:"].iter().find_map(|it| text.strip_prefix(it)).unwrap_or(text);
@@ -285,7 +287,8 @@ pub(super) fn is_unknown_party(text: &str) -> bool {
     UNKNOWN_PARTY_WORDS.iter().any(|word| text.eq_ignore_ascii_case(word))
 }
 
-/// Returns whether `text` contains `fax` or `t38` in any case, as in `RxFAX` or `SendFAX`.
+/// Returns whether `text` contains `fax` or `t38` (T.38, fax over IP), ignoring case. Examples are
+/// `RxFAX` and `SendFAX`.
 pub(super) fn mentions_fax(text: &str) -> bool {
     let octets = text.as_bytes();
     octets.windows(3).any(|it| it.eq_ignore_ascii_case(b"fax") || it.eq_ignore_ascii_case(b"t38"))
@@ -296,8 +299,8 @@ pub(super) fn is_truncated_number(text: &str) -> bool {
     parse_scientific(text).is_some_and(|(_, missing_digits)| missing_digits > 0)
 }
 
-/// Parses scientific notation such as `5.550266E+06`. Returns the digits and the number of missing
-/// trailing digits.
+/// Parses scientific notation such as `5.550266E+06`. Returns the digits of the mantissa, and how
+/// many more digits the full number has.
 fn parse_scientific(text: &str) -> Option<(String, usize)> {
     let (mantissa, exponent) = text.trim().split_once(['E', 'e'])?;
     let exponent = exponent.strip_prefix('+')?.parse::<usize>().ok()?;
@@ -361,6 +364,7 @@ mod tests {
         for unanswered in ["NO ANSWER", "NO_USER_RESPONSE", "FAILED", "CONGESTION", "18", ""] {
             assert_eq!(outcome(false, unanswered), CallOutcome::NoAnswer, "{unanswered}");
         }
+        // 458752 is one of Cisco's own cause codes.
         for completed in ["ANSWERED", "NORMAL_CLEARING", "16", "completed", "OK", "458752", ""] {
             assert_eq!(outcome(true, completed), CallOutcome::Completed, "{completed}");
         }
