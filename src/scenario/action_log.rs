@@ -54,8 +54,8 @@ pub struct LogLine {
 /// The header of a log of the untimed model, which describes the initial state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LogHeader {
-    /// The policy that the servers follow. The ideal policies, in which a single dispatcher that
-    /// never fails controls all servers, are not allowed.
+    /// The policy that the servers follow. Ideal policies are not allowed; these have a single
+    /// dispatcher that controls all servers and never fails.
     pub rules: systems::Rules,
     /// Number of servers. Server N has one terminal (client PC), terminal N.
     pub servers: u32,
@@ -66,9 +66,10 @@ pub struct LogHeader {
     pub room: u32,
     /// Maximum call attempts per job.
     pub dials: u32,
-    /// The textual description of each job.
+    /// The description of each job (fax), such as `2 pages from t0`.
     pub jobs: Vec<String>,
-    /// Whether the state is normalised after each action, as in an exhaustive search.
+    /// Whether the state is normalised after each action, as it is during exhaustive model
+    /// checking.
     #[doc(alias = "normalised")]
     pub tidied: bool,
     /// The maximum numbers of faults when a random walk continues from the end of the log.
@@ -163,7 +164,8 @@ fn resolve_header(
 }
 
 impl ActionLog {
-    /// Reads the log at `path`, without interpreting its header or actions.
+    /// Reads the log at `path`. The header is parsed as TOML, but neither its keys nor the actions
+    /// are interpreted.
     pub fn load(path: &Path) -> Result<Self, ScenarioError> {
         let missing_hint = "`faxsim check --out DIR` writes a log for each counterexample";
         let (name, text) = super::file::read_text(path, "a log", missing_hint, u64::MAX)?;
@@ -240,7 +242,8 @@ impl ActionLog {
         self.header.get("scenario").map(|_| self.read_header::<NetworkHeader>()).transpose()
     }
 
-    /// Creates an error that points at the header's job with the zero-based index `number`.
+    /// Creates an error that points at an entry of the header's `jobs` list. `number` is the
+    /// zero-based index of that entry.
     pub fn problem_of_job(&self, number: usize, message: impl Into<String>) -> ScenarioError {
         let job = match self.header.get("jobs") {
             Some(Node { value: Value::List(jobs), .. }) => jobs.get(number),
@@ -317,7 +320,8 @@ impl fmt::Display for LogHeader {
 }
 
 /// Returns the name of the policy, and a TOML line for each setting that differs from its default.
-/// A non-default selection strategy is appended to the name, as in `hardened/d-peers`.
+/// A selection strategy (how a server picks a peer) is appended to the name unless it is the
+/// policy's default, as in `hardened/d-peers`.
 fn format_policy(rules: &systems::Rules) -> (String, Vec<String>) {
     let (name, defaults) = (rules.name(), rules.with_default_settings());
     let [actual_values, default_values] = [rules, &defaults].map(systems::Rules::settings);
@@ -410,6 +414,7 @@ call job 1   # the first
             keep_pages: span,
             mutant: Some(Mutant::LeaseIgnored),
         });
+        // `Rules::Seed` is the patent's policy.
         let patent = |choose| Rules::Seed(PatentSettings { choose, ..PatentSettings::default() });
         let (tell_every, call_time) = (span, span);
         let ranked = RankedSettings { tell_every, call_time, hand_over_time: span };
@@ -442,9 +447,10 @@ call job 1   # the first
 
     #[test]
     fn header_prints_only_the_custom_strategy_in_use() {
-        let policies = "\"hardened/mine\"\npolicies.mine = { lowest = 'load * 2', ties = 'first' }\n\
+        let rules_and_strategies = "\"hardened/mine\"\npolicies.mine = { lowest = 'load * 2', ties = 'first' }\n\
                         policies.other.highest = 'lines'";
-        let parsed = parse_header(&LOG.replace("\"hardened/d-peers\"", policies)).unwrap();
+        let parsed =
+            parse_header(&LOG.replace("\"hardened/d-peers\"", rules_and_strategies)).unwrap();
         let expected = "rules = \"hardened/mine\"\nsettings.hardened.misses = 1\n\
                         policies.mine.lowest = \"load * 2\"\npolicies.mine.ties = \"first\"\nservers";
         assert!(parsed.to_string().starts_with(expected), "{parsed}");
@@ -458,6 +464,7 @@ call job 1   # the first
             jobs: vec!["1 page from t0".to_owned()],
             ..parse_header(LOG).unwrap()
         };
+        // `seed` is the name of the patent's policy.
         let expected = "rules = \"seed\"\nservers = 3\nlines = 1\nroom = 4\ndials = 1\n\
                         jobs = [\"1 page from t0\"]\n---\n";
         assert_eq!(header.to_string(), expected);

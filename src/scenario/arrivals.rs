@@ -21,8 +21,8 @@ use crate::units::{Span, Time};
 /// The keys that select the arrival process. Exactly one must be set.
 const ARRIVAL_KEYS: [&str; 7] =
     ["at", "rate", "stages", "interval", "sources", "log", "xferfaxlog"];
-/// The keys of the traffic mix: senders, recipients and documents. A replayed log supplies these in
-/// its rows.
+/// The keys of the traffic mix: senders, recipients and documents. They do not apply to a replayed
+/// log, whose rows supply the senders and recipients and, in a table of faxes, the documents too.
 const MIX_KEYS: [&str; 3] = ["from", "to", "documents"];
 /// The keys that apply only to traffic replayed from a log.
 pub(super) const LOG_ONLY_KEYS: [&str; 7] = [
@@ -36,6 +36,7 @@ pub(super) const LOG_ONLY_KEYS: [&str; 7] = [
 ];
 /// The keys that apply only to faxes that terminals submit.
 const SUBMISSION_KEYS: [&str; 4] = ["priority", "send-at", "hours", "expires-after"];
+/// The default of the `priority` key.
 const DEFAULT_PRIORITY: u8 = 127;
 
 /// Validates the keys of a `[[traffic]]` table and builds the traffic source.
@@ -123,8 +124,9 @@ pub(super) fn resolve_traffic(
     })
 }
 
-/// Builds the arrivals of a source that replays a log. The stand-ins are the terminals and
-/// facsimiles that replace those parties in the log that the scenario does not define.
+/// Builds the arrivals of a source that replays a log. A log may name senders and recipients that
+/// the scenario does not define. These are replaced by stand-ins, which the keys `terminals` and
+/// `facsimiles` list.
 fn resolve_replay(
     keys: &mut TrafficKeys,
     table: &Table,
@@ -159,7 +161,8 @@ fn resolve_replay(
     }
 }
 
-/// Rejects `row_keys`, `batch` and `service`, because the rows of the log determine their values.
+/// Returns an error if any of `row_keys` is set, or if `batch` or `service` differs from its
+/// default. The rows of the log determine all of these.
 fn reject_keys_set_by_log(
     row_keys: &[&str],
     keys: &TrafficKeys,
@@ -270,6 +273,7 @@ fn resolve_route(
 enum EndpointList {
     Terminals(Vec<crate::ids::TerminalId>),
     Facsimiles(Vec<crate::ids::FacsimileId>),
+    /// Both terminals and facsimiles.
     Mixed,
 }
 
@@ -296,8 +300,8 @@ fn resolve_stages(
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<(Vec<RateStage>, Option<Span>), ScenarioError> {
-    // Repeating stages must be listed in wall-clock order, starting from midnight or from Monday
-    // 00:00.
+    // The stages must be listed in ascending order. For repeating stages, that order is counted
+    // from midnight or Monday 00:00; for others, it is counted from the start of the run.
     let origin = if every.is_some() { Clock::default() } else { reader.start };
     let start_times: Vec<_> =
         stages.iter().map(|stage| stage.at.first_occurrence(origin)).collect();
@@ -373,6 +377,8 @@ mod tests {
     proptest! {
         #[test]
         fn shifting_preserves_the_rate_at_each_clock_time(
+            // Both in minutes: `start` since Monday 00:00, and `elapsed` since the start of the
+            // run.
             start in 0..7 * 24 * 60_u64,
             elapsed in 0..3 * 24 * 60_u64,
         ) {
@@ -386,11 +392,11 @@ mod tests {
                 })
                 .collect();
             let origin = Clock::default();
-            let start = origin.after(Time::ZERO + minutes(start));
-            let clock_time = start.after(Time::ZERO + minutes(elapsed)).since_monday();
+            let start_clock = origin.after(Time::ZERO + minutes(start));
+            let clock_time = start_clock.after(Time::ZERO + minutes(elapsed)).since_monday();
             let expected = rate_at(&shift_stages(&stages, origin), DAY, clock_time);
             prop_assert_eq!(
-                rate_at(&shift_stages(&stages, start), DAY, minutes(elapsed)),
+                rate_at(&shift_stages(&stages, start_clock), DAY, minutes(elapsed)),
                 expected
             );
         }

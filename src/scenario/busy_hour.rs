@@ -1,9 +1,10 @@
 //! Finds the busy hours of a run from the expected arrivals of its scenario. Nothing is sampled, so
-//! a random burst cannot make an hour the busy hour.
+//! a random burst cannot make an hour the busy hour. ITU-T E.500 averages over several days for a
+//! similar reason: no single outlier should dominate.
 //!
 //! The busy hour is the 60-minute window with the most traffic, whenever it starts (Federal
-//! Standard 1037C). All hours that tie for the most expected traffic count as busy hours. ITU-T
-//! E.500 likewise averages over several days, so that no single outlier dominates.
+//! Standard 1037C). Here, start times 15 minutes apart are tried. All hours that tie for the most
+//! expected traffic count as busy hours.
 
 use super::Scenario;
 use super::calendar::Moment;
@@ -36,8 +37,10 @@ pub(crate) fn busiest_hours(cumulative: &[f64]) -> Vec<(usize, usize)> {
 }
 
 /// Returns a non-overlapping subset of `hours`, in order. Each hour is a pair of start and end step
-/// indices. When hours overlap, the latest is kept: it begins with the burst of traffic that makes
-/// them busy, whereas the earlier ones end with that burst.
+/// indices.
+///
+/// Of overlapping hours, the latest is kept. A short burst of traffic makes every hour that
+/// contains it a busy hour, and the latest of these is the one that begins with the burst.
 pub(crate) fn disjoint_hours(hours: &[(usize, usize)]) -> Vec<(usize, usize)> {
     let mut disjoint: Vec<(usize, usize)> = Vec::new();
     for hour in hours.iter().rev() {
@@ -80,16 +83,16 @@ impl Traffic {
         has_constant_rate && self.at_most.is_none() && self.send_at.is_none()
     }
 
-    /// Returns the expected number of documents that are due by `until`: they have arrived, and
-    /// their send time (`send-at`), if any, has been reached.
+    /// Returns the expected number of faxes that are due by `until`: they have arrived, and their
+    /// send time (`send-at`), if any, has been reached.
     pub(crate) fn expected_due_until(&self, scenario: &Scenario, until: Time) -> f64 {
         let last_send_time = |moment: Moment| moment.last_occurrence(scenario.start, until);
         let arrival_cutoff = self.send_at.map_or(Some(until), last_send_time);
         arrival_cutoff.map_or(0.0, |cutoff| self.expected_arrivals_until(scenario.load, cutoff))
     }
 
-    /// Returns the expected number of documents that arrive before `until`, counting one per
-    /// recipient. `load` is the scenario's multiplier for Poisson arrival rates.
+    /// Returns the expected number of faxes that arrive before `until`, counting one per recipient.
+    /// `load` is the scenario's multiplier for Poisson arrival rates.
     pub(crate) fn expected_arrivals_until(&self, load: f64, until: Time) -> f64 {
         let seconds = until.as_secs_f64();
         let (batches, mix) = match &self.arrivals {
@@ -118,11 +121,10 @@ impl Traffic {
                 return replay.rows.partition_point(|row| row.at < until) as f64;
             }
         };
-        let documents = batches * self.batch.mean();
-        let max_documents =
-            self.at_most.map_or(f64::INFINITY, |max_documents| max_documents as f64);
+        let faxes = batches * self.batch.mean();
+        let max_faxes = self.at_most.map_or(f64::INFINITY, |max_faxes| max_faxes as f64);
         let recipients = if let Route::ToAll(_, _, to) = &mix.route { to.len() } else { 1 };
-        documents.min(max_documents) * recipients as f64
+        faxes.min(max_faxes) * recipients as f64
     }
 }
 
@@ -155,6 +157,8 @@ mod tests {
         let hours = |quarter_hour_traffic: &[f64]| {
             disjoint_hours(&busiest_hours(&cumulative(quarter_hour_traffic)))
         };
+        // The input is the traffic per quarter of an hour. Each result is `(start, end)`, in
+        // quarters of an hour.
         assert_eq!(hours(&[1.0; 8]), [(0, 4), (4, 8)]);
         assert_eq!(hours(&[0.0, 0.0, 0.0, 0.0, 3.0, 0.0, 0.0, 0.0]), [(4, 8)]);
         assert_eq!(hours(&[2.0, 2.0, 2.0, 2.0, 1.0, 2.0, 2.0, 2.0, 2.0]), [(0, 4), (5, 9)]);

@@ -27,22 +27,24 @@ impl Traffic {
 
 impl Scenario {
     /// Returns the name of the metric that counts busy signals for the same traffic as `metric`.
-    /// Returns `None` unless `metric` is a `blocked` metric and some of that traffic's callers
-    /// redial.
+    /// Returns `None` unless `metric` is a `blocked` metric and that traffic includes incoming
+    /// calls whose callers redial.
     pub(crate) fn busy_signal_metric(&self, metric: &str) -> Option<String> {
         // The prefix is empty for the overall metric, and "NAME." for the traffic source NAME.
         let prefix = metric.strip_suffix("blocked")?;
-        let is_covered = |traffic: &&Traffic| {
+        let is_in_metric = |traffic: &&Traffic| {
             traffic.active && prefix.strip_suffix('.').is_none_or(|name| traffic.name == name)
         };
-        let covered = || self.traffic.iter().filter(is_covered);
+        let metric_sources = || self.traffic.iter().filter(is_in_metric);
         // In `call_directions`, index 0 is incoming and index 1 is outgoing.
         let has_redialling_callers = |traffic: &Traffic| {
             traffic.call_directions()[0] && traffic.redials > 0 && traffic.redial_chance > 0.0
         };
         let is_outgoing = |traffic: &Traffic| traffic.call_directions()[1];
-        covered().any(has_redialling_callers).then(|| match prefix {
-            "" if covered().any(is_outgoing) => "calls.incoming.busy".to_owned(),
+        // The overall `calls.busy` would also count outgoing calls, so narrow it to incoming ones
+        // if there are both.
+        metric_sources().any(has_redialling_callers).then(|| match prefix {
+            "" if metric_sources().any(is_outgoing) => "calls.incoming.busy".to_owned(),
             _ => format!("{prefix}calls.busy"),
         })
     }

@@ -23,8 +23,9 @@ pub const WEEK: Span = Span::from_secs(7 * 24 * 3_600);
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Clock {
     since_monday: Span,
-    /// Whether the user specified the time. If not, times of day derived from this clock mean
-    /// nothing to the user.
+    /// Whether the user specified the time. If not, the time is an arbitrary default, and times of
+    /// day derived from it would mean nothing to the user. Comparisons and hashing ignore this
+    /// flag.
     is_explicit: bool,
 }
 
@@ -48,7 +49,8 @@ impl Clock {
         self.is_explicit
     }
 
-    /// Returns the wall-clock time at `since_start` in a run that starts at `self`.
+    /// Returns the wall-clock time at the simulation time `since_start`, in a run that starts at
+    /// `self`.
     #[must_use]
     pub fn after(self, since_start: Time) -> Self {
         let nanos = (self.since_monday + since_start.since(Time::ZERO)).as_nanos();
@@ -201,7 +203,7 @@ pub(super) fn parse_time_of_day(text: &str) -> Result<Span, String> {
         digits
             .parse()
             .ok()
-            .filter(|&parse_field: &u64| is_number && parse_field < exclusive_max)
+            .filter(|&value: &u64| is_number && value < exclusive_max)
             .ok_or_else(error)
     };
     let mut fields = text.split(':');
@@ -219,6 +221,7 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
+    /// Returns when `moment` first occurs in a run that starts at the wall-clock time `start`.
     fn first_occurrence_of(moment: &str, start: &str) -> Time {
         moment.parse::<Moment>().unwrap().first_occurrence(start.parse().unwrap())
     }
@@ -246,6 +249,7 @@ mod tests {
     #[test]
     fn last_occurrence_is_none_before_the_first() {
         let start: Clock = "Tue 08:00".parse().unwrap();
+        // `now` and the results are in hours since the start of the run.
         let last =
             |text: &str, now| text.parse::<Moment>().unwrap().last_occurrence(start, hours(now));
         assert_eq!((last("22:00", 13), last("22:00", 14)), (None, Some(hours(14))));
@@ -256,6 +260,7 @@ mod tests {
     #[test]
     fn next_occurrence_repeats_daily_or_weekly() {
         let start: Clock = "Tue 08:00".parse().unwrap();
+        // `now` and the results are in hours since the start of the run.
         let next = |text: &str, now| text.parse::<Moment>().unwrap().next(start, hours(now));
         assert_eq!(next("22:00", 1), hours(14));
         assert_eq!(next("22:00", 14), hours(14));

@@ -61,7 +61,7 @@ fn resolve_strategy(
     }
 }
 
-/// Formats a strategy as TOML lines for the header of an action log.
+/// Formats a strategy as TOML lines for the header of an action log (a replayable list of steps).
 pub(super) fn to_toml_lines(strategy: CustomPolicy) -> Vec<String> {
     let (name, ranking) = (strategy.name(), strategy.order());
     let key = if ranking.is_highest { "highest" } else { "lowest" };
@@ -73,8 +73,9 @@ pub(super) fn to_toml_lines(strategy: CustomPolicy) -> Vec<String> {
     lines
 }
 
-/// Returns the strategy called `name` in `policies`. `call_costs` holds the cost of a call at each
-/// server, as the waiting time worth spending to avoid it.
+/// Returns the strategy called `name` in `policies`. `call_costs` holds, for each server, the cost
+/// of making a call from there. A cost is expressed as the time that a fax should rather wait than
+/// be sent from that server.
 pub(super) fn find_strategy(
     policies: &[Named<OfferRanking>],
     name: &str,
@@ -82,13 +83,14 @@ pub(super) fn find_strategy(
 ) -> Option<SelectionStrategy> {
     let ranking = &policies.iter().find(|policy| policy.name == name)?.spec;
     let mut call_costs: Vec<_> = call_costs.into_iter().collect();
-    // Missing entries mean zero cost, so trim trailing zeros.
+    // A server without an entry has zero cost, so trailing zeros can be dropped.
     call_costs.truncate(call_costs.iter().rposition(|&it| it > Span::ZERO).map_or(0, |it| it + 1));
     Some(SelectionStrategy::Policy(CustomPolicy::new(name, ranking, call_costs)))
 }
 
-/// Adds an empty table for each strategy that is defined only by `--set` options. A name that is
-/// close to one in the file is treated as a typo and not added.
+/// Adds an empty table for each strategy that is defined only by `--set` options, so that the
+/// options have a table to write to. A name that resembles one in the file is treated as a typo and
+/// not added.
 pub(super) fn add_tables_for_overrides(root: &mut Table, overrides: &Overrides) {
     let key = EntityKind::Policy.key();
     let in_file: Vec<_> = declared_names(root, EntityKind::Policy)
@@ -101,6 +103,8 @@ pub(super) fn add_tables_for_overrides(root: &mut Table, overrides: &Overrides) 
         if path.next() != Some(key) {
             continue;
         }
+        // With an empty fallback, `hint` returns an empty string unless `name` equals or resembles
+        // a name in the file.
         if let (Some(name), Some(_)) = (path.next(), path.next())
             && hint(name, &in_file, String::new).is_empty()
             && let Some(policies) = root.table_or_insert(key, &SourceLocation::SetOption(index))

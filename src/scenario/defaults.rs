@@ -1,12 +1,12 @@
-//! Fills in what a minimal scenario omits: a LAN, clients (terminals), a remote fax machine
-//! (facsimile), a document, and the senders and recipients of traffic.
+//! Fills in what a minimal scenario omits: a LAN, client PCs (terminals), a remote fax machine
+//! (facsimile), a document type, and the senders and recipients of traffic.
 //!
-//! The defaults are added to the parsed TOML tree with the origin "default", so that `explain`
-//! shows them and `--set` can override them. A value is filled in only if its absence would be an
-//! error.
+//! The defaults are added to the parsed TOML tree with the origin "default", so that
+//! `faxsim explain` shows them and `--set` can override them. A value is filled in only if its
+//! absence would be an error.
 //!
-//! An entity is a named item such as a server or a LAN. A group is an entity with a `count`, which
-//! stands for that many numbered members.
+//! An entity is a named item such as a server or a LAN. A group is a table with a `count` key; it
+//! stands for that many numbered entities, its members.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +19,8 @@ use crate::ordering::CollectByInsertion as _;
 
 /// Name and TOML table of the default LAN.
 const DEFAULT_LAN: (&str, &str) = ("lan", "{}");
-/// The name of the default terminal, or its suffix if there are several servers.
+/// The name of the default terminal. With several servers, each gets a terminal with this suffix,
+/// as in `server1-clients`.
 const CLIENTS_NAME: &str = "clients";
 /// Name and TOML table of the default remote fax machine. It has enough lines for any number of
 /// calls, and the minimum capabilities of a modern machine.
@@ -31,7 +32,7 @@ const DEFAULT_DOCUMENT: (&str, &str) =
     ("letter", r#"{ pages = ["itu1", "itu4", "itu5"], count = { geometric = 2 } }"#);
 
 /// Adds a default entity of each kind that the scenario needs but does not define. Runs before the
-/// overrides are applied.
+/// command-line overrides are applied.
 pub(super) fn add_missing_entities(root: &mut Table) {
     let has_none = |root: &Table, kind: EntityKind| declared_names(root, kind).is_empty();
     let is_on_default_lan = |server: &Table| {
@@ -42,7 +43,7 @@ pub(super) fn add_missing_entities(root: &mut Table) {
     {
         add_entity(root, EntityKind::Lan, DEFAULT_LAN.0, DEFAULT_LAN.1);
     }
-    // Traffic with a `log` takes its endpoints and documents from the rows of the log.
+    // Traffic with a `log` needs no `from`, `to` or `documents` key, so it is skipped.
     let any_traffic_lacks = |key: &str| {
         let mut traffic =
             root.tables(EntityKind::Traffic.key()).filter(|it| it.get("log").is_none());
@@ -72,7 +73,7 @@ pub(super) fn add_missing_entities(root: &mut Table) {
 }
 
 /// Returns the names of the default terminals or facsimiles, adding them if necessary. They stand
-/// in for parties that appear in a log but are not defined in the scenario.
+/// in for senders and recipients that appear in a log but are not defined in the scenario.
 pub(super) fn ensure_stand_ins(root: &mut Table, kind: EntityKind) -> Value {
     let default_names = |root: &Table| {
         let defaults =
@@ -168,15 +169,16 @@ fn infer_terminal_keys(root: &mut Table) {
         root.table(EntityKind::Server.key()).map_or_else(Vec::new, |it| it.entries.clone());
     for terminal in entities_mut(root, EntityKind::Terminal) {
         let is_terminal_group = terminal.get(COUNT_KEY).is_some();
-        // A single terminal gets no default server if the only server is a group.
+        // If the only server is a group, it is the default only for a group of terminals. For a
+        // single terminal, it would be unclear which member is meant.
         if is_terminal_group || lan_and_count_by_server.values().all(|(_, count)| count.is_none()) {
             set_if_absent(terminal, "server", only_server.as_ref());
         }
         let server = terminal.get("server").and_then(|server| first_name(&server.value));
         let Some(server) = server else { continue };
         if let Some(Entry { key: group, .. }) = groups::group_of(&server_entries, server) {
-            // The server is a group member. If its group is on a group of LANs, use the LAN with
-            // the same member number.
+            // The server is a member of a server group. If that group's `lan` is a group of LANs,
+            // use the LAN with the server's member number.
             let number = &server[group.len()..];
             let lan =
                 lan_and_count_by_server.get(group).and_then(|(lan, _)| first_name(lan.as_ref()?));
@@ -191,8 +193,8 @@ fn infer_terminal_keys(root: &mut Table) {
         if terminal.location == SourceLocation::Default {
             set_if_absent(terminal, COUNT_KEY, count.as_ref());
         }
-        // In a group of LANs, terminal n is on LAN n. That is its server's LAN only if the terminal
-        // group and the server group have the same size.
+        // If `lan` is a group of LANs, terminal n would be put on LAN n. That is certain to be its
+        // server's LAN only if the terminal group and the server group have the same size.
         let is_lan_group =
             lan.as_ref().and_then(first_name).is_some_and(|lan| lan_groups.contains(lan));
         let is_same_size = match (value_of(terminal, COUNT_KEY), count) {
@@ -207,8 +209,9 @@ fn infer_terminal_keys(root: &mut Table) {
     }
 }
 
-/// Defaults `documents` to the only document, `from` to all terminals and `to` to all facsimiles.
-/// The direction is reversed if the endpoint that is given implies incoming traffic.
+/// Defaults `documents` to the only document type, `from` to all terminals and `to` to all
+/// facsimiles. If `from` names a facsimile or `to` names a terminal, the traffic is taken to be
+/// incoming, and the defaults of `from` and `to` are swapped.
 fn infer_traffic_keys(root: &mut Table) {
     let only_document = sole_name(root, EntityKind::Document);
     let [terminals, facsimiles] =
@@ -225,7 +228,8 @@ fn infer_traffic_keys(root: &mut Table) {
         let (from, to) =
             if is_incoming { (&facsimiles, &terminals) } else { (&terminals, &facsimiles) };
         set_if_absent(traffic, "from", from.names.as_ref());
-        // The recipients of a broadcast, circulation or bulletin board cannot be inferred.
+        // Only the `send` service has default recipients. Those of a broadcast, a circulation (a
+        // fax passed to each recipient in turn) or a bulletin board cannot be inferred.
         if is_plain_send {
             set_if_absent(traffic, "to", to.names.as_ref());
         }

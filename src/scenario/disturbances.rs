@@ -61,7 +61,8 @@ impl Disturbance {
     }
 }
 
-/// Parses the name of a server, a terminal or the queue.
+/// Parses the name of a node on the LAN: a server, a terminal (client PC), or the central queue of
+/// the `shared-queue` policy.
 struct NodeNameParser;
 
 impl ValueParser for NodeNameParser {
@@ -84,6 +85,7 @@ impl ValueParser for NodeNameParser {
         let (kind, index) = found.map_err(|message| reader.error_at(&node.location, message))?;
         Ok(match kind {
             EntityKind::Terminal => Node::Terminal(index.into()),
+            // The central queue is addressed like a server.
             EntityKind::Queue => Node::Server(reader.queue_id()),
             _ => Node::Server(index.into()),
         })

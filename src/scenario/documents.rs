@@ -1,5 +1,5 @@
-//! The `[pages]` and `[documents]` sections. The simulation needs only the sizes of pages, not
-//! their content.
+//! The `[pages]` and `[documents]` sections, which define page types and the document types made of
+//! them. The simulation needs only the sizes of pages, not their content.
 
 use super::error::ScenarioError;
 use super::page_files::{MeasuredPage, RESOLUTIONS, page_file};
@@ -33,8 +33,9 @@ section! {
     }
 }
 
-/// A custom page type, in addition to the ITU-T test charts itu1 to itu8. A type defined by a file
-/// has the sizes of the file's first page at standard resolution.
+/// The sizes of a custom page type, which a scenario defines in addition to the built-in ITU-T test
+/// charts itu1 to itu8. If the type is defined by an image file, these are the sizes of the file's
+/// first page at standard resolution.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PageSpec {
     /// Size of the bitmap.
@@ -74,7 +75,8 @@ pub struct DocumentSpec {
     pub count: Option<Distribution>,
     /// The scan resolution of the pages.
     pub resolution: Resolution,
-    /// The total line holding time of a call with this document, if specified.
+    /// The distribution of the total line holding time of a call with this document, in seconds. If
+    /// `None`, the time follows from dialling, the T.30 protocol and the pages.
     pub holding_time: Option<Distribution>,
 }
 

@@ -1,5 +1,5 @@
-//! Compares the texts of scenario files without loading them, and finds the policies that they
-//! name.
+//! Compares the texts of scenario files, and finds the policies that they name. Both work on the
+//! plain TOML, without validating it as a scenario.
 
 use toml::{Table, Value};
 
@@ -10,7 +10,7 @@ pub(crate) const POLICY_KEYS: [&str; 2] = ["rules", "baseline"];
 
 /// Returns whether two scenario files differ only in comments, layout, title and the name of the
 /// patent's policy, which may be written `seed` or `patent`. The order of tables matters, because
-/// it determines the server IDs.
+/// it determines the server IDs. Invalid TOML is equivalent to nothing, not even to itself.
 pub(crate) fn are_equivalent(left: &str, right: &str) -> bool {
     let normalised = |text: &str| {
         let mut table = text.parse::<Table>().ok()?;
@@ -52,6 +52,7 @@ pub(crate) fn for_each_policy(scenario: &mut Table, visit: &mut dyn FnMut(&mut S
 mod tests {
     use super::*;
 
+    /// `seed` is the patent's policy, and `seed/random` is that policy with random peer selection.
     const SCENARIO: &str = "rules = 'seed/random'\n[settings.seed]\nx = 1\n[servers.a]\n[servers.b]\n\
                         [study]\nrules = ['seed', 'hardened']\n[[expect]]\nrules = 'seed'\n";
 
@@ -65,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn different_values_or_server_order_are_not_equivalent() {
+    fn different_values_server_order_or_invalid_toml_are_not_equivalent() {
         for (old, new) in [
             ("x = 1", "x = 2"),
             ("[servers.a]\n[servers.b]", "[servers.b]\n[servers.a]"),
@@ -73,6 +74,7 @@ mod tests {
         ] {
             assert!(!are_equivalent(SCENARIO, &SCENARIO.replace(old, new)), "{new}");
         }
+        // Here `seed` and `patent` name LANs, so they are not aliases.
         assert!(!are_equivalent("[servers.a]\nlan = 'seed'", "[servers.a]\nlan = 'patent'"));
         assert!(!are_equivalent("[", "["));
     }

@@ -10,13 +10,16 @@ use crate::call_logs::CallLogError;
 /// Some editors put this invisible character at the start of a file.
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
-/// An error in a scenario. Displayed as `FILE:LINE:COLUMN: description; suggested fix`, followed by
-/// the offending line.
+/// An error in a scenario. An error in the file is displayed as `FILE:LINE:COLUMN: description;
+/// suggested fix`, followed by the offending line. An error in a command-line option starts with
+/// that option instead.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScenarioError {
+    /// The text before the message, such as `a.toml:2:9` or `--set x=y`.
     location: String,
     line: Option<usize>,
     message: String,
+    /// The offending line, with carets under the error.
     excerpt: Option<String>,
 }
 
@@ -144,7 +147,8 @@ impl ScenarioSource {
         (text_before.matches('\n').count() + 1, preceding_chars + 1)
     }
 
-    /// Formats a source line with carets under `span`. Returns `None` if the line is blank.
+    /// Formats a source line with carets under the byte range `span`, which starts at the 1-based
+    /// `line` and `column`. Returns `None` if the line is blank.
     fn excerpt(&self, line: usize, column: usize, span: &Range<usize>) -> Option<String> {
         const MAX_LEADING_CHARS: usize = 60;
         const MAX_WIDTH: usize = 100;
@@ -213,6 +217,7 @@ mod tests {
         let message = long_line.error_at(&SourceLocation::File(300..301), "no").to_string();
         let lines: Vec<_> = message.lines().collect();
         assert_eq!(lines[0], "a.toml:1:301: no");
+        // The prefix "1 | ", and the maximum width of an excerpt.
         assert_eq!(lines[1].len(), 4 + 100);
         assert_eq!(lines[1].find('!'), lines[2].find('^'));
     }

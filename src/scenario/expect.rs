@@ -1,6 +1,6 @@
 //! The `[[expect]]` section: conditions that the runs of a scenario should meet. A claim is a
-//! condition that compares a metric with a limit. This module validates metric names and units; it
-//! does not evaluate the claims.
+//! condition that compares a metric with a limit, such as `lost == 0`. This module parses claims
+//! and validates their metric names and units; it does not run the scenario to test them.
 
 use std::fmt::{self, Write as _};
 
@@ -65,7 +65,7 @@ fn check_expectation(
 ) -> Result<Expectation, ScenarioError> {
     let Expectation { that, messages, replications, rules, set, within, allowance, only_full } =
         &expectation;
-    let has_approximate = that.iter().any(|claim| claim.comparison == Comparison::Agrees);
+    let uses_approx_operator = that.iter().any(|claim| claim.comparison == Comparison::Agrees);
     let error_at = |key: &str, message| Err(reader.error_at_keys(table, &[key], message));
     if that.is_empty() && messages.is_empty() {
         return error_at(
@@ -74,7 +74,7 @@ fn check_expectation(
              \"delivery_time.p95 < 120 s\", or `messages = ...`",
         );
     }
-    if has_approximate && replications.is_none() {
+    if uses_approx_operator && replications.is_none() {
         return error_at(
             "that",
             "comparing a mean with an exact value needs several runs; add `replications = 20`",
@@ -86,13 +86,13 @@ fn check_expectation(
             "`rules` already sets the policy of this expectation; remove it from `set`",
         );
     }
-    let approximate_only = [
+    let keys_requiring_approx = [
         ("within", within.is_some()),
         ("allowance", allowance.is_some()),
         ("only-full", *only_full),
     ];
-    for (key, is_set) in approximate_only {
-        if is_set && !has_approximate {
+    for (key, is_set) in keys_requiring_approx {
+        if is_set && !uses_approx_operator {
             return error_at(key, "this key applies only to comparisons with `~`; remove it");
         }
     }
@@ -127,7 +127,8 @@ impl MetricClaim {
     }
 
     /// Returns an error message if the claim is trivial: it holds for every possible value of the
-    /// metric, for all values but one, or for none.
+    /// metric, for all values but one, or for none. The usual cause is a percentage written without
+    /// `%`, so the message points that out where it applies.
     pub(crate) fn triviality_error(&self) -> Option<String> {
         let Self { measure: metric, comparison, limit, limit_text, .. } = self;
         let max_value = if metrics::is_fraction(metric) { 1.0 } else { f64::INFINITY };
@@ -147,10 +148,10 @@ impl MetricClaim {
         let mut message = format!("{verdict} {self}");
         if *limit >= 1.0 && !limit_text.ends_with('%') {
             let percent = limit * 100.0;
-            let number = if limit_text == "1" { "one" } else { limit_text };
+            let percent_text = if limit_text == "1" { "one" } else { limit_text };
             let _ = write!(
                 message,
-                ": {limit_text} means {percent} %; for {number} per cent, write `{limit_text} %`"
+                ": {limit_text} means {percent} %; for {percent_text} per cent, write `{limit_text} %`"
             );
         }
         Some(message)
@@ -225,6 +226,7 @@ struct ClaimParser;
 
 /// A parse error in a claim, with the substring that caused it.
 struct ClaimError<'t> {
+    /// A slice of the claim's own text, so that its offset can be computed from its address.
     fragment: &'t str,
     message: String,
 }
@@ -254,8 +256,9 @@ impl ValueParser for ClaimParser {
     }
 }
 
-/// Narrows `location`, the location of the string `text`, to `length` bytes starting at `offset`.
-/// Returns `location` unchanged unless the file contains `text` verbatim.
+/// Narrows `location`, the location of the string `text`, to the `length` bytes that start at
+/// `offset` within `text`. Returns `location` unchanged if `length` is zero or the file does not
+/// contain `text` verbatim, for example because the string has escape sequences.
 fn fragment_location(
     location: &SourceLocation,
     offset: usize,
@@ -271,7 +274,8 @@ fn fragment_location(
     location.clone()
 }
 
-/// Returns the names of all metrics of the scenario, with placeholders expanded.
+/// Returns the names of all metrics of the scenario, for suggestions. Placeholders such as `SERVER`
+/// are replaced by each matching name in the scenario, and `SPAN` by an example duration.
 fn metric_names(reader: &ScenarioReader) -> Vec<String> {
     let mut names = Vec::new();
     for spec in metrics::specs() {
@@ -327,6 +331,8 @@ fn percentage_limit_message(metric: &str, limit: &str, reader: &ScenarioReader) 
     let (prefix, suffix) = metric.rsplit_once('.').unwrap_or(("", metric));
     let suggestion = match (prefix, suffix) {
         ("", "late") => {
+            // `late` counts the faxes that have no result within `late-after`, which defaults to 30
+            // minutes.
             let late_after = reader.root.get("late-after").and_then(|node| match &node.value {
                 Value::Text(text) => text.parse::<Span>().ok(),
                 _ => None,
@@ -355,6 +361,8 @@ pub(super) fn metric_unit(
     metric_name: &str,
     reader: &ScenarioReader,
 ) -> Result<&'static str, String> {
+    // Metrics are listed with placeholders, so turn `within(5 min)` into `within(SPAN)`, and
+    // `server14.sent` into `SERVER.sent`.
     let pattern = match metrics::split_argument(metric_name) {
         Some((prefix, span)) => {
             parse_quantity::<Span>(span.trim())?;
@@ -367,6 +375,7 @@ pub(super) fn metric_unit(
         let (placeholder, _) = PLACEHOLDERS.iter().find(|(_, kinds)| kinds.contains(&kind))?;
         Some(format!("{placeholder}.{rest}"))
     });
+    // The name may also match as it stands, unless the user wrote a placeholder literally.
     let global_pattern = Some(pattern.as_str()).filter(|_| !is_placeholder(prefix));
     let is_match = |name| entity_pattern.as_deref() == Some(name) || global_pattern == Some(name);
     let found = metrics::all().find(|metric| is_match(metric.name)).map(|metric| metric.unit);
@@ -457,11 +466,11 @@ mod tests {
     use super::super::{Overrides, parse};
     use super::*;
 
-    const OFFICE: &str =
+    const SCENARIO_PREFIX: &str =
         "length = \"1 h\"\n[lans.lan1]\n[servers.server14]\nlan = \"lan1\"\n[[expect]]\n";
 
     fn parse_expectations(expect: &str) -> Result<Vec<Expectation>, String> {
-        let loaded = parse("a.toml", &format!("{OFFICE}{expect}"), &Overrides::default());
+        let loaded = parse("a.toml", &format!("{SCENARIO_PREFIX}{expect}"), &Overrides::default());
         loaded.map(|loaded| loaded.scenario.expect).map_err(|error| error.to_string())
     }
 
@@ -480,6 +489,7 @@ mod tests {
                 1.5,
             ),
             ("lan1.congested > 0.5", "lan1.congested", Comparison::More, 0.5),
+            // `queue` is the central queue that every scenario has by default.
             ("queue.pages != 3", "queue.pages", Comparison::Unequal, 3.0),
         ];
         for (text, metric, comparison, limit) in cases {
@@ -490,6 +500,7 @@ mod tests {
             assert!((value - limit).abs() < 1e-9, "{text}: {value}");
             assert_eq!((parsed[0].replications, &parsed[0].rules), (None, &None));
         }
+        // `seed` is the name of the patent's policy.
         let parsed =
             parse_expectations("that = \"late < 1\"\nreplications = 20\nrules = \"seed\"\n")
                 .unwrap();
@@ -534,6 +545,7 @@ mod tests {
 
     #[test]
     fn errors_point_at_the_invalid_fragment() {
+        // Each case is the claim, the column at which the error points, and the message.
         let cases = [
             ("lst == 0", 9, "unknown metric `lst`; did you mean `lost`?"),
             (
@@ -606,6 +618,7 @@ mod tests {
 
     #[test]
     fn operators_compare_as_their_symbols_say() {
+        // Compares the values 1, 2 and 3 with the limit 2.
         let holds = |symbol: &str| {
             let (_, comparison) = Comparison::ALL.iter().find(|(it, _)| *it == symbol).unwrap();
             [1.0, 2.0, 3.0].map(|value| comparison.holds(value, 2.0))

@@ -1,6 +1,6 @@
-//! Prints a scenario with every key and the origin of each value, such as a line of the file or a
-//! default. The keys come from each section's [`SectionDescription`]. The output is itself an
-//! equivalent scenario file.
+//! Prints a scenario with every key that is set or has a default. A comment gives the origin of
+//! each value, such as a line of the file or "default". The keys come from each section's
+//! [`SectionDescription`]. The output is itself an equivalent scenario file.
 
 use super::error::{ScenarioSource, SourceLocation};
 use super::section::{KeyContent, KeyDescription, Presence, SectionDescription};

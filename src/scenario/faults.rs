@@ -84,7 +84,8 @@ pub struct Fault {
 }
 
 impl Fault {
-    /// Returns the server that this fault pauses, if it is a pause.
+    /// Returns the server that this fault pauses, if it is a hang of a whole server. A paused
+    /// server keeps its memory and later resumes.
     pub(crate) const fn paused_server(&self) -> Option<ServerId> {
         match self.part {
             Part::Server(server) if self.hangs => Some(server),
@@ -113,7 +114,8 @@ impl Part {
 }
 
 impl Scenario {
-    /// Returns `part` together with its name as given by [`Part::owner`], for reports.
+    /// Describes `part` for reports: adds its name as given by [`Part::owner`], and whether it
+    /// belongs to the central queue of the `shared-queue` policy.
     pub(crate) fn component(&self, part: Part) -> Component {
         let is_queue = part.server() == Some(self.queue_id());
         Component { part, owner: part.owner(self).to_owned(), is_queue }
@@ -146,7 +148,8 @@ pub enum FaultSchedule {
         /// Mean time from a failure to its repair.
         mean_time_to_repair: Span,
     },
-    /// A server crashes just before it performs certain outputs (messages, calls or timers).
+    /// A server crashes just before it performs certain outputs. An output is an action of its
+    /// protocol: sending a message, making a call or setting a timer.
     Outputs {
         /// The one-based sequence numbers of the outputs, in ascending order.
         numbers: Vec<u32>,
@@ -156,7 +159,8 @@ pub enum FaultSchedule {
 }
 
 impl FaultSchedule {
-    /// Returns the earliest time at which the component can fail, if the schedule specifies one.
+    /// Returns the earliest time at which the component can fail. Returns `None` for the `Random`
+    /// and `Outputs` schedules, which specify no times.
     pub fn earliest(&self) -> Option<Time> {
         match self {
             Self::At { instants, .. } => instants.first().copied(),
@@ -281,30 +285,32 @@ fn resolve_fault(
 /// Builds the failure schedule. Exactly one of `at`, `between`, `before-output` and the pair of
 /// mean times must be set.
 fn resolve_schedule(
-    fault: &FaultKeys,
+    keys: &FaultKeys,
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<FaultSchedule, ScenarioError> {
     const RANDOM_KEYS: [&str; 2] = ["mean-time-to-failure", "mean-time-to-repair"];
-    let error_at = |keys: &[&str], message| Err(reader.error_at_keys(table, keys, message));
-    let repair_after = fault.repair_after;
-    let mean_times = (fault.mean_time_to_failure, fault.mean_time_to_repair);
-    if let Some(numbers) = &fault.before_output {
-        if !matches!(fault.part, Part::Server(_)) {
+    let error_at =
+        |key_names: &[&str], message| Err(reader.error_at_keys(table, key_names, message));
+    let repair_after = keys.repair_after;
+    let mean_times = (keys.mean_time_to_failure, keys.mean_time_to_repair);
+    if let Some(numbers) = &keys.before_output {
+        if !matches!(keys.part, Part::Server(_)) {
             let message =
                 "`before-output` applies only to a whole server; set `part` to the server's name";
             return error_at(&["before-output"], message);
         }
-        if fault.at.is_some() || fault.between.is_some() || mean_times != (None, None) {
+        if keys.at.is_some() || keys.between.is_some() || mean_times != (None, None) {
             let message = "`before-output` already sets when this server fails; remove it or the failure \
                  times";
             return error_at(&["before-output"], message);
         }
+        // Sort the numbers and remove duplicates.
         let numbers: BTreeSet<_> = numbers.iter().copied().collect_by_insertion();
         return Ok(FaultSchedule::Outputs { numbers: numbers.into_iter().collect(), repair_after });
     }
-    let has_failure_time = fault.at.is_some() || fault.between.is_some();
-    match (&fault.at, fault.between, mean_times) {
+    let has_failure_time = keys.at.is_some() || keys.between.is_some();
+    match (&keys.at, keys.between, mean_times) {
         (Some(_), Some(_), _) => {
             error_at(&["between"], "`at` and `between` both set the failure time; keep only one")
         }

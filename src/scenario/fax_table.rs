@@ -4,6 +4,10 @@
 //! Fields are separated by commas, semicolons, tabs or vertical bars. Title lines may precede the
 //! header, and rows may be in any order. The optional columns `duration` and `pages` give the call
 //! duration and the page count; other columns are ignored.
+//!
+//! Each fax is between a terminal (client PC) and a facsimile (remote fax machine). One of the two
+//! may be given as a phone number; a terminal or facsimile of the scenario then stands in for that
+//! number.
 
 use std::path::{Path, PathBuf};
 
@@ -53,7 +57,8 @@ struct RowPosition {
     /// The index into `FaxTable::files`.
     file: usize,
     line: usize,
-    /// The text column at which the field of each of the [`REQUIRED_COLUMNS`] starts.
+    /// For each of the [`REQUIRED_COLUMNS`], the character column in the line at which its field
+    /// starts.
     text_columns: [usize; 4],
 }
 
@@ -105,15 +110,15 @@ impl FaxTable {
             let line = header.line + position.line() as usize;
             let text_from_row = &text[header.end_offset + position.byte() as usize..];
             // The number of fields, not counting empty ones at the end.
-            let used_width = (0..record.len())
+            let used_field_count = (0..record.len())
                 .rev()
                 .find(|&field| !record[field].is_empty())
                 .map_or(0, |it| it + 1);
             // Spreadsheets export empty rows as delimiters only.
-            if used_width == 0 {
+            if used_field_count == 0 {
                 continue;
             }
-            if used_width > header.column_count
+            if used_field_count > header.column_count
                 || header.required_indices.iter().any(|&column| column >= record.len())
             {
                 let (count, required) = (record.len(), REQUIRED_COLUMNS.join(","));
@@ -139,11 +144,12 @@ impl FaxTable {
             rows.push((at, [from, to, document], (call_time, pages), row_position));
         }
         let dates: Vec<_> = rows.iter().map(|(at, ..)| ParsedDate::parse(at)).collect();
-        // Any date that is unambiguous, such as 25/03/2026, decides the date order of the whole
-        // file.
+        // The first unambiguous date, such as 25/03/2026, decides for the whole file whether the
+        // day or the month comes first.
         let day_first = dates.iter().flatten().find_map(|date| date.implied_day_first());
         for ((at, names, (call_time, pages), row_position), date) in rows.into_iter().zip(dates) {
             let at = parse_arrival_time(&at, date, day_first);
+            // Field 0 is `at`.
             let at = at.map_err(|message| self.field_error(row_position, 0, &message))?;
             self.rows.push(Row { at, names, call_time, pages, position: row_position });
         }
@@ -167,7 +173,7 @@ impl FaxTable {
     }
 
     /// Returns the time from the start of the run to the last arrival. `since_start` converts a
-    /// date to such a time.
+    /// date to such a time, and `start` is the wall-clock time at which the run starts.
     pub(super) fn last_arrival(&self, since_start: impl Fn(Date) -> Span, start: Clock) -> Span {
         let spans = self.rows.iter().map(|row| match row.at {
             ArrivalTime::Date(date) => since_start(date),
@@ -220,10 +226,10 @@ impl Header {
     /// Finds the first line of `text` that names all [`REQUIRED_COLUMNS`]. `file` identifies the
     /// text in error messages.
     fn find(file: &str, text: &str) -> Result<Self, ScenarioError> {
-        let mut end = 0;
+        let mut end_offset = 0;
         let mut first_nonblank = None;
         for (line, content) in (1..).zip(text.split_inclusive('\n')) {
-            end += content.len();
+            end_offset += content.len();
             for delimiter in DELIMITERS {
                 let is_padding = |c: char| c == '"' || c.is_whitespace();
                 let names = content
@@ -233,13 +239,13 @@ impl Header {
                 let found =
                     REQUIRED_COLUMNS.map(|wanted| names.iter().position(|name| name == wanted));
                 if let [Some(at), Some(from), Some(to), Some(document)] = found {
-                    let width =
+                    let column_count =
                         names.iter().rposition(|name| !name.is_empty()).map_or(0, |it| it + 1);
                     return Ok(Self {
                         line,
-                        end_offset: end,
+                        end_offset,
                         delimiter,
-                        column_count: width,
+                        column_count,
                         required_indices: [at, from, to, document],
                         duration_index: names.iter().position(|name| name == DURATION_COLUMN),
                         pages_index: names.iter().position(|name| name == PAGES_COLUMN),
@@ -267,8 +273,8 @@ impl Header {
     }
 }
 
-/// Parses the `at` field. `date` is `text` parsed as a date, if it is one, and `day_first` is the
-/// table's date order, if known.
+/// Parses the `at` field. `date` is `text` parsed as a date, if it is one. `day_first` is whether
+/// the table's dates put the day before the month, if that is known.
 fn parse_arrival_time(
     text: &str,
     date: Option<ParsedDate>,
@@ -302,6 +308,7 @@ impl Row {
         terminals: &mut EndpointMapper<TerminalId>,
         facsimiles: &mut EndpointMapper<FacsimileId>,
     ) -> Result<LogRow, (usize, String)> {
+        // The fields are 1 for `from`, 2 for `to` and 3 for `document`.
         let in_field = |field: usize| move |message: String| (field, message);
         let [from, to, document] = &self.names;
         let at = match self.at {
@@ -316,12 +323,13 @@ impl Row {
         };
         let parties =
             (resolve_party(from).map_err(in_field(1))?, resolve_party(to).map_err(in_field(2))?);
-        // An empty call interval never makes a stand-in busy, so each phone number keeps a single
-        // stand-in.
-        let interval = (Date::MONDAY, Date::MONDAY);
+        // The mappers give a phone number a further stand-in if its first one is busy with another
+        // call. Passing a call interval of zero length means that no stand-in is ever busy, so each
+        // phone number keeps a single one.
+        let empty_interval = (Date::MONDAY, Date::MONDAY);
         let (resolve_terminal, resolve_facsimile) = (
-            |number| terminals.resolve(number, interval, None),
-            |number| facsimiles.resolve(number, interval, None),
+            |number| terminals.resolve(number, empty_interval, None),
+            |number| facsimiles.resolve(number, empty_interval, None),
         );
         let (mut terminal_for, mut facsimile_for) = (resolve_terminal, resolve_facsimile);
         let (direction, terminal, facsimile) = match parties {

@@ -1,5 +1,5 @@
-//! Reads text files in UTF-8 or UTF-16, with or without a byte-order mark and with any line
-//! endings.
+//! Reads input files, with a size limit and helpful error messages. Text files may be in UTF-8 or
+//! UTF-16, with or without a byte-order mark and with any line endings.
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
@@ -64,9 +64,10 @@ pub(super) fn read_octets(
     })
 }
 
-/// Returns whether `path` looks like an ordinary file name that Windows treats as a device, such as
-/// `con.toml` or `nul`. Explicit device paths do not count. Newer versions of Windows reserve fewer
-/// names.
+/// Returns whether `path` looks like an ordinary file name but is treated by Windows as a device,
+/// such as `con.toml` or `nul`. Paths that explicitly start with the device prefix `\\.\` do not
+/// count. Which names are reserved depends on the version of Windows, so the system is asked to
+/// resolve the path.
 pub(crate) fn is_device(path: &Path) -> bool {
     let has_device_prefix = |path: &Path| path.as_os_str().as_encoded_bytes().starts_with(br"\\.\");
     !has_device_prefix(path)

@@ -1,8 +1,9 @@
-//! Expands groups of identical entities. A table with a `count` key defines that many members,
-//! named after the group and numbered from 1.
+//! Expands groups of identical entities (LANs, servers, client PCs or remote fax machines). A table
+//! with a `count` key defines that many members, named after the group and numbered from 1.
 //!
 //! Expansion replaces each such table with its members, and each reference to a group with
-//! references to its members. Later stages need only the names of the groups.
+//! references to its members. Later stages of parsing see only the members; the groups are kept
+//! just to validate their names and for error messages.
 
 use std::collections::BTreeMap;
 
@@ -16,8 +17,9 @@ pub(super) const COUNT_KEY: &str = "count";
 const MAX_MEMBERS: i128 = 10_000;
 const GROUPABLE_KINDS: [EntityKind; 4] =
     [EntityKind::Lan, EntityKind::Server, EntityKind::Terminal, EntityKind::Facsimile];
-/// Keys of a group member that refer to one other entity (a terminal's `server` may be a list). A
-/// group name here resolves to the member with the same number.
+/// Keys of a group member that refer to one other entity (a client's `server` may be a list). A
+/// group name here resolves to one member of that group, paired by number: with `lan = "lan"`,
+/// `server2` is on `lan2`.
 const PAIRED_KEYS: [&str; 4] = ["lan", "server", "number", "proxy"];
 /// Keys that refer to several entities, by the kind of table that has them. A group name here
 /// expands to all its members.
@@ -29,8 +31,9 @@ const LIST_KEYS: [(EntityKind, &[&str]); 6] = [
     (EntityKind::Traffic, &["from", "to", "terminals", "facsimiles", "other-numbers"]),
     (EntityKind::Disturbance, &["from", "to"]),
 ];
-/// The keys that name the target of a fault (`part`, the component that fails) or of a drain. If
-/// the target is a group, each member gets its own copy of the event.
+/// The keys that name the target of a fault (`part`, the component that fails) or of a drain
+/// (planned downtime of a server). If the target is a group, each member gets its own copy of the
+/// fault or drain.
 const TARGET_KEYS: [(EntityKind, &str); 2] =
     [(EntityKind::Fault, "part"), (EntityKind::Drain, "server")];
 
@@ -153,20 +156,25 @@ pub(super) fn expand(root: &Table) -> (Table, Groups) {
     }
     for (kind, key) in TARGET_KEYS {
         if let Some(Value::List(items)) = value_mut(&mut root, kind.key()) {
-            *items = items.drain(..).flat_map(|item| expand_event(item, key, &groups)).collect();
+            *items = items
+                .drain(..)
+                .flat_map(|item| expand_fault_or_drain(item, key, &groups))
+                .collect();
         }
     }
     (root, groups)
 }
 
-/// Replaces each group in `entities` with its members. A member that has its own table uses that
-/// table.
+/// Replaces each group in `entities` with its members. A member gets a copy of the group's table,
+/// unless the scenario has a separate table for that member.
 fn expand_members(entities: Vec<Entry>, groups: &Groups) -> Vec<Entry> {
-    let is_override: Vec<_> =
+    let is_member_table: Vec<_> =
         entities.iter().map(|entity| is_member(&entities, &entity.key)).collect();
-    let (overrides, entities): (Vec<_>, Vec<_>) =
-        entities.into_iter().zip(is_override).partition(|(_, is_override)| *is_override);
-    let mut overrides: BTreeMap<_, _> = overrides
+    let (member_tables, entities): (Vec<_>, Vec<_>) = entities
+        .into_iter()
+        .zip(is_member_table)
+        .partition(|(_, is_member_table)| *is_member_table);
+    let mut member_tables: BTreeMap<_, _> = member_tables
         .into_iter()
         .map(|(entity, _)| (entity.key.clone(), entity))
         .collect_by_insertion();
@@ -179,7 +187,7 @@ fn expand_members(entities: Vec<Entry>, groups: &Groups) -> Vec<Entry> {
         for number in 1..=count {
             let key = member_name(&entity.key, number);
             let mut member_entry =
-                overrides.remove(&key).unwrap_or_else(|| Entry { key, ..entity.clone() });
+                member_tables.remove(&key).unwrap_or_else(|| Entry { key, ..entity.clone() });
             if let Value::Table(table) = &mut member_entry.node.value {
                 table.entries.retain(|entry| entry.key != COUNT_KEY);
                 let references =
@@ -211,7 +219,8 @@ fn resolve_paired_member(node: &mut Node, number: usize, groups: &Groups) {
 }
 
 /// In the values of `keys`, replaces each group name with the names of all its members except
-/// `own_name`.
+/// `own_name`, the name of the entity that `node` defines. A server thus does not become its own
+/// peer.
 fn expand_references(node: &mut Node, keys: &[&str], own_name: &str, groups: &Groups) {
     let Value::Table(table) = &mut node.value else { return };
     for Entry { node, .. } in table.entries.iter_mut().filter(|it| keys.contains(&it.key.as_str()))
@@ -237,9 +246,9 @@ fn expand_references(node: &mut Node, keys: &[&str], own_name: &str, groups: &Gr
     }
 }
 
-/// If the target under `key` is a group, returns one copy of the fault or drain per member, with
-/// the member's name appended to the event's name.
-fn expand_event(item: Node, key: &str, groups: &Groups) -> Vec<Node> {
+/// If the target under `key` is a group, returns one copy of the fault or drain `item` per member,
+/// with the member's name appended to the copy's name. Otherwise returns `item` alone.
+fn expand_fault_or_drain(item: Node, key: &str, groups: &Groups) -> Vec<Node> {
     let Value::Table(table) = &item.value else { return vec![item] };
     let Some(Node { value: Value::Text(target), location: target_location }) = table.get(key)
     else {

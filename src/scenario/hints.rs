@@ -36,8 +36,8 @@ pub(crate) fn hint<S: AsRef<str>>(
     }
 }
 
-/// Returns the candidate with the smallest edit distance to `word`, if it is close enough for
-/// `word` to be a typo of it.
+/// Returns the candidate with the smallest edit distance to `word`, ignoring case. Candidates that
+/// differ too much for `word` to be a typo are not considered.
 fn closest_match<'a, S: AsRef<str>>(word: &str, candidates: &'a [S]) -> Option<&'a str> {
     let word = word.to_lowercase();
     let max_distance = (word.chars().count() / 3).max(1);

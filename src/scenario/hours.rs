@@ -17,7 +17,8 @@ pub use crate::compat::scenario_hours::*;
 
 /// A set of time windows that repeats every week.
 ///
-/// In all methods, `start` is the wall-clock time at which the run starts.
+/// In all methods, `start` is the wall-clock time at which the run starts, and `Time` values are
+/// measured from then.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WeeklyHours {
     /// The start and end of each window, measured from Monday 00:00. The windows are sorted and
@@ -32,14 +33,17 @@ impl WeeklyHours {
     }
 
     /// Returns the time from `at` to the end of its window, or `None` if `at` is outside all
-    /// windows.
+    /// windows. Returns `Span::MAX` if the window covers the whole week and so never ends.
     fn remaining(&self, start: Clock, at: Time) -> Option<Span> {
         if self.windows == [(Span::ZERO, WEEK)] {
             return Some(Span::MAX);
         }
-        let now = start.after(at).since_monday();
-        let (begin, end) = *self.windows.iter().find(|&&(begin, end)| begin <= now && now < end)?;
-        let remaining = difference(now, end);
+        let since_monday = start.after(at).since_monday();
+        let (begin, end) = *self
+            .windows
+            .iter()
+            .find(|&&(begin, end)| begin <= since_monday && since_monday < end)?;
+        let remaining = difference(since_monday, end);
         // A window that ends on Sunday at midnight continues into one that starts on Monday at
         // 00:00.
         let first_window = self.windows[0];
@@ -72,8 +76,9 @@ impl WeeklyHours {
     pub fn after(&self, start: Clock, now: Time, span: Span) -> Time {
         let time_per_week: Span =
             self.windows.iter().fold(Span::ZERO, |sum, &(from, to)| sum + difference(from, to));
-        // Skip whole weeks. Subtracting 1 ns makes an exact multiple end with its last window
-        // instead of at the start of the next one.
+        // Skip whole weeks. If `span` is an exact multiple of `time_per_week`, subtracting 1 ns
+        // leaves the last week to the loop. The result is then the end of a window instead of the
+        // start of the next one.
         let weeks = span.as_nanos().saturating_sub(1) / time_per_week.as_nanos();
         let mut at = self.next(start, now) + WEEK * weeks;
         let mut to_elapse = difference(time_per_week * weeks, span);
@@ -87,6 +92,7 @@ impl WeeklyHours {
     }
 }
 
+/// Returns `later - earlier`.
 fn difference(earlier: Span, later: Span) -> Span {
     Span::from_nanos(later.as_nanos() - earlier.as_nanos())
 }
@@ -99,8 +105,8 @@ impl FromStr for WeeklyHours {
     /// example, "Mon-Fri 17:00-08:30" includes Monday morning but not Saturday morning.
     fn from_str(text: &str) -> Result<Self, String> {
         let mut windows = Vec::new();
-        // The days that are still waiting for a time range. Any left at the end are covered in
-        // full.
+        // The days read so far that have no time range yet. They share the next range; if none
+        // follows, they are covered in full.
         let mut pending_days = Vec::new();
         for item in text.split(',').map(str::trim) {
             if item.is_empty() {
@@ -112,6 +118,7 @@ impl FromStr for WeeklyHours {
             if range.is_empty() {
                 continue;
             }
+            // A time range without days applies to every day.
             if pending_days.is_empty() {
                 pending_days.extend(0..7);
             }
@@ -243,18 +250,19 @@ mod tests {
     proptest! {
         #[test]
         fn queries_match_a_minute_by_minute_scan(
+            // All in minutes: `start` since Monday 00:00, and `now` since the start of the run.
             start in 0..7 * 24 * 60_u64, now in 0..9 * 24 * 60_u64, span in 0..20 * 24 * 60_u64,
         ) {
             for text in ["Mon-Fri 17:00-08:30, Sat, Sun", "Tue 09:00-10:00", "Mon-Sun", "Sun 23:00-24:00, Mon 00:00-01:00"] {
                 let hours: WeeklyHours = text.parse().unwrap();
                 let clock = Clock::default().after(Time::ZERO + minutes(start));
                 let is_in = |at: u64| hours.include(clock, Time::ZERO + minutes(at));
-                let first = (now..now + 8 * 24 * 60).find(|&at| is_in(at)).unwrap();
+                let first_included = (now..now + 8 * 24 * 60).find(|&at| is_in(at)).unwrap();
                 prop_assert_eq!(
                     hours.next(clock, Time::ZERO + minutes(now)),
-                    Time::ZERO + minutes(first)
+                    Time::ZERO + minutes(first_included)
                 );
-                let mut at = first;
+                let mut at = first_included;
                 for _ in 0..span {
                     at = (at + 1..at + 8 * 24 * 60).find(|&next| is_in(next - 1)).unwrap();
                 }
@@ -262,8 +270,8 @@ mod tests {
                     hours.after(clock, Time::ZERO + minutes(now), minutes(span)),
                     Time::ZERO + minutes(at)
                 );
-                let end = hours.end(clock, Time::ZERO + minutes(first));
-                let expected = (first..first + 8 * 24 * 60).find(|&at| !is_in(at));
+                let end = hours.end(clock, Time::ZERO + minutes(first_included));
+                let expected = (first_included..first_included + 8 * 24 * 60).find(|&at| !is_in(at));
                 prop_assert_eq!(end, expected.map(|at| Time::ZERO + minutes(at)));
             }
         }

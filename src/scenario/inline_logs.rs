@@ -1,5 +1,7 @@
-//! Exports a scenario that replays call logs as a self-contained text. The faxes are inlined as CSV
-//! rows that use the scenario's own names, so no names or phone numbers from the logs remain.
+//! Exports a scenario as a self-contained text, without references to log files. Each log that the
+//! scenario replays is inlined as CSV rows, one per fax. The rows identify senders and recipients
+//! by the names of the scenario's terminals (client PCs) and facsimiles (remote fax machines).
+//! Names and phone numbers that occur only in the logs are therefore not exported.
 
 use std::fmt::Write as _;
 
@@ -53,6 +55,7 @@ mod tests {
         let loaded =
             load(Path::new("scenarios/replay/hylafax.toml"), &Overrides::default()).unwrap();
         let text = loaded.text_with_inline_logs();
+        // Fragments of the log's phone numbers, user names, modem names and file name.
         for secret in ["555", "anna", "bert", "dora", "tty", ".xferfaxlog"] {
             assert!(!text.contains(secret), "{secret}: {text}");
         }

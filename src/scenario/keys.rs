@@ -25,7 +25,8 @@ pub struct ScenarioKey {
 }
 
 impl ScenarioKey {
-    /// Returns the default as TOML, `required`, or an empty string if the key has no fixed default.
+    /// Returns the text for the "default" column: the word `required` for a required key, and
+    /// otherwise the default as TOML, or an empty string if there is no fixed default.
     pub(crate) fn default_label(&self) -> &'static str {
         if self.required { "required" } else { self.default.unwrap_or("") }
     }
@@ -70,7 +71,7 @@ fn collect_keys(
             }
         }
     }
-    for (header, path, content) in nested {
-        collect_keys(&path, &header, content, keys);
+    for (header, path, nested_description) in nested {
+        collect_keys(&path, &header, nested_description, keys);
     }
 }

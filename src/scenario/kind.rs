@@ -16,8 +16,11 @@ pub(super) enum EntityKind {
     Terminal,
     /// A remote fax machine.
     Facsimile,
+    /// A page type.
     Page,
+    /// A document type.
     Document,
+    /// A traffic source.
     Traffic,
     Fault,
     /// Planned downtime of a server.

@@ -1,6 +1,7 @@
 //! Loads and caches the logs that a scenario's traffic refers to. The logs supply defaults for the
-//! start and length of a run. A logged party that the scenario does not define is represented by a
-//! stand-in: one of the scenario's terminals (client PCs) or facsimiles (remote fax machines).
+//! start and length of a run. A party (sender or recipient) in a log that the scenario does not
+//! define is represented by a stand-in: one of the scenario's terminals (client PCs) or facsimiles
+//! (remote fax machines).
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -40,9 +41,9 @@ pub(super) enum TrafficLog {
     Table(Rc<FaxTable>),
 }
 
-/// Describes the value of a log key: a path relative to the scenario file, a list of such paths, or
-/// the rows of an inline table. It accepts any value, because [`LogCache::load_for`] validates and
-/// reads it.
+/// Describes the value of a log key for the schema and the reference: a path relative to the
+/// scenario file, a list of such paths, or the rows of an inline table. The parser itself accepts
+/// any value, because [`LogCache::load_for`] validates and reads the value.
 pub(super) struct LogPathParser;
 
 impl ValueParser for LogPathParser {
@@ -73,6 +74,7 @@ impl LogCache {
         source: &ScenarioSource,
     ) -> Result<Option<(TrafficLog, &'t Node)>, ScenarioError> {
         let Some(node) = LOG_KEYS.iter().find_map(|key| traffic.get(key)) else { return Ok(None) };
+        // A value with line breaks is an inline table, not a path.
         if let Value::Text(rows) = &node.value
             && rows.contains('\n')
         {
@@ -145,6 +147,8 @@ impl LogCache {
             let Ok(Some((TrafficLog::Calls(log), _))) = self.load_for(traffic, source) else {
                 continue;
             };
+            // The logged call durations are replayed by default. The exception is a log under the
+            // `xferfaxlog` key that has page counts but no submission times.
             let use_logged_times = traffic.get("xferfaxlog").is_none()
                 || log.capabilities.has_submissions
                 || !log.capabilities.has_pages;
@@ -163,8 +167,8 @@ impl LogCache {
         Ok(())
     }
 
-    /// Sets default stand-ins for each traffic source that names none and whose log has parties
-    /// that the scenario does not define.
+    /// Gives default stand-ins to each traffic source that needs them: its log has parties that the
+    /// scenario does not define, and the source lists no stand-ins itself.
     fn add_stand_ins(&self, root: &mut Table, source: &ScenarioSource) {
         for kind in [EntityKind::Terminal, EntityKind::Facsimile] {
             let needs_stand_ins = |traffic: &Table| {
@@ -191,8 +195,8 @@ impl LogCache {
         }
     }
 
-    /// Returns the scenario's readable logs, each with the location that names it. Errors in the
-    /// others are reported later.
+    /// Returns the scenario's readable logs, each with the location in the scenario that refers to
+    /// it. Unreadable logs are skipped here; their errors are reported later.
     fn readable_logs(
         &self,
         root: &Table,
@@ -205,7 +209,8 @@ impl LogCache {
             .collect()
     }
 
-    /// Returns the earliest date in any log, and the location that names that log.
+    /// Returns the earliest date in any log, and the location in the scenario that refers to that
+    /// log.
     pub(super) fn first_date(
         &self,
         root: &Table,
@@ -221,8 +226,9 @@ impl LogCache {
         dates.min_by_key(|(date, _)| *date)
     }
 
-    /// Returns the time from the start of the run, at wall-clock time `start`, to the end of the
-    /// hour in which the last log ends. Also returns the location that names that log.
+    /// Returns the length of a run that starts at wall-clock time `start` and covers all logs,
+    /// rounded up to the next whole number of hours. Also returns the location in the scenario that
+    /// refers to the log that ends last.
     pub(super) fn run_length(
         &self,
         root: &Table,
@@ -264,14 +270,16 @@ impl TrafficLog {
         log.map(|log| Self::Calls(Rc::new(log)))
     }
 
-    /// Returns whether the log has a party on the side of `kind` (terminals or facsimiles) that the
-    /// scenario does not define. For a table, any phone number on either side counts.
+    /// Returns whether the log has a party that the scenario does not define. `kind` selects the
+    /// end of the calls to check: terminals for the local end, facsimiles for the remote end. For a
+    /// table of faxes, `kind` is ignored and any phone number counts as unknown.
     fn has_unknown_parties(&self, kind: EntityKind, root: &Table) -> bool {
         let is_defined = |name: &str| defaults::has_entity(root, kind, name);
         match self {
             Self::Calls(log) => log.calls.iter().any(|call| {
                 let party = if kind == EntityKind::Terminal { call.near } else { call.far };
                 let name = log.resolve(party.name);
+                // An address `user@host` also matches an entity called `user`.
                 !is_defined(name) && !name.split('@').next().is_some_and(is_defined)
             }),
             Self::Table(table) => table.parties().any(crate::call_logs::is_phone_number),
@@ -320,7 +328,8 @@ pub(super) fn wall_clock(date: Date) -> Clock {
     Clock::default().after(Time::ZERO + date.since_monday())
 }
 
-/// Returns the paths in `node`, resolved relative to the scenario file.
+/// Returns the paths in `node`, resolved relative to the scenario file. Returns `None` unless
+/// `node` is a string or a non-empty list of strings.
 fn resolve_paths(node: &Node, source: &ScenarioSource) -> Option<Vec<PathBuf>> {
     let resolve = |node: &Node| match &node.value {
         Value::Text(path) => Some(source.resolve_path(path)),

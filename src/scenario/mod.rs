@@ -144,9 +144,11 @@ pub struct LoadedScenario {
     /// The scenario, with command-line overrides applied.
     pub scenario: Scenario,
     source: ScenarioSource,
+    /// The file's TOML tree, with overrides and defaults applied but groups not yet expanded.
     root: Table,
-    /// The text and tree with the path of each page file (an image file that a page type refers to)
-    /// replaced by its encoded page sizes. `None` if the scenario refers to no page files.
+    /// The text and the tree after inlining the page files (the image files that page types refer
+    /// to): each path is replaced by the encoded sizes of that file's pages. `None` if the scenario
+    /// refers to no page files.
     inlined: Option<(String, Table)>,
 }
 
@@ -157,8 +159,9 @@ impl LoadedScenario {
         explain::explain(&self.root, &DESCRIPTION, &self.source)
     }
 
-    /// Returns the text of the file. Paths of page files are replaced by their page sizes, so that
-    /// the text can be parsed without those files.
+    /// Returns the text of the file, without the overrides. The path of each image file that a page
+    /// type refers to is replaced by the sizes of its pages, so that the text can be parsed without
+    /// those files.
     pub fn text(&self) -> &str {
         self.inlined.as_ref().map_or(&self.source.text, |(text, _)| text)
     }
@@ -168,15 +171,16 @@ impl LoadedScenario {
         self.inlined.as_ref().map_or(&self.root, |(_, root)| root)
     }
 
-    /// Returns the file as TOML with the overrides applied, without comments or defaults.
+    /// Returns the file as TOML with the overrides applied. Comments are dropped, and keys that
+    /// simply keep their fixed default are not listed.
     pub fn to_toml(&self) -> String {
         let format_entry =
             |entry: &tree::Entry| format!("{} = {}\n", entry.key, entry.node.to_toml());
         self.root().entries.iter().map(format_entry).collect()
     }
 
-    /// Returns the scenario as self-contained text: replayed logs are inlined as table rows,
-    /// without the phone numbers and names that they contain.
+    /// Returns the scenario as self-contained text. Replayed logs are inlined as CSV rows, which
+    /// omit the phone numbers and user names of the original logs.
     pub(crate) fn text_with_inline_logs(&self) -> String {
         inline_logs::to_standalone_text(&self.scenario, self.root().clone())
     }
@@ -217,8 +221,9 @@ impl LoadedScenario {
         claim.triviality_error().map_or(Ok(claim), Err)
     }
 
-    /// Returns the one-based line number of a claim. `expectation` is the zero-based index of its
-    /// `[[expect]]` table, and `claim` its zero-based index in that table.
+    /// Returns the one-based line number of a claim (a condition under the `that` key).
+    /// `expectation` is the zero-based index of its `[[expect]]` table, and `claim` its zero-based
+    /// index in that table.
     pub fn line_of_claim(&self, expectation: usize, claim: usize) -> Option<usize> {
         let that_value = self.root.tables("expect").nth(expectation)?.get("that")?;
         let claim_node = match &that_value.value {
@@ -246,8 +251,8 @@ pub fn load(path: &Path, overrides: &Overrides) -> Result<LoadedScenario, Scenar
     parse(&name, &text, overrides)
 }
 
-/// Parses a scenario from `text`. `name` identifies the file in error messages, and relative paths
-/// of logs are resolved against it.
+/// Parses a scenario from `text`. `name` is the path of the file: it appears in error messages, and
+/// relative paths of logs and image files are resolved against its directory.
 pub fn parse(
     name: &str,
     text: &str,

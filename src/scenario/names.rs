@@ -83,13 +83,15 @@ pub(super) struct NameTable {
     /// Maps each name to the entity's kind, its index within that kind, and the location of its
     /// declaration.
     entities: BTreeMap<String, (EntityKind, usize, SourceLocation)>,
-    /// Groups (tables with a `count`) by name. A group is not itself an entity.
+    /// Groups by name. A group is a table with a `count`, which defines that many numbered entities
+    /// but is not itself one.
     groups: Groups,
 }
 
 impl NameTable {
-    /// Collects the names of the entities in `root` and of `groups`. Rejects names that are
-    /// malformed, duplicated, or among the top-level keys in `reserved`.
+    /// Collects the names of `groups` and of the entities in `root`. Rejects names that are
+    /// malformed, duplicated, listed in `reserved` (the top-level keys), or in conflict with a
+    /// built-in metric, test chart or selection strategy.
     pub(super) fn collect(
         root: &Table,
         groups: Groups,
@@ -136,8 +138,8 @@ impl NameTable {
                 "`{name}` is a scenario key and cannot be a {noun} name; choose another name"
             ));
         }
-        // Each traffic source gets metrics prefixed with its name, which must not clash with
-        // built-in ones.
+        // Each traffic source gets metrics prefixed with its name. These must not clash with
+        // built-in metrics such as `outgoing.offered`.
         let metric_name = format!("{name}.offered");
         if kind == EntityKind::Traffic && metrics::all().any(|metric| metric.name == metric_name) {
             return Err(format!(
@@ -178,8 +180,8 @@ impl NameTable {
             .collect()
     }
 
-    /// Returns the kind and index of the entity called `name`, or an error message if it is not one
-    /// of `kinds`.
+    /// Returns the kind and index of the entity called `name`, or an error message if there is no
+    /// such entity or its kind is not in `kinds`.
     pub(super) fn resolve(
         &self,
         name: &str,

@@ -1,5 +1,5 @@
-//! Computes the load that a scenario offers in a time window from its arrival rates, without
-//! simulating, and lists its scheduled outages.
+//! Computes the offered load of a scenario in a time window, using its arrival rates instead of a
+//! simulation. Also lists the scenario's scheduled outages.
 
 use super::Scenario;
 use super::busy_hour::step_times;
@@ -15,7 +15,8 @@ const HOUR: Span = Span::from_secs(3_600);
 const TOLERANCE_FACTOR: f64 = 1.0 + 1e-6;
 
 impl Traffic {
-    /// Returns the route and document mix, or `None` for a replayed log.
+    /// Returns the senders, recipients and document types that arrivals are sampled from, or `None`
+    /// for a replayed log.
     pub(crate) const fn mix(&self) -> Option<&TrafficMix> {
         match &self.arrivals {
             Arrivals::At { mix, .. }
@@ -67,6 +68,8 @@ impl Traffic {
             Route::ToFacsimile(..) => is_selected(Direction::Outgoing),
             Route::ToTerminal(..) => is_selected(Direction::Incoming),
             Route::BetweenTerminals(..) => is_selected(Direction::Internal),
+            // The recipients of a broadcast or the like can be remote machines or clients, so it
+            // counts for both directions.
             Route::ToAll(..) => {
                 is_selected(Direction::Outgoing) || is_selected(Direction::Internal)
             }
@@ -110,8 +113,9 @@ impl Scenario {
     }
 
     /// Returns the hour with the highest offered load in `window`, preferring the latest on a tie,
-    /// or `None` if no hour is busier than the window's average. Calls are weighted by their
-    /// duration if the scenario specifies it for all traffic.
+    /// or `None` if no hour is busier than the window's average. If the scenario specifies call
+    /// durations for all traffic, each fax is weighted by its source's mean duration; otherwise all
+    /// faxes count equally.
     pub(crate) fn busy_hour_within(
         &self,
         window: Window,
@@ -139,7 +143,7 @@ impl Scenario {
     }
 
     /// Returns the outages of servers, fax modems, disks and trunks that are scheduled at fixed
-    /// times.
+    /// times, clipped to the time after the warm-up.
     pub(crate) fn scheduled_outages(&self) -> Vec<Window> {
         let is_service_outage = |fault: &&Fault| {
             fault.active
@@ -173,8 +177,9 @@ mod tests {
     use super::*;
     use crate::scenario::{Overrides, parse};
 
-    /// Returns the start and end of the busy hour within the window `minutes`. All times are in
-    /// minutes since midnight.
+    /// Returns the start and end of the busy hour within the window `minutes`, for a scenario with
+    /// one server and the TOML text `traffic`. All times are in minutes since the run starts at
+    /// midnight.
     fn busy_hour(
         traffic: &str,
         minutes: [u64; 2],
@@ -187,6 +192,7 @@ mod tests {
         Some([hour.from, hour.until].map(|at| at.as_nanos() / 60_000_000_000))
     }
 
+    /// Incoming traffic whose rate doubles from 02:00 to 03:00 (minutes 120 to 180).
     const PEAK_AT_TWO: &str = "[[traffic]]\nfrom = \"remote\"\nstages = [{ at = \"00:00\", rate = \"10 /h\" }, \
                                { at = \"02:00\", rate = \"20 /h\" }, { at = \"03:00\", rate = \"10 /h\" }]\n";
 
@@ -205,6 +211,8 @@ mod tests {
 
     #[test]
     fn deferred_faxes_count_when_they_are_due() {
+        // Adds 100 outgoing faxes that arrive in minute 1 but are deferred until 05:00 (minute
+        // 300).
         let traffic =
             format!("{PEAK_AT_TWO}[[traffic]]\nat = \"1 min\"\nbatch = 100\nsend-at = \"05:00\"\n");
         assert_eq!(busy_hour(&traffic, [0, 600], None), Some([300, 360]));

@@ -1,5 +1,6 @@
-//! Applies the command-line overrides `--set path=value` and `--seed` to the TOML tree before it is
-//! read. Paths are resolved through the section descriptions.
+//! Applies the command-line overrides `--set path=value` and `--seed` to the TOML tree, before the
+//! tree is converted to a scenario. Each path is checked against the [`SectionDescription`]s, which
+//! list the valid keys.
 
 use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 use super::groups;
@@ -16,8 +17,8 @@ pub struct Overrides {
     /// Replaces the random seed (`--seed`).
     pub seed: Option<u64>,
     /// Replaces values (`--set`), each given as `path=value`. The path starts with a top-level key
-    /// or the name of an entity. The value is parsed as TOML if possible, or else taken as a
-    /// string.
+    /// or the name of an entity, such as a server or LAN. The value is parsed as TOML if possible,
+    /// or else taken as a string.
     pub set: Vec<String>,
 }
 
@@ -65,13 +66,13 @@ fn apply_set_option(
         return set_in_section(root, description, &path, value);
     }
     // The path may start with the name of an entity. Find its section, such as `servers`.
-    let section_if_declared = |kind: &EntityKind| {
+    let section_key_if_declared = |kind: &EntityKind| {
         let position = declared_names(root, *kind).iter().position(|(name, _)| *name == first);
         position.map(|_| kind.key())
     };
     let group_section_key = || groups::section_of_member(root, first);
     if let Some(key) =
-        EntityKind::ALL.iter().find_map(section_if_declared).or_else(group_section_key)
+        EntityKind::ALL.iter().find_map(section_key_if_declared).or_else(group_section_key)
     {
         let path: Vec<_> = [key, first].into_iter().chain(rest.iter().copied()).collect();
         return set_in_section(root, description, &path, value);
@@ -91,7 +92,9 @@ fn apply_set_option(
     ))
 }
 
-/// Parses `text` as a TOML value, falling back to an unquoted string.
+/// Parses `text` as a TOML value, falling back to an unquoted string. Text that TOML would read as
+/// a date or time, such as `09:30:00`, also becomes a string. Invalid TOML that starts with a
+/// bracket or quote is an error.
 fn parse_value(text: &str, location: &SourceLocation) -> Result<Node, String> {
     match Node::parse(text, location) {
         Some(node) if !matches!(node.value, Value::Datetime(_)) => Ok(node),
@@ -149,7 +152,8 @@ fn set_under_key(
             if let Some(name) = rest.first()
                 && groups::is_member(&entities.entries, name)
             {
-                // A group member has no table of its own until one of its keys is overridden.
+                // A member of a group (a table with a `count`) may have no table of its own yet, so
+                // create one for the override.
                 entities.table_or_insert(name, &value.location);
             }
             let names: Vec<_> = entities.entries.iter().map(|entry| entry.key.clone()).collect();

@@ -1,6 +1,8 @@
-//! Image files that page types refer to. Each file is read once, and its path is then replaced by a
-//! size table: CSV text with the encoded sizes of its pages. Exported scenarios therefore need no
-//! other files and do not reveal the contents of the pages.
+//! Image files that a scenario's page types refer to. When the scenario is loaded, the path of each
+//! file is replaced by a size table: CSV text with the encoded sizes of its pages. Exported
+//! scenarios therefore do not need the image files and do not reveal the contents of the pages.
+//!
+//! This module also estimates how long a call takes to send an image file.
 
 use std::fmt::Write as _;
 use std::ops::Add;
@@ -58,13 +60,13 @@ pub(crate) struct CallEstimates {
     pub(crate) pages: usize,
     /// The names of the two modem modes that are compared.
     pub(crate) modems: [&'static str; 2],
-    /// One row per resolution and encoding: the names of both, the total size of the pages, and the
-    /// call duration for each of `modems`.
+    /// One row per resolution and encoding: `([resolution name, encoding name], total size of the
+    /// pages, call duration for each of the modem modes)`.
     pub(crate) rows: Vec<([&'static str; 2], Octets, [Span; 2])>,
 }
 
 /// Estimates call durations for the image file at `path`. Returns `None` if the file is unreadable
-/// or not an image.
+/// or not an image, and an error if it is an image that cannot be decoded.
 pub(crate) fn estimate_calls(path: &Path) -> Result<Option<CallEstimates>, ScenarioError> {
     // The file may be a scenario instead, so leave read errors to the scenario loader.
     let Ok(octets) = file::read_octets(path, "", "", MAX_FILE_MEGABYTES) else { return Ok(None) };
@@ -79,8 +81,9 @@ pub(crate) fn estimate_calls(path: &Path) -> Result<Option<CallEstimates>, Scena
         let sizes: Vec<_> =
             pages.iter().map(|page| page.sizes_at(resolution).encoded(coding)).collect();
         let durations = modems.map(|modem| {
-            // Assume error correction mode (ECM) only with MMR: MMR requires it, and fax machines
-            // with ECM also support MMR.
+            // Assume that error correction mode (ECM) is used exactly when the encoding is MMR. MMR
+            // requires ECM, and a fax machine that has ECM would use MMR rather than another
+            // encoding.
             let call_times =
                 CallTimes::new(Capabilities { modem, ecm: coding == Coding::Mmr, coding });
             let page_times =
@@ -150,8 +153,9 @@ impl PageSizeTables {
     }
 }
 
-/// Loads the page images of a document type, in the order of its `pages` key. Pages without an
-/// image file are `None`.
+/// Loads the page images of a document type, in the order of its `pages` key. A multi-page file
+/// contributes all its pages. Pages without an image file, including those given by a size table,
+/// are `None`.
 pub(super) fn load_page_images(
     root: &Table,
     source: &ScenarioSource,
@@ -204,12 +208,14 @@ fn parse_size_table(table: &str) -> Option<Vec<MeasuredPage>> {
         Some(PageSizes { raw, mh, mr, mmr })
     };
     let sizes = rows.zip(RESOLUTIONS.iter().cycle()).map(parse_row).collect::<Option<Vec<_>>>()?;
-    let (pages, rest) = sizes.as_chunks();
-    (!pages.is_empty() && rest.is_empty())
+    // Each page has two consecutive rows, one per resolution.
+    let (pages, unpaired_rows) = sizes.as_chunks();
+    (!pages.is_empty() && unpaired_rows.is_empty())
         .then(|| pages.iter().copied().map(MeasuredPage).collect())
 }
 
-/// Parses the `file` key of a page type, whose path has already been replaced by a size table.
+/// Returns the parser for the `file` key of a page type. By the time it runs, the path in that key
+/// has been replaced by a size table.
 pub(super) fn page_file() -> PageFileParser {
     PageFileParser
 }
@@ -247,7 +253,7 @@ impl ValueParser for PageFileParser {
 mod tests {
     use crate::scenario::{LoadedScenario, Overrides, parse};
 
-    const OFFICE: &str = "[servers.fax]\n[pages]\nown = { file = 'invoice.tif' } # ours\n[documents.order]\n\
+    const SCENARIO: &str = "[servers.fax]\n[pages]\nown = { file = 'invoice.tif' } # ours\n[documents.order]\n\
                           pages = [\"own\"]\n[[traffic]]\nat = \"0 s\"\n";
 
     #[test]
@@ -257,9 +263,10 @@ mod tests {
             set: set.iter().map(|&it| it.to_owned()).collect(),
         };
         let parse_at = |name: &str, text: &str| parse(name, text, &Overrides::default());
-        assert!(parse_at("elsewhere/a.toml", OFFICE).is_err());
+        // `invoice.tif` exists only in `scenarios/`, so a scenario in `elsewhere/` cannot read it.
+        assert!(parse_at("elsewhere/a.toml", SCENARIO).is_err());
         for set in [&[][..], &["own.file=./invoice.tif"]] {
-            let loaded = parse("scenarios/a.toml", OFFICE, &overrides(set)).unwrap();
+            let loaded = parse("scenarios/a.toml", SCENARIO, &overrides(set)).unwrap();
             let exporters = [
                 LoadedScenario::to_toml,
                 LoadedScenario::text_with_overrides,
@@ -271,7 +278,7 @@ mod tests {
                 assert!(reloaded.scenario == loaded.scenario, "{exported}");
             }
         }
-        let loaded = parse_at("scenarios/a.toml", OFFICE).unwrap();
+        let loaded = parse_at("scenarios/a.toml", SCENARIO).unwrap();
         assert!(
             loaded.explain().contains("file = \"invoice.tif\""),
             "explain shows the original path"

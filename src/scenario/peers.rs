@@ -1,5 +1,6 @@
-//! Determines the peers of each server: those listed in its `peers` key, its neighbours in a ring,
-//! or all other servers.
+//! Determines the peers of each server, that is, the servers that it shares load with. They are
+//! those listed in its `peers` key, its neighbours in a ring if the scenario sets `neighbours`, or
+//! else all other servers.
 
 use super::error::ScenarioError;
 use super::names::Name;
@@ -41,9 +42,11 @@ impl<'s> PeerTopology<'s> {
         match self.scenario.neighbours {
             Some(neighbours) if (neighbours as usize) < count - 1 => {
                 let position = self.ring_positions[id.index()];
-                let steps = 1..=neighbours as usize / 2;
-                let positions = steps.flat_map(|step| [position + step, position + count - step]);
-                positions.map(|position| self.ring[position % count]).collect()
+                // Alternate between the two sides, nearest first.
+                let distances = 1..=neighbours as usize / 2;
+                let unwrapped_positions = distances
+                    .flat_map(|distance| [position + distance, position + count - distance]);
+                unwrapped_positions.map(|position| self.ring[position % count]).collect()
             }
             _ => (0..count).map(ServerId::from).filter(|&peer| peer != id).collect(),
         }
@@ -81,7 +84,8 @@ mod tests {
     use super::*;
     use crate::scenario::{Overrides, parse};
 
-    /// Returns the peers of each server in a scenario whose servers alternate between two LANs.
+    /// Returns the IDs of each server's peers, in a scenario whose servers alternate between two
+    /// LANs.
     fn peers(server_count: u32, neighbours: u32) -> Vec<Vec<u32>> {
         let text = format!(
             "neighbours = {neighbours}\n[lans.lan]\ncount = 2\n[bridges.b]\njoins = [\"lan\"]\n\
@@ -105,8 +109,8 @@ mod tests {
 
     #[test]
     fn neighbour_relation_is_symmetric() {
-        for (servers, neighbours) in [(5, 2), (8, 6), (9, 4), (30, 8)] {
-            let peers = peers(servers, neighbours);
+        for (server_count, neighbours) in [(5, 2), (8, 6), (9, 4), (30, 8)] {
+            let peers = peers(server_count, neighbours);
             for (id, server_peers) in (0..).zip(&peers) {
                 assert_eq!(server_peers.len(), neighbours as usize, "{server_peers:?}");
                 assert!(
@@ -134,6 +138,7 @@ mod tests {
         for neighbours in [4, 6, 100] {
             assert_eq!(peers(5, neighbours)[2], [0, 1, 3, 4]);
         }
+        // A lone server has an empty list of peers.
         assert_eq!(peers(1, 2), [[0; 0]]);
     }
 }

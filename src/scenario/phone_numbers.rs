@@ -29,7 +29,7 @@ pub struct PhoneNumber {
 }
 
 /// Returns the index of the number to dial on the 1-based `attempt`. Attempts cycle through the
-/// terminal's own number (index 0) and the traffic source's alternative numbers.
+/// recipient's own number (index 0) and the traffic source's alternative numbers (from index 1).
 pub(crate) const fn dialled_number_index(alternative_count: usize, attempt: u32) -> usize {
     (attempt as usize - 1) % (alternative_count + 1)
 }
@@ -79,6 +79,7 @@ impl ValueParser for PhoneNumberParser {
         if kind == EntityKind::Server {
             return Ok(PhoneNumber { servers: vec![index.into()] });
         }
+        // The `Scenario` does not exist yet, so read the hunt group from its TOML table.
         let groups = reader.root.table(EntityKind::HuntGroup.key());
         let group = groups.and_then(|groups| groups.table(text));
         let group = group.expect("hunt groups are read before their names are used");

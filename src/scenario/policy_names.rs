@@ -37,8 +37,8 @@ section! {
     }
 }
 
-/// Returns the valid policy names: each protocol, and each combination with a built-in selection
-/// strategy.
+/// Returns the built-in and registered policy names, as accepted by the `rules` key: each protocol
+/// alone, and `seed` and `hardened` with each built-in selection strategy.
 pub fn rule_names() -> Vec<&'static str> {
     let protocols = systems::entries().map(Entry::name);
     // List all `seed/` names (index 0), then all `hardened/` names (index 1).
@@ -78,9 +78,9 @@ pub(super) fn normalize_patent_alias(
     source: &ScenarioSource,
 ) -> Result<(), ScenarioError> {
     let Some(settings) = root.existing_table_mut("settings") else { return Ok(()) };
-    let has_older_name = settings.get("seed").is_some();
+    let has_seed_key = settings.get("seed").is_some();
     match settings.entries.iter_mut().find(|entry| entry.key == PATENT) {
-        Some(entry) if has_older_name => {
+        Some(entry) if has_seed_key => {
             let message = "`settings.patent` and `settings.seed` configure the same policy; merge them \
                  into `settings.patent`";
             Err(source.error_at(&entry.location, message))
@@ -97,6 +97,7 @@ pub(super) fn normalize_patent_alias(
 fn policy_names_with<'p>(
     custom_strategies: impl IntoIterator<Item = &'p str>,
 ) -> Vec<&'static str> {
+    // Policy names are `&'static str`, so the names built at run time are interned.
     static INTERNED: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
     let full_names =
         |strategy| ["seed", "hardened"].map(|protocol| format!("{protocol}/{strategy}"));
@@ -109,7 +110,7 @@ impl Scenario {
     /// Returns the policy names valid in this scenario: those of [`rule_names`], plus those that
     /// use its custom selection strategies.
     pub fn rule_names(&self) -> Vec<&'static str> {
-        policy_names_with(self.policies.iter().map(|policy| policy.name.as_str()))
+        policy_names_with(self.policies.iter().map(|strategy| strategy.name.as_str()))
     }
 }
 
@@ -137,8 +138,9 @@ pub(super) fn strategy_name(strategy: SelectionStrategy) -> &'static str {
     if let SelectionStrategy::Policy(custom) = strategy {
         return custom.name();
     }
-    // Find the name by reverse lookup. The settings must carry the strategy's own parameter for it
-    // to compare equal; the others are placeholders.
+    // Find the name by building each built-in strategy and comparing it with `strategy`. The two
+    // are equal only if their parameters are, so copy the parameter of `strategy` into the
+    // settings. The other settings are placeholders.
     let mut settings = SelectionSettings { d: 1, probes: 1, gossip_every: Span::from_secs(1) };
     match strategy {
         SelectionStrategy::DPeers(d) => settings.d = d,
@@ -161,9 +163,10 @@ impl ValueParser for PolicyNameParser {
     type Output = &'static str;
 
     fn schema(&self) -> Json {
-        let custom = format!("^(seed|{PATENT}|hardened)/{}", NAME_PATTERN.trim_start_matches('^'));
+        let with_strategy_pattern =
+            format!("^(seed|{PATENT}|hardened)/{}", NAME_PATTERN.trim_start_matches('^'));
         let names: Vec<_> = rule_names().into_iter().chain([PATENT]).collect();
-        json!({ "anyOf": [{ "enum": names }, { "type": "string", "pattern": custom }] })
+        json!({ "anyOf": [{ "enum": names }, { "type": "string", "pattern": with_strategy_pattern }] })
     }
 
     fn expected(&self) -> String {
@@ -189,8 +192,9 @@ impl ValueParser for PolicyNameParser {
             return Ok(name);
         }
         let display_names = names.iter().map(|name| display_policy_name(name));
-        let known: Vec<_> = display_names.chain(names.iter().map(|&name| name.into())).collect();
-        let hint = hint(text, &known, || format!("expected {}", self.expected()));
+        let accepted_spellings: Vec<_> =
+            display_names.chain(names.iter().map(|&name| name.into())).collect();
+        let hint = hint(text, &accepted_spellings, || format!("expected {}", self.expected()));
         Err(reader.error_at(&node.location, format!("unknown policy `{text}`; {hint}")))
     }
 }

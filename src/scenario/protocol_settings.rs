@@ -19,8 +19,8 @@ pub(super) fn json_to_toml(value: &Json) -> String {
     toml::Value::try_from(value).map_or_else(|_| "\"\"".to_owned(), |value| value.to_string())
 }
 
-/// Returns the `Presence` of a key: optional if `default` is absent or null, and otherwise with
-/// that default. Leaks the default's text, one small string per protocol setting.
+/// Returns `Presence::Optional` if `default` is absent or null, and otherwise `Presence::Default`
+/// with its TOML text. That text is leaked, because `Presence` holds a `&'static str`.
 fn presence_for_default(default: Option<&Json>) -> Presence {
     match default {
         None | Some(Json::Null) => Presence::Optional,
@@ -52,13 +52,13 @@ impl<S: DescribedSettings> Section for S {
         let settings = S::settings();
         let fields: Vec<_> = settings.iter().map(|it| it.field).collect();
         reader.reject_unknown_fields(table, &fields)?;
-        let mut given = Map::new();
+        let mut specified = Map::new();
         for SettingInfo { field, kind, .. } in settings {
             if let Some(value) = reader.optional(table, field, &kind)? {
-                given.insert(key_for_field(field), value);
+                specified.insert(key_for_field(field), value);
             }
         }
-        serde_json::from_value(given.into())
+        serde_json::from_value(specified.into())
             .map_err(|error| reader.error_at(&table.location, error.to_string()))
     }
 }
@@ -97,6 +97,7 @@ impl ValueParser for SettingKind {
     }
 }
 
+/// Accepts one of `names`, and yields that name.
 fn one_of<'n>(names: &[&'n str]) -> impl ValueParser<Output = &'n str> {
     choice(&names.iter().map(|&name| (name, name)).collect::<Vec<_>>())
 }
@@ -116,7 +117,8 @@ pub(super) fn custom_protocol_keys() -> impl Iterator<Item = KeyDescription> {
     })
 }
 
-/// Describes the settings of a registered protocol, inferring keys and types from its defaults.
+/// Describes the settings of the protocol that is registered as `entry`, inferring keys and types
+/// from its defaults.
 fn describe_protocol(entry: &Entry) -> SectionDescription {
     let defaults = entry.default_rules().settings();
     let describe_key = |(key, value): (&String, &Json)| {
@@ -185,7 +187,8 @@ fn read_protocol(
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<Rules, ScenarioError> {
-    let keys: Vec<_> = describe_protocol(entry).keys.into_iter().map(|key| key.name).collect();
+    let keys: Vec<_> =
+        describe_protocol(entry).keys.into_iter().map(|description| description.name).collect();
     reader.reject_unknown_keys(table, &keys)?;
     let to_json_pair = |setting: &super::tree::Entry| (setting.key.clone(), setting.node.to_json());
     let settings: Map<_, _> = table.entries.iter().map(to_json_pair).collect();

@@ -29,7 +29,8 @@ section! {
 /// The name of the queue in a scenario that does not declare one.
 const DEFAULT_NAME: &str = "queue";
 
-/// Adds a default queue if the scenario declares none, unless another entity already uses its name.
+/// Adds a default queue if the scenario declares none, unless another entity is already called
+/// `queue`.
 pub(super) fn add_default_queue(root: &mut Table) {
     let uses_default_name = |kind: EntityKind| {
         declared_names(root, kind).into_iter().any(|(name, _)| name == DEFAULT_NAME)
@@ -56,7 +57,7 @@ impl Scenario {
         self.servers.len().into()
     }
 
-    /// Returns the name of a server, queue, terminal or facsimile.
+    /// Returns the name of a server, queue, terminal (client PC) or facsimile (remote fax machine).
     pub fn name_of(&self, node: protocol::Node) -> &str {
         match node {
             protocol::Node::Server(id) => self.server_name(id),
@@ -73,8 +74,8 @@ impl Scenario {
         }
     }
 
-    /// Returns all servers. If the policy uses a shared queue, the queue is appended as a server
-    /// without lines.
+    /// Returns the sites to simulate: all servers, followed by the shared queue if the policy uses
+    /// one. The queue is described as a server without lines.
     pub fn sites(&self) -> Vec<Named<ServerSpec>> {
         let mut sites = self.servers.clone();
         if self.rules_of(self.rules).is_some_and(|policy| policy.have_queue()) {
@@ -83,15 +84,16 @@ impl Scenario {
         sites
     }
 
-    /// Describes the queue as a server without lines. Settings that a queue does not have are
-    /// copied from the first server or disabled.
+    /// Describes the queue as a server without lines, or returns `None` if there is no queue.
+    /// Server settings that `QueueSpec` lacks are either given a neutral value or copied from the
+    /// first server.
     fn queue_as_server(&self) -> Option<Named<ServerSpec>> {
         let Named { name, spec: queue } = self.queues.first()?;
-        let first = &self.servers.first()?.spec;
+        let first_server = &self.servers.first()?.spec;
         let total_imaging_rate =
             || self.servers.iter().map(|server| server.imaging_rate.get()).sum();
         let spec = ServerSpec {
-            lan: queue.lan.as_ref().unwrap_or(&first.lan).clone(),
+            lan: queue.lan.as_ref().unwrap_or(&first_server.lan).clone(),
             lines: 0,
             storage: queue
                 .storage
@@ -101,7 +103,7 @@ impl Scenario {
             diagnosis_time: Span::ZERO,
             storage_rate: None,
             clock: 1.0,
-            ..first.clone()
+            ..first_server.clone()
         };
         Some(Named { name: name.clone(), spec })
     }

@@ -1,4 +1,4 @@
-//! The context for reading a scenario from its TOML tree, with helpers that read keys and report
+//! The context for reading a scenario from its TOML tree, with methods that read keys and report
 //! missing or unknown ones.
 
 use std::ops::Range;
@@ -17,7 +17,7 @@ use crate::units::Date;
 /// The context that sections and value parsers need to resolve names and times and to report
 /// errors.
 pub(super) struct ScenarioReader<'a> {
-    /// The file and options that the tree was parsed from.
+    /// The text of the file and the `--set` options that the tree was built from.
     pub(super) source: &'a ScenarioSource,
     /// The root table of the tree.
     pub(super) root: &'a Table,
@@ -73,8 +73,8 @@ impl ScenarioReader<'_> {
         self.error_at(&node.location, format!("expected {expected}, found {}", node.type_name()))
     }
 
-    /// Creates an error that points at the first of `keys` present in `table`, or else at the
-    /// table.
+    /// Creates an error that points at the value of the first of `keys` that `table` contains. If
+    /// it contains none of them, the error points at the table.
     pub(super) fn error_at_keys(
         &self,
         table: &Table,
@@ -85,7 +85,8 @@ impl ScenarioReader<'_> {
         self.error_at(first_present.map_or(&table.location, |node| &node.location), message)
     }
 
-    /// Rejects keys that do not correspond to one of the Rust field names in `fields`.
+    /// Like [`Self::reject_unknown_keys`], but takes Rust field names (`low_water`) instead of keys
+    /// (`low-water`).
     pub(super) fn reject_unknown_fields(
         &self,
         table: &Table,

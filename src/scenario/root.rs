@@ -109,8 +109,8 @@ section! {
 }
 
 impl Scenario {
-    /// Returns the start of the run as a duration since Monday 00:00, if the file or a replayed log
-    /// specifies it.
+    /// Returns the start of the run as a duration since Monday 00:00. Returns `None` if the start
+    /// is only the default, because the file neither sets it nor replays a log.
     pub(crate) fn known_start(&self) -> Option<Span> {
         let is_replay = |traffic: &Traffic| matches!(traffic.arrivals, Arrivals::Log(_));
         let is_known = self.start.is_explicit() || self.traffic.iter().any(is_replay);
@@ -120,10 +120,10 @@ impl Scenario {
     /// Returns the calendar date at simulation time `at`. Uses the dates of a replayed log if there
     /// is one; otherwise the run starts in the week of [`Date::MONDAY`].
     pub fn date(&self, at: Time) -> Date {
-        let start = self.traffic.iter().find_map(|traffic| match &traffic.arrivals {
+        let log_start = self.traffic.iter().find_map(|traffic| match &traffic.arrivals {
             Arrivals::Log(replay) => replay.start,
             _ => None,
         });
-        start.unwrap_or(Date::MONDAY + self.start.since_monday()) + at.since(Time::ZERO)
+        log_start.unwrap_or(Date::MONDAY + self.start.since_monday()) + at.since(Time::ZERO)
     }
 }

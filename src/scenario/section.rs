@@ -1,6 +1,7 @@
 //! Sections of a scenario file: tables with a fixed set of keys. The [`section`] macro generates a
 //! type from a single description of its keys. That description drives reading, defaults,
-//! validation, `faxsim explain`, `--set` and the JSON schema.
+//! validation, `--set`, the JSON schema, and `faxsim explain`, which prints a scenario with its
+//! defaults.
 
 use std::marker::PhantomData;
 
@@ -53,8 +54,8 @@ pub(super) enum Presence {
     Required,
     /// An omitted key has no value.
     Optional,
-    /// An omitted key is inferred from the rest of the file, if possible, and filled in before
-    /// reading.
+    /// If the file omits the key, the loader tries to infer it from the rest of the file and
+    /// inserts it into the table. By the time the section is read, the key is required.
     Filled,
     /// An omitted key has this TOML value.
     Default(&'static str),
@@ -82,7 +83,7 @@ impl SectionDescription {
     pub(super) fn schema(&self) -> Json {
         let properties: serde_json::Map<_, _> =
             self.keys.iter().map(|key| (key.name.clone(), key.full_schema())).collect();
-        let required: Vec<_> =
+        let required_keys: Vec<_> =
             self.keys.iter().filter(|key| key.presence == Presence::Required).collect();
         let mut schema = json!({
             "type": "object",
@@ -90,8 +91,8 @@ impl SectionDescription {
             "properties": properties,
             "additionalProperties": false,
         });
-        if !required.is_empty() {
-            schema["required"] = required.iter().map(|key| key.name.as_str()).collect();
+        if !required_keys.is_empty() {
+            schema["required"] = required_keys.iter().map(|key| key.name.as_str()).collect();
         }
         schema
     }

@@ -1,5 +1,5 @@
-//! Parser for the `messages` key of an `[[expect]]` table, which lists the messages that a test
-//! expects for a fax. Each kind of message is identified by a letter, as in the patent (see
+//! Parser for the `messages` key of an `[[expect]]` table, which lists the protocol messages that a
+//! test expects for a fax. Each type of message has a one-letter code, as in the patent (see
 //! `Message::letter`).
 
 use serde_json::{Value as Json, json};
@@ -57,8 +57,8 @@ impl ValueParser for MessageParser {
                 )));
             }
         };
-        // Of the capital letters, only `R` (a client reads a document) concerns one fax; `S`
-        // (search) does not.
+        // Of the capital letters, only `R` (a client has read a fax) concerns one fax. `S` (a
+        // client polls for new faxes) does not.
         let is_about_fax = letter.len() == 1
             && (letter == "R" || letter.starts_with(|it: char| it.is_ascii_lowercase()))
             && !NON_FAX_LETTERS.contains(&letter);

@@ -21,8 +21,8 @@ pub use crate::systems::SharedQueueSettings as SharedQueueSection;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Settings {
     builtin: BuiltinSettings,
-    /// Whether a `hardened` server whose peers are all down accepts faxes without redundancy.
-    /// Stored here because [`HardenedSection`] has no field for it.
+    /// Whether a server under the `hardened` policy accepts a fax without a second copy when all
+    /// its peers are down. Stored here because [`HardenedSection`] has no field for it.
     accept_one_copy: bool,
     /// The policies registered by downstream code, by name, each with its settings.
     custom: Vec<(&'static str, Rules)>,
@@ -56,11 +56,13 @@ impl Section for Settings {
         if custom.is_empty() {
             return Ok(Self::new(SettingsKeys::read(table, reader)?, custom));
         }
+        // `SettingsKeys` would reject the keys of custom policies. Check for unknown keys here,
+        // then pass it only the built-in ones.
         let keys: Vec<_> = Self::description().keys.into_iter().map(|key| key.name).collect();
         reader.reject_unknown_keys(table, &keys)?;
-        let mut builtin = table.clone();
-        builtin.entries.retain(|entry| custom.iter().all(|(name, _)| *name != entry.key));
-        Ok(Self::new(SettingsKeys::read(&builtin, reader)?, custom))
+        let mut builtin_table = table.clone();
+        builtin_table.entries.retain(|entry| custom.iter().all(|(name, _)| *name != entry.key));
+        Ok(Self::new(SettingsKeys::read(&builtin_table, reader)?, custom))
     }
 }
 
@@ -152,6 +154,7 @@ impl Settings {
         match protocol_name {
             "conventional" => Some(protocol::Rules::Conventional.into()),
             "seed" | PATENT => {
+                // A strategy in the policy name overrides `choose`, the strategy in the settings.
                 let choose = strategy.unwrap_or(self.seed.choose);
                 Some(protocol::Rules::Seed(SeedSection { choose, ..self.seed }).into())
             }
@@ -167,7 +170,11 @@ impl Settings {
             "ranked" => Some(protocol::Rules::Ranked(self.ranked).into()),
             "shared-queue" => Some(Rules::SharedQueue(self.shared_queue)),
             "ideal-pool" => Some(Rules::IdealPool),
-            _ => self.custom.iter().find(|(other, _)| *other == name).map(|(_, policy)| *policy),
+            _ => self
+                .custom
+                .iter()
+                .find(|(custom_name, _)| *custom_name == name)
+                .map(|(_, policy)| *policy),
         }
     }
 }

@@ -7,8 +7,9 @@ use super::error::{ScenarioSource, SourceLocation};
 use super::tree::{self, Entry, Node, Table, Value};
 use crate::ordering::StableSort as _;
 
-/// Returns the text of `source`, edited to contain every value in the tree `changed` that came from
-/// a command-line option. Returns `None` if that takes more than replacing or adding single values.
+/// Returns the text of `source` with the command-line overrides written into it. `changed` is the
+/// TOML tree to which they have already been applied. Returns `None` if replacing or adding single
+/// values is not enough.
 pub(super) fn apply_overrides(source: &ScenarioSource, changed: &Table) -> Option<String> {
     let original = tree::parse(source).ok()?;
     let mut edits = Vec::new();
@@ -67,7 +68,7 @@ fn collect_edits(
 /// of the file.
 fn value_range(Entry { location: key_location, node, .. }: &Entry) -> Option<Range<usize>> {
     match (&node.location, key_location) {
-        // A table with a header has the same location as its key.
+        // A table with a `[header]` has the same location as its key, and is excluded.
         (SourceLocation::File(value), SourceLocation::File(key)) if value != key => {
             Some(value.clone())
         }
@@ -75,23 +76,25 @@ fn value_range(Entry { location: key_location, node, .. }: &Entry) -> Option<Ran
     }
 }
 
-/// Returns the edit that adds `line` to a table: after the opening brace of an inline table, below
-/// the header of a regular table, or after the last top-level value for the root table.
+/// Returns the edit that adds `line`, a `key = value` pair, to a table: after the opening brace of
+/// an inline table, below the header of a regular table, or after the last top-level value for the
+/// root table.
 fn insert_key(text: &str, table: &Table, line: &str) -> Option<Edit> {
     let SourceLocation::File(range) = &table.location else { return None };
     if text[range.clone()].starts_with('{') {
         let comma = if table.entries.is_empty() { "" } else { "," };
         return Some((range.start + 1..range.start + 1, format!(" {line}{comma}")));
     }
-    // Only the root table has an empty location.
+    // The root table is the only one whose byte range is empty.
     if range.is_empty() {
         let value_ends = table.entries.iter().filter_map(value_range).map(|value| value.end);
         let top_level_ends: Vec<_> =
             value_ends.filter(|end| is_before_headers(table, *end)).collect();
-        let Some(last) = top_level_ends.into_iter().max() else {
+        let Some(last_value_end) = top_level_ends.into_iter().max() else {
             return Some((0..0, format!("{line}\n")));
         };
-        let line_end = text[last..].find('\n').map_or(text.len(), |offset| last + offset);
+        let line_end =
+            text[last_value_end..].find('\n').map_or(text.len(), |offset| last_value_end + offset);
         return Some((line_end..line_end, format!("\n{line}")));
     }
     let line_end = text[range.end..].find('\n').map_or(text.len(), |offset| range.end + offset);
@@ -100,11 +103,11 @@ fn insert_key(text: &str, table: &Table, line: &str) -> Option<Edit> {
 
 /// Returns whether the byte `offset` precedes all table headers.
 fn is_before_headers(root: &Table, offset: usize) -> bool {
-    let headers = root
+    let entries_with_headers = root
         .entries
         .iter()
         .filter(|entry| value_range(entry).is_none() || is_list_of_tables(&entry.node));
-    headers
+    entries_with_headers
         .into_iter()
         .all(|entry| !matches!(&entry.location, SourceLocation::File(key) if key.start < offset))
 }
@@ -121,6 +124,8 @@ mod tests {
     const OFFICE: &str = "# An office.\nlength = \"1 h\" # short\n\n[servers.fax] # one\nlines = 4\n[servers]\nother = { lines = 2 }\n\n\
                           [[traffic]]\nname = \"in\"\nfrom = \"remote\"\nto = \"fax-clients\"\nrate = \"20 /h\"\n";
 
+    /// Returns `text` with the `--set` options in `set` written into it. Asserts that the result
+    /// loads as the same scenario as `text` does with those options.
     fn apply(text: &str, set: &[&str]) -> String {
         let set = set.iter().map(|&it| it.to_owned()).collect();
         let loaded = parse("a.toml", text, &Overrides { seed: None, set }).unwrap();
@@ -152,7 +157,8 @@ mod tests {
         ] {
             assert!(text.contains(line), "{line}\n\n{text}");
         }
-        // A default entity has no table in the text, so the whole file is regenerated.
+        // `remote` is a fax machine that exists by default and has no table in the text, so the
+        // whole file is regenerated.
         let text = apply(OFFICE, &["remote.busy=0.2"]);
         assert!(text.contains("busy = 0.2"), "{text}");
     }

@@ -3,8 +3,9 @@
 //!
 //! An endpoint maps to the entity of the same name if there is one. Otherwise it is assigned a
 //! stand-in: one of the entities that the traffic source lists for this purpose, in round-robin
-//! order. The endpoint keeps its stand-in for later calls, and gets a further one if its calls
-//! overlap. Every unnamed endpoint counts as a different party.
+//! order. The endpoint keeps its stand-in for later calls. If that stand-in is busy with another
+//! call, the endpoint is assigned an additional one. Every unnamed endpoint counts as a different
+//! party.
 
 use std::collections::HashMap;
 
@@ -41,14 +42,14 @@ pub(super) struct EndpointMapper<'a, I> {
     /// The scenario key that lists the stand-ins, for error messages.
     key: &'static str,
     reader: &'a ScenarioReader<'a>,
-    /// The primary server of each stand-in that is a terminal.
+    /// The primary server of each stand-in, or `None` if the stand-in is not a terminal.
     primary_servers: Vec<Option<ServerId>>,
     /// The end of each stand-in's latest call.
     busy_until: Vec<Option<Date>>,
     /// The indices of the stand-ins assigned to each endpoint name.
     assigned: HashMap<String, Vec<usize>>,
     /// The index at which the round-robin search for a stand-in starts.
-    next_slot: usize,
+    next_index: usize,
 }
 
 impl<'a, I: EntityId> EndpointMapper<'a, I> {
@@ -57,21 +58,23 @@ impl<'a, I: EntityId> EndpointMapper<'a, I> {
         key: &'static str,
         reader: &'a ScenarioReader<'a>,
     ) -> Self {
-        let server = |name: &Name<I>| primary_server(&name.to_string(), reader);
+        let primary_server_of = |name: &Name<I>| primary_server(&name.to_string(), reader);
         let (busy_until, assigned) = (vec![None; stand_ins.len()], HashMap::new());
         Self {
             stand_ins,
             key,
             reader,
-            primary_servers: stand_ins.iter().map(server).collect(),
+            primary_servers: stand_ins.iter().map(primary_server_of).collect(),
             busy_until,
             assigned,
-            next_slot: 0,
+            next_index: 0,
         }
     }
 
     /// Returns the entity that represents `endpoint` in a call from `call_start` to `call_end`. For
-    /// `user@host`, `user` is also tried as a name. Clients of `server` are preferred as stand-ins.
+    /// `user@host`, `user` is also tried as a name. If a new stand-in is needed, terminals whose
+    /// primary server is `server` are preferred. Fails if the name matches nothing and there are no
+    /// stand-ins.
     pub(super) fn resolve(
         &mut self,
         endpoint: &str,
@@ -95,33 +98,36 @@ impl<'a, I: EntityId> EndpointMapper<'a, I> {
                 "there is no {noun} {endpoint}; list stand-ins for unknown names in `{key}`"
             ));
         }
-        let is_free = |&slot: &usize| self.busy_until[slot].is_none_or(|until| until <= call_start);
-        let is_preferred = |slot: &usize| server.is_none() || self.primary_servers[*slot] == server;
-        let assigned_slots = self
+        let is_free =
+            |&stand_in: &usize| self.busy_until[stand_in].is_none_or(|until| until <= call_start);
+        let is_preferred =
+            |stand_in: &usize| server.is_none() || self.primary_servers[*stand_in] == server;
+        let already_assigned = self
             .assigned
             .get(endpoint)
             .filter(|_| !endpoint.is_empty())
             .map_or(&[][..], Vec::as_slice);
-        let round_robin = || (0..count).map(|offset| (self.next_slot + offset) % count);
-        let (slot, is_new) = if let Some(&slot) = assigned_slots.iter().find(|slot| is_free(slot)) {
-            (slot, false)
-        } else {
-            let preferred = round_robin().filter(is_preferred).find(is_free);
-            let free = preferred.or_else(|| round_robin().find(is_free));
-            match (free, assigned_slots.first()) {
-                // If all stand-ins are busy, one of them takes an overlapping call.
-                (Some(slot), _) => (slot, true),
-                (None, Some(&slot)) => (slot, false),
-                (None, None) => (self.next_slot % count, true),
-            }
-        };
-        if is_new {
-            self.next_slot = (slot + 1) % count;
+        let round_robin = || (0..count).map(|offset| (self.next_index + offset) % count);
+        let (stand_in, is_new_assignment) =
+            if let Some(&stand_in) = already_assigned.iter().find(|stand_in| is_free(stand_in)) {
+                (stand_in, false)
+            } else {
+                let preferred = round_robin().filter(is_preferred).find(is_free);
+                let free = preferred.or_else(|| round_robin().find(is_free));
+                match (free, already_assigned.first()) {
+                    (Some(stand_in), _) => (stand_in, true),
+                    // If all stand-ins are busy, one of them takes an overlapping call.
+                    (None, Some(&stand_in)) => (stand_in, false),
+                    (None, None) => (self.next_index % count, true),
+                }
+            };
+        if is_new_assignment {
+            self.next_index = (stand_in + 1) % count;
             if !endpoint.is_empty() {
-                self.assigned.entry(endpoint.to_owned()).or_default().push(slot);
+                self.assigned.entry(endpoint.to_owned()).or_default().push(stand_in);
             }
         }
-        self.busy_until[slot] = self.busy_until[slot].max(Some(call_end));
-        Ok(self.stand_ins[slot].id())
+        self.busy_until[stand_in] = self.busy_until[stand_in].max(Some(call_end));
+        Ok(self.stand_ins[stand_in].id())
     }
 }

@@ -92,9 +92,10 @@ impl Axis {
         Ok(Self { path: path.trim().to_owned(), values: parse_values(text)? })
     }
 
-    /// Returns this axis's last value if it falls short of the end of the range in `option`, as 2
-    /// does for `load=1..2.5`. `option` is the `--vary` argument that the axis was parsed from.
-    /// Ranges with an explicit step are not checked.
+    /// Returns this axis's last value if it falls short of the end of the requested range. For
+    /// example, `load=1..2.5` yields the values 1 and 2, so the result is `2`. `option` is the
+    /// `--vary` argument that the axis was parsed from. Ranges with an explicit step are not
+    /// checked.
     pub(crate) fn truncated_range_end(&self, option: &str) -> Option<&str> {
         let (_, end) = option.rsplit_once("..")?;
         let last = self.values.last()?;
@@ -118,10 +119,10 @@ impl Constraint {
         Ok(Self { left, comparison, right })
     }
 
-    /// Evaluates the constraint for a variation given as `(path, value)` pairs. Fails if a side is
-    /// not a number or the units differ.
+    /// Evaluates the constraint for a variation given as `(path, value)` pairs. Fails if a side
+    /// does not evaluate to a number, or if the units differ.
     pub fn holds(&self, values: &[(&str, &str)]) -> Result<bool, String> {
-        let value = |side: &str| -> Result<(f64, String), String> {
+        let evaluate_side = |side: &str| -> Result<(f64, String), String> {
             let varied = values.iter().find(|(path, _)| *path == side);
             let text = varied.map_or(side, |(_, value)| *value);
             split_number_and_unit(unquote(text)).ok_or_else(|| {
@@ -130,7 +131,8 @@ impl Constraint {
                 format!("`{text}` in `{self}` is not a number; {}", hint(side, &paths, fallback))
             })
         };
-        let ((left, left_unit), (right, right_unit)) = (value(&self.left)?, value(&self.right)?);
+        let ((left, left_unit), (right, right_unit)) =
+            (evaluate_side(&self.left)?, evaluate_side(&self.right)?);
         if left_unit != right_unit {
             return Err(format!(
                 "the two sides of `{self}` have different units; use the same unit"
@@ -189,6 +191,7 @@ fn split_top_level(text: &str) -> Vec<&str> {
     .collect()
 }
 
+/// The maximum number of values that a range may expand to.
 const MAX_RANGE_VALUES: f64 = 100_000.0;
 
 /// Expands `LOW..HIGH:STEP UNIT` into its values. `HIGH` is inclusive, the step defaults to 1, and
@@ -197,22 +200,27 @@ fn expand_range(text: &str) -> Result<Vec<String>, String> {
     let fail = |reason: &str| {
         Err(format!("`{text}` is not a valid range: {reason}; use the form 1..8 or 10..60:10 /h"))
     };
-    let (low, rest) = text.split_once("..").expect("the caller checked for `..`");
-    let Some((high, unit)) = split_number_and_unit(rest.split(':').next().unwrap_or(rest).trim())
+    let (before_dots, after_dots) = text.split_once("..").expect("the caller checked for `..`");
+    let Some((high, unit)) =
+        split_number_and_unit(after_dots.split(':').next().unwrap_or(after_dots).trim())
     else {
         return fail("no number after the dots");
     };
-    let (step, unit) =
-        match rest.split_once(':').map(|(_, step)| split_number_and_unit(step.trim())) {
-            None => (1.0, unit),
-            Some(Some((step, step_unit))) if unit.is_empty() => (step, step_unit),
-            Some(_) => return fail("no number after the colon"),
-        };
-    let low_text = low;
-    let Some((low, _)) = split_number_and_unit(low.trim()).filter(|(_, unit)| unit.is_empty())
+    let (step, unit) = match after_dots
+        .split_once(':')
+        .map(|(_, step_text)| split_number_and_unit(step_text.trim()))
+    {
+        None => (1.0, unit),
+        Some(Some((step, step_unit))) if unit.is_empty() => (step, step_unit),
+        Some(_) => return fail("no number after the colon"),
+    };
+    let low_text = before_dots;
+    let Some((low, _)) =
+        split_number_and_unit(before_dots.trim()).filter(|(_, unit)| unit.is_empty())
     else {
         return fail("no number before the dots");
     };
+    // The tolerance keeps a rounding error from dropping the last value.
     let step_count = ((high - low) / step + 1e-9).floor();
     if !(step > 0.0 && step_count >= 0.0) {
         return fail("it has no values");
@@ -222,15 +230,15 @@ fn expand_range(text: &str) -> Result<Vec<String>, String> {
     }
     // Use as many decimals as the input has, so that 0.1..0.3:0.1 does not yield
     // 0.30000000000000004.
-    let number_texts = std::iter::once(low_text).chain(rest.split(':'));
+    let number_texts = std::iter::once(low_text).chain(after_dots.split(':'));
     let decimal_counts = number_texts.filter_map(|piece| {
         let (_, fraction) = piece.split_once('.')?;
         Some(fraction.bytes().take_while(u8::is_ascii_digit).count())
     });
     let decimals = decimal_counts.max().unwrap_or(0);
     let unit = if unit.is_empty() { unit } else { format!(" {unit}") };
-    let value = |index: u32| format!("{:.decimals$}{unit}", low + f64::from(index) * step);
-    Ok((0..=step_count as u32).map(value).collect())
+    let format_value = |index: u32| format!("{:.decimals$}{unit}", low + f64::from(index) * step);
+    Ok((0..=step_count as u32).map(format_value).collect())
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "`section!` requires a function that returns `Result`")]

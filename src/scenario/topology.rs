@@ -136,8 +136,8 @@ section! {
     }
 }
 
-/// The retry interval after each call attempt, by outcome. A list is empty if a single interval
-/// applies to all attempts.
+/// A server's retry intervals, with one list for each way in which a call can fail and one entry
+/// per attempt. A list is empty if a single interval applies to all attempts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RetryIntervals {
@@ -151,7 +151,8 @@ pub struct RetryIntervals {
 
 impl RetryIntervals {
     /// Returns the retry interval after the 1-based `attempt`, whose outcome was `end`. The last
-    /// interval of a list repeats. Returns `None` if a single interval applies to all attempts.
+    /// interval of a list repeats. Returns `None` if a single interval applies to all attempts; the
+    /// server's `redial_after_*` field then holds it.
     pub fn after(&self, end: CallEnd, attempt: u32) -> Option<Span> {
         let intervals = match end {
             CallEnd::Busy => &self.after_busy,
@@ -337,6 +338,7 @@ fn check_server(
     Err(reader.error_at_keys(table, &["low-water", "storage"], &message))
 }
 
+/// Builds a terminal from its keys. The `server` key holds a list, with the primary server first.
 fn resolve_terminal(
     keys: TerminalKeys,
     table: &Table,

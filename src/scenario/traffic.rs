@@ -115,7 +115,7 @@ section! {
     }
 }
 
-/// A traffic source, which generates documents.
+/// A traffic source, which generates faxes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Traffic {
     /// The name of the source.
@@ -124,18 +124,18 @@ pub struct Traffic {
     pub active: bool,
     /// The arrival process, with its senders and recipients.
     pub arrivals: Arrivals,
-    /// The number of documents per arrival.
+    /// The number of faxes per arrival.
     pub batch: Distribution,
-    /// The maximum total number of documents.
+    /// The maximum total number of faxes.
     pub at_most: Option<u64>,
     /// The queueing priority. Lower values go first.
     pub priority: u8,
     /// The time until which sending is deferred, or `None` to send at once.
     pub send_at: Option<Moment>,
-    /// The send window for documents to facsimiles, or `None` for any time.
+    /// The send window for faxes to facsimiles (remote fax machines), or `None` for any time.
     pub hours: Option<WeeklyHours>,
-    /// The time after which a due document expires. `None` means 3 h for documents to facsimiles
-    /// and never for documents to terminals.
+    /// How long after it becomes due a fax expires. `None` means 3 h for faxes to facsimiles, and
+    /// never for faxes to terminals (client PCs).
     pub expires_after: Option<Span>,
     /// The retry limit for an incoming call that was not answered or not completed.
     pub redials: u32,
@@ -178,13 +178,13 @@ pub enum Arrivals {
         /// The route and document types that each arrival is sampled from.
         mix: TrafficMix,
     },
-    /// A finite population of senders (the finite-source model), each with at most one document in
+    /// A finite population of senders (the finite-source model), each with at most one fax in
     /// progress.
     Sources {
         /// The number of senders.
         sources: u32,
-        /// The time before a sender's next document, from the end of its previous one or the start
-        /// of the run.
+        /// The time before a sender's next fax, from the end of its previous one or the start of
+        /// the run.
         think_time: Distribution,
         /// The route and document types that each arrival is sampled from.
         mix: TrafficMix,
@@ -207,7 +207,7 @@ impl Arrivals {
 /// The arrivals extracted from a log.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Replay {
-    /// One row per document, in ascending order of time.
+    /// One row per fax, in ascending order of time.
     pub rows: Vec<LogRow>,
     /// The date at the start of the run, if the log has dates.
     pub start: Option<Date>,
@@ -222,7 +222,7 @@ pub enum Service {
     Send,
     /// Sent to all recipients at once.
     Broadcast,
-    /// Passed to each recipient in turn, once the previous one has it.
+    /// Passed from each recipient to the next, like a circular.
     Circulation,
     /// Posted to a bulletin board on the sender's server, where all recipients read it.
     Board,
@@ -238,7 +238,8 @@ pub struct TrafficMix {
     pub documents: Vec<(usize, f64)>,
 }
 
-/// The possible senders and recipients of a document. No list is empty.
+/// The possible senders and recipients of a fax. In each variant, the first list holds the senders
+/// and the second the recipients. No list is empty.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Route {
     /// From a terminal (a client PC) to a facsimile (a remote fax machine), each chosen uniformly
@@ -264,20 +265,20 @@ pub struct RateStage {
 /// One fax of a replayed log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogRow {
-    /// The arrival time of the document.
+    /// The arrival time of the fax.
     pub at: Time,
     /// Whether the fax is outgoing or incoming.
     pub direction: Direction,
-    /// The terminal that sends or receives the fax.
+    /// The terminal (client PC) that sends or receives the fax.
     pub terminal: TerminalId,
-    /// The facsimile at the far end.
+    /// The remote fax machine at the other end of the call.
     pub facsimile: FacsimileId,
     /// The document type, as an index into the scenario's documents.
     pub document: usize,
     /// The page count, or `None` to use that of the document type.
     pub pages: Option<u32>,
     /// The call duration as a server logs it: from dialling for outgoing faxes, and from the answer
-    /// for incoming ones. If `None`, the duration follows from the pages.
+    /// for incoming ones. If `None`, the duration is computed from the pages.
     pub call_time: Option<Span>,
 }
 

@@ -31,7 +31,9 @@ pub(super) enum Value {
 /// A TOML table that keeps its keys in file order.
 #[derive(Clone, Debug)]
 pub(super) struct Table {
-    /// The location of the name in the table's header, or of the whole table if it has no header.
+    /// The name in the table's `[header]`, or the whole table if it is inline. An element of an
+    /// array of tables is located at its `[[header]]`, and the root table at the empty range
+    /// `0..0`.
     pub(super) location: SourceLocation,
     pub(super) entries: Vec<Entry>,
 }
@@ -68,7 +70,8 @@ impl Node {
         }
     }
 
-    /// Parses a single TOML value, assigning `location` to all of its nodes.
+    /// Parses a single TOML value, assigning `location` to all of its nodes. Returns `None` if
+    /// `text` is not valid TOML.
     pub(super) fn parse(text: &str, location: &SourceLocation) -> Option<Self> {
         let value = DeValue::parse(text).ok()?;
         Some(convert_value(value, text, &|_| location.clone()))
@@ -288,6 +291,8 @@ fn typographic_character_hint(text: &str) -> Option<&'static str> {
 /// Maps a byte range of the parsed text to a source location.
 type Locate<'a> = &'a dyn Fn(std::ops::Range<usize>) -> SourceLocation;
 
+/// Converts a table of the `toml` crate, which was parsed from `text`, into this module's
+/// representation.
 fn convert_table(
     parsed: DeTable<'_>,
     location: SourceLocation,
@@ -309,6 +314,7 @@ fn convert_table(
     Table { location, entries: entries.collect() }
 }
 
+/// Like [`convert_table`], for any value.
 fn convert_value(parsed: Spanned<DeValue<'_>>, text: &str, locate: Locate) -> Node {
     let span = parsed.span();
     let location = locate(span.clone());

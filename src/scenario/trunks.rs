@@ -74,9 +74,10 @@ const WHEN_FULL: [(&str, WhenFull); 3] =
 impl WhenFull {
     /// Returns the outcome that a server sees when the trunk rejects its call.
     ///
-    /// A provider without a free channel answers SIP 503, which fax servers treat as busy
-    /// (`NET SatisFAXtion` manual, error 28675). If the provider is out of service, modems report
-    /// no carrier, after which HylaFAX waits as long as after no answer (`JobReqNoCarrier`).
+    /// `Busy` models a provider that answers SIP 503 when it has no free channel, which fax servers
+    /// treat as busy (`NET SatisFAXtion` manual, error 28675). The other settings yield no answer.
+    /// This models a provider that is out of service: modems then report no carrier, and HylaFAX
+    /// retries after the same interval as for an unanswered call (`JobReqNoCarrier`).
     pub(crate) const fn rejection(self) -> CallEnd {
         match self {
             Self::Busy => CallEnd::Busy,
@@ -114,7 +115,8 @@ impl ValueParser for BackgroundLoadParser {
                  start";
             return Err(reader.error_at(&node.location, message));
         }
-        // A repeating list is ordered within its day or week, whenever the run starts.
+        // A repeating list must be in order within its day or week, regardless of when the run
+        // starts.
         let origin = if is_periodic { Clock::default() } else { reader.start };
         let start_times: Vec<_> =
             loads.iter().map(|entry| entry.at.first_occurrence(origin)).collect();
@@ -158,8 +160,9 @@ impl TrunkSpec {
         self.servers.as_ref().is_none_or(|servers| servers.iter().any(|it| it.id() == server))
     }
 
-    /// Returns the arrival rates of background calls and their repeat period, for a run that starts
-    /// at clock time `start`. Returns `None` if there is no background load.
+    /// Returns the piecewise constant arrival rate of the background calls (`other_traffic`), and
+    /// the period with which it repeats, if any. `start` is the clock time at which the run starts.
+    /// Returns `None` if there is no background load.
     pub(crate) fn background_stages(&self, start: Clock) -> Option<(Vec<RateStage>, Option<Span>)> {
         if self.other_traffic.iter().all(|entry| entry.load == Erlangs::ZERO) {
             return None;

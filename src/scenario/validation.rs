@@ -73,8 +73,8 @@ fn check_mirror_peers(
 }
 
 /// Checks that no server lists itself as a peer. If the policy assumes that peers are mutual, also
-/// checks that each peer lists the server in return. Peers are mutual because they are connected in
-/// advance (patent \[0022\]).
+/// checks that each peer lists the server in return. The assumption comes from the patent, in which
+/// peers are connected to each other in advance (paragraph \[0022\]).
 fn check_peer_lists(
     scenario: &Scenario,
     table: &Table,
@@ -86,14 +86,17 @@ fn check_peer_lists(
         return Ok(());
     }
     let server_indices = 0..scenario.servers.len();
-    let has_peer = |server: usize, other: usize| {
-        let listed = scenario.servers[server].peers.as_ref();
-        listed.is_none_or(|peers| peers.iter().any(|name| name.id().index() == other))
+    let has_peer = |server_index: usize, other_index: usize| {
+        let listed = scenario.servers[server_index].peers.as_ref();
+        listed.is_none_or(|peers| peers.iter().any(|name| name.id().index() == other_index))
     };
-    for server in server_indices.clone() {
-        let name = &scenario.servers[server].name;
-        let is_one_sided = |&other: &usize| has_peer(server, other) && !has_peer(other, server);
-        let message = if scenario.servers[server].peers.is_some() && has_peer(server, server) {
+    for server_index in server_indices.clone() {
+        let name = &scenario.servers[server_index].name;
+        let is_one_sided =
+            |&other: &usize| has_peer(server_index, other) && !has_peer(other, server_index);
+        let message = if scenario.servers[server_index].peers.is_some()
+            && has_peer(server_index, server_index)
+        {
             format!("`{name}` cannot be its own peer; remove it from the list")
         } else if let Some(other) =
             server_indices.clone().find(|other| must_be_mutual && is_one_sided(other))
@@ -158,8 +161,8 @@ fn check_line_faults(
     reader: &ScenarioReader,
 ) -> Result<(), ScenarioError> {
     for (fault, fault_table) in scenario.faults.iter().zip(table.tables("faults")) {
-        if let Part::Line(server) = fault.part {
-            let server = &scenario.servers[server.index()];
+        if let Part::Line(server_id) = fault.part {
+            let server = &scenario.servers[server_id.index()];
             if fault.lines > server.lines {
                 let message = format!(
                     "this fault takes down {} lines, but `{}` has only {}; reduce `lines`",
@@ -172,8 +175,8 @@ fn check_line_faults(
     Ok(())
 }
 
-/// Checks that all servers and the queue can reach each other, and that each terminal can reach its
-/// primary server.
+/// Checks that all servers and the queue can reach each other over the LANs, and that each terminal
+/// (client PC) can reach its primary server.
 fn check_connectivity(
     scenario: &Scenario,
     table: &Table,
@@ -183,7 +186,9 @@ fn check_connectivity(
     let are_disconnected =
         |a: LanId, b: LanId| component_by_lan[a.index()] != component_by_lan[b.index()];
     let first_server = &scenario.servers[0];
-    // Each route is an entity's section, name and LAN, and the server that the entity must reach.
+    // Each route is a tuple of an entity's section key, its name, its LAN, and the server that it
+    // must reach. Servers and the queue can all reach each other if each can reach the first
+    // server.
     let server_routes =
         scenario.servers.iter().map(|server| ("servers", &server.name, &server.lan, first_server));
     let terminal_routes = scenario.terminals.iter().map(|terminal| {
@@ -209,8 +214,8 @@ fn check_connectivity(
     Err(reader.error_at_keys(entity_table, &["lan"], &message))
 }
 
-/// Labels each LAN with the lowest index in its connected component: the LAN itself and those that
-/// it is bridged to, directly or indirectly.
+/// Returns, for each LAN, the lowest LAN index in its connected component. A component consists of
+/// the LANs that are bridged to each other, directly or indirectly.
 fn connected_components(lan_count: usize, bridges: &[Named<BridgeSpec>]) -> Vec<usize> {
     let mut labels: Vec<_> = (0..lan_count).collect();
     for bridge in bridges {

@@ -9,8 +9,8 @@ use super::tree::quote_string;
 
 /// The column at which comments wrap.
 const COMMENT_WIDTH: usize = 100;
-/// The column of notes (trailing comments), unless a long value in the same block pushes them
-/// further right.
+/// The column at which notes (trailing comments) start. A long value moves the notes of adjacent
+/// keys further right.
 const MIN_NOTE_COLUMN: usize = 24;
 
 /// Builds the text of a scenario file.
@@ -33,10 +33,10 @@ pub(crate) struct ScenarioWriter {
 impl ScenarioWriter {
     /// Writes a word-wrapped comment that introduces the next item.
     pub(crate) fn comment(&mut self, comment: &str) -> &mut Self {
-        self.begin_paragraph();
-        for paragraph in comment.lines() {
+        self.start_block();
+        for input_line in comment.lines() {
             let mut line = "#".to_owned();
-            for word in replace_control_chars(paragraph).split_whitespace() {
+            for word in replace_control_chars(input_line).split_whitespace() {
                 if line.len() > 1 && line.chars().count() + 1 + word.chars().count() > COMMENT_WIDTH
                 {
                     self.write_line(&line);
@@ -67,7 +67,8 @@ impl ScenarioWriter {
         self.key_with_note(name, value, "")
     }
 
-    /// Writes a key with `note` as a trailing comment.
+    /// Writes a key with `note` as a trailing comment. A list of tables is written with one table
+    /// per line.
     pub(crate) fn key_with_note(
         &mut self,
         name: &str,
@@ -102,14 +103,15 @@ impl ScenarioWriter {
     }
 
     fn write_header(&mut self, header: &str) -> &mut Self {
-        self.begin_paragraph();
+        self.start_block();
         self.write_line(header);
         self.after_comment = false;
         self
     }
 
-    /// Writes a blank line, except at the start of the file or after a comment.
-    fn begin_paragraph(&mut self) {
+    /// Writes the pending lines, then a blank line to separate what follows. The blank line is
+    /// omitted at the start of the file and after a comment.
+    fn start_block(&mut self) {
         self.flush_pending();
         if !self.text.is_empty() && !self.after_comment {
             self.text.push('\n');

@@ -25,8 +25,8 @@ const HOUR: Span = Span::from_secs(3_600);
 const MINUTE: Span = Span::from_secs(60);
 const HOURS_PER_DAY: u64 = 24;
 const HOURS_PER_WEEK: u64 = 7 * HOURS_PER_DAY;
-/// The largest plausible ratio of a server's modems to the lines that it needs for its peak
-/// concurrent calls. Above it, the modem names in a log are assumed not to identify real modems.
+/// The largest plausible ratio of a server's modem names to its peak number of concurrent calls.
+/// Above this ratio, the modem names in a log are assumed not to identify real modems.
 const MAX_MODEMS_PER_LINE: usize = 16;
 
 /// A site's call records, with the faxes, servers and time range derived from them.
@@ -59,6 +59,7 @@ impl SiteLog {
         Ok(site)
     }
 
+    /// Groups the calls of `log` into faxes, and separates these from the failed receptions.
     fn new(log: CallLog, start: Date, hours: u64, total_lines: u32) -> Self {
         let is_fax = |fax: &LoggedFax| {
             let first = &log.calls[fax.first_call()];
@@ -77,9 +78,9 @@ impl SiteLog {
     }
 
     /// Splits the log at a midnight into an earlier part to fit a model to, and a later part to
-    /// test the model against. The later part is the last week if the log covers at least two
-    /// weeks, and otherwise about two fifths of the days. Returns `None` if either part would be
-    /// empty.
+    /// test the model against. The later part is the last seven days if the log touches at least 14
+    /// calendar days, and otherwise about two fifths of the days. Returns `None` if either part
+    /// would be empty.
     pub(crate) fn split_holdout(&self) -> Option<(Self, Self)> {
         let hours_to_midnight = (HOURS_PER_DAY
             - self.start.since_monday().as_nanos() / HOUR.as_nanos() % HOURS_PER_DAY)
@@ -113,8 +114,9 @@ impl SiteLog {
         ))
     }
 
-    /// Builds a log from the calls of a simulated run with the same start and length as this log,
-    /// keeping only the details that this log records. Returns `None` if no calls remain.
+    /// Builds a log from the calls of a simulated run. The new log has the start, length and line
+    /// count of this one. It keeps only the kinds of detail that this log records; for example,
+    /// failed calls are dropped if this log omits them. Returns `None` if no calls remain.
     pub(crate) fn with_simulated_calls(
         &self,
         calls: impl Iterator<Item = ObservedCall>,
@@ -177,10 +179,10 @@ impl SiteLog {
         self.log.calls.iter().filter(|it| it.direction == Direction::Outgoing)
     }
 
-    /// Estimates the lines of each server as the sum, over its modems, of the peak number of
-    /// overlapping calls. If the modem names are implausibly many, the server's own peak is used
-    /// instead. If the records have only minute resolution, a peak is the fewest lines with which
-    /// every call could start within its minute.
+    /// Estimates the number of lines of each server: the peak number of overlapping calls is found
+    /// for each of its modems, and these peaks are summed. If the log has implausibly many modem
+    /// names, the peak of the whole server is used instead. If the records have only minute
+    /// resolution, a peak is the fewest lines with which every call could start within its minute.
     fn lines_per_server(&self) -> Vec<u32> {
         let slack = self.start_slack();
         let mut per_modem =
@@ -196,11 +198,11 @@ impl SiteLog {
             per_server[server].assign_call(call.start, duration, slack);
         }
         let lines = per_modem.into_iter().zip(per_server).map(|(modems, whole_server)| {
-            let needed = whole_server.lines_needed.max(1);
+            let server_peak = whole_server.lines_needed.max(1);
             // Some programs log a different modem name for every call.
-            let has_real_modems = modems.len() <= needed as usize * MAX_MODEMS_PER_LINE;
+            let has_real_modems = modems.len() <= server_peak as usize * MAX_MODEMS_PER_LINE;
             let modem_lines = modems.into_values().map(|allocator| allocator.lines_needed).sum();
-            if has_real_modems { modem_lines } else { needed }
+            if has_real_modems { modem_lines } else { server_peak }
         });
         lines.collect()
     }
@@ -210,7 +212,7 @@ impl SiteLog {
         if self.recorded_details().has_seconds { Span::ZERO } else { Span::from_secs(59) }
     }
 
-    /// Returns the number of channels needed to carry all calls, fax and non-fax.
+    /// Returns the number of trunk channels needed to carry all calls, fax and non-fax.
     fn channels_needed(&self) -> u32 {
         let fax_calls =
             self.log.calls.iter().map(|call| (call.start, call.duration.unwrap_or_default()));
@@ -247,9 +249,10 @@ struct LineAllocator {
 }
 
 impl LineAllocator {
-    /// Assigns a call that starts between `date` and `date + slack` to a line that is free by then,
-    /// or adds a line. Choosing the line that became free last leaves the others for calls that
-    /// must start sooner.
+    /// Assigns a line to a call that may start at any time from `date` to `date + slack`. Uses a
+    /// line that is free by `date + slack`, or adds a line if there is none. Of the free lines, it
+    /// takes the one that became free last, which leaves the others for calls that must start
+    /// sooner.
     fn assign_call(&mut self, date: Date, duration: Span, slack: Span) {
         let latest_free = self.free_from.range(..=date + slack).next_back().map(|(free, _)| *free);
         let start = if let Some(free_at) = latest_free {

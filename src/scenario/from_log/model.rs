@@ -1,6 +1,6 @@
-//! Fits a scenario to a site's call log and writes it as a commented file that the user can edit.
-//! In the scenario, a facsimile stands for remote fax machines and a terminal for the client PCs of
-//! a server.
+//! Fits a scenario to the call log of a site (a real installation of fax servers), and writes it as
+//! a commented file that the user can edit. In that scenario, one `facsimiles` entry stands for
+//! many remote fax machines, and one `terminals` entry for all client PCs of a server.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
@@ -23,20 +23,20 @@ const DEFAULT_SETUP_TIME: Span = Span::from_secs(4);
 const MEAN_TRUNCATION: Span = Span::from_millis(500);
 /// The minimum number of observed retries needed to estimate a retry interval.
 const MIN_RETRY_SAMPLES: usize = 5;
-/// A number is considered dead if it was called at least this often and never answered.
+/// A phone number is considered dead if it was called at least this often and never answered.
 const DEAD_NUMBER_MIN_CALLS: usize = 3;
-/// The minimum number of redials for callers who do not get through.
+/// The minimum number of redials that the fitted scenario allows a caller who does not get through.
 const MIN_REDIALS: u32 = 20;
 /// Callers get enough redials that the probability of a caller giving up because of random call
 /// failures is at most this.
 const MAX_GIVE_UP_PROBABILITY: f64 = 1e-3;
 /// A batch of at least this many faxes from one sender counts as a bulk mailing.
 const MIN_MAILING_SIZE: usize = 5;
-/// The name of the facsimile that represents the remote fax machines, except for dead numbers and,
-/// if they are modelled separately, callers.
+/// The name of the facsimile that represents most remote fax machines. Dead numbers have their own
+/// facsimile, and callers may have one too ([`CALLERS_NAME`]).
 const REMOTE_NAME: &str = "others";
-/// The name of a separate facsimile for incoming calls, used if they fail differently from outgoing
-/// calls.
+/// The name of the separate facsimile for incoming calls. It is used when each direction needs its
+/// own failure rate.
 const CALLERS_NAME: &str = "callers";
 /// Each direction with the label used for it in the names of documents and traffic.
 const DIRECTIONS: [(Direction, &str); 2] =
@@ -79,10 +79,10 @@ impl SiteLog {
         writer.table(&["lans", "lan"]).key("rate", "1 Gbit/s");
         self.write_servers(&names, &mut writer);
         self.write_trunk(&mut writer);
-        let dead = self.dead_numbers();
-        self.write_facsimiles(&dead, &mut writer);
+        let dead_numbers = self.dead_numbers();
+        self.write_facsimiles(&dead_numbers, &mut writer);
         let classes = self.write_documents(&mut writer);
-        self.write_traffic(&names, &dead, &classes, &mut writer);
+        self.write_traffic(&names, &dead_numbers, &classes, &mut writer);
         writer.finish()
     }
 
@@ -100,19 +100,21 @@ impl SiteLog {
                     && DESCRIPTION.key(name).is_none()
                     && !names.contains(name)
             };
-            let is_usable = keep_names && sanitized.starts_with(|c: char| c.is_ascii_alphabetic());
-            let sanitized = Some(sanitized).filter(|name| is_usable && is_available(name));
+            let may_keep_name =
+                keep_names && sanitized.starts_with(|c: char| c.is_ascii_alphabetic());
+            let kept_name = Some(sanitized).filter(|name| may_keep_name && is_available(name));
             let numbered = || {
                 (names.len() + 1..=usize::MAX)
                     .map(|number| format!("server{number}"))
                     .find(is_available)
             };
-            let name = sanitized.or_else(numbered).expect("some numbered name is unused");
+            let name = kept_name.or_else(numbered).expect("some numbered name is unused");
             names.push(name);
         }
         names
     }
 
+    /// Writes each server, with its line count and retry settings, and a terminal for its clients.
     fn write_servers(&self, names: &[String], writer: &mut ScenarioWriter) {
         let retry_keys = [
             ("redial-after-busy", CallOutcome::Busy),
@@ -155,6 +157,7 @@ impl SiteLog {
 
     /// Writes a trunk that carries the non-fax traffic, such as voice calls, if there is any.
     fn write_trunk(&self, writer: &mut ScenarioWriter) {
+        // The start and duration of each call.
         let mut calls = self.log.other_calls.clone();
         // Failed receptions are normally modelled as failed attempts of incoming faxes. Without any
         // incoming fax, they count as non-fax calls.
@@ -183,10 +186,12 @@ impl SiteLog {
         writer.key("other-call-time", format_seconds(mean_call_secs.max(1.0)));
     }
 
-    /// Estimates the retry limit: the smallest number of failed calls matching `is_counted` after
-    /// which more faxes were abandoned than retried.
+    /// Estimates after how many failed calls the site abandons a fax. Only calls that match
+    /// `is_counted` are counted. The result is the smallest count after which more faxes were
+    /// abandoned than retried, or `None` if there is no such count.
     fn failure_limit(&self, is_counted: impl Fn(&Call) -> bool) -> Option<usize> {
-        // Faxes in the last three hours may have been retried after the log ends.
+        // A fax whose last call is in the final three hours may have been retried after the log
+        // ends, so it does not count as abandoned.
         let cutoff = self.start + HOUR * self.hours.saturating_sub(3);
         // For each number of failures, how many faxes were then retried and how many abandoned.
         let (mut retried, mut abandoned) =
@@ -216,7 +221,7 @@ impl SiteLog {
 
     /// Estimates the mean time, in seconds, from the end of a call with `outcome` to the next call
     /// for the same fax. Intervals more than a minute above the median are excluded, because those
-    /// retries waited for a line.
+    /// retries presumably also waited for a line. Returns `None` if there are too few retries.
     fn retry_interval(&self, outcome: CallOutcome) -> Option<f64> {
         let mut intervals = Vec::new();
         for fax in self.faxes(Direction::Outgoing) {
@@ -249,7 +254,8 @@ impl SiteLog {
             (count >= DEAD_NUMBER_MIN_CALLS && !has_answered).then_some(number)
         };
         let dead: BTreeSet<_> = calls.into_iter().filter_map(number_if_dead).collect_by_insertion();
-        // If every number looks dead, the fault is the site's, so no number is reported as dead.
+        // If every number looks dead, the fault is more likely at the site than at the remote ends,
+        // so no number is reported as dead.
         if self.outgoing_calls().all(|it| dead.contains(&it.far.name)) {
             BTreeSet::new()
         } else {
@@ -319,9 +325,9 @@ impl SiteLog {
         }
     }
 
-    /// Returns the name of the facsimile that originates incoming calls. It is separate from the
-    /// recipients if calls fail in either direction, so that each direction has its own failure
-    /// rate.
+    /// Returns the name of the facsimile that originates incoming calls. It differs from the one
+    /// that receives outgoing calls if the log has failed receptions or dropped outgoing calls, so
+    /// that each direction has its own failure rate.
     fn caller_name(&self) -> &'static str {
         let has_incoming = self.faxes(Direction::Incoming).next().is_some();
         let has_failures = !self.failed_receptions.is_empty()
@@ -331,9 +337,9 @@ impl SiteLog {
 
     /// Returns the probability that an incoming call fails before the first page, if any did.
     ///
-    /// A failed call in the model takes half as long as a successful one on average. The
-    /// probability is therefore fitted to the total line time of the failed calls, not to their
-    /// number.
+    /// In the simulation, such a call takes on average half as long as a successful one, whereas
+    /// the logged ones may be shorter or longer. The probability is therefore fitted to the total
+    /// line time of the failed calls, not to their number.
     fn reception_failure_probability(&self) -> Option<f64> {
         let failed_calls = self.failed_receptions.len() as f64;
         let duration_of = |fax: &LoggedFax| self.first_call(fax).duration;
@@ -415,14 +421,16 @@ impl SiteLog {
             return None;
         }
         let calls = fax.calls().map(|call| &self.log.calls[call]);
-        let mut with_pages = calls
+        let mut answered_calls = calls
             .filter(|call| matches!(call.outcome, CallOutcome::Completed | CallOutcome::Dropped));
-        let duration = with_pages.try_fold(Span::ZERO, |sum, call| Some(sum + call.duration?));
-        // A line is also occupied while it rings and while the server dials.
+        let duration = answered_calls.try_fold(Span::ZERO, |sum, call| Some(sum + call.duration?));
+        // A line is also occupied while it rings and while the server dials. Add that time if the
+        // logged durations exclude it.
         let details = self.recorded_details();
         let has_setup =
             if is_incoming { details.includes_ringing } else { details.includes_dialling };
         let setup = if has_setup { Span::ZERO } else { DEFAULT_SETUP_TIME };
+        // Only logs whose start times have minute resolution are corrected for truncated durations.
         let truncation = if details.has_seconds { Span::ZERO } else { MEAN_TRUNCATION };
         let time = duration.filter(|time| *time > Span::ZERO).map(|time| time + truncation + setup);
         Some((fax.pages.unwrap_or(1), time))
@@ -465,8 +473,8 @@ impl SiteLog {
         }
     }
 
-    /// Groups `faxes` by sender and submission time. A fax without a submission time forms its own
-    /// batch.
+    /// Groups `faxes` into batches, each with one sender and one submission time. A fax without a
+    /// submission time forms its own batch.
     fn group_into_batches<'f>(&self, faxes: &[&'f LoggedFax]) -> Vec<Vec<&'f LoggedFax>> {
         let mut batches: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (index, fax) in faxes.iter().enumerate() {
@@ -488,7 +496,7 @@ impl SiteLog {
         (mailings.concat(), regular.concat())
     }
 
-    /// Returns the arrival date of each batch, and a histogram of the batch sizes.
+    /// Returns the arrival date of each batch, and the number of batches of each size.
     fn batch_arrivals(&self, faxes: &[&LoggedFax]) -> (Vec<Date>, BTreeMap<i64, i64>) {
         let batches = self.group_into_batches(faxes);
         let mut sizes = BTreeMap::new();
@@ -498,8 +506,8 @@ impl SiteLog {
         (batches.iter().map(|batch| self.arrival(batch[0])).collect(), sizes)
     }
 
-    /// Writes the traffic source called `source` for `faxes`. The tuple holds the direction label,
-    /// the name of the server and the name of the remote fax machine.
+    /// Writes the traffic source called `source`, fitted to `faxes`. The tuple holds the direction
+    /// label (`sent` or `received`), the name of the server and the name of the remote fax machine.
     fn write_source(
         &self,
         source: &str,
@@ -516,6 +524,7 @@ impl SiteLog {
         let (from, to) = if is_outgoing { (clients, remote) } else { (remote, clients) };
         writer.array_table("traffic").key("name", source);
         writer.key("from", from).key("to", to);
+        // The number of faxes in each size class.
         let mut weights: BTreeMap<usize, i64> = BTreeMap::new();
         for (pages, _) in faxes.iter().filter_map(|it| self.pages_and_duration(it)) {
             *weights.entry(self.class_index(pages)).or_default() += 1;
@@ -598,7 +607,8 @@ fn period_name(hours: u64) -> &'static str {
     if rates::period_hours(hours) == HOURS_PER_DAY { "day" } else { "week" }
 }
 
-/// Returns the TOML table for a stage: its start time in the week or day, and `key = value`.
+/// Returns the TOML table for a stage: its start time and `key = value`. `every` is the period with
+/// which the stages repeat, `day` or `week`.
 fn stage_table(stage: FittedStage, every: &str, (key, value): (&str, String)) -> Value {
     let clock = Clock::default().after(Time::ZERO + HOUR * stage.start_hour).to_string();
     // `clock` has the form "Mon 08:00". Daily stages omit the weekday.

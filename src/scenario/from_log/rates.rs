@@ -6,8 +6,8 @@ use crate::units::Date;
 
 use super::{HOUR, HOURS_PER_DAY, HOURS_PER_WEEK};
 
-/// The critical value of the likelihood-ratio test of two rates against one: chi-square with one
-/// degree of freedom, at the 1 % level.
+/// The critical value of the likelihood-ratio test for whether two stages have different rates:
+/// chi-square with one degree of freedom, at the 1 % level.
 const CRITICAL_VALUE: f64 = 6.63;
 
 /// A run of consecutive hours with one arrival rate.
@@ -50,7 +50,8 @@ impl FittedStage {
     }
 }
 
-/// Returns the period, in hours, with which the rates of a log of `hours` hours repeat.
+/// Returns the period, in hours, of the rates fitted to a log that covers `hours` hours: a day if
+/// the log covers at most a day, and otherwise a week.
 pub(super) fn period_hours(hours: u64) -> u64 {
     if hours <= HOURS_PER_DAY { HOURS_PER_DAY } else { HOURS_PER_WEEK }
 }
@@ -60,9 +61,10 @@ const BUSINESS_DAYS: std::ops::Range<u64> = 0..5;
 
 /// Fits rate stages to the arrival `dates` of a log that covers `hours` hours from `start`.
 ///
-/// The stages repeat weekly, or daily if the log covers at most one day. If it covers less than two
-/// weeks, Monday to Friday share one rate for each hour of the day. Any other hour that the log
-/// does not cover has a rate of zero.
+/// The stages repeat weekly, or daily if the log covers at most one day. If it covers more than a
+/// day but less than two weeks, Monday to Friday share one rate for each hour of the day, including
+/// those of the five days that the log does not cover. Apart from that, an hour that the log does
+/// not cover has a rate of zero.
 pub(super) fn fit_stages(
     dates: impl Iterator<Item = Date>,
     start: Date,
@@ -81,9 +83,9 @@ pub(super) fn fit_stages(
     }
     if period == HOURS_PER_WEEK && hours < 2 * HOURS_PER_WEEK {
         for hour in 0..HOURS_PER_DAY {
-            let days = BUSINESS_DAYS.map(|day| (day * HOURS_PER_DAY + hour) as usize);
+            let indices = BUSINESS_DAYS.map(|day| (day * HOURS_PER_DAY + hour) as usize);
             let covered: Vec<_> =
-                days.filter(|&index| stages[index].observed_hours > 0.0).collect();
+                indices.filter(|&index| stages[index].observed_hours > 0.0).collect();
             let sum = |value: fn(&FittedStage) -> f64| {
                 covered.iter().map(|&index| value(&stages[index])).sum::<f64>()
             };
@@ -123,6 +125,7 @@ mod tests {
     fn significantly_different_hours_get_separate_rates() {
         let day: Vec<u64> =
             (0..24).map(|hour| if (8..18).contains(&hour) { 30 } else { 1 }).collect();
+        // Returns `(start hour, arrivals per hour)` for each stage fitted to a log of `days` days.
         let rates = |days: u64| -> Vec<_> {
             let fitted =
                 fit_stages(dates(&day, days).into_iter(), Date::MONDAY, days * HOURS_PER_DAY);
@@ -140,11 +143,13 @@ mod tests {
 
     #[test]
     fn weekend_is_a_separate_stage_and_counts_are_preserved() {
-        let mut week = dates(&[10; 24], 5);
-        week.extend(week.clone().into_iter().map(|date| date + HOUR * HOURS_PER_WEEK));
-        let fitted = fit_stages(week.iter().copied(), Date::MONDAY, 2 * HOURS_PER_WEEK);
+        // Two weeks with 10 arrivals per hour from Monday to Friday. Hour 120 is Saturday 00:00.
+        let mut arrival_dates = dates(&[10; 24], 5);
+        arrival_dates
+            .extend(arrival_dates.clone().into_iter().map(|date| date + HOUR * HOURS_PER_WEEK));
+        let fitted = fit_stages(arrival_dates.iter().copied(), Date::MONDAY, 2 * HOURS_PER_WEEK);
         assert_eq!(fitted.iter().map(|stage| stage.start_hour).collect::<Vec<_>>(), [0, 120]);
         let arrivals: f64 = fitted.iter().map(|stage| stage.arrivals).sum();
-        assert!((arrivals - week.len() as f64).abs() < 1e-9, "{arrivals}");
+        assert!((arrivals - arrival_dates.len() as f64).abs() < 1e-9, "{arrivals}");
     }
 }

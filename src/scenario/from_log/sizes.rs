@@ -1,5 +1,5 @@
-//! The joint distribution of page count and call duration, represented by grouping documents into
-//! classes by page count.
+//! Models the joint distribution of page count and call duration. Faxes are grouped into classes by
+//! page count, and each class has its own distribution of call durations.
 
 use std::collections::BTreeMap;
 
@@ -7,26 +7,27 @@ use crate::units::Span;
 
 /// The maximum page count of each class except the last, which is unbounded.
 const CLASS_MAX_PAGES: [u32; 8] = [1, 2, 3, 4, 6, 9, 14, 24];
-/// The number of bins for the call durations of a class. A single class that holds all faxes gets
-/// more bins, because its longest calls vary more.
+/// The number of bins for the call durations of a class.
 const DURATION_BINS: usize = 10;
+/// The number of bins if a single class holds all faxes, as when the log has no page counts. It is
+/// larger because the durations in such a class vary more.
 const SINGLE_CLASS_DURATION_BINS: usize = 40;
 
-/// The documents whose page counts fall in one range.
+/// The faxes whose page counts fall in one range.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct SizeClass {
-    /// The number of documents with each page count.
+    /// The number of faxes with each page count.
     pub(super) page_histogram: BTreeMap<u32, u32>,
     /// Call durations, in seconds.
     durations: Vec<f64>,
 }
 
-/// Returns the index of the class of a document with `pages` pages.
+/// Returns the index of the class of a fax with `pages` pages.
 pub(super) fn class_index(pages: u32) -> usize {
     CLASS_MAX_PAGES.partition_point(|max_pages| *max_pages < pages)
 }
 
-/// Returns the document name for a class, such as `sent-5-to-6` for the prefix `sent`.
+/// Returns the name of the document type for a class, such as `sent-5-to-6` for the prefix `sent`.
 pub(super) fn class_name(prefix: &str, class: usize) -> String {
     let min_pages = if class == 0 { 1 } else { CLASS_MAX_PAGES[class - 1] + 1 };
     match CLASS_MAX_PAGES.get(class) {
@@ -42,8 +43,9 @@ impl SizeClass {
         self.durations.extend(duration.map(Span::as_secs_f64));
     }
 
-    /// Splits the sorted call durations into bins of equal weight and returns the mean of each,
-    /// which preserves the overall mean. `is_only_class` selects the larger number of bins.
+    /// Splits the sorted call durations into bins that each hold the same fraction of them, and
+    /// returns the mean of each bin, in seconds. This preserves the overall mean. `is_only_class`
+    /// selects the larger number of bins.
     pub(super) fn binned_durations(&self, is_only_class: bool) -> Vec<f64> {
         let mut durations = self.durations.clone();
         durations.sort_unstable_by(f64::total_cmp);
@@ -102,6 +104,7 @@ mod tests {
         assert_eq!(bin_means.len(), 10);
         assert!((bin_means[0] - 1.8).abs() < 1e-9, "1, 2 and half of 3: {bin_means:?}");
         assert!((bin_means.iter().sum::<f64>() / 10.0 - 13.0).abs() < 1e-9);
+        // There are never more bins than durations.
         assert_eq!(class.binned_durations(true).len(), 25);
     }
 }

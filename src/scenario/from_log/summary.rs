@@ -1,5 +1,6 @@
-//! Summary metrics of a site, computed in the same way from a real call log and from a run of the
-//! fitted model.
+//! Summary metrics of a site (an installation of fax servers). They are computed in the same way
+//! from a real call log and from a run of the scenario fitted to it, so that the two can be
+//! compared.
 
 use super::{HOUR, SiteLog};
 use crate::call_logs::CallOutcome;
@@ -22,7 +23,7 @@ pub(crate) struct SiteSummary {
     pub(crate) pages: f64,
     /// Total duration of all calls, in minutes.
     pub(crate) line_minutes: f64,
-    /// Faxes in the clock hour with the most arrivals.
+    /// The largest number of faxes that arrived in one clock hour.
     pub(crate) busy_hour_faxes: f64,
     /// Fraction of outgoing calls that got a busy signal.
     pub(crate) busy_fraction: f64,
@@ -85,8 +86,8 @@ impl SiteLog {
         }
     }
 
-    /// Returns the start time of each call. If the records have only minute resolution, this is the
-    /// middle of the window in which the call can have started.
+    /// Returns the start time of each call. If the records have only minute resolution, this is
+    /// halfway between the earliest and the latest time at which the call can have started.
     fn call_starts(&self) -> Vec<Date> {
         let middle = |(earliest, latest): (Span, Span)| {
             Span::from_nanos(u64::midpoint(earliest.as_nanos(), latest.as_nanos()))
@@ -107,11 +108,11 @@ impl SiteLog {
         }
         // At equal times, call ends (-1) sort before call starts (+1).
         changes.sort_unstable();
-        let (mut active, mut peak, mut all_busy) = (0, 0, Span::ZERO);
+        let (mut active_calls, mut peak, mut all_busy) = (0, 0, Span::ZERO);
         for (index, (date, change)) in changes.iter().enumerate() {
-            active += change;
-            peak = peak.max(active);
-            if active >= self.total_lines as i32
+            active_calls += change;
+            peak = peak.max(active_calls);
+            if active_calls >= self.total_lines as i32
                 && let Some((next, _)) = changes.get(index + 1)
             {
                 all_busy += next.since(*date);

@@ -1,4 +1,4 @@
-//! Parsers for lists and for nested sections.
+//! Parsers for lists and for nested sections. A section is a TOML table with a fixed set of keys.
 
 use std::marker::PhantomData;
 
@@ -213,7 +213,8 @@ impl<S: Section> ValueParser for SectionParser<S, Array> {
 // The following helpers are not generic, so that they are compiled only once.
 
 fn list_schema(item: &Json, min_len: usize, allow_single: bool) -> Json {
-    // A single group name can expand to several items, so `minItems` is never more than 1.
+    // The name of a group (a table with a `count`) expands to several items, so a list with one
+    // item may satisfy a larger `min_len`. `minItems` is therefore never more than 1.
     let list = json!({ "type": "array", "items": item, "minItems": min_len.min(1) });
     if allow_single { json!({ "anyOf": [item, list] }) } else { list }
 }

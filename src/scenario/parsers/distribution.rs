@@ -35,7 +35,8 @@ enum Domain {
     Counts,
 }
 
-/// The keys that select a distribution. The last one applies only to counts.
+/// The keys that select a distribution. `geometric` applies only to counts and must stay last,
+/// because the list is cut before it for durations.
 const DISTRIBUTION_NAMES: [&str; 8] = [
     "exponential",
     "hyperexponential",
@@ -57,7 +58,7 @@ impl Domain {
     }
 
     /// Reads a mean, which must be greater than zero.
-    fn read_positive(self, node: &Node, reader: &ScenarioReader) -> Result<f64, ScenarioError> {
+    fn read_mean(self, node: &Node, reader: &ScenarioReader) -> Result<f64, ScenarioError> {
         match self.read_value(node, reader)? {
             0.0 => Err(reader.error_at(&node.location, "the mean must be greater than zero")),
             value => Ok(value),
@@ -93,6 +94,7 @@ impl ValueParser for DistributionParser {
     type Output = Distribution;
 
     fn schema(&self) -> Json {
+        // `cv` below is the coefficient of variation.
         let value = self.domain.value_schema();
         let single_key = |key: &str, parameters: Json| {
             json!({
@@ -195,7 +197,7 @@ impl DistributionParser {
         let (domain, node) = (self.domain, &entry.node);
         match entry.key.as_str() {
             "exponential" => {
-                Ok(Distribution::Exponential { mean: domain.read_positive(node, reader)? })
+                Ok(Distribution::Exponential { mean: domain.read_mean(node, reader)? })
             }
             "uniform" => self.read_uniform(node, reader),
             "erlang" => self.read_with_mean(node, "stages", reader, |node, mean| {
@@ -274,13 +276,14 @@ impl DistributionParser {
         reader.reject_unknown_fields(table, &[parameter, "mean"])?;
         match (table.get(parameter), table.get("mean")) {
             (Some(parameter_node), Some(mean)) => {
-                build(parameter_node, self.domain.read_positive(mean, reader)?)
+                build(parameter_node, self.domain.read_mean(mean, reader)?)
             }
             _ => Err(reader
                 .error_at(&table.location, format!("a parameter is missing; expected {expected}"))),
         }
     }
 
+    /// Reads a list of values or `[value, weight]` pairs. A value without a weight has weight 1.
     fn read_empirical(
         &self,
         node: &Node,

@@ -1,4 +1,6 @@
 //! Parsers for points in time, written as clock times or as durations since the start of the run.
+//! `clock` and `moment` yield the time as written, whereas `instant` converts it to simulation
+//! time.
 
 use serde_json::{Value as Json, json};
 
@@ -37,8 +39,9 @@ impl ValueParser for ClockParser {
         let Value::Text(text) = &node.value else {
             return Err(reader.type_error(node, &self.expected()));
         };
-        let clock: Result<Clock, String> = text.parse();
-        let clock = clock.map_err(|message| reader.error_at(&node.location, message))?;
+        let parsed: Result<Clock, String> = text.parse();
+        let clock = parsed.map_err(|message| reader.error_at(&node.location, message))?;
+        // Remember whether the time is only the key's default, which the user did not write.
         Ok(if node.location == SourceLocation::Default { clock.into_implicit() } else { clock })
     }
 }
@@ -55,8 +58,8 @@ impl ValueParser for MomentParser {
     type Output = Moment;
 
     fn schema(&self) -> Json {
-        let clock = format!("^({WEEKDAY_PATTERN}{SEPARATOR_PATTERN})?{TIME_PATTERN}$");
-        json!({ "type": "string", "pattern": format!("{}|{clock}", pattern::<Span>()) })
+        let clock_pattern = format!("^({WEEKDAY_PATTERN}{SEPARATOR_PATTERN})?{TIME_PATTERN}$");
+        json!({ "type": "string", "pattern": format!("{}|{clock_pattern}", pattern::<Span>()) })
     }
 
     fn expected(&self) -> String {
@@ -135,7 +138,7 @@ impl ValueParser for AscendingInstantsParser {
     }
 }
 
-/// Accepts a pair of instants in ascending order.
+/// Accepts a pair of instants in strictly ascending order: the start and the end of an interval.
 pub(in crate::scenario) fn interval() -> IntervalParser {
     IntervalParser
 }

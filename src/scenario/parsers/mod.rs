@@ -44,7 +44,8 @@ pub(super) trait ValueParser {
     /// Reads and validates the value of `node`.
     fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Self::Output, ScenarioError>;
 
-    /// Describes any nested sections, for code that walks the tree by its key descriptions.
+    /// Returns the description of the sections (tables with fixed keys) that the value contains. By
+    /// default it is a plain value, which contains none.
     fn content(&self) -> KeyContent {
         KeyContent::Value
     }

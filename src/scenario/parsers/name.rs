@@ -1,4 +1,5 @@
-//! Parsers for names that refer to other entities of the scenario.
+//! Parsers for names that refer to entities of the scenario, such as servers, clients and document
+//! types.
 
 use std::marker::PhantomData;
 
@@ -15,6 +16,7 @@ use crate::scenario::reader::ScenarioReader;
 use crate::scenario::tree::{Entry, Node, Table, Value};
 
 /// Resolves the name in `node` to an entity of one of `kinds`. Returns its kind, index and name.
+/// `expected` describes the valid values, for the error if `node` is not a string.
 fn resolve_name<'n>(
     node: &'n Node,
     kinds: &[EntityKind],
@@ -58,7 +60,7 @@ impl<I: EntityId> ValueParser for NameParser<I> {
     }
 }
 
-/// The sender or recipient of a document.
+/// The sender or recipient of a fax.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Endpoint {
     /// A terminal (a client PC).
@@ -83,7 +85,7 @@ impl Endpoint {
     }
 }
 
-/// Accepts the name of a terminal or facsimile.
+/// Accepts the name of a terminal (a client PC) or facsimile (a remote fax machine).
 pub(in crate::scenario) fn endpoint() -> EndpointParser {
     EndpointParser
 }
@@ -138,10 +140,10 @@ impl ValueParser for PageNameParser {
         if is_custom || charts::NAMES.contains(&text.as_str()) {
             return Ok(text.clone());
         }
-        let mut known = charts::NAMES.to_vec();
-        known.extend(reader.names.of_kinds(&[EntityKind::Page]));
+        let mut known_names = charts::NAMES.to_vec();
+        known_names.extend(reader.names.of_kinds(&[EntityKind::Page]));
         let fallback = || "use itu1 to itu8 or a name under `pages`".to_owned();
-        let hint = hint(text, &known, fallback);
+        let hint = hint(text, &known_names, fallback);
         Err(reader.error_at(&node.location, format!("unknown page type `{text}`; {hint}")))
     }
 }

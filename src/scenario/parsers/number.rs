@@ -25,8 +25,8 @@ impl<T: Copy + Into<i128> + TryFrom<i128>> ValueParser for IntegerParser<T> {
     type Output = T;
 
     fn schema(&self) -> Json {
-        let bound = |number: T| number.into() as i64;
-        json!({ "type": "integer", "minimum": bound(self.low), "maximum": bound(self.high) })
+        let to_i64 = |number: T| number.into() as i64;
+        json!({ "type": "integer", "minimum": to_i64(self.low), "maximum": to_i64(self.high) })
     }
 
     fn expected(&self) -> String {
@@ -134,8 +134,8 @@ impl ValueParser for BoolParser {
     }
 }
 
-/// Accepts a quantity with a unit from `low` to `high`. The bounds use scenario file syntax, such
-/// as "1 ms".
+/// Accepts a quantity (a number with a unit) in `low..=high`. The bounds use scenario file syntax,
+/// such as "1 ms".
 pub(in crate::scenario) fn quantity<Q: Quantity>(low: &str, high: &str) -> QuantityParser<Q> {
     let parse_bound = |text: &str| text.parse().expect("the bounds are valid quantities");
     QuantityParser { range: parse_bound(low)..=parse_bound(high) }

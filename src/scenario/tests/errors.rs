@@ -1,4 +1,5 @@
-//! Tests of invalid scenarios and their error messages. Most messages are stored as snapshots.
+//! Tests of invalid scenarios and their error messages, and of the text encodings and CSV logs that
+//! the loader accepts. Most messages are stored as snapshots.
 
 use super::{FULL_SCENARIO, parse_text};
 use crate::ids::{FacsimileId, TerminalId};
@@ -6,7 +7,8 @@ use crate::scenario::{
     Arrivals, Direction, LogRow, Overrides, Replay, Scenario, load, parse, template,
 };
 
-/// Edits that make the full scenario invalid: the original text and its replacement.
+/// Edits that each make `FULL_SCENARIO` invalid: the original text and its replacement. Only the
+/// first occurrence is replaced.
 const INVALID_EDITS: &[(&str, &str)] = &[
     // Unknown keys and wrong types.
     ("seed = 42", "sede = 42"),
@@ -190,7 +192,7 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("waits-at = \"shortest-queue\"", "waits-at = \"nowhere\""),
     ("waiting-threshold = 2", "waiting-threshold = -1"),
     ("repair-crews = 3", "repair-crews = 0"),
-    // Expectations of exact values.
+    // Expectations of approximate equality (`~`), and the `[full]` table.
     ("replications = 10\n", ""),
     ("[\"blocked ~ 0.2\", \"morning.offered ~ 300\"]", "\"lost == 0\""),
     ("within = 0.02\nallowance = 0.01", "within = 0"),
@@ -264,7 +266,7 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("lines = 4", "lines : 4"),
     ("title = \"Everything at once\"", "title = \"Everything"),
     ("[terminals.pc52]", "[terminals.pc52"),
-    // Disturbances.
+    // Disturbances: LAN messages that are lost, duplicated or delayed.
     ("from = [\"server14\", \"store\"]", "from = [\"server14\", \"fax57\"]"),
     ("from = [\"server14\", \"store\"]", "from = \"server41\""),
     ("effect = \"late\"", "effect = \"slow\""),
@@ -336,9 +338,9 @@ fn oversized_file_is_rejected() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("large.toml");
     let file = std::fs::File::create(&path).unwrap();
-    let error_for_size = |length| {
+    let error_for_size = |size| {
         // A sparse file takes no disk space.
-        file.set_len(length).unwrap();
+        file.set_len(size).unwrap();
         load(&path, &Overrides::default()).unwrap_err().message().to_owned()
     };
     let too_large = "this file exceeds the limit of 64 MB for a scenario; use a smaller file";
@@ -353,7 +355,9 @@ fn common_encodings_and_line_endings_are_accepted() {
     let utf16 =
         |to_bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(to_bytes).collect::<Vec<_>>();
     let [little_endian, big_endian] = [utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)];
-    let encodings = [
+    let file_contents = [
+        // UTF-16 with and without a byte order mark, then UTF-8 with a byte order mark, with CR and
+        // with CRLF.
         [b"\xff\xfe", &little_endian[..]].concat(),
         [b"\xfe\xff", &big_endian[..]].concat(),
         little_endian,
@@ -364,7 +368,7 @@ fn common_encodings_and_line_endings_are_accepted() {
     ];
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("office.toml");
-    for (index, octets) in encodings.iter().enumerate() {
+    for (index, octets) in file_contents.iter().enumerate() {
         std::fs::write(&path, octets).unwrap();
         let loaded = load(&path, &Overrides::default());
         let scenario = loaded.unwrap_or_else(|error| panic!("{index}: {error}")).scenario;
@@ -406,7 +410,8 @@ fn crlf_and_byte_order_mark_are_accepted() {
     );
 }
 
-/// Loads the full scenario with one traffic source replaced by a CSV log with this `content`.
+/// Loads the full scenario with its second traffic source replaced by a CSV log with this
+/// `content`.
 fn load_with_log(content: &[u8]) -> Result<Scenario, String> {
     let directory = tempfile::tempdir().unwrap();
     std::fs::write(directory.path().join("calls.csv"), content).unwrap();
@@ -428,7 +433,10 @@ fn csv_log_rows_are_parsed() {
     let Arrivals::Log(Replay { rows, .. }) = &scenario.traffic[1].arrivals else {
         panic!("expected replayed traffic")
     };
+    // The blank row and the row of empty fields are skipped.
     assert_eq!(rows.len(), 2);
+    // The run starts on Monday at 08:00. Terminal 1 is `pc53`, facsimile 0 is `fax57`, and document
+    // type 1 is `paper`.
     let expected = LogRow {
         at: super::hours_after_start(24),
         direction: Direction::Incoming,
@@ -464,6 +472,7 @@ fn from_key_conflicts_with_a_log() {
     let directory = tempfile::tempdir().unwrap();
     let log = directory.path().join("calls.csv");
     std::fs::write(&log, "at,from,to,document\n").unwrap();
+    // The traffic source whose `rate` is replaced still has its `from` key.
     let text = FULL_SCENARIO.replace("rate = \"0.5 /min\"", &format!("log = '{}'", log.display()));
     let message = parse_text(&text).unwrap_err().to_string();
     assert!(message.contains(": `from` comes from the rows of the log; remove it\n"), "{message}");

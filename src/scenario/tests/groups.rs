@@ -7,7 +7,9 @@ use crate::scenario::{
     Arrivals, LoadedScenario, Name, Named, Overrides, Part, Route, Scenario, ScenarioError, parse,
 };
 
-/// A central server and three branches, which are identical except that the second has more lines.
+/// A central server and three branch servers, which are identical except that the second has more
+/// lines. `centre` has the server ID 0, and `s1` to `s3` have the IDs 1 to 3. The clients `pc1` to
+/// `pc7` have the terminal IDs 0 to 6.
 const BRANCHES: &str = r#"
 length = "1 h"
 
@@ -71,11 +73,13 @@ for = "1 min"
 that = "s3.lines_busy.mean < 2 erlang"
 "#;
 
+/// Loads [`BRANCHES`] with each of `options` as a `--set` option.
 fn load_with(options: &[&str]) -> Result<LoadedScenario, ScenarioError> {
     let set = options.iter().map(|option| (*option).to_owned()).collect();
     parse("office.toml", BRANCHES, &Overrides { seed: None, set })
 }
 
+/// Like [`load_with`], for options that must be valid.
 fn scenario_with(options: &[&str]) -> Scenario {
     load_with(options).unwrap_or_else(|error| panic!("{error}")).scenario
 }
@@ -99,9 +103,11 @@ fn table_with_count_expands_to_numbered_members() {
 #[test]
 fn group_reference_expands_according_to_its_key() {
     let scenario = scenario_with(&[]);
-    let servers: Vec<_> = scenario.terminals.iter().map(|terminal| &terminal.servers[..]).collect();
+    let servers_by_terminal: Vec<_> =
+        scenario.terminals.iter().map(|terminal| &terminal.servers[..]).collect();
     let expected = [1, 2, 3, 1, 2, 3, 1].map(|number| [ServerId(number), ServerId(0)]);
-    assert_eq!(servers, expected, "references to a smaller group wrap around");
+    assert_eq!(servers_by_terminal, expected, "references to a smaller group wrap around");
+    // The phone number of `pc5` is that of its branch server, `s2`.
     assert_eq!(scenario.terminals[4].number.servers, [ServerId(2)]);
     let hunt_group: Vec<_> = scenario.hunt_groups[0].servers.iter().map(Name::id).collect();
     assert_eq!(hunt_group, [1, 2, 3, 0].map(ServerId));
@@ -123,8 +129,8 @@ fn group_reference_expands_according_to_its_key() {
     );
     let drains: Vec<_> = scenario.drains.iter().map(|drain| drain.server.id()).collect();
     assert_eq!(drains, [1, 2, 3].map(ServerId));
-    let disturbed = [1, 2, 3].map(|number| Node::Server(ServerId(number)));
-    assert_eq!(scenario.disturbances[0].from, Some(disturbed.to_vec()));
+    let disturbed_senders = [1, 2, 3].map(|number| Node::Server(ServerId(number)));
+    assert_eq!(scenario.disturbances[0].from, Some(disturbed_senders.to_vec()));
     let peers = scenario_with(&["s.peers=[\"s\", \"centre\"]"]).servers[2].peers.clone();
     let peers: Vec<_> = peers.iter().flatten().map(Name::id).collect();
     assert_eq!(peers, [1, 3, 0].map(ServerId), "all but the server itself");
@@ -140,14 +146,14 @@ fn group_reference_expands_according_to_its_key() {
 
 #[test]
 fn options_change_groups_and_their_members() {
-    let lines = |options: &[&str]| {
+    let lines_per_server = |options: &[&str]| {
         let scenario = scenario_with(options);
         scenario.servers.iter().map(|server| server.lines).collect::<Vec<_>>()
     };
-    assert_eq!(lines(&["s.lines=4"]), [8, 4, 5, 4]);
-    assert_eq!(lines(&["s3.lines=4"]), [8, 2, 5, 4]);
-    assert_eq!(lines(&["servers.s3.lines=4", "s.lines=3"]), [8, 3, 5, 4]);
-    assert_eq!(lines(&["s.count=4"]), [8, 2, 5, 2, 2]);
+    assert_eq!(lines_per_server(&["s.lines=4"]), [8, 4, 5, 4]);
+    assert_eq!(lines_per_server(&["s3.lines=4"]), [8, 2, 5, 4]);
+    assert_eq!(lines_per_server(&["servers.s3.lines=4", "s.lines=3"]), [8, 3, 5, 4]);
+    assert_eq!(lines_per_server(&["s.count=4"]), [8, 2, 5, 2, 2]);
     let error_for = |option: &str| load_with(&[option]).unwrap_err().to_string();
     assert!(
         error_for("s4.lines=2").contains("`s4` is neither a key nor a name"),
@@ -165,35 +171,38 @@ fn explain_keeps_groups_unexpanded() {
     assert_explain_round_trips(&loaded);
     let explained = loaded.explain();
     assert!(explained.contains("\n[servers.s]\ncount = 3 "), "{explained}");
-    let member = explained
+    let from_member_table = explained
         .split("\n[servers.s3]\n")
         .nth(1)
         .expect("the overridden member has its own table");
-    assert!(member.starts_with("lan = \"branch\" "), "{member}");
-    assert!(member.contains("\nlines = 4 "), "{member}");
+    assert!(from_member_table.starts_with("lan = \"branch\" "), "{from_member_table}");
+    assert!(from_member_table.contains("\nlines = 4 "), "{from_member_table}");
     assert!(!explained.contains("[servers.s1]"), "{explained}");
 }
 
 #[test]
 fn documented_group_example_behaves_as_described() {
-    let page = include_str!("../../../docs/scenarios.md");
-    let (_, section) = page.split_once("\n## Groups\n").expect("the page has a Groups section");
+    let markdown = include_str!("../../../docs/scenarios.md");
+    let (_, section) = markdown.split_once("\n## Groups\n").expect("the page has a Groups section");
     let (_, rest) = section.split_once("```toml\n").expect("the section has a TOML example");
     let (example, _) = rest.split_once("```").expect("the code fence is closed");
-    let read = |set: &[&str]| {
+    let load_example = |set: &[&str]| {
         let set = set.iter().map(|option| (*option).to_owned()).collect();
         let loaded = parse("example.toml", example, &Overrides { seed: None, set });
         loaded.unwrap_or_else(|error| panic!("{error}")).scenario
     };
-    let scenario = read(&[]);
+    // The example has ten servers `s` with 4 lines each, except that `s3` has 8. Its 200 clients
+    // are assigned to them in turn, so `pc12` (index 11) belongs to `s2` (ID 1).
+    let scenario = load_example(&[]);
     assert_eq!((scenario.servers.len(), scenario.terminals.len()), (10, 200));
     assert_eq!((scenario.servers[2].lines, scenario.servers[3].lines), (8, 4));
     assert_eq!(scenario.terminals[11].servers, [ServerId(1)]);
     assert_eq!(scenario.faults[1].name, "fault1-s2");
-    let lines = read(&["s.lines=6"]).servers.iter().map(|server| server.lines).collect::<Vec<_>>();
+    let lines =
+        load_example(&["s.lines=6"]).servers.iter().map(|server| server.lines).collect::<Vec<_>>();
     assert_eq!(lines, [6, 6, 8, 6, 6, 6, 6, 6, 6, 6]);
-    assert_eq!(read(&["s3.lines=6"]).servers[2].lines, 6);
-    assert_eq!(read(&["s.count=20"]).servers.len(), 20);
+    assert_eq!(load_example(&["s3.lines=6"]).servers[2].lines, 6);
+    assert_eq!(load_example(&["s.count=20"]).servers.len(), 20);
 }
 
 /// Edits that make [`BRANCHES`] invalid: the original text, its replacement, and the expected

@@ -8,14 +8,16 @@ use crate::scenario::{Arrivals, LoadedScenario, Overrides, Route, Scenario, pars
 /// The smallest scenario with any traffic.
 const MINIMAL: &str = "[servers.fax]\nlines = 4\n[[traffic]]\nrate = \"100 /h\"\n";
 
-/// Parses `text`, and asserts that its `explain` output parses back to the same scenario.
+/// Parses `text`, and asserts that its `explain` output (the scenario with all defaults written
+/// out) parses back to the same scenario.
 fn load_checked(text: &str) -> LoadedScenario {
     let loaded = parse_text(text).unwrap_or_else(|error| panic!("{error}"));
     assert_explain_round_trips(&loaded);
     loaded
 }
 
-/// Returns the route of the traffic source with index `source`.
+/// Returns the route (the possible senders and recipients) of the Poisson traffic source with index
+/// `source`.
 fn route(scenario: &Scenario, source: usize) -> &Route {
     match &scenario.traffic[source].arrivals {
         Arrivals::Poisson { mix, .. } => &mix.route,
@@ -30,16 +32,19 @@ fn one_server_and_a_rate_suffice() {
     assert_eq!(scenario.length.to_string(), "1 d");
     assert_eq!(*route(scenario, 0), Route::ToFacsimile(vec![TerminalId(0)], vec![FacsimileId(0)]));
     let explained = loaded.explain();
-    for line in
+    for key_and_value in
         ["length = \"1 d\"", "lan = \"lan\"", "from = \"clients\"", "documents = \"letter\""]
     {
-        let is_default_line = |shown: &str| shown.starts_with(line) && shown.ends_with("# default");
-        assert!(explained.lines().any(is_default_line), "{line}\n{explained}");
+        let is_default_line =
+            |line: &str| line.starts_with(key_and_value) && line.ends_with("# default");
+        assert!(explained.lines().any(is_default_line), "{key_and_value}\n{explained}");
     }
 }
 
 #[test]
 fn default_entities_can_be_referenced_and_overridden() {
+    // `clients`, `remote` and `letter` are the default client, remote fax machine and document
+    // type.
     let text = format!("{MINIMAL}[[traffic]]\nfrom = \"remote\"\nrate = \"1 /h\"\n");
     let set = ["fax.count=3", "clients.read-after=1 min", "remote.busy=0.5", "letter.count=3"];
     let overrides = Overrides { seed: None, set: set.map(str::to_owned).to_vec() };
@@ -80,13 +85,16 @@ fn declared_entities_take_precedence_over_defaults() {
 #[test]
 fn ambiguous_keys_are_reported_as_missing() {
     let error_for = |text: String| parse_text(&text).unwrap_err().to_string();
+    // With two LANs, a server has no default LAN.
     let lan_error = error_for(format!("{MINIMAL}[lans.a]\n[lans.b]\n"));
     assert!(
         lan_error.starts_with("office.toml:1:10: `lan` is missing; add `lan = ...`"),
         "{lan_error}"
     );
+    // A bulletin board has no default readers.
     let recipient_error = error_for(format!("{MINIMAL}service = \"board\"\n"));
     assert!(recipient_error.starts_with("office.toml:3:1: `to` is missing; "), "{recipient_error}");
+    // With two document types, traffic has no default type.
     let documents = "[documents.a]\npages = [\"itu1\"]\n[documents.b]\npages = [\"itu1\"]\n";
     let documents_error = error_for(format!("{MINIMAL}{documents}"));
     assert!(
@@ -101,6 +109,8 @@ fn schema_allows_minimal_scenarios() {
     assert_eq!(schema.get("required"), None);
     for key in ["servers", "terminals", "traffic"] {
         let section = &schema["properties"][key];
+        // The keys of named tables are under `additionalProperties`, and those of an array of
+        // tables are under `items`.
         let section = section.get("additionalProperties").unwrap_or(&section["items"]);
         assert!(section["properties"].is_object() && section.get("required").is_none(), "{key}");
     }

@@ -22,7 +22,14 @@ use crate::protocol::{
 use crate::systems;
 use crate::units::{BitRate, EventRate, Octets, Span, Time};
 
-/// A scenario that uses as many keys as can be combined.
+/// A scenario that uses as many keys as can be combined. It starts on Monday at 08:00. IDs count
+/// from 0 in file order:
+///
+/// - LANs: `lan12`, `lan11`, `lan9`.
+/// - Servers: `server14`, `server15`. The shared queue `store` follows with the server ID 2.
+/// - Terminals (client PCs): `pc52`, `pc53`.
+/// - Facsimiles (remote fax machines): `fax57`.
+/// - Document types: `letter`, `paper`.
 const FULL_SCENARIO: &str = include_str!("full.toml");
 
 fn parse_text(text: &str) -> Result<LoadedScenario, ScenarioError> {
@@ -128,6 +135,7 @@ fn shared_queue_policy_gets_a_default_queue() {
     assert_eq!((queue.name.as_str(), queue.lines), ("queue", 0));
     assert_eq!(queue.lan, servers[0].lan);
     assert_eq!(queue.storage, servers.iter().map(|server| server.storage).sum());
+    // `sales` is a client in the template.
     let with_default_name_taken = text.replace("sales", "queue");
     let message =
         parse("office.toml", &with_default_name_taken, &overrides).unwrap_err().to_string();
@@ -135,22 +143,24 @@ fn shared_queue_policy_gets_a_default_queue() {
 }
 
 #[test]
-fn mirroring_requires_a_second_server() {
+fn keeping_two_copies_requires_a_second_server() {
     let single_server =
         "length = \"1 h\"\nrules = \"hardened\"\n[lans.lan]\n[servers.server]\nlan = \"lan\"\n";
     assert!(parse_text(single_server).is_ok());
-    let mirrored = format!("{single_server}[settings.hardened]\ncopies = 2\n");
+    let with_two_copies = format!("{single_server}[settings.hardened]\ncopies = 2\n");
     assert_eq!(
-        parse_text(&mirrored).unwrap_err().to_string(),
+        parse_text(&with_two_copies).unwrap_err().to_string(),
         "office.toml:7:10: `copies` is 2, but there is no other server to hold the second copy; \
          add a server or set `copies = 1`\n7 | copies = 2\n  |          ^"
     );
     let peerless_servers =
         "[servers.server]\nlan = \"lan\"\npeers = []\n[servers.other]\nlan = \"lan\"\npeers = []\n";
-    let without_peers = mirrored.replace("[servers.server]\nlan = \"lan\"\n", peerless_servers);
+    let without_peers =
+        with_two_copies.replace("[servers.server]\nlan = \"lan\"\n", peerless_servers);
     let error = parse_text(&without_peers).unwrap_err().to_string();
     assert!(error.contains("no peer to hold the second copy"), "{error}");
-    assert!(parse_text(&mirrored.replace("hardened\"", "seed\"")).is_ok());
+    // The policy `seed` ignores the settings of `hardened`.
+    assert!(parse_text(&with_two_copies.replace("hardened\"", "seed\"")).is_ok());
 }
 
 #[test]
@@ -178,6 +188,8 @@ fn traffic_is_resolved_to_simulation_time() {
     let Arrivals::Poisson { stages, period, mix } = &morning.arrivals else {
         panic!("expected Poisson arrivals")
     };
+    // The file's daily stages start at 08:00, 18:00 and 07:00, which is 0, 10 and 23 hours into the
+    // run.
     let expected = [(0, "20 /h"), (10, "2 /h"), (23, "6 /h")];
     assert_eq!(
         *stages,
@@ -194,6 +206,7 @@ fn traffic_is_resolved_to_simulation_time() {
     assert_eq!(mix.route, Route::ToFacsimile(vec![TerminalId(0)], vec![FacsimileId(0)]));
     assert_eq!((unnamed.priority, unnamed.expires_after), (7, Some(Span::from_secs(6 * 3_600))));
     let send_at = unnamed.send_at.expect("`send-at` is set");
+    // `send-at` is 22:00. At 23:00 on Monday, its next occurrence is on Tuesday.
     assert_eq!(send_at.next(scenario.start, hours_after_start(15)), hours_after_start(38));
     let Arrivals::At { mix, .. } = &notices.arrivals else {
         panic!("expected fixed arrival times")
@@ -237,6 +250,7 @@ fn faults_drains_and_disturbances_are_resolved_to_simulation_time() {
     assert_eq!(
         parts,
         [
+            // `Unit` is the fax modem, and `Hook` is a line stuck off-hook.
             Part::Unit(server),
             Part::Line(server),
             Part::Storage(server),
@@ -289,6 +303,7 @@ fn faults_drains_and_disturbances_are_resolved_to_simulation_time() {
         (MessageFault::Late, Some(3), Span::from_secs(20))
     );
     let (from, to) = (queue_node, Node::Terminal(TerminalId(0)));
+    // The delay applies for ten minutes, from one hour after the start.
     assert!(
         delay.applies_to(hours_after_start(1), from, to)
             && !delay.applies_to(hours_after_start(2), from, to)
@@ -312,6 +327,7 @@ fn non_repeating_stages_start_with_zero_rate() {
         panic!("expected stages without a period")
     };
     assert_eq!(stages[0], RateStage { at: Time::ZERO, rate: EventRate::ZERO });
+    // The first stage in the file starts at 08:30, half an hour into the run.
     assert_eq!(stages[1].at, Time::ZERO + Span::from_secs(1_800));
     assert_eq!(stages.len(), 4);
 }

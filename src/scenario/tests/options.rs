@@ -1,4 +1,6 @@
-//! Tests of `--set` and `--seed` overrides, and of reloading the output of `explain`.
+//! Tests of `--set` and `--seed` overrides, and of reloading the output of `explain`, which prints
+//! a scenario with all its defaults. See `FULL_SCENARIO` for the IDs of the entities that the
+//! options name.
 
 use proptest::prelude::*;
 
@@ -35,6 +37,8 @@ fn set_overrides_top_level_keys_and_named_entities() {
     let settings = scenario_with("settings.seed.answer-time=7 s").settings;
     assert_eq!(settings.seed.answer_time, Span::from_secs(7));
     assert_eq!(scenario_with("start=Mon 07:00").start.to_string(), "Mon 07:00");
+    // `morning` and `once` are traffic sources, `slow` is a fault, `holiday` is a drain and `ward`
+    // is a hunt group. In paths, positions count from 1.
     assert_eq!(scenario_with("morning.redials=7").traffic[0].redials, 7);
     assert_eq!(scenario_with("traffic.morning.redials=7").traffic[0].redials, 7);
     assert_eq!(scenario_with("traffic.2.redials=7").traffic[1].redials, 7);
@@ -47,12 +51,13 @@ fn set_overrides_top_level_keys_and_named_entities() {
     assert_eq!(scenario_with("pc52.server=server15").terminals[0].servers, [ServerId(1)]);
     let bridges = scenario_with("bridge13.joins=['lan12', \"lan11\"]").bridges;
     assert_eq!(bridges[0].joins[0].id(), LanId(0));
+    // The run starts at 08:00.
     let Arrivals::At { instants, .. } = &scenario_with("once.at=09:00").traffic[2].arrivals else {
         panic!("expected fixed arrival times")
     };
     assert_eq!(*instants, [hours_after_start(1)]);
-    let twice = load_with(&["server14.lines=6", "server14.lines=7"]).unwrap();
-    assert_eq!(twice.scenario.servers[0].lines, 7, "the last option wins");
+    let set_twice = load_with(&["server14.lines=6", "server14.lines=7"]).unwrap();
+    assert_eq!(set_twice.scenario.servers[0].lines, 7, "the last option wins");
 }
 
 /// `patent` and `seed` name the same policy, and `seed` is the canonical name. The top-level key
@@ -81,6 +86,7 @@ fn patent_is_an_alias_of_the_seed_policy() {
 
 #[test]
 fn terminal_resolution_and_poll_interval_can_be_set() {
+    // `seed=1` only changes the random seed, so the terminal is as in the file.
     let unchanged = &scenario_with("seed=1").terminals[0];
     assert_eq!((unchanged.resolution, unchanged.search_every), (None, None));
     for resolution in ["72 dpi", "300x600 dpi"] {
@@ -101,6 +107,7 @@ fn terminal_resolution_and_poll_interval_can_be_set() {
     assert!(message.contains(expected), "{message}");
 }
 
+/// A mutant is a variant of the protocol with a deliberate bug.
 #[test]
 fn hardened_policy_accepts_a_mutant_setting() {
     let mutant_of =
@@ -135,6 +142,7 @@ fn seed_option_takes_precedence_over_set() {
 
 #[test]
 fn set_creates_missing_tables() {
+    // Remove all `[settings.*]` tables from the file.
     let start = FULL_SCENARIO.find("[settings.conventional]").unwrap();
     let end = FULL_SCENARIO.find("[lans.lan12]").unwrap();
     let mut text = FULL_SCENARIO.to_owned();

@@ -1,5 +1,5 @@
-//! Tests that the JSON Schema accepts every scenario that loads, because editors flag whatever the
-//! schema rejects.
+//! Tests that the JSON Schema accepts valid scenarios, because editors flag whatever the schema
+//! rejects. A few invalid values check that it does not accept everything.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -21,12 +21,12 @@ fn find_violation(schema: &Json, value: &Json, path: &str) -> Option<String> {
     };
     let check_limit =
         |is_satisfied: &dyn Fn(f64, f64) -> bool, value: Option<f64>, limit: &Json| {
-            let is_satisfied = value
+            let is_within_limit = value
                 .is_none_or(|it| is_satisfied(it, limit.as_f64().expect("the limit is a number")));
-            (!is_satisfied).then(|| format!("{path}: {value:?} is beyond {limit}"))
+            (!is_within_limit).then(|| format!("{path}: {value:?} is beyond {limit}"))
         };
-    let entries = schema.as_object().expect("the schema is an object").iter();
-    let mut violations = entries.filter_map(|(keyword, argument)| match keyword.as_str() {
+    let keywords = schema.as_object().expect("the schema is an object").iter();
+    let mut violations = keywords.filter_map(|(keyword, argument)| match keyword.as_str() {
         "type" => {
             let has_type = match argument.as_str().expect("`type` is a string") {
                 "string" => value.is_string(),
@@ -41,7 +41,8 @@ fn find_violation(schema: &Json, value: &Json, path: &str) -> Option<String> {
         }
         "anyOf" => {
             let alternatives = argument.as_array().expect("`anyOf` is an array").iter();
-            // A violation, the last one, is returned only if every alternative has one.
+            // If any alternative matches, `?` returns no violation. Otherwise the last
+            // alternative's violation is reported.
             alternatives
                 .map(|schema| find_violation(schema, value, path))
                 .collect::<Option<Vec<_>>>()?
@@ -102,6 +103,7 @@ fn find_violation(schema: &Json, value: &Json, path: &str) -> Option<String> {
     violations.next()
 }
 
+/// Returns the TOML files in `folder` and its subfolders.
 fn scenario_files(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder)
         .expect("the folder is readable")
@@ -131,7 +133,8 @@ fn schema_accepts_every_scenario_in_the_repository() {
     }
 }
 
-/// Covers unusual but valid spellings, and invalid values.
+/// The schema and the loader must both accept unusual but valid spellings, such as no-break and
+/// thin spaces before units, and both reject invalid values.
 #[test]
 fn schema_agrees_with_the_loader_on_edge_cases() {
     let schema = schema();
@@ -150,6 +153,7 @@ fn schema_agrees_with_the_loader_on_edge_cases() {
         "expect = [{ that = \"within(5\u{a0}min) >= 95\u{a0}%\" }]",
         "lans.l.count = 2\nbridges.line.joins = [\"l\"]\nservers.a.lan = \"l1\"\nservers.b.lan = \"l2\"",
     ] {
+        // The `lans` snippet declares its own servers.
         let text = if snippet.starts_with("lans") {
             format!("{snippet}\n[[traffic]]\nrate = \"10 /h\"\n")
         } else {

@@ -8,6 +8,8 @@ use crate::units::{Span, Time};
 /// Four rows of a real log; see `tests/fixtures/README.md`.
 const REAL_LOG: &str = include_str!("../../../tests/fixtures/xferfaxlog");
 
+/// A scenario without traffic: one server, two terminals (client PCs) and two facsimiles (remote
+/// fax machines).
 const NETWORK: &str = r#"
 length = "1 d"
 [lans.lan11]
@@ -25,6 +27,8 @@ server = "server14"
 pages = ["itu1", "itu4"]
 "#;
 
+/// A traffic source that replays the log file `first`. The listed terminals and facsimiles stand in
+/// for logged names that match nothing in the scenario.
 const LOG_TRAFFIC: &str = "[[traffic]]\nxferfaxlog = \"first\"\nterminals = [\"pc52\", \"pc53\"]\n\
                        facsimiles = [\"fax57\", \"fax58\"]\ndocuments = \"letter\"\n";
 
@@ -55,16 +59,18 @@ fn replays(loaded: &LoadedScenario) -> Vec<&Replay> {
     replays.collect()
 }
 
-/// Returns the arrival time in seconds and the page count of each document in `log`.
+/// Returns the arrival time in seconds and the page count of each fax in `log`.
 fn times_and_pages(log: &str) -> Vec<(f64, Option<u32>)> {
     let loaded = load_with_logs("", LOG_TRAFFIC, &[log]).unwrap();
     replays(&loaded)[0].rows.iter().map(|row| (row.at.as_secs_f64(), row.pages)).collect()
 }
 
-/// Formats a 14-field log row, with fixed values for the fields that the tests do not vary.
+/// Formats a 14-field log row, with fixed values for the fields that the tests do not vary. Every
+/// call is on the modem `ttyS0` and lasts 0:57.
 ///
-/// `endpoints` holds the sender, the called number and the remote machine's station ID. `reason` is
-/// the error message, or empty if the call succeeded.
+/// `job` is the job ID of a `SEND` row, or the file name of a `RECV` row. `endpoints` holds the
+/// sender, the called number and the remote machine's station ID. `reason` is the error message, or
+/// empty if the call succeeded.
 fn row(
     time_of_day: &str,
     kind: &str,
@@ -100,7 +106,8 @@ fn real_log_is_replayed() {
     let (pc52, pc53) = (TerminalId(0), TerminalId(1));
     let (fax57, fax58) = (FacsimileId(0), FacsimileId(1));
     let outgoing = Direction::Outgoing;
-    // Minutes since the start, direction, terminal, facsimile and page count.
+    // Minutes since the start, direction, terminal, facsimile and page count (`None` if no page was
+    // logged). The log's first two rows are attempts to send the same fax.
     let expected = [
         (0.0, outgoing, pc52, fax57, None),
         (26.0, outgoing, pc52, fax58, None),
@@ -108,12 +115,13 @@ fn real_log_is_replayed() {
     ];
     assert_eq!(rows, expected);
     assert!(replay.left_out.is_empty());
+    // 8 h 51 min after the start at 03:09.
     let noon = loaded.scenario.date(Time::ZERO + Span::from_secs(8 * 3_600 + 51 * 60));
     assert_eq!(noon.to_string(), "03/30/08 12:00");
 }
 
 #[test]
-fn attempts_of_one_job_are_one_document() {
+fn attempts_of_one_job_are_one_fax() {
     let log = [
         send_row("08:00", "7", 0, "Busy signal detected"),
         send_row("08:03", "7", 2, "No carrier detected"),
@@ -121,23 +129,25 @@ fn attempts_of_one_job_are_one_document() {
         send_row("08:06", "7", 3, ""),
         send_row("08:09", "7", 5, ""),
     ];
-    // The first three rows of job 7 are one document of 0 + 2 + 3 pages. Its fourth row follows a
-    // successful delivery, so it is a new document.
+    // The first three rows of job 7 are one fax of 0 + 2 + 3 pages. Its fourth row follows a
+    // successful delivery, so it is a new fax.
     let expected = [(0.0, Some(5)), (300.0, Some(4)), (540.0, Some(5))];
     assert_eq!(times_and_pages(&log.concat()), expected);
 }
 
-/// Job IDs eventually wrap around, and each server assigns its own.
+/// A job ID alone does not identify a fax: IDs eventually wrap around, and each server assigns its
+/// own.
 #[test]
-fn same_job_id_to_another_number_is_a_separate_document() {
-    let other = row("08:01", "SEND", "7", ["anna@host", "556", ""], 1, "");
-    // The first call fails, so only the number shows that the second row is not its retry.
-    let log = send_row("08:00", "7", 1, "No answer from remote") + &other;
+fn same_job_id_to_another_number_is_a_separate_fax() {
+    let to_other_number = row("08:01", "SEND", "7", ["anna@host", "556", ""], 1, "");
+    // The first call fails, so only the different phone number shows that the second row is not a
+    // retry.
+    let log = send_row("08:00", "7", 1, "No answer from remote") + &to_other_number;
     assert_eq!(times_and_pages(&log), [(0.0, Some(1)), (60.0, Some(1))]);
 }
 
 #[test]
-fn each_file_received_is_a_document() {
+fn each_file_received_is_a_separate_fax() {
     let receive = |time_of_day, file, reason| {
         row(time_of_day, "RECV", file, ["fax", "100", "555"], 2, reason)
     };
@@ -187,7 +197,7 @@ fn endpoints_map_to_entities_of_the_same_name() {
 }
 
 #[test]
-fn rows_of_other_kinds_are_counted() {
+fn call_rows_are_skipped_and_counted() {
     let call = row("07:59", "CALL", "", ["fax", "100", ""], 0, "");
     let submit = "03/30/08 08:00\tSUBMIT\t\"\"\t\"\"\t7\n";
     let log = [&call, submit, &call, &send_row("08:00", "7", 1, "")].concat();
@@ -211,6 +221,8 @@ fn fax_arrives_at_its_submission_time() {
         submit("09:00", 7),
         send_row("09:10", "7", 4, ""),
     ];
+    // The first two submissions are spread over their minute. Job 9 has no `SUBMIT` row, so it
+    // arrives at its call. The ID 7 is then reused for a new fax.
     let expected = [(0.0, Some(1)), (30.0, Some(2)), (1_800.0, Some(3)), (3_600.0, Some(4))];
     assert_eq!(times_and_pages(&log.concat()), expected);
 }
@@ -224,6 +236,8 @@ fn calls_on_one_modem_do_not_overlap() {
     let log =
         short_call("08:00", "1") + &short_call("08:00", "2") + &call_on_other_modem("08:00", "3");
     let times: Vec<_> = times_and_pages(&log).into_iter().map(|(time, _)| time).collect();
+    // Even spacing would give 0, 20 and 40 s, but the second call must wait for the first, which
+    // lasts 40 s.
     assert_eq!(times, [0.0, 40.0, 40.0]);
 }
 
@@ -242,9 +256,9 @@ fn unknown_endpoints_get_default_stand_ins() {
 
 #[test]
 fn logs_of_several_servers_share_one_start_date() {
-    let second = LOG_TRAFFIC.replace("first", "second");
+    let second_traffic = LOG_TRAFFIC.replace("first", "second");
     let logs = [&*send_row("08:30", "1", 1, ""), &*send_row("08:10", "1", 1, "")];
-    let traffic = format!("{LOG_TRAFFIC}{second}");
+    let traffic = format!("{LOG_TRAFFIC}{second_traffic}");
     let loaded = load_with_logs("", &traffic, &logs).unwrap();
     let first_arrival_minutes = |loaded: &LoadedScenario| {
         let minutes = |replay: &&Replay| replay.rows[0].at.as_secs_f64() / 60.0;
@@ -263,8 +277,8 @@ fn log_errors_include_line_and_column() {
     let good = send_row("08:00", "1", 1, "");
     let bad = good.replace("\t1\t0:57", "\tone\t0:57");
     let call = row("07:59", "CALL", "", ["fax", "100", ""], 0, "");
-    let with_key = |key: &str| format!("{LOG_TRAFFIC}{key}\n");
-    let without = |key: &str| {
+    let traffic_with = |key: &str| format!("{LOG_TRAFFIC}{key}\n");
+    let traffic_without = |key: &str| {
         let lines = LOG_TRAFFIC.lines().filter(|line| !line.starts_with(key));
         lines.collect::<Vec<_>>().join("\n")
     };
@@ -278,10 +292,10 @@ fn log_errors_include_line_and_column() {
         (LOG_TRAFFIC.replace("\"first\"", "\"nowhere\""), good.clone()),
         (LOG_TRAFFIC.replace("\"first\"", "5"), good.clone()),
         (with_two_documents, good.clone()),
-        (with_key("from = \"pc52\""), good.clone()),
-        (with_key("service = \"broadcast\""), good.clone()),
-        (with_key("rate = \"1 /h\""), good.clone()),
-        (without("xferfaxlog"), good),
+        (traffic_with("from = \"pc52\""), good.clone()),
+        (traffic_with("service = \"broadcast\""), good.clone()),
+        (traffic_with("rate = \"1 /h\""), good.clone()),
+        (traffic_without("xferfaxlog"), good),
     ];
     let messages =
         cases.iter().map(|(traffic, log)| load_with_logs("", traffic, &[log]).unwrap_err());
