@@ -25,6 +25,7 @@ pub fn busy_hour(scenario: &Scenario) -> BusyHour {
         active().map(|traffic| traffic.expected_arrivals_until(scenario.load, at)).sum()
     };
     let cumulative: Vec<f64> = sample_times.iter().map(arrivals_until).collect();
+    // Take the earliest busy hour, as the indices of its start and end in `sample_times`.
     let (first, last) = busiest_hours(&cumulative)[0];
     let (begin, end) = (sample_times[first], sample_times[last]);
     let measured_length = sample_times[sample_times.len() - 1].since(sample_times[0]);
@@ -43,7 +44,9 @@ mod tests {
     use super::*;
     use crate::scenario::{Overrides, parse};
 
-    /// Returns the start and end of the busy hour in minutes, and its rounded ratio.
+    /// Returns the start and end of the busy hour in minutes since the start of the run, and its
+    /// ratio rounded to two decimals. The run starts at 06:00 and lasts three days, including a
+    /// warm-up of 30 minutes. `traffic` is TOML that defines the arrivals.
     fn busy_hour_of(traffic: &str) -> (u64, u64, f64) {
         let text = format!(
             "length = \"3 d\"\nwarm-up = \"30 min\"\nstart = \"Mon 06:00\"\n[lans.lan]\n[servers.s]\nlan = \"lan\"\n\

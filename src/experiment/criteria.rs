@@ -1,5 +1,6 @@
-//! The criteria that a candidate configuration must meet: each target, in each time window in which
-//! it is evaluated. A probe is a metric that each run measures, possibly limited to a time window.
+//! The criteria that a candidate configuration must meet. A target is a limit on a metric, and a
+//! check is one target in one time window. A probe is a metric that each run measures, possibly
+//! limited to a time window.
 
 use crate::record::metrics::{self, canonical_name};
 use crate::record::window::{Window, WindowedMetric};
@@ -13,8 +14,9 @@ const MAX_OUTAGES: usize = 32;
 pub(crate) struct Targets {
     /// The targets, each a limit on one metric, such as `calls.busy <= 2 %`.
     pub(crate) claims: Vec<MetricClaim>,
-    /// Whether the user gave no targets. Default targets must also hold during the scenario's
-    /// scheduled outages and outside the busy hour.
+    /// Whether these are the default targets, used because the user gave none. Unlike a user's
+    /// targets, they must also hold during the scenario's scheduled outages and outside the busy
+    /// hour.
     pub(crate) are_default: bool,
 }
 
@@ -41,13 +43,14 @@ impl Period {
 /// One target in one time window.
 #[derive(Clone, Debug)]
 pub(crate) struct TargetCheck {
-    /// Index into `Criteria::claims`.
+    /// The index of the target in `Criteria::claims`.
     pub(crate) target: usize,
     /// Index of the probe that measures the target's metric.
     pub(crate) value_probe: usize,
     /// If the metric is a fraction, the index of the probe for its denominator (calls or faxes).
     pub(crate) weight_probe: Option<usize>,
-    /// Index of the probe that counts offered faxes. Runs that offer none are ignored.
+    /// The index of the probe that counts offered faxes, if the check ignores runs that offer none.
+    /// This applies to metrics about faxes that cover the whole run.
     pub(crate) offered_probe: Option<usize>,
 }
 
@@ -56,7 +59,8 @@ pub(crate) struct TargetCheck {
 pub(crate) struct Criteria {
     /// The targets, each a limit on one metric.
     pub(crate) claims: Vec<MetricClaim>,
-    /// A target has no checks if the period has no traffic of its kind.
+    /// A target has no checks if it is evaluated only during an outage, and the outage has none of
+    /// the traffic that its metric covers.
     pub(crate) checks: Vec<TargetCheck>,
     pub(crate) probes: Vec<WindowedMetric>,
 }
@@ -73,6 +77,7 @@ impl Criteria {
         let has_constant_rate = scenario.traffic.iter().all(|it| !it.active || it.is_stationary());
         for (target, claim) in targets.claims.iter().enumerate() {
             let metric = canonical_name(&claim.measure);
+            // The same metric over all hours, if `metric` covers only the busy hour.
             let all_hours_metric = metrics::without_busy_hour(&metric);
             for window in outages
                 .iter()
@@ -90,6 +95,8 @@ impl Criteria {
         criteria
     }
 
+    /// Adds a check of `metric` in `window` for the target at index `target`, unless that check
+    /// exists already. Without a window, the check covers the whole run.
     fn add_check(&mut self, target: usize, metric: &str, window: Option<Window>) {
         let value_probe = self.ensure_probe(metric, window);
         if self
@@ -116,12 +123,12 @@ impl Criteria {
         })
     }
 
-    /// Returns the target that `check` tests.
+    /// Returns the target that the check at index `check` tests.
     pub(crate) fn claim(&self, check: usize) -> &MetricClaim {
         &self.claims[self.checks[check].target]
     }
 
-    /// Returns the probe that measures the value of `check`.
+    /// Returns the probe that measures the metric of the check at index `check`.
     pub(crate) fn probe_of(&self, check: usize) -> &WindowedMetric {
         &self.probes[self.checks[check].value_probe]
     }
@@ -132,9 +139,12 @@ impl Criteria {
     }
 }
 
-/// Returns the windows in which `metric` is evaluated for `outage`: the whole outage and, for
-/// fractions and durations, also its busy hour. The busy hour of the metric's direction may differ
-/// from that of all traffic, so both are included.
+/// Returns the windows in which `metric` is evaluated for `outage`. A count, or a metric that is
+/// not about faxes, gets only the whole outage.
+///
+/// A fraction or a duration also gets the busy hour within the outage. If the metric covers only
+/// incoming or only outgoing faxes, that direction's busy hour is included as well, because it may
+/// be a different hour. Of these windows, those without traffic for the metric are left out.
 fn outage_windows(scenario: &Scenario, metric: &str, outage: Window) -> Vec<Window> {
     if metrics::is_count(metric) || !metrics::is_about_jobs(metric) {
         return vec![outage];

@@ -31,15 +31,16 @@ pub struct Design {
     pub plan: StudyPlan,
     /// The names of all metrics that the runs produce, starting with those of the plan.
     pub(crate) metric_names: Vec<String>,
-    /// The number of leading `metric_names` that were requested: the plan's metrics, then any extra
-    /// ones to report.
+    /// How many entries at the start of `metric_names` were requested. These are the plan's
+    /// metrics, followed by any extra ones to report.
     pub(crate) requested_count: usize,
     /// Indexed by variation, then by policy.
     scenarios: Vec<Vec<Scenario>>,
-    /// After [`Self::with_outages`], one entry for each variation: the index of its base variation
-    /// and the server fault to inject. Empty otherwise.
+    /// After [`Self::with_outages`], one entry for each variation: the index of the original
+    /// variation from which it was derived, and the server fault to inject. Empty before that call.
     outages: Vec<(usize, Fault)>,
-    /// The plan's metrics that are measured in time windows, and the outage window, if any.
+    /// First, the plan's metrics that are measured only in a time window. Second, the window of the
+    /// outage being studied, if any.
     windows: (Vec<WindowedMetric>, Option<Window>),
 }
 
@@ -47,7 +48,8 @@ pub struct Design {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Outage {
-    /// The index of the base variation from which this one was derived.
+    /// The index of the base variation: the original variation, without an outage, from which this
+    /// one was derived.
     #[doc(alias = "base_variation")]
     pub of: usize,
     /// The name of the failing server.
@@ -81,8 +83,8 @@ impl Design {
                 let policy_option = format!("rules={policy}");
                 let set = variation.set.iter().cloned().chain([policy_option]).collect();
                 let mut scenario = parse_with_overrides(source, set)?;
-                // Runs produce a parameterized metric, such as `within(10 min)`, only if their
-                // scenario names it.
+                // A run produces a parameterized metric, such as `within(10 min)`, only if its
+                // scenario lists that metric.
                 scenario.study.metrics = Some(metrics.clone());
                 Ok(scenario)
             };
@@ -97,7 +99,7 @@ impl Design {
         for metric in &mut metrics {
             metric.exact = analytic_values(&metric.name, &scenarios);
         }
-        let rules = rules.iter().map(|&rules| rules.to_owned()).collect();
+        let rules = rules.iter().map(|&policy| policy.to_owned()).collect();
         let requested_count = metrics.len();
         let plan = StudyPlan { variations, rules, baseline, metrics, batches: 1 };
         Ok(Self {
@@ -111,6 +113,7 @@ impl Design {
     }
 
     /// Requests `metrics` in addition to those of the plan. They are measured but not compared.
+    /// Names that the runs do not produce are ignored.
     pub(crate) fn request_extra_metrics<'m>(
         &mut self,
         metrics: impl IntoIterator<Item = &'m String>,
@@ -125,13 +128,14 @@ impl Design {
         }
     }
 
-    /// Adds to the plan a metric for each of `probes` that is limited to a time window. Each probe
-    /// must name a metric that the runs produce.
+    /// Adds a metric to the plan for each probe (a metric with an optional time window) that has a
+    /// window. Each probe must name a metric that the runs produce. If `outage` is given,
+    /// time-weighted means cover only that window.
     pub(crate) fn measure_in_windows(&mut self, probes: &[WindowedMetric], outage: Option<Window>) {
         let probes: Vec<_> =
             probes.iter().filter(|probe| probe.window.is_some()).cloned().collect();
         for probe in &probes {
-            let unit = MetricSpec::find(&probe.metric).map_or("1", |measure| measure.metric.unit);
+            let unit = MetricSpec::find(&probe.metric).map_or("1", |spec| spec.metric.unit);
             self.metric_names.insert(self.plan.metrics.len(), probe.name());
             self.requested_count += 1;
             self.plan.metrics.push(StudyMetric {
@@ -247,7 +251,8 @@ impl Design {
         Some(by_batch.map(|results| metric_values(results, metrics)).collect())
     }
 
-    /// Runs `scenario` and returns one set of results for each batch.
+    /// Runs `scenario` and returns one set of results for each batch. The batches are the
+    /// consecutive periods into which a run is divided for the method of batch means.
     fn run_batches(
         &self,
         scenario: &Scenario,
@@ -265,8 +270,9 @@ impl Design {
 /// Looks up the value of each of `metrics` in a run's results.
 fn metric_values(results: &Results, metrics: &[String]) -> Vec<Option<f64>> {
     let values = results.values();
-    // Most metrics are in the same order as the results, so try the next position first. A metric's
-    // position cannot be computed once and reused, because it depends on the policy.
+    // Most of `metrics` are in the same order as the run's values, so first try the position after
+    // the previous match. A metric's position cannot be computed once and reused, because it
+    // depends on the policy.
     let mut next = 0;
     let value = |name: &String| {
         let is_next = values.get(next).is_some_and(|value| value.name == *name);
@@ -294,8 +300,9 @@ pub(super) fn run_scenario(
     Some(simulation::run(scenario, &mut (), &mut |_| should_continue())?.results(scenario))
 }
 
-/// Resolves `names` to metrics, and also returns the names of all available metrics, with `names`
-/// first. A 1 ns run under each policy reveals the available metrics before the real runs start.
+/// Looks up the metrics called `names`. Also returns the names of all available metrics, with
+/// `names` first. To find out which metrics are available, this runs each of `scenarios` (one for
+/// each policy) for 1 ns.
 fn resolve_metrics(
     names: Vec<String>,
     scenarios: &[Scenario],
@@ -327,10 +334,12 @@ fn unknown_metric_error(name: &str, values: &[MetricValue]) -> StudyError {
     StudyError::NoMetric(name.to_owned(), hint)
 }
 
-/// Returns the analytic value of `metric` for each variation, from the first policy to which a
-/// formula applies; the choice of policy does not affect the value. The result names a single
-/// formula, the first one found, so variations that need a different formula get no value.
+/// Returns the analytic value of `metric` for each variation, or `None` if no formula applies to
+/// any of them. A variation's value comes from the first policy to which a formula applies; any
+/// other such policy would give the same value. The result can name only one formula, the first one
+/// found, so variations that need a different formula get no value.
 fn analytic_values(metric: &str, scenarios: &[Vec<Scenario>]) -> Option<ExactValues> {
+    // For each variation, `(formula name, value)` if a formula applies.
     let solutions =
         scenarios.iter().map(|by_policy| by_policy.iter().find_map(|it| theory::exact(it, metric)));
     let solutions: Vec<_> = solutions.collect();
@@ -440,7 +449,13 @@ mod tests {
         Axis::parse(option).unwrap()
     }
 
-    fn names(axes: &[Axis], combine: Combine, constraints: &[&str]) -> Result<Vec<String>, String> {
+    /// Returns the names of the variations that `axes` expand to. Also checks that each variation
+    /// starts with the common `--set` option.
+    fn variation_names(
+        axes: &[Axis],
+        combine: Combine,
+        constraints: &[&str],
+    ) -> Result<Vec<String>, String> {
         let constraints: Vec<_> =
             constraints.iter().map(|text| Constraint::parse(text).unwrap()).collect();
         let expanded = variations(axes, combine, &constraints, &["title=T".to_owned()])?;
@@ -452,32 +467,33 @@ mod tests {
     fn axes_combine_as_cartesian_product_or_in_lockstep() {
         let axes = [axis("a.lines=1..2"), axis("load=0.5,1")];
         let expected = ["a.lines=1, load=0.5", "a.lines=1, load=1", "a.lines=2, load=0.5"];
-        let found = names(&axes, Combine::Cartesian, &[]).unwrap();
+        let found = variation_names(&axes, Combine::Cartesian, &[]).unwrap();
         assert_eq!((&found[..3], found.len()), (&expected.map(str::to_owned)[..], 4));
-        let found = names(&axes, Combine::Lockstep, &[]).unwrap();
+        let found = variation_names(&axes, Combine::Lockstep, &[]).unwrap();
         assert_eq!(found, ["a.lines=1, load=0.5", "a.lines=2, load=1"]);
-        assert_eq!(names(&[], Combine::Cartesian, &[]).unwrap(), ["as it is"]);
+        assert_eq!(variation_names(&[], Combine::Cartesian, &[]).unwrap(), ["as it is"]);
     }
 
     #[test]
     fn constraints_filter_variations() {
         let axes = [axis("a.lines=1..3"), axis("b.lines=1..3")];
-        let found = names(&axes, Combine::Cartesian, &["a.lines < b.lines", "b.lines == 3"]);
+        let found =
+            variation_names(&axes, Combine::Cartesian, &["a.lines < b.lines", "b.lines == 3"]);
         assert_eq!(found.unwrap(), ["a.lines=1, b.lines=3", "a.lines=2, b.lines=3"]);
     }
 
     #[test]
     fn invalid_axes_are_rejected_with_a_message() {
         let axes = [axis("a.lines=1..3"), axis("load=1,2")];
-        let message = names(&axes, Combine::Lockstep, &[]).unwrap_err();
+        let message = variation_names(&axes, Combine::Lockstep, &[]).unwrap_err();
         assert_eq!(
             message,
             "in lockstep, all lists must have the same number of values: `load` has 2, `a.lines` has 3"
         );
         let large_axes = [axis("a=1..1000"), axis("b=1..1000")];
-        let message = names(&large_axes, Combine::Cartesian, &[]).unwrap_err();
+        let message = variation_names(&large_axes, Combine::Cartesian, &[]).unwrap_err();
         assert_eq!(message, "there are more than 100000 variations; vary fewer values");
-        let message = names(&[axis("seed=1..3")], Combine::Cartesian, &[]).unwrap_err();
+        let message = variation_names(&[axis("seed=1..3")], Combine::Cartesian, &[]).unwrap_err();
         assert!(message.starts_with("`seed` cannot be set or varied"), "{message}");
     }
 }

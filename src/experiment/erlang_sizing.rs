@@ -10,6 +10,7 @@ const MAX_LINES: u32 = 100_000;
 /// A group of lines that share their traffic.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct LineGroup {
+    /// The traffic offered to the group.
     pub(crate) erlangs: f64,
     /// The number of the group's servers that are being sized. Each of them gets the same line
     /// count.
@@ -19,7 +20,7 @@ pub(crate) struct LineGroup {
 }
 
 impl LineGroup {
-    /// Creates a group that carries all traffic on one set of lines.
+    /// Creates a group that consists of one server, whose lines are being sized.
     pub(crate) const fn single(erlangs: f64) -> Self {
         Self { erlangs, servers: 1, fixed_lines: 0 }
     }
@@ -30,12 +31,14 @@ impl LineGroup {
 pub(crate) struct ErlangTarget {
     quantity: Quantity,
     limit: f64,
+    /// Whether a value equal to `limit` meets the target.
     is_inclusive: bool,
 }
 
 /// A quantity that an Erlang formula computes. Times are multiples of the mean holding time.
 #[derive(Clone, Copy, Debug)]
 enum Quantity {
+    /// The fraction of calls that find all lines busy.
     Blocking,
     /// The fraction of calls that wait longer than the given time.
     WaitBeyond(f64),
@@ -49,22 +52,23 @@ impl ErlangTarget {
         if holding_time <= 0.0 {
             return None;
         }
-        let MetricClaim { measure, limit, .. } = target;
+        let MetricClaim { measure: metric, limit, .. } = target;
         // Converts a delivery time in seconds to the wait that it allows, in mean holding times.
         // The delivery time includes the call itself.
         let allowed_wait =
             |delivery_secs: f64| ((delivery_secs - holding_time) / holding_time).max(0.0);
-        let is_blocking = ["blocked", ".busy"].iter().any(|it| measure.contains(it));
-        // The unit is "1" for a fraction and "s" for a time.
-        let (quantity, limit) = match (metrics::span(measure), target.unit, target.is_upper_bound())
+        let is_blocking = ["blocked", ".busy"].iter().any(|it| metric.contains(it));
+        // A duration in the metric's name, as in `within(5 min)`, is a delivery deadline. The unit
+        // is "1" for a fraction and "s" for a time.
+        let (quantity, limit) = match (metrics::span(metric), target.unit, target.is_upper_bound())
         {
             (Some(deadline), _, false) => {
                 (Quantity::WaitBeyond(allowed_wait(deadline.as_secs_f64())), 1.0 - limit)
             }
             (_, "1", true) if is_blocking => (Quantity::Blocking, *limit),
-            (_, "1", false) if measure.contains(".answered") => (Quantity::Blocking, 1.0 - limit),
+            (_, "1", false) if metric.contains(".answered") => (Quantity::Blocking, 1.0 - limit),
             (_, "s", true) => {
-                let (time_metric, statistic) = measure.rsplit_once('.')?;
+                let (time_metric, statistic) = metric.rsplit_once('.')?;
                 let wait = if time_metric.ends_with("wait") {
                     limit / holding_time
                 } else {
@@ -92,14 +96,15 @@ impl ErlangTarget {
         }
     }
 
-    /// Returns the fewest lines per server with which the combined traffic of `groups` meets the
-    /// target, or `None` if `MAX_LINES` are not enough.
+    /// Returns the fewest lines per server that meet the target, or `None` if `MAX_LINES` are not
+    /// enough. The target applies to the mean over `groups`, weighted by their traffic.
     pub(crate) fn required_lines(self, groups: &[LineGroup]) -> Option<u32> {
         let total: f64 = groups.iter().map(|group| group.erlangs).sum();
         erlang::min_lines(MAX_LINES, |lines| {
             let weighted = |group: &LineGroup| {
-                let lines = lines.saturating_mul(group.servers).saturating_add(group.fixed_lines);
-                group.erlangs / total * self.quantity.value(lines, group.erlangs)
+                let group_lines =
+                    lines.saturating_mul(group.servers).saturating_add(group.fixed_lines);
+                group.erlangs / total * self.quantity.value(group_lines, group.erlangs)
             };
             let value: f64 = groups.iter().filter(|it| it.erlangs > 0.0).map(weighted).sum();
             if self.is_inclusive { value <= self.limit } else { value < self.limit }
@@ -122,6 +127,8 @@ mod tests {
     use super::*;
     use crate::scenario::{Overrides, parse};
 
+    /// Returns the lines per server that `groups` need to meet `target`, with calls of 60 s on
+    /// average.
     fn required_lines(target: &str, groups: &[LineGroup]) -> Option<u32> {
         let site = parse("site.toml", "[servers.fax]", &Overrides::default()).unwrap();
         ErlangTarget::from_claim(&site.claim(target).unwrap(), 60.0)?.required_lines(groups)

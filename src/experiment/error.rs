@@ -14,15 +14,15 @@ pub enum StudyError {
 }
 
 impl From<ScenarioError> for StudyError {
-    fn from(problem: ScenarioError) -> Self {
-        Self::Scenario(problem)
+    fn from(error: ScenarioError) -> Self {
+        Self::Scenario(error)
     }
 }
 
 impl fmt::Display for StudyError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Scenario(problem) => problem.fmt(f),
+            Self::Scenario(error) => error.fmt(f),
             Self::NoMetric(name, hint) => write!(f, "this scenario has no metric `{name}`; {hint}"),
         }
     }

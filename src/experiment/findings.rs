@@ -8,7 +8,8 @@ use crate::statistics::interval;
 use crate::statistics::moments::Moments;
 use crate::statistics::significance;
 
-/// The running statistics of a study.
+/// The running statistics of a study, from which each [`Finding`] (an estimate with its confidence
+/// interval) is computed.
 #[derive(Clone, Debug)]
 pub struct Findings {
     plan: StudyPlan,
@@ -22,7 +23,8 @@ struct Cell {
     value: Moments,
     /// Paired differences from the baseline policy.
     difference: Moments,
-    /// Correlation between successive batches of a run.
+    /// The correlation between successive batches, if runs are divided into periods for the method
+    /// of batch means.
     autocorrelation: SuccessiveDifferences,
 }
 
@@ -129,6 +131,8 @@ mod tests {
             batches: 1,
         };
         let mut findings = Findings::new(plan);
+        // In each replication: the value under the policy "one", and under the baseline policy
+        // "other".
         let pairs = [
             (Some(10.0), Some(9.0)),
             (None, Some(7.0)),
@@ -140,6 +144,7 @@ mod tests {
             findings.add(0, &vec![vec![value], vec![baseline]]);
         }
         let found: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
+        // `at` is `[variation, policy, metric]`.
         assert_eq!(found.iter().map(|it| it.at).collect::<Vec<_>>(), [[0, 0, 0], [0, 1, 0]]);
         assert_eq!([0, 1].map(|it| found[it].mean.unwrap().count), [4, 4]);
         // Pairing removes the variance that both policies have in common, so the interval has zero

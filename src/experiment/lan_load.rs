@@ -5,10 +5,11 @@ use crate::scenario::{Arrivals, DocumentSpec, Route, Scenario, TrafficMix};
 use crate::units::Time;
 
 /// Returns, for each LAN, the document traffic between terminals and servers as a fraction of the
-/// LAN's capacity over a whole run. Above 1, a backlog builds up.
+/// LAN's capacity over a whole run. If the fraction is above 1, a backlog builds up.
 pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
     let end = Time::ZERO + scenario.length;
     let mut bits = vec![0.0; scenario.lans.len()];
+    // Adds a transfer between a terminal and its primary server to the LANs at both ends.
     let mut add_transfer = |terminal: usize, octets: f64| {
         let terminal = &scenario.terminals[terminal];
         let server = &scenario.servers[terminal.servers[0].index()];
@@ -43,7 +44,8 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
                 &[(terminals, 1.0)]
             }
             Route::BetweenTerminals(from, to) => &[(from, 1.0), (to, 1.0)],
-            // A broadcast is submitted only once, but `octets` counts it once for each recipient.
+            // A terminal submits a broadcast only once, but `octets` counts it once for each
+            // recipient, so divide by their number.
             Route::ToAll(_, from, to) => &[(from, 1.0 / to.len() as f64)],
         };
         for &(terminals, fraction) in terminal_groups {
@@ -77,7 +79,7 @@ fn mean_octets(scenario: &Scenario, mix: &TrafficMix) -> f64 {
 fn document_octets(document: &DocumentSpec, pages: Option<f64>) -> f64 {
     let listed_pages = document.pages.len() as f64;
     let mean_pages =
-        document.count.as_ref().map_or(listed_pages, |mean_pages| mean_pages.mean().max(1.0));
+        document.count.as_ref().map_or(listed_pages, |distribution| distribution.mean().max(1.0));
     let listed_octets: f64 = document.pages.iter().map(|page| page.raw.get() as f64).sum();
     listed_octets / listed_pages * pages.unwrap_or(mean_pages)
 }
@@ -95,8 +97,9 @@ mod tests {
                     [documents.two]\npages = [\"p\", \"p\"]\n[[traffic]]\nrate = \"900 /h\"\n";
         let loaded =
             parse("lans.toml", text, &Overrides::default()).expect("the scenario is valid");
-        // 900 documents of 4 Mbit an hour are 1 Mbit/s. The usable capacities of the two LANs are
-        // 0.5 and 9.2 Mbit/s.
+        // Each document has two pages of 250 kB, or 4 Mbit, so 900 documents an hour are 1 Mbit/s.
+        // The usable capacity is 0.5 Mbit/s on the terminal's LAN (index 0), and the default of 9.2
+        // Mbit/s on the server's LAN (index 1).
         let loads = lan_loads(&loaded.scenario);
         assert!((loads[0] - 2.0).abs() < 0.01 && (loads[1] - 1.0 / 9.2).abs() < 0.01, "{loads:?}");
     }

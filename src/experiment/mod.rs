@@ -58,7 +58,7 @@ impl Sample {
     }
 }
 
-/// The results of one variation under one policy.
+/// The results of one variation (a set of changes to the scenario) under one policy.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Row {
     /// The variation's name.
@@ -163,6 +163,8 @@ mod tests {
 
     #[test]
     fn every_variation_has_a_row_for_every_policy() {
+        // Under "conventional", each server works alone. "seed" is the patent's load-sharing
+        // policy.
         let policies = ["conventional", "seed"];
         let metrics = ["offered", "takeovers", "server15.sent", "reading_time.mean"];
         let rows = study(OFFICE, &variations(), &policies, &metrics, effort(3, 2)).unwrap();
@@ -176,14 +178,16 @@ mod tests {
         ];
         assert_eq!(names, expected);
         let [standalone, load_sharing, ..] = &rows[..] else { panic!("four rows") };
-        // The same random seeds produce the same jobs (sample 0). Takeovers (sample 1) occur only
-        // under the load-sharing policy, "seed".
+        // `samples` is in the order of `metrics`. Both policies run with the same random seeds, so
+        // they are offered the same jobs (index 0). A takeover, in which a server sends a fax for
+        // its peer, occurs only with load sharing (index 1).
         assert_eq!(load_sharing.samples[0], standalone.samples[0]);
         assert_eq!(standalone.samples[1], Sample(vec![Some(0.0); 3]));
         let takeovers = load_sharing.samples[1].mean(DEFAULT_CONFIDENCE).unwrap();
         assert!(takeovers.value > 0.0 && takeovers.interval.is_some());
         assert_eq!(load_sharing.samples[1].0.len(), 3);
-        // Every fax that server15 sends (sample 2) is one that it took over.
+        // All faxes are submitted to server14, so every fax that server15 sends (index 2) is one
+        // that it took over.
         assert_eq!(
             load_sharing.samples[2].mean(DEFAULT_CONFIDENCE),
             load_sharing.samples[1].mean(DEFAULT_CONFIDENCE)

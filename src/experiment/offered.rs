@@ -1,5 +1,5 @@
-//! Measures the traffic offered to each server's lines. This is the traffic that they carry when
-//! capacity is unlimited, so that no call is rejected, queued or passed to a peer.
+//! Measures the traffic offered to each server's lines. It equals the traffic that the lines carry
+//! in pilot runs with unlimited capacity, in which no call is rejected, queued or passed to a peer.
 
 use std::ops::AddAssign;
 
@@ -18,10 +18,11 @@ pub const UNLIMITED_LINES: u32 = 10_000;
 const UNLIMITED_STORAGE: Octets = Octets::new(1 << 50);
 /// Maximum time by which a run is extended past the measured period, so that calls in progress can
 /// finish.
-const LONGEST_CALL: Span = Span::from_secs(3 * 3_600);
-/// The number of calls needed to estimate the mean to about 1 %. Sampling stops there, or after
-/// `MAX_RUNS` runs.
+const MAX_RUN_EXTENSION: Span = Span::from_secs(3 * 3_600);
+/// The number of calls needed to estimate the mean to about 1 %. No further pilot run starts once
+/// this many have been observed.
 const TARGET_CALLS: f64 = 10_000.0;
+/// The maximum number of pilot runs.
 const MAX_RUNS: u64 = 10;
 
 /// The load offered to a server's lines after the warm-up.
@@ -55,11 +56,12 @@ pub fn offered(
     let mut per_server = vec![OfferedLoad::default(); scenario.servers.len()];
     let mut total = OfferedLoad::default();
     let analytic = theory::total_traffic(scenario);
-    // If the total is known, the runs only determine how it is divided among the servers.
+    // If the total is known, the runs are needed mainly to divide it among the servers, so a single
+    // server gets only one run.
     let max_runs = if analytic.is_some() && per_server.len() == 1 { 1 } else { MAX_RUNS };
     let mut runs = 0;
     while runs < max_runs && total.calls < TARGET_CALLS {
-        // As in other pilot runs, use the largest seeds, which no replication uses.
+        // Pilot runs use the largest random seeds, which no replication uses.
         let seed = i64::MAX as u64 - runs;
         let run = Scenario { seed, ..unconstrained.clone() };
         let mut observer = CallObserver { end: Time::ZERO + scenario.length, per_server };
@@ -70,7 +72,8 @@ pub fn offered(
         total = sum(&per_server);
         runs += 1;
     }
-    // So far the loads are sums over all runs. Convert them to rates.
+    // So far the loads are sums over all runs. Convert them to rates, either by dividing by the
+    // measured time or, if the total is known, by scaling them to that total.
     let total_secs = runs as f64 * measured_secs;
     let analytic = analytic.filter(|_| total.calls > 0.0);
     let (erlang_factor, call_factor) = analytic
@@ -94,13 +97,15 @@ pub fn sum(per_server: &[OfferedLoad]) -> OfferedLoad {
 }
 
 /// Returns a copy of `scenario` with the same traffic but unlimited capacity and no faults, in
-/// which each server makes its own calls.
+/// which each server makes its own calls. The copy runs for longer, so that the last calls can
+/// finish.
 fn with_unlimited_capacity(scenario: &Scenario) -> Scenario {
     let mut unconstrained = scenario.clone();
     for server in &mut unconstrained.servers {
         let spec = &mut server.spec;
         (spec.lines, spec.own_lines, spec.storage) = (UNLIMITED_LINES, 0, UNLIMITED_STORAGE);
     }
+    // Under the "conventional" policy, each server works alone instead of sharing a queue.
     if theory::has_shared_queue(scenario) {
         unconstrained.rules = "conventional";
     }
@@ -108,12 +113,13 @@ fn with_unlimited_capacity(scenario: &Scenario) -> Scenario {
     unconstrained.faults.clear();
     unconstrained.drains.clear();
     unconstrained.disturbances.clear();
-    unconstrained.length = unconstrained.length + unconstrained.length.min(LONGEST_CALL);
+    unconstrained.length = unconstrained.length + unconstrained.length.min(MAX_RUN_EXTENSION);
     unconstrained
 }
 
-/// Sums the line seconds, calls and pages of the calls between servers and facsimiles that begin
-/// before `end`. The `erlang` field holds line seconds until `offered` converts the sums to rates.
+/// For each server, sums the line seconds, calls and pages of its calls with remote fax machines.
+/// Only calls that begin before `end` count. The `erlang` field holds line seconds until `offered`
+/// converts the sums to rates.
 struct CallObserver {
     end: Time,
     per_server: Vec<OfferedLoad>,
@@ -123,9 +129,10 @@ impl Observer for CallObserver {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         let TraceEvent::CallOver(call) = event else { return };
         if call.dialled < self.end {
-            let erlang = now.since(call.dialled).as_secs_f64();
+            let line_seconds = now.since(call.dialled).as_secs_f64();
             let pages = if call.is_complete() { f64::from(call.pages) } else { 0.0 };
-            self.per_server[call.server.index()] += OfferedLoad { erlang, calls: 1.0, pages };
+            self.per_server[call.server.index()] +=
+                OfferedLoad { erlang: line_seconds, calls: 1.0, pages };
         }
     }
 }

@@ -1,13 +1,15 @@
 //! Sequential sampling: adds replications of one candidate configuration until it is clear whether
-//! it meets its targets. A check is one target in one time window. The caller supplies the runs.
+//! it meets its targets. A target is a limit on a metric, and a check is one target in one time
+//! window. The caller supplies the runs.
 
 use super::criteria::{Criteria, TargetCheck};
 use super::sizing::Search;
 use crate::record::sizing::TargetVerdict;
 use crate::statistics::moments::Moments;
 
-/// A target on a fraction counts as met only if the runs contain enough calls or faxes to expect
-/// this many failures at the limit. Failures come in bursts, so a few runs may easily show none.
+/// A target on a fraction allows some calls or faxes to fail. It counts as met only if the runs
+/// contain so many calls or faxes that it allows at least this many failures. Failures come in
+/// bursts, so a few runs may easily show none.
 const MIN_EXPECTED_FAILURES: f64 = 10.0;
 /// Replaces `MIN_EXPECTED_FAILURES` once the replication limit is reached. This is the rule of
 /// three (Hanley and Lippman-Hand 1983, JAMA 249, 1743-1745).
@@ -18,7 +20,8 @@ const FINAL_MIN_EXPECTED_FAILURES: f64 = 3.0;
 pub(crate) type Sampler<'s, R, E> = &'s mut dyn FnMut(&[(usize, u32)]) -> Result<Vec<R>, E>;
 
 /// A sequential test of one candidate in several cases (scenario variants). The worst case decides
-/// the verdict.
+/// the verdict. `R` is the result of a run, which provides the value of each probe (measured
+/// metric) of the criteria.
 #[derive(Clone, Debug)]
 pub(crate) struct SequentialTest<'c, R> {
     criteria: &'c Criteria,
@@ -91,9 +94,11 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
         }
     }
 
+    /// Tests the check's mean against its limit. A pass on a fraction stays undecided while the
+    /// runs contain too few calls or faxes (see `MIN_EXPECTED_FAILURES`).
     fn evaluate_check(&self, case: usize, check: usize, search: &Search) -> TargetVerdict {
         let (target, sample) = (self.criteria.claim(check), self.sample(case, check));
-        let met = search.holds(target, &sample.excess_over(target.limit));
+        let verdict = search.holds(target, &sample.excess_over(target.limit));
         let allowed_fraction =
             if target.is_upper_bound() { target.limit } else { 1.0 - target.limit };
         let is_at_replication_limit =
@@ -106,10 +111,15 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
         let has_too_few_events = sample
             .total_weight_if_varying()
             .is_some_and(|total| allowed_fraction > 0.0 && total * allowed_fraction < min_failures);
-        if met == TargetVerdict::Yes && has_too_few_events { TargetVerdict::Undecided } else { met }
+        if verdict == TargetVerdict::Yes && has_too_few_events {
+            TargetVerdict::Undecided
+        } else {
+            verdict
+        }
     }
 
-    /// Returns the distance from the limit within which the value of a check stays undecided.
+    /// Returns the margin of a check: its verdict stays undecided while its value is closer than
+    /// this to the target's limit.
     pub(crate) fn margin(&self, case: usize, check: usize, search: &Search) -> Option<f64> {
         let sample = self.sample(case, check);
         let sample_size_margin = sample
@@ -121,7 +131,7 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
     /// Returns the worst verdict over all checks and cases.
     pub(crate) fn verdict(&self) -> TargetVerdict {
         let verdicts = self.verdicts.iter().flatten().copied();
-        verdicts.min_by_key(|met| rank(*met)).unwrap_or(TargetVerdict::Undecided)
+        verdicts.min_by_key(|verdict| rank(*verdict)).unwrap_or(TargetVerdict::Undecided)
     }
 
     pub(crate) fn verdict_of(&self, case: usize, check: usize) -> TargetVerdict {
@@ -133,11 +143,11 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
         let check = self
             .verdicts
             .iter()
-            .find_map(|case| case.iter().position(|met| *met == TargetVerdict::No))?;
+            .find_map(|case| case.iter().position(|verdict| *verdict == TargetVerdict::No))?;
         Some(self.criteria.checks[check].target)
     }
 
-    /// Returns the estimate of `check` in `case`.
+    /// Returns the moments from which the value of `check` in `case` is estimated.
     pub(crate) fn moments(&self, case: usize, check: usize) -> Moments {
         self.sample(case, check).excess_over(0.0)
     }
@@ -164,7 +174,8 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
         self.worst(&mut pairs).map_or(0, |(case, _)| case)
     }
 
-    /// Returns the `(case, check)` pair with the worst verdict and, among those, the least slack.
+    /// Returns the `(case, check)` pair with the worst verdict. Among equal verdicts, it is the
+    /// pair with the least slack, which is the distance from the limit on the passing side.
     fn worst(&self, pairs: &mut dyn Iterator<Item = (usize, usize)>) -> Option<(usize, usize)> {
         let scored = pairs.map(|(case, check)| {
             let target = self.criteria.claim(check);
@@ -177,6 +188,7 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
             let allowed = if is_success_fraction { 1.0 - target.limit } else { target.limit };
             ((case, check), rank(self.verdicts[case][check]), slack / allowed.max(1e-6))
         });
+        // Compare by the rank of the verdict, then by the relative slack.
         let worst = scored.min_by(|a, b| a.1.cmp(&b.1).then(a.2.total_cmp(&b.2)));
         worst.map(|(pair, ..)| pair)
     }
@@ -187,6 +199,8 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
 pub(crate) struct WeightedSample(Vec<(f64, f64)>);
 
 impl WeightedSample {
+    /// Collects the values of `check` from `runs`, each of which holds one value per probe. Skips
+    /// runs that have no value, and those without faxes if the check requires some.
     pub(crate) fn new(check: &TargetCheck, runs: &mut dyn Iterator<Item = &[Option<f64>]>) -> Self {
         let runs = runs.filter(|run| check.offered_probe.is_none_or(|at| run[at] > Some(0.0)));
         let weight =
@@ -194,10 +208,11 @@ impl WeightedSample {
         Self(runs.filter_map(|run| Some((run[check.value_probe]?, weight(run)))).collect())
     }
 
-    /// Returns the moments of the estimate minus `limit`. The estimate is the weighted mean, which
-    /// for a fraction pools all calls. Its standard error is that of the ratio estimator (Cochran
-    /// 1977, Sampling Techniques, section 6.3). The plain mean of the per-run fractions would be
-    /// too low, because runs with more calls also block more of them.
+    /// Returns the moments of one value per run, adjusted so that their mean is the estimate minus
+    /// `limit`. The estimate is the weighted mean, which for a fraction pools all calls. The
+    /// standard error is that of the ratio estimator (Cochran 1977, Sampling Techniques, section
+    /// 6.3). An unweighted mean of the runs' blocking fractions would be too low, because runs with
+    /// more calls also block a larger fraction of them.
     pub(crate) fn excess_over(&self, limit: f64) -> Moments {
         let total_weight: f64 = self.0.iter().map(|(_, weight)| weight).sum();
         let Some(&(first, _)) = self.0.first() else { return Moments::default() };
@@ -212,7 +227,8 @@ impl WeightedSample {
             .collect()
     }
 
-    /// Returns the total calls or faxes of all runs, or `None` if every run has the same number.
+    /// Returns the total calls or faxes of all runs, or `None` if every run has the same weight.
+    /// The weights are always equal for a metric that is not a fraction.
     fn total_weight_if_varying(&self) -> Option<f64> {
         let weights = || self.0.iter().map(|(_, weight)| *weight);
         let varies = weights()
@@ -223,8 +239,8 @@ impl WeightedSample {
 }
 
 /// Orders verdicts from worst to best.
-const fn rank(met: TargetVerdict) -> u8 {
-    match met {
+const fn rank(verdict: TargetVerdict) -> u8 {
+    match verdict {
         TargetVerdict::No => 0,
         TargetVerdict::Undecided => 1,
         TargetVerdict::Yes => 2,
@@ -237,7 +253,8 @@ mod tests {
 
     #[test]
     fn fraction_is_pooled_over_all_calls() {
-        // 10 of 100 calls, and none of 25.
+        // One run blocks 10 of 100 calls and the other none of 25, so the pooled fraction is 10
+        // of 125.
         let estimate = WeightedSample(vec![(0.1, 100.0), (0.0, 25.0)]).excess_over(0.0);
         assert!((estimate.mean().unwrap() - 0.08).abs() < 1e-12);
         let equal = WeightedSample(vec![(0.3, 7.0), (0.3, 11.0), (0.3, 13.0)]).excess_over(0.3);

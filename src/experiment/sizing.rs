@@ -10,13 +10,13 @@ use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::statistics::moments::Moments;
 use crate::statistics::significance::{self, Difference, PairedVerdict};
 
-/// A bisection search over candidate values, identified by index. Each candidate must perform at
-/// least as well as the ones before it.
+/// A bisection search over candidate values, identified by index. The search assumes that each
+/// candidate performs at least as well as the ones before it.
 #[derive(Clone, Debug)]
 pub struct Search {
     /// The number of candidates.
     count: usize,
-    /// The first index that is not known to miss the target.
+    /// All candidates before this index are known to miss the target.
     lower_bound: usize,
     /// The first index that is known to meet the target, or `count` if there is none yet.
     upper_bound: usize,
@@ -50,7 +50,8 @@ impl Search {
     }
 
     /// Returns the index to try next, or `None` when the search is finished. The last candidate is
-    /// tried first; then the search bisects, first above the inconclusive range and then below it.
+    /// tried first, and the search ends there unless it meets the target. Then the search bisects.
+    /// If some results are inconclusive, it bisects first above their range and then below it.
     pub fn next(&self) -> Option<usize> {
         if self.upper_bound == self.count {
             let is_first_try = self.lower_bound == 0 && self.undecided.is_none();
@@ -64,9 +65,9 @@ impl Search {
     }
 
     /// Records the verdict for the candidate at `index`.
-    pub fn record(&mut self, index: usize, met: TargetVerdict) {
+    pub fn record(&mut self, index: usize, verdict: TargetVerdict) {
         let (lowest, highest) = self.undecided.unwrap_or((index, index));
-        match met {
+        match verdict {
             TargetVerdict::Undecided => {
                 self.undecided = Some((lowest.min(index), highest.max(index)));
             }
@@ -92,8 +93,8 @@ impl Search {
         (self.upper_bound < self.count).then_some(self.upper_bound)
     }
 
-    /// Returns the indices below the answer that may also meet the target. The index just before
-    /// this range is known to miss it.
+    /// Returns the indices below the answer that may also meet the target. All indices before this
+    /// range are known to miss it.
     pub fn undecided(&self) -> Range<usize> {
         self.lower_bound..self.upper_bound
     }
@@ -113,14 +114,15 @@ impl Search {
     pub fn holds(&self, claim: &MetricClaim, excess: &Moments) -> TargetVerdict {
         let is_inclusive = matches!(claim.comparison, Comparison::AtMost | Comparison::AtLeast);
         let wants_less = claim.is_upper_bound();
-        // Metrics are never negative, so a single run above zero disproves the claim.
+        // Metrics are never negative, so a single run above zero violates an upper limit of zero.
         if claim.limit == 0.0 && wants_less && excess.mean().is_some_and(|mean| mean > 0.0) {
             return TargetVerdict::No;
         }
         if (excess.mean(), excess.variance()) == (Some(0.0), Some(0.0)) {
-            // Every value equals the limit. Test a constant positive excess instead, so that the
-            // verdict takes as many replications as for any other constant result. Only an
-            // inclusive comparison is to pass, so only it asks for a positive excess.
+            // Every value equals the limit, so an inclusive comparison must pass and a strict one
+            // must fail. The verdict should still take as many replications as for any other
+            // constant result. So test a constant positive excess instead, and require it to be
+            // above zero for an inclusive comparison and below zero for a strict one.
             let constant = (0..excess.count()).map(|_| 1.0).collect();
             return self.evaluate(&constant, !is_inclusive);
         }
@@ -152,6 +154,7 @@ impl Search {
     /// Tests whether the mean of `values` differs from zero, correcting for the largest number of
     /// tests that one search can make.
     fn difference(&self, values: &Moments) -> Option<Difference> {
+        // The last candidate, plus one bisection on each side of the inconclusive range.
         let max_tries = 2 * self.count.ilog2() as usize + 3;
         significance::difference(
             values,
@@ -174,8 +177,8 @@ mod tests {
         let mut tried = Vec::new();
         while let Some(index) = search.next() {
             tried.push(index);
-            let met = if index >= threshold { TargetVerdict::Yes } else { TargetVerdict::No };
-            search.record(index, met);
+            let verdict = if index >= threshold { TargetVerdict::Yes } else { TargetVerdict::No };
+            search.record(index, verdict);
         }
         (search.answer(), tried)
     }
@@ -228,14 +231,15 @@ mod tests {
     #[test]
     fn values_equal_to_the_limit_meet_only_inclusive_targets() {
         let search = Search::new(4, 30);
+        // Each sample in this test holds the excess of each run's value over the limit.
         let at_limit: Moments = [0.0; 15].into_iter().collect();
-        for (text, met) in [
+        for (text, verdict) in [
             ("late <= 2", TargetVerdict::Yes),
             ("late < 2", TargetVerdict::No),
             ("late >= 2", TargetVerdict::Yes),
             ("late > 2", TargetVerdict::No),
         ] {
-            assert_eq!(search.holds(&claim(text), &at_limit), met, "{text}");
+            assert_eq!(search.holds(&claim(text), &at_limit), verdict, "{text}");
         }
         let too_few_runs: Moments = [0.0; 3].into_iter().collect();
         assert_eq!(search.holds(&claim("late <= 2"), &too_few_runs), TargetVerdict::Undecided);
@@ -254,6 +258,8 @@ mod tests {
     #[test]
     fn mean_far_from_the_limit_is_conclusive() {
         let search = Search::new(4, 30);
+        // The samples hold each run's value minus the limit. `true` asks for a mean below the
+        // limit.
         let near: Moments = [-0.1, 0.1, -0.2, 0.3].into_iter().collect();
         assert_eq!(search.evaluate(&near, true), TargetVerdict::Undecided);
         let far: Moments = (0..30).map(|it| -5.0 + f64::from(it % 3)).collect();
@@ -261,7 +267,8 @@ mod tests {
             (search.evaluate(&far, true), search.evaluate(&far, false)),
             (TargetVerdict::Yes, TargetVerdict::No)
         );
-        // Runs without any event are conclusive only when there are enough of them.
+        // A run in which the measured event never occurs is 0.01 below a limit of 1 %. Such runs
+        // are conclusive only when there are enough of them.
         let no_events: Moments = [-0.01; 5].into_iter().collect();
         assert_eq!(search.evaluate(&no_events, true), TargetVerdict::Undecided);
         let no_events: Moments = [-0.01; 15].into_iter().collect();

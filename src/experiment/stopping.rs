@@ -18,8 +18,8 @@ pub struct Precision {
     pub share: f64,
 }
 
-/// Replications before precision is first checked. With fewer replications, confidence intervals
-/// are often far too narrow.
+/// The number of replications to run before precision is first checked. With fewer, confidence
+/// intervals are often far too narrow.
 pub(super) const MIN_REPLICATIONS: u32 = 10;
 
 /// Decides how many replications each variation gets.
@@ -28,7 +28,8 @@ pub struct StoppingRule {
     /// The maximum number of replications, or the exact number if `precision` is `None`.
     #[doc(alias = "max_replications")]
     pub most: u32,
-    /// If set, each variation stops once its mean has this precision under every policy.
+    /// If set, each variation stops once the mean of the chosen metric has this precision under
+    /// every policy.
     pub precision: Option<Precision>,
 }
 
@@ -58,7 +59,8 @@ impl StoppingRule {
         }
     }
 
-    /// Returns whether every variation has reached the required precision.
+    /// Returns whether every variation has reached the required precision, or `true` if none is
+    /// required.
     pub fn is_met(&self, findings: &Findings, level: f64) -> bool {
         self.precision.as_ref().is_none_or(|precision| {
             let variation_count = findings.plan().variations.len();

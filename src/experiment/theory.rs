@@ -10,9 +10,10 @@ const NEGLIGIBLE_DELAY: Span = Span::from_millis(1);
 
 /// Returns the name of the Erlang formula for `metric` and its value, if one applies.
 ///
-/// The formulas require Poisson traffic to facsimiles that always answer, lines that never fail,
-/// explicit holding times and no other delays. For several servers without queues, the value is
-/// that of all their lines as one pool, which is the bound for servers that share load instantly.
+/// The formulas require Poisson traffic to remote fax machines that always answer, lines that never
+/// fail, explicit holding times and no other delays. For several servers without queues, the value
+/// treats all their lines as one pool. That is the best that servers could achieve by sharing load
+/// instantly.
 pub fn exact(scenario: &Scenario, metric: &str) -> Option<(&'static str, f64)> {
     let lines: u32 = scenario.servers.iter().map(|server| server.lines).sum();
     let offered = analytic_load(scenario, lines)?;
@@ -48,7 +49,8 @@ pub(super) fn total_traffic(scenario: &Scenario) -> Option<(f64, f64)> {
     analytic_load(scenario, lines).map(|offered| (offered.erlang, offered.calls))
 }
 
-/// Returns whether documents wait in a single unbounded queue for all servers.
+/// Returns whether, under the scenario's policy, faxes wait in a single unbounded queue for all
+/// servers.
 pub(super) fn has_shared_queue(scenario: &Scenario) -> bool {
     let policy = scenario.rules_of(scenario.rules);
     policy.is_some_and(|policy| policy.have_queue() || policy.are_ideal())
@@ -64,13 +66,14 @@ struct AnalyticLoad {
     exponential_mean: Option<f64>,
 }
 
-/// Returns the offered load, or `None` if the scenario's results depend on more than its load and
-/// `lines`, the total number of its servers' lines.
+/// Returns the offered load, or `None` if the scenario is too complex for the Erlang formulas, in
+/// which only the load and the number of lines matter. `lines` is the total over all servers.
 fn analytic_load(scenario: &Scenario, lines: u32) -> Option<AnalyticLoad> {
     let is_idealized = !has_shared_queue(scenario)
         && scenario.lans.iter().all(|lan| lan.ideal)
         && scenario.setup_time == Span::ZERO
         && scenario.servers.iter().all(|it| it.diagnosis_time == Span::ZERO && it.own_lines == 0)
+        // `busy` and `no_answer` are the probabilities that a call to a remote fax machine fails.
         && scenario.facsimiles.iter().all(|it| it.busy + it.no_answer == 0.0 && it.lines >= lines)
         && !scenario.faults.iter().any(|fault| fault.active)
         && !scenario.drains.iter().any(|drain| drain.active)
@@ -116,6 +119,8 @@ mod tests {
     use super::*;
     use crate::scenario::{Overrides, load};
 
+    /// Returns the formula and exact value of `metric` for the reference scenario `file`, with the
+    /// `--set` options in `set` applied.
     fn exact_for(file: &str, set: &[&str], metric: &str) -> Option<(&'static str, f64)> {
         let set = set.iter().map(|&it| it.to_owned()).collect();
         let path = format!("tests/scenarios/reference/{file}.toml");
@@ -132,6 +137,7 @@ mod tests {
 
     #[test]
     fn formulas_match_the_reference_scenarios() {
+        // This scenario offers 3 erlangs to the 5 lines of one server, `s`, which has no queue.
         let five_lines = "O02-erlang-b-5-lines";
         assert_formula(exact_for(five_lines, &[], "blocked"), "Erlang B", 0.110_054_347_826);
         assert_formula(
@@ -178,6 +184,7 @@ mod tests {
         assert_eq!(exact_for(five_lines, &[], "late"), None);
         let three_lines = "O06-erlang-c-3-lines";
         assert_eq!(exact_for(three_lines, &["call.holding-time=\"1 min\""], "wait.mean"), None);
+        // In this scenario, several servers each have a queue.
         assert_eq!(exact_for("O26-threshold", &[], "blocked"), None);
     }
 }

@@ -41,7 +41,7 @@ pub fn run_parallel<T: Sync, R: Send>(
 /// Runs `worker` on `count` threads at once. Not generic, so that spawning is compiled once.
 fn run_on_threads(count: usize, worker: &(dyn Fn() + Sync)) {
     if count <= 1 {
-        // Browsers have no threads.
+        // Use the calling thread. This also works in a browser, which cannot spawn threads.
         return worker();
     }
     thread::scope(|scope| {
@@ -86,11 +86,11 @@ mod tests {
         let items: Vec<u64> = (0..100).collect();
         let mut processed = 0;
         let none_after_five = |&item: &u64| (item < 5).then_some(());
-        let mut count = |_: &u64, ()| {
+        let mut count_result = |_: &u64, ()| {
             processed += 1;
             true
         };
-        assert!(!run_parallel(&items, threads(1), none_after_five, &mut count));
+        assert!(!run_parallel(&items, threads(1), none_after_five, &mut count_result));
         assert_eq!(processed, 5);
         let mut processed = 0;
         assert!(!run_parallel(

@@ -13,7 +13,7 @@ use crate::scenario::Scenario;
 const ANSWERED_METRIC: &str = "calls.incoming.answered";
 const ON_TIME_METRIC: &str = "outgoing.within(15 min)";
 /// The failure fractions above which a blind spot is reported, as `[unanswered calls, late or
-/// undelivered faxes]`. They match the default targets.
+/// undelivered faxes]`. They correspond to the 99 % and 95 % of the default targets.
 const TOLERATED_FAILURES: [f64; 2] = [0.01, 0.05];
 /// Maximum number of scheduled outages to inspect.
 const MAX_OUTAGES: usize = 8;
@@ -31,12 +31,15 @@ struct BlindSpotCheck {
     tolerated: f64,
     /// The fraction of calls or faxes that succeed.
     success: TargetCheck,
-    /// The fraction of calls that get a busy signal. These failures may be discounted.
+    /// The fraction of calls that get a busy signal. `find` may subtract it from the failure
+    /// fraction before comparing that with `tolerated`.
     busy_signals: Option<TargetCheck>,
 }
 
 impl BlindSpotProbes {
-    /// Adds probes to `criteria` for the failures that no target measures.
+    /// Adds probes to `criteria` for the failures that no target measures. If there is an `outage`,
+    /// they cover only that window. Otherwise they cover the scenario's scheduled outages and, for
+    /// calls, also the whole run.
     pub(super) fn new(
         criteria: &mut Criteria,
         scenario: &Scenario,
@@ -51,20 +54,21 @@ impl BlindSpotProbes {
             |direction| criteria.claims.iter().any(|it| counts_failures(&it.measure, direction));
         let [ignores_calls, ignores_faxes] =
             [Direction::Incoming, Direction::Outgoing].map(|it| !is_counted(it));
-        let mut add_probes = |metric: &str, window| {
-            let weight =
-                metrics::denominator(metric).map(|count| criteria.ensure_probe(&count, window));
+        let mut add_check = |metric: &str, window| {
+            let weight_probe = metrics::denominator(metric)
+                .map(|denominator| criteria.ensure_probe(&denominator, window));
+            // This check belongs to no target, so `target` is only a placeholder.
             TargetCheck {
                 target: 0,
                 value_probe: criteria.ensure_probe(metric, window),
-                weight_probe: weight,
+                weight_probe,
                 offered_probe: None,
             }
         };
         let mut checks = Vec::new();
         for window in outages.iter().copied().chain(whole_run).filter(|_| ignores_calls) {
-            let busy_signals = Some(add_probes("calls.incoming.busy", window));
-            let success = add_probes(ANSWERED_METRIC, window);
+            let busy_signals = Some(add_check("calls.incoming.busy", window));
+            let success = add_check(ANSWERED_METRIC, window);
             checks.push(BlindSpotCheck {
                 metric: ANSWERED_METRIC,
                 window,
@@ -74,7 +78,7 @@ impl BlindSpotProbes {
             });
         }
         for &window in outages.iter().filter(|_| ignores_faxes) {
-            let success = add_probes(ON_TIME_METRIC, window);
+            let success = add_check(ON_TIME_METRIC, window);
             checks.push(BlindSpotCheck {
                 metric: ON_TIME_METRIC,
                 window,
@@ -86,13 +90,15 @@ impl BlindSpotProbes {
         Self(checks)
     }
 
-    /// Returns the worst blind spot over all time windows and all cases of the trial (such as one
-    /// case for each server that may fail): at most one for calls and one for faxes.
+    /// Returns the worst blind spots: at most one for calls and one for faxes. It searches all time
+    /// windows and all cases of `trial`, the runs of one configuration. An outage has one case for
+    /// each part that may fail.
     pub(super) fn find(&self, trial: &Trial<'_>) -> Vec<BlindSpot> {
         let situation = trial.situation;
-        let blind_spot = |(case, spot_check): (usize, &BlindSpotCheck)| {
+        let find_blind_spot = |(case, spot_check): (usize, &BlindSpotCheck)| {
             let fraction = |check: &TargetCheck| {
-                let mut runs = trial.samples.runs(case).iter().map(AsRef::as_ref);
+                let mut runs = trial.sequential_test.runs(case).iter().map(AsRef::as_ref);
+                // The excess over 0 is the value itself.
                 WeightedSample::new(check, &mut runs).excess_over(0.0).mean()
             };
             let failure_fraction = 1.0 - fraction(&spot_check.success)?;
@@ -117,11 +123,11 @@ impl BlindSpotProbes {
             })
         };
         let worst = |metric: &str| {
-            let spot_check = self.0.iter().filter(|spot_check| spot_check.metric == metric);
+            let spot_checks = self.0.iter().filter(|spot_checks| spot_checks.metric == metric);
             let pairs =
-                spot_check.flat_map(|it| (0..situation.cases.len()).map(move |case| (case, it)));
+                spot_checks.flat_map(|it| (0..situation.cases.len()).map(move |case| (case, it)));
             pairs
-                .filter_map(blind_spot)
+                .filter_map(find_blind_spot)
                 .reduce(|worst, it| if it.fraction > worst.fraction { it } else { worst })
         };
         [ANSWERED_METRIC, ON_TIME_METRIC].into_iter().filter_map(worst).collect()

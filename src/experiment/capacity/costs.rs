@@ -11,7 +11,7 @@ use crate::record::sizing::TargetVerdict;
 use crate::statistics::moments::Moments;
 
 impl<E> Planner<'_, '_, E> {
-    /// Finds the cheapest capacity for the baseline situation.
+    /// Finds the cheapest capacity for the baseline situation, which is the scenario as written.
     pub(super) fn optimize_costs(&mut self, prices: Prices) -> Result<CostAnalysis, E> {
         let scenario = self.request.situations[0].scenario();
         let resource = &self.request.resource;
@@ -23,7 +23,8 @@ impl<E> Planner<'_, '_, E> {
             |capacity: u32| prices.per_line * f64::from(capacity * resource.server_count());
         let noun = resource.noun();
         // Search for the first index at which the step to the next capacity does not pay off. The
-        // last candidate has no such step, and a single candidate leaves nothing to search.
+        // last candidate has no next capacity, so it is left out. With a single candidate, the loop
+        // does not run at all.
         let mut search =
             Search::new(candidates.len().saturating_sub(1).max(1), self.request.max_runs);
         while let (Some(index), Some(_)) = (search.next(), candidates.get(1)) {
@@ -34,13 +35,13 @@ impl<E> Planner<'_, '_, E> {
             };
             let mut is_enough = TargetVerdict::Undecided;
             for run_count in search.checkpoints() {
-                let [losses, next_losses] = [
+                let [lost_now, lost_with_next] = [
                     self.lost_faxes(capacity, run_count, &progress)?,
                     self.lost_faxes(next_capacity, run_count, &progress)?,
                 ];
-                let savings = losses
+                let savings = lost_now
                     .iter()
-                    .zip(&next_losses)
+                    .zip(&lost_with_next)
                     .map(|(current, next)| (current - next) * prices.per_lost_fax);
                 let net_gain: Moments = savings
                     .map(|saving| {
@@ -59,11 +60,11 @@ impl<E> Planner<'_, '_, E> {
         let cheapest = search.answer().map(|index| candidates[index]);
         let inconclusive =
             cheapest.map_or_else(Vec::new, |_| candidates[search.undecided()].to_vec());
-        let center =
+        let cheapest_or_last_index =
             candidates.iter().position(|it| Some(*it) == cheapest).unwrap_or(candidates.len() - 1);
         // List the cheapest capacity, the inconclusive ones below it, and two more on each side.
-        let listed_range =
-            center.saturating_sub(inconclusive.len() + 2)..(center + 3).min(candidates.len());
+        let listed_range = cheapest_or_last_index.saturating_sub(inconclusive.len() + 2)
+            ..(cheapest_or_last_index + 3).min(candidates.len());
         let mut rows = Vec::new();
         for &capacity in &candidates[listed_range] {
             let lost =
@@ -91,6 +92,11 @@ impl<E> Planner<'_, '_, E> {
     fn lost_faxes(&mut self, capacity: u32, min_runs: u32, progress: &str) -> Result<Vec<f64>, E> {
         let (trial, executor) = self.trial(0, capacity);
         trial.extend_all(min_runs, executor, progress)?;
-        Ok(trial.samples.runs(0).iter().map(|run| run.counts.get(Counter::Undelivered)).collect())
+        Ok(trial
+            .sequential_test
+            .runs(0)
+            .iter()
+            .map(|run| run.counts.get(Counter::Undelivered))
+            .collect())
     }
 }

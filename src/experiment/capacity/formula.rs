@@ -1,5 +1,5 @@
-//! An analytic cross-check of the simulated capacity, from inputs that a reader can verify: the
-//! expected calls in the busy hour and the mean call duration.
+//! An analytic cross-check of the simulated capacity, from inputs that a reader of the report can
+//! verify: the expected calls in the busy hour and the mean call duration.
 
 use super::resource::SizedResource;
 use crate::experiment::busy_hour::busy_hour;
@@ -9,9 +9,9 @@ use crate::record::metrics;
 use crate::record::window::Window;
 use crate::scenario::{Arrivals, Direction, FacsimileSpec, MetricClaim, Route, Scenario, Traffic};
 
-/// Returns the analytic estimate for the target that limits the capacity, or else for the first
-/// target that has a formula. Returns `None` unless `result` belongs to the baseline situation (the
-/// scenario as written).
+/// Returns the analytic estimate for the target that limits the capacity or, if that target has no
+/// formula, for the first target that has one. Returns `None` if no formula applies, or if `result`
+/// is not that of the baseline situation (the scenario as written).
 pub(super) fn analytic_estimate(
     scenario: &Scenario,
     resource: &SizedResource,
@@ -51,13 +51,13 @@ pub(super) fn analytic_estimate(
     }
     let groups = line_groups(scenario, resource, &streams)?;
     let mut claims = std::iter::once(&targets[result.limiting_target]).chain(targets);
-    let (name, required) = claims.find_map(|claim| {
+    let (formula_name, required) = claims.find_map(|claim| {
         let target = ErlangTarget::from_claim(claim, mean_call_secs)?;
         Some((target.name(), target.required_lines(&groups)?))
     })?;
     let ignored = ignored_features(scenario);
     Some(FormulaEstimate {
-        name,
+        name: formula_name,
         calls: calls_per_hour,
         call_seconds: mean_call_secs,
         bulk_deadline: None,
@@ -86,6 +86,9 @@ fn calls_by_servers(
     let assumptions = scenario.rules_of(scenario.rules).map(|rules| rules.assumptions());
     let is_pool = assumptions.is_some_and(|it| it.one_dispatcher);
     let shares_lines = is_pool || assumptions.is_some_and(|it| it.knows_peers || it.has_queue);
+    // An outgoing fax can use any server if the policy shares lines, and otherwise only its
+    // client's first server. An incoming call can use any server in a centrally dispatched pool,
+    // and otherwise only the servers behind the dialled number.
     let usable_servers = |direction: Direction, terminal: usize| {
         let terminal = &scenario.terminals[terminal];
         match direction {
@@ -107,9 +110,9 @@ fn calls_by_servers(
         Some(Route::ToTerminal(_, to)) => (Direction::Incoming, to),
         Some(Route::BetweenTerminals(..)) | None => return Vec::new(),
     };
-    let [before, after] =
+    let [arrivals_by_start, arrivals_by_end] =
         [window.from, window.until].map(|at| traffic.expected_arrivals_until(scenario.load, at));
-    let per_terminal = (after - before) / terminals.len() as f64;
+    let per_terminal = (arrivals_by_end - arrivals_by_start) / terminals.len() as f64;
     terminals
         .iter()
         .map(|terminal| (usable_servers(direction, terminal.index()), per_terminal))
@@ -125,6 +128,8 @@ fn line_groups(
 ) -> Option<Vec<LineGroup>> {
     let erlangs = |stream: &CallStream| stream.calls_per_hour * stream.mean_call_secs / 3_600.0;
     let SizedResource::Lines(sized_servers) = resource else {
+        // The resource is a trunk. It forms a single group if it is the only trunk and all servers
+        // use it.
         let single_group = vec![LineGroup::single(streams.iter().map(erlangs).sum())];
         let is_shared =
             (0..scenario.servers.len()).all(|server| resource.is_used_by(scenario, server));
@@ -134,9 +139,12 @@ fn line_groups(
     let mut labels: Vec<usize> = (0..scenario.servers.len()).collect();
     for CallStream { servers, .. } in streams {
         for &server in &servers[1..] {
-            let (from, to) = (labels[server], labels[servers[0]]);
-            if from != to {
-                labels.iter_mut().filter(|label| **label == from).for_each(|label| *label = to);
+            let (old_label, merged_label) = (labels[server], labels[servers[0]]);
+            if old_label != merged_label {
+                labels
+                    .iter_mut()
+                    .filter(|label| **label == old_label)
+                    .for_each(|label| *label = merged_label);
             }
         }
     }
@@ -156,8 +164,8 @@ fn line_groups(
 }
 
 /// Estimates the lines needed to send a batch of faxes that are all submitted at once. The calls
-/// are made back to back, and the target's fraction of them must finish within the target's
-/// deadline.
+/// are made back to back. The target, such as `within(1 h) >= 95 %`, gives the deadline and the
+/// fraction of the calls that must finish by then.
 fn broadcast_estimate(
     scenario: &Scenario,
     traffic: &Traffic,

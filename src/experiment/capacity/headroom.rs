@@ -9,14 +9,16 @@ use crate::record::capacity::{Headroom, PlanningInput, SituationKind};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 
-/// Maximum runs for each scaled input.
+/// The maximum number of runs for each scale factor of an input.
 const MAX_RUNS: u32 = 50;
 
-/// Finds the headroom of one case of a situation, such as the outage of one particular server.
-/// `verdict` tells whether that case meets the targets, and `expected_faxes` is its current volume.
+/// Finds the headroom of a situation (an operating condition) in one of its cases, such as the
+/// outage of one particular server. `verdict` tells whether that case meets the targets, and
+/// `expected_faxes` is its current volume.
 ///
 /// For the baseline, every input is varied: upwards if the targets are met, downwards if they are
-/// missed. For an outage, only the volume is varied, and only if the targets are met.
+/// missed. For an outage, only the volume is varied, and only if the targets are met. Other
+/// situations and undecided verdicts get no headroom.
 pub(super) fn find_headroom<E>(
     (situation, case): (&Situation, usize),
     (verdict, expected_faxes): (TargetVerdict, f64),
@@ -63,8 +65,8 @@ pub(super) fn find_headroom<E>(
     Ok(results)
 }
 
-/// Returns the configured value of `input`; `None` if it cannot be scaled or has several different
-/// values.
+/// Returns the current value of `input`; `None` if it cannot be scaled or differs between the
+/// scenario's documents.
 fn current_value(input: PlanningInput, scenario: &Scenario, expected_faxes: f64) -> Option<f64> {
     let documents = scenario.documents.iter().map(|document| &document.spec);
     match input {
@@ -108,7 +110,7 @@ fn common_value(mut values: impl Iterator<Item = Option<f64>>) -> Option<f64> {
 }
 
 /// Returns `distribution` with its mean multiplied by `factor`; `None` for an empirical
-/// distribution.
+/// distribution. The mean of a geometric distribution is kept at 1 or more.
 fn scale_distribution(distribution: &Distribution, factor: f64) -> Option<Distribution> {
     let mut scaled = distribution.clone();
     match &mut scaled {

@@ -1,7 +1,8 @@
 //! Capacity planning for interactive use, refined one run at a time: first at the current capacity,
-//! then at others. All capacities use common random numbers, and cached runs are reused by the next
-//! request for the same site (a scenario, apart from its capacity). A curve shows a target's metric
-//! as a function of capacity.
+//! then at others. All capacities use common random numbers.
+//!
+//! Runs are cached, and the next request for the same site reuses them. Scenarios describe the same
+//! site if they differ only in capacity. A curve shows a target's metric as a function of capacity.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -14,7 +15,7 @@ use crate::experiment::criteria::Criteria;
 use crate::experiment::sampling::WeightedSample;
 use crate::record::capacity::CapacityPlan;
 
-/// Runs of each capacity on the curves before the search for the required capacity starts.
+/// The number of runs at each curve point before the search for the required capacity starts.
 const INITIAL_CURVE_RUNS: u64 = 2;
 
 /// The completed runs of one site.
@@ -37,12 +38,13 @@ impl RunCache {
     /// Returns a curve for each target, as `(capacity, mean in the worst time window)` for each of
     /// `capacities`. All points use the same number of runs.
     fn curves(&self, capacities: &[u32]) -> Vec<Vec<(u32, f64)>> {
-        let runs: u64 =
+        let common_run_count: u64 =
             capacities.iter().map(|&capacity| self.run_count(capacity)).min().unwrap_or(0).into();
         let Criteria { claims, checks, .. } = &self.criteria;
         let point = |target: usize, capacity: u32| {
             let means = self.criteria.checks_of(target).filter_map(|check| {
-                let mut values = (1..=runs).map(|seed| self.runs[&(capacity, seed)].as_ref());
+                let mut values =
+                    (1..=common_run_count).map(|seed| self.runs[&(capacity, seed)].as_ref());
                 WeightedSample::new(&checks[check], &mut values).excess_over(0.0).mean()
             });
             Some((
@@ -68,8 +70,8 @@ pub(crate) struct IncrementalPlanner {
 }
 
 impl IncrementalPlanner {
-    /// Creates a planner for a request that has one situation with one case, which means a single
-    /// scenario to simulate. `cache` holds earlier runs of the same site, if there are any.
+    /// Creates a planner for a request with a single scenario to simulate, that is, one situation
+    /// with one case. `cache` holds earlier runs of the same site, if there are any.
     pub(crate) fn new(
         request: CapacityRequest,
         curve_capacities: Vec<u32>,
@@ -104,17 +106,21 @@ impl IncrementalPlanner {
         let mut scenario = situation.scenario().clone();
         self.request.resource.set_capacity(&mut scenario, capacity);
         scenario.seed = seed;
-        let run = situation.simulate(&RunSpec { case: 0, scenario }, &mut || true);
-        self.cache.runs.insert((capacity, seed), run.expect("the run cannot be cancelled"));
+        let observation = situation.simulate(&RunSpec { case: 0, scenario }, &mut || true);
+        self.cache.runs.insert((capacity, seed), observation.expect("the run cannot be cancelled"));
         true
     }
 
-    /// Returns the capacity and seed of the next run to execute. The order is: runs at the current
-    /// capacity, a few for each curve point, those that the search needs, and the remaining runs
-    /// for the curves. Stores the final answer once the search is complete.
+    /// Returns the capacity and seed of the next run to execute. Stores the final answer once the
+    /// search is complete. Runs are executed in this order:
+    ///
+    /// 1. those at the current capacity;
+    /// 2. a few for each curve point;
+    /// 3. those that the search needs;
+    /// 4. the remaining ones for the curves.
     fn next_run(&mut self) -> Option<(u32, u64)> {
-        let first_missing = |capacities: &[u32], runs: u64| {
-            let required = (1..=runs)
+        let first_missing = |capacities: &[u32], run_count: u64| {
+            let required = (1..=run_count)
                 .flat_map(|seed| capacities.iter().map(move |capacity| (*capacity, seed)));
             required.into_iter().find(|key| !self.cache.runs.contains_key(key))
         };
@@ -204,6 +210,7 @@ mod tests {
         while planner.step() {}
         assert_eq!(planner.answer(), (expected, true));
         let [busy_signal_curve] = &planner.curves()[..] else { panic!("one target") };
+        // The points are (capacity, mean). More calls get a busy signal with 4 lines than with 8.
         assert!(
             busy_signal_curve[0].0 == 4 && busy_signal_curve[0].1 > busy_signal_curve[1].1,
             "{busy_signal_curve:?}"

@@ -51,8 +51,8 @@ pub(crate) fn plan_capacity<E>(
     Ok(CapacityPlan { costs, ..answer })
 }
 
-/// Returns a preliminary answer for the first situation, from `completed_runs` runs at the current
-/// capacity.
+/// Returns a preliminary answer for the baseline situation, from `completed_runs` runs at the
+/// current capacity.
 fn preliminary_answer<E>(
     request: &CapacityRequest,
     completed_runs: u32,
@@ -60,10 +60,11 @@ fn preliminary_answer<E>(
 ) -> Result<CapacityPlan, E> {
     let situation = &request.situations[0];
     let search = situation.new_search(1, request.max_runs);
+    // A trial holds the runs of one configuration. The empty closure leaves the scenario unchanged.
     let mut trial = Trial::new(situation, &|_| {});
     for checkpoint in search.checkpoints().take_while(|checkpoint| *checkpoint <= completed_runs) {
         trial.extend_all(checkpoint, executor, "")?;
-        trial.samples.update_verdicts(&search);
+        trial.sequential_test.update_verdicts(&search);
     }
     trial.extend_all(completed_runs, executor, "")?;
     let result = SituationResult::for_current_capacity(
@@ -117,7 +118,7 @@ pub(crate) mod tests {
         solve(&build_request(text, targets, extra_situations))
     }
 
-    /// Builds the request that `answer_for` solves.
+    /// Builds the request that `answer_for` solves, with at most 15 runs for each capacity.
     pub(crate) fn build_request(
         text: &str,
         targets: &[&str],
@@ -163,7 +164,8 @@ pub(crate) mod tests {
         plan_capacity(request, &mut executor).unwrap()
     }
 
-    /// Returns a scenario with `lines` lines and inbound calls of three minutes.
+    /// Returns a one-hour scenario with one server, `fax`, that has `lines` lines. Inbound calls of
+    /// three minutes arrive at `rate`. `extra_toml` is appended to the traffic's table.
     pub(crate) fn inbound_scenario(lines: u32, rate: &str, extra_toml: &str) -> String {
         format!(
             "length = \"1 h\"\n[servers.fax]\nlines = {lines}\n[documents.letter]\npages = [\"itu1\"]\n\
@@ -173,6 +175,8 @@ pub(crate) mod tests {
 
     #[test]
     fn required_lines_match_the_erlang_b_table() {
+        // 180 calls an hour of three minutes each are 9 erlangs, which need 15 lines for 2 %
+        // blocking.
         let answer =
             answer_for(&inbound_scenario(20, "180 /h", "redials = 0"), &["calls.busy <= 2 %"], &[]);
         let formula = answer.formula.unwrap();

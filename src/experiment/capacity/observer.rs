@@ -23,7 +23,8 @@ pub(crate) struct RunObservation {
     /// `Criteria::probes`.
     pub(super) values: Vec<Option<f64>>,
     pub(super) counts: Counters,
-    /// How many calls or faxes encountered each obstacle.
+    /// Each entry has a kind of traffic, an obstacle, and the number of such calls or faxes that
+    /// encountered it.
     pub(super) obstacles: Vec<(Affected, Obstacle, u32)>,
     /// The `[mean, peak]` number of lines or channels in use, for each hour of the busiest day.
     pub(super) in_use: Vec<[f64; 2]>,
@@ -50,8 +51,8 @@ pub(super) enum Affected {
 pub(super) struct ObservationScope {
     /// The outage, or the whole measured period if there is none.
     pub(super) window: Window,
-    /// The part that is down during the outage.
-    pub(super) failed: Option<Part>,
+    /// The component, such as a server or trunk, that is down during the outage.
+    pub(super) failed_part: Option<Part>,
     /// The start of the day for which hourly usage is recorded.
     pub(super) day_start: Time,
     /// A fax that takes longer than this to reach its destination counts as late.
@@ -67,6 +68,7 @@ struct HourlyUsage {
     peak: f64,
 }
 
+/// Collects the `RunObservation` of one run.
 pub(super) struct CapacityObserver {
     /// For each server, whether its calls use the resource being sized.
     uses_resource: Vec<bool>,
@@ -142,6 +144,8 @@ impl CapacityObserver {
         self.now = until;
     }
 
+    /// Accounts for the start or the end of a call. A call between two servers occupies a line at
+    /// each.
     fn update_usage(&mut self, now: Time, parties: CallParties, is_start: bool) {
         self.advance_to(now);
         let servers = [Some(parties.server), parties.peer].into_iter().flatten();
@@ -162,6 +166,8 @@ impl CapacityObserver {
         }
     }
 
+    /// Counts a fax that failed, or that an outage delayed. `breakdown.end` is the reason for a
+    /// failure.
     fn count_failure_or_delay(&mut self, job: &Settlement, breakdown: &LatencyBreakdown) {
         let is_incoming = job.direction == Direction::Incoming;
         let category = match job.outcome {
@@ -181,9 +187,9 @@ impl CapacityObserver {
             Some(Outcome::Delivered) | None => return,
         };
         self.counts.add(category, 1.0);
-        let is_cut_off =
+        let was_dropped_by_outage =
             breakdown.end == Some(FailureReason::CallerBroken) && breakdown.failed_part.is_some();
-        self.count_if(Counter::CallerDropped, is_cut_off);
+        self.count_if(Counter::CallerDropped, was_dropped_by_outage);
         for (counter, reason) in [
             (Counter::Expired, FailureReason::Expired),
             (Counter::TooLarge, FailureReason::TooLarge),
@@ -195,12 +201,15 @@ impl CapacityObserver {
         }
     }
 
+    /// Counts an outgoing fax, and each kind of wait that delayed it noticeably.
     fn count_waits(&mut self, breakdown: &LatencyBreakdown) {
         let spent = |causes: &[Cause]| {
             causes.iter().fold(Span::ZERO, |sum, &it| sum + breakdown.spent.on(it))
         };
         let at_server = spent(&[Cause::Coding, Cause::Storage, Cause::SecondCopy]);
         self.counts.add(Counter::OutboundOffered, 1.0);
+        // `Pause` is the wait before a retry, and `Number` the wait for other calls to the same
+        // number.
         self.count_if(
             Counter::WaitedForDestination,
             spent(&[Cause::Pause, Cause::Number]) >= MIN_NOTICEABLE_DELAY,
@@ -229,10 +238,11 @@ fn find_obstacle(
 ) -> Option<Obstacle> {
     let spent = breakdown.spent_until_destination.as_ref().unwrap_or(&breakdown.spent);
     let has_failed = matches!(job.outcome, Some(Outcome::Refused | Outcome::Abandoned));
+    // The deadline counts from `due`, the earliest time at which the fax was allowed to be sent.
     if !has_failed && job.arrived + spent.total() <= breakdown.due + deadline {
         return None;
     }
-    // `end` is the reason why the fax failed, if it did.
+    // `end` is the reason why the fax failed, if it did. `Cause::Pause` stands for retries.
     let cause = match (breakdown.end, breakdown.failed_part) {
         (Some(FailureReason::TooLarge), _) => Cause::Storage,
         (Some(FailureReason::NoLine), _) => Cause::Line,
@@ -256,6 +266,7 @@ fn find_obstacle(
                 Obstacle::Lines(None)
             }
         }
+        // `stranded` means that the fax's server was down while another one was up.
         (Cause::Down, _) if job.stranded => Obstacle::NoFailover,
         (Cause::Down, Some(outage)) => Obstacle::Outage(outage.part),
         // If the fax also waited for a line or channel, that shortage is what filled the disk, so
@@ -292,7 +303,7 @@ impl Observer for CapacityObserver {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        let ObservationScope { window, failed, .. } = self.scope;
+        let ObservationScope { window, failed_part: down_part, .. } = self.scope;
         match annotation.0 {
             AnnotationKind::Unanswered(call) => {
                 self.counts.add(Counter::Unanswered, 1.0);
@@ -303,7 +314,7 @@ impl Observer for CapacityObserver {
             AnnotationKind::Duplicate { is_result_only: false, failed_part, .. } => {
                 self.count_if(
                     Counter::Duplicates,
-                    window.contains(now) || failed.is_some() && failed_part == failed,
+                    window.contains(now) || down_part.is_some() && failed_part == down_part,
                 );
             }
             AnnotationKind::Duplicate { .. }
@@ -316,13 +327,15 @@ impl Observer for CapacityObserver {
     // Called with each fax's final record and the breakdown of its time by cause.
     fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         let line_wait = breakdown.spent.on(Cause::Line) + breakdown.spent.on(Cause::Channel);
+        // A fax without an outcome is still in progress at the end of the run. It counts as
+        // undelivered only if it has waited for a line or channel.
         let is_undelivered =
             job.outcome.map_or(line_wait >= MIN_NOTICEABLE_DELAY, |it| it != Outcome::Delivered);
         self.count_if(Counter::Undelivered, is_undelivered);
-        let ObservationScope { window, failed, deadline, .. } = self.scope;
+        let ObservationScope { window, failed_part: down_part, deadline, .. } = self.scope;
         let is_in_window = window.contains(job.arrived) || window.contains(breakdown.due);
         let blamed_parts = [breakdown.failed_part, breakdown.outage.map(|outage| outage.part)];
-        if is_in_window || failed.is_some() && blamed_parts.contains(&failed) {
+        if is_in_window || down_part.is_some() && blamed_parts.contains(&down_part) {
             self.count_failure_or_delay(job, breakdown);
         }
         if is_in_window {

@@ -20,7 +20,7 @@ pub(super) const MIN_CURVE_RUNS: u32 = 10;
 const CURVE_POINTS: u32 = 12;
 /// The default search range ends at this multiple of the current capacity, scaled by any growth in
 /// load.
-const MAX_FACTOR: u32 = 4;
+const MAX_CAPACITY_FACTOR: u32 = 4;
 /// The default search range never goes beyond this many lines or channels, unless the current
 /// capacity does.
 const MAX_CAPACITY: u32 = 10_000;
@@ -49,17 +49,20 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
     /// executor for its runs.
     pub(super) fn trial(
         &mut self,
-        index: usize,
+        situation_index: usize,
         capacity: u32,
     ) -> (&mut Trial<'q>, RunExecutor<'_, E>) {
-        let situation = &self.request.situations[index];
+        let situation = &self.request.situations[situation_index];
         let resource = situation
             .resource
             .as_ref()
             .expect("every situation of a request has a resource to size");
         let new_trial =
             || Trial::new(situation, &|scenario| resource.set_capacity(scenario, capacity));
-        (self.trials.entry((index, capacity)).or_insert_with(new_trial), &mut *self.executor)
+        (
+            self.trials.entry((situation_index, capacity)).or_insert_with(new_trial),
+            &mut *self.executor,
+        )
     }
 
     /// Returns the capacities to search in a situation of this `kind`, in ascending order.
@@ -71,7 +74,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
                 if let SituationKind::HigherLoad(factor) = kind { factor.ceil() as u32 } else { 1 };
             let max_capacity = self
                 .current_capacity
-                .saturating_mul(MAX_FACTOR)
+                .saturating_mul(MAX_CAPACITY_FACTOR)
                 .saturating_mul(growth)
                 .max(self.current_capacity + 8);
             return (min_capacity..=max_capacity.min(MAX_CAPACITY.max(self.current_capacity)))
@@ -91,7 +94,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             executor,
             &format!("are {current} {} enough?", request.resource.noun()),
         )?;
-        let worst_case = trial.samples.worst_case();
+        let worst_case = trial.sequential_test.worst_case();
         let mut result = SituationResult::for_current_capacity(situation, assessment, current);
         if result.at_current_capacity.is_vacuous() {
             return Ok(result);
@@ -99,7 +102,8 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         result.needed = self.find_required_capacity(index, result.at_current_capacity.verdict)?;
         let insufficient_trial =
             result.needed.max_insufficient.map(|capacity| &self.trials[&(index, capacity)]);
-        let missed_target = insufficient_trial.and_then(|trial| trial.samples.missed_target());
+        let missed_target =
+            insufficient_trial.and_then(|trial| trial.sequential_test.missed_target());
         result.limiting_target = missed_target
             .or_else(|| result.at_current_capacity.targets.iter().position(|it| it.applies))
             .unwrap_or(0);
@@ -153,34 +157,35 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
                     }
                 };
             let (trial, executor) = self.trial(index, candidates[position]);
-            let met = if candidates[position] == current {
+            let candidate_verdict = if candidates[position] == current {
                 verdict
             } else {
                 trial.decide(&search, executor, &progress)?
             };
-            search.record(position, met);
+            search.record(position, candidate_verdict);
         }
         let undecided_positions = search.undecided();
-        let insufficient =
+        let largest_ruled_out =
             undecided_positions.start.checked_sub(1).map(|position| candidates[position]);
-        let insufficient = insufficient.or((verdict == TargetVerdict::No).then_some(current));
+        let max_insufficient =
+            largest_ruled_out.or((verdict == TargetVerdict::No).then_some(current));
         let undecided = candidates[undecided_positions]
             .iter()
             .copied()
-            .filter(|&capacity| Some(capacity) > insufficient)
+            .filter(|&capacity| Some(capacity) > max_insufficient)
             .collect();
         Ok(RequiredCapacity {
             min_sufficient: search.answer().map(|position| candidates[position]),
-            max_insufficient: insufficient,
+            max_insufficient,
             undecided,
             max_tried: candidates[candidates.len() - 1],
         })
     }
 
     /// Finds the remedy for a situation in which `target` is missed even at `max_capacity`. The
-    /// remedy names the bottleneck. Where possible, a second search relieves that bottleneck, by
-    /// enabling failover or by sizing another resource, to find the capacity that is then required
-    /// or the next bottleneck.
+    /// remedy names the bottleneck. Where possible, a second search then relieves that bottleneck,
+    /// by enabling failover or by sizing another resource. It yields either the capacity that is
+    /// then required or the next bottleneck.
     fn find_remedy(
         &mut self,
         index: usize,
@@ -216,7 +221,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             Vec::new()
         };
         let situations = vec![remedied];
-        let request = CapacityRequest {
+        let remedied_request = CapacityRequest {
             resource,
             situations,
             candidates,
@@ -225,18 +230,20 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             varies_other_inputs: false,
             ..*request
         };
-        let mut planner = Planner::new(&request, &mut *self.executor);
+        let mut planner = Planner::new(&remedied_request, &mut *self.executor);
         let SituationResult { needed, remedy, .. } = planner.evaluate_situation(0)?;
-        let next = remedy.map(|it| it.bottleneck).filter(|next| *next != bottleneck);
+        let next_bottleneck =
+            remedy.map(|it| it.bottleneck).filter(|next_bottleneck| *next_bottleneck != bottleneck);
         Ok(Some(Remedy {
             bottleneck,
             current_and_required: Some((planner.current_capacity, needed)),
-            next_bottleneck: next,
+            next_bottleneck,
         }))
     }
 
-    /// Returns the limiting target's metric at capacities around the required and the current one.
-    /// The limiting target is the one that rules out a smaller capacity.
+    /// Returns `(capacity, mean of the limiting target's metric)` for capacities around the
+    /// required and the current one. The limiting target is the one that rules out a smaller
+    /// capacity.
     fn compute_curve(
         &mut self,
         index: usize,
@@ -257,8 +264,9 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         for capacity in (low..=high).filter(is_plotted) {
             let (trial, executor) = self.trial(index, capacity);
             trial.extend_all(MIN_CURVE_RUNS, executor, "chart")?;
-            let worst = trial.samples.worst_for_target(result.limiting_target);
-            let mean = worst.and_then(|(case, check)| trial.samples.moments(case, check).mean());
+            let worst = trial.sequential_test.worst_for_target(result.limiting_target);
+            let mean =
+                worst.and_then(|(case, check)| trial.sequential_test.moments(case, check).mean());
             curve.extend(mean.map(|mean| (capacity, mean)));
         }
         Ok(curve)
@@ -293,12 +301,13 @@ impl SituationResult {
 /// Returns the expected number of faxes after the warm-up.
 fn expected_faxes(scenario: &Scenario) -> f64 {
     let active = scenario.traffic.iter().filter(|traffic| traffic.active);
-    let (measured, arrivals_until) = (scenario.measured_window(), |it: &Traffic, at| {
+    let (measured_window, arrivals_until) = (scenario.measured_window(), |it: &Traffic, at| {
         it.expected_arrivals_until(scenario.load, at)
     });
     active
         .map(|traffic| {
-            arrivals_until(traffic, measured.until) - arrivals_until(traffic, measured.from)
+            arrivals_until(traffic, measured_window.until)
+                - arrivals_until(traffic, measured_window.from)
         })
         .sum()
 }

@@ -15,8 +15,8 @@ use crate::record::sizing::TargetVerdict;
 
 /// Maximum runs for each capacity, as in `faxsim plan`.
 const MAX_RUNS: u32 = 200;
-/// A case is clear, as opposed to borderline, only if its exact value is more than this many
-/// standard errors from the limit.
+/// A capacity is a clear case, as opposed to a borderline one, only if its exact failure fraction
+/// is more than this many standard errors from the target's limit.
 const CLEAR_STD_ERRORS: f64 = 8.0;
 /// A clear case must also differ from the limit by at least this factor.
 const CLEAR_FACTOR: f64 = 1.6;
@@ -37,25 +37,26 @@ fn erlang_c(lines: u32, erlangs: f64) -> f64 {
     if erlangs >= lines { 1.0 } else { lines * blocking / (lines - erlangs * (1.0 - blocking)) }
 }
 
-/// A generated site with an exact solution for its last situation: `extra_situation` if there is
-/// one, otherwise the baseline.
+/// A generated site with an exact solution for its last situation (operating condition):
+/// `extra_situation` if there is one, otherwise the baseline.
 struct TestSite {
     /// The scenario, as TOML.
     text: String,
     /// The service target, or `None` to use the default targets.
     target: Option<String>,
+    /// A situation in the syntax of `--also`, such as an outage.
     extra_situation: Option<String>,
     capacity: u32,
     /// The fraction of calls that may fail, which means being blocked or, in a delay system, having
     /// to wait.
-    allowed: f64,
+    allowed_fraction: f64,
     /// The exact fraction that fails, as a function of the number of lines or channels.
-    exact: Box<dyn Fn(u32) -> f64>,
-    /// The factor by which `exact` may be off.
+    exact_fraction: Box<dyn Fn(u32) -> f64>,
+    /// The factor by which `exact_fraction` may be off.
     tolerance: f64,
     /// The effective number of independent calls per run in the shortest evaluated window. It is
     /// below the actual number, because calls fail and wait in bursts.
-    samples: f64,
+    effective_calls: f64,
 }
 
 /// Generates a loss system without redials: pooled lines, separate lines, a trunk, or the servers
@@ -64,12 +65,15 @@ fn loss_system(rng: &mut ChaCha8Rng) -> TestSite {
     let servers: u32 = rng.random_range(1..=3);
     let per_hour: u32 = rng.random_range(30..=150);
     let allowed = *[0.01, 0.01, 0.05, 0.1].choose(rng).unwrap();
-    let holding = *["\"2 min\"", "{ exponential = \"2 min\" }"].choose(rng).unwrap();
+    let holding_time = *["\"2 min\"", "{ exponential = \"2 min\" }"].choose(rng).unwrap();
+    // An outage needs a surviving server, so a single server gets only the first three layouts.
+    // "outage" is listed twice to make it more likely.
     let layout = *["pooled", "separate", "trunk", "outage", "outage"]
         [..if servers > 1 { 5 } else { 3 }]
         .choose(rng)
         .unwrap();
-    // With a peak, the outage lies outside the day's busy hour and has a busy hour of its own.
+    // If the traffic has peaks, the day's busy hour starts at 08:00. The outage starts later, at
+    // 10:30, and has its own busy hour at 12:00.
     let has_peak = layout == "outage" && rng.random_bool(0.5);
     // A call takes 2 minutes on average, so one erlang is 30 calls an hour.
     let erlangs = f64::from(per_hour) / 30.0;
@@ -86,7 +90,7 @@ fn loss_system(rng: &mut ChaCha8Rng) -> TestSite {
     let mut text = format!(
         "start = \"Mon 08:00\"\nrules = \"conventional\"\nfailover = true\nlength = \"6 h\"\nwarm-up = \"20 min\"\n\
          setup-time = \"0 s\"\n[servers.fax]\ncount = {servers}\nlines = {lines}\n[documents.letter]\npages = [\"itu1\"]\n\
-         holding-time = {holding}\n[[traffic]]\nfrom = \"remote\"\nredials = 0\n"
+         holding-time = {holding_time}\n[[traffic]]\nfrom = \"remote\"\nredials = 0\n"
     );
     if has_peak {
         let stages = [
@@ -106,6 +110,7 @@ fn loss_system(rng: &mut ChaCha8Rng) -> TestSite {
     if layout == "trunk" {
         writeln!(text, "[trunks.sip]\nchannels = {capacity}").unwrap();
     }
+    // The default target already allows 1 % to fail, so that value needs no explicit target.
     let target = (allowed > 0.01)
         .then(|| format!("calls.incoming.answered >= {:.0} %", 100.0 * (1.0 - allowed)));
     let extra_situation = (layout == "outage").then(|| "server down at 10:30 for 3 h".to_owned());
@@ -115,10 +120,10 @@ fn loss_system(rng: &mut ChaCha8Rng) -> TestSite {
         target,
         extra_situation,
         capacity,
-        allowed,
-        exact: Box::new(exact),
+        allowed_fraction: allowed,
+        exact_fraction: Box::new(exact),
         tolerance,
-        samples: f64::from(per_hour) / 2.5,
+        effective_calls: f64::from(per_hour) / 2.5,
     }
 }
 
@@ -141,10 +146,10 @@ fn delay_system(rng: &mut ChaCha8Rng) -> TestSite {
         target,
         extra_situation: None,
         capacity,
-        allowed,
-        exact: Box::new(exact),
+        allowed_fraction: allowed,
+        exact_fraction: Box::new(exact),
         tolerance: 1.0,
-        samples: f64::from(per_hour) / 2.0,
+        effective_calls: f64::from(per_hour) / 2.0,
     }
 }
 
@@ -159,20 +164,30 @@ fn plan_last_situation(
         max_runs,
         ..build_request(text, target.as_slice(), extra_situation.as_slice())
     };
+    // Drop the baseline if there is an extra situation, so that only the last situation is planned.
     request.situations.drain(..usize::from(extra_situation.is_some()));
     solve(&request).situations.remove(0)
 }
 
-/// Checks the site generated from `seed`, and panics if a clear case is decided wrongly. Returns
-/// `[is_borderline, has_wrong_verdict]`.
+/// Checks the site generated from `seed`, and panics if a clear case is decided wrongly or left
+/// undecided. Returns `[is_borderline, has_wrong_verdict]`. A site is borderline if the exact
+/// required capacity, or the one below it, is not a clear case.
 fn check_against_erlang(seed: u64) -> [bool; 2] {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
     let site = if seed % 4 == 3 { delay_system(&mut rng) } else { loss_system(&mut rng) };
-    let TestSite { text, target, extra_situation, capacity, allowed, exact, tolerance, samples } =
-        &site;
+    let TestSite {
+        text,
+        target,
+        extra_situation,
+        capacity,
+        allowed_fraction: allowed,
+        exact_fraction: exact,
+        tolerance,
+        effective_calls: samples,
+    } = &site;
     let planned =
         plan_last_situation(text, target.as_deref(), extra_situation.as_deref(), MAX_RUNS);
-    let result = &planned.at_current_capacity.targets[0];
+    let target_result = &planned.at_current_capacity.targets[0];
     let context =
         format!("seed {seed}: {} fail where {allowed} may\n{text}\n{planned:#?}", exact(*capacity));
     let is_clear = |lines_or_channels: u32| {
@@ -182,9 +197,9 @@ fn check_against_erlang(seed: u64) -> [bool; 2] {
         is_far && (exact(lines_or_channels) - allowed).abs() > CLEAR_STD_ERRORS * std_error
     };
     if planned.at_current_capacity.verdict == TargetVerdict::Undecided {
-        let distance = (result.mean.unwrap().value - result.target.limit).abs();
+        let distance = (target_result.mean.unwrap().value - target_result.target.limit).abs();
         assert!(
-            distance <= result.margin.unwrap() && !is_clear(*capacity),
+            distance <= target_result.margin.unwrap() && !is_clear(*capacity),
             "inconclusive outside the margin, {context}"
         );
     }
@@ -232,6 +247,8 @@ fn assert_agrees_with_erlang(seeds: std::ops::Range<u64>) {
     let results = for_seeds(seeds, check_against_erlang);
     let [borderline, wrong] = [0, 1].map(|index| results.iter().filter(|it| it[index]).count());
     println!("{} sites, {borderline} borderline, {wrong} with a wrong statement", results.len());
+    // At least a quarter of the sites must be borderline, and wrong verdicts may number at most 5 %
+    // of those.
     assert!(borderline * 4 >= results.len(), "only {borderline} borderline cases");
     assert!(wrong * 20 <= borderline, "{wrong} of {borderline} borderline cases are wrong");
 }
@@ -251,6 +268,7 @@ fn verdicts_and_capacities_agree_with_erlang_on_many_sites() {
 /// that no capacity is enough, and that the bottleneck is a single point of failure.
 fn assert_total_outage_misses_targets(seed: u64) {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
+    // "seed" is the name of the patent's policy, and is unrelated to the random seed.
     let policy = *["conventional", "seed", "hardened", "shared-queue", "ideal-pool"]
         .choose(&mut rng)
         .unwrap();

@@ -1,5 +1,6 @@
-//! Identifies the bottleneck when more lines or channels do not help: the obstacle that affects the
-//! most calls and faxes in a trial (the runs of one configuration in one operating condition).
+//! Identifies the bottleneck when more lines or channels do not help. It is normally the obstacle,
+//! such as an outage or a full disk, that affects the most calls and faxes in a trial (the runs of
+//! one configuration in one operating condition).
 
 use super::observer::Affected;
 use super::resource::SizedResource;
@@ -12,8 +13,9 @@ use crate::scenario::Scenario;
 /// Returns the bottleneck that keeps `target` from being met in the trial's worst case (scenario
 /// variant), or `None` if the runs do not reveal one.
 pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottleneck> {
-    let (case, _) = trial.samples.worst_for_target(target)?;
-    let (runs, scenario) = (trial.samples.runs(case), &trial.situation.cases[case].scenario);
+    let (case, _) = trial.sequential_test.worst_for_target(target)?;
+    let (runs, scenario) =
+        (trial.sequential_test.runs(case), &trial.situation.cases[case].scenario);
     let metric = &trial.situation.criteria.claims[target].measure;
     let policy = scenario.rules_of(scenario.rules);
     if metric.ends_with("lost") {
@@ -24,6 +26,7 @@ pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottle
         return (has_one_copy && has_lost_faxes && trial.situation.kind.outage().is_some())
             .then_some(Bottleneck::SingleCopy);
     }
+    // The number of calls and faxes that each obstacle affected, over all runs.
     let mut totals: Vec<(Obstacle, u64)> = Vec::new();
     for &(_, obstacle, count) in
         runs.iter().flat_map(|run| &run.obstacles).filter(|it| affects_metric(it.0, metric))
@@ -33,7 +36,8 @@ pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottle
             None => totals.push((obstacle, count.into())),
         }
     }
-    let (dominant, count) = totals.iter().copied().max_by_key(|(_, count)| *count)?;
+    let (dominant, dominant_count) =
+        totals.iter().copied().max_by_key(|(_, dominant_count)| *dominant_count)?;
     // A full disk may be only a symptom: the faxes that fill it may be waiting for lines or
     // channels. So blame the lines or channels instead if they affected at least a quarter as many
     // faxes as the disk did.
@@ -41,11 +45,12 @@ pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottle
         totals.iter().filter(|it| matches!(it.0, Obstacle::Lines(_) | Obstacle::Channels(_)));
     let root_cause = line_shortages
         .max_by_key(|it| it.1)
-        .filter(|it| matches!(dominant, Obstacle::Disk(_)) && it.1 * 4 >= count);
+        .filter(|it| matches!(dominant, Obstacle::Disk(_)) && it.1 * 4 >= dominant_count);
     Some(to_bottleneck(root_cause.map_or(dominant, |it| it.0), scenario))
 }
 
-/// Returns whether obstacles to `subject` make `metric` worse.
+/// Returns whether an obstacle that affects `subject` (an inbound call or a fax) makes `metric`
+/// worse.
 fn affects_metric(subject: Affected, metric: &str) -> bool {
     const SERVICE_METRICS: [&str; 9] = [
         "within",
@@ -60,6 +65,8 @@ fn affects_metric(subject: Affected, metric: &str) -> bool {
     ];
     let direction = metrics::direction(metric);
     match subject {
+        // `engaged` metrics count outgoing calls to a busy number, which are unrelated to
+        // unanswered inbound calls.
         _ if metric.contains("calls.") => subject == Affected::Call && !metric.contains("engaged"),
         _ if !SERVICE_METRICS.iter().any(|word| metric.contains(word)) => false,
         Affected::Call => direction.is_none_or(|measured| measured == Direction::Incoming),
@@ -91,7 +98,8 @@ fn to_bottleneck(obstacle: Obstacle, scenario: &Scenario) -> Bottleneck {
     }
 }
 
-/// Returns whether `bottleneck` is, or may be, the resource that is being sized.
+/// Returns whether `bottleneck` is the resource that is being sized. A bottleneck that names no
+/// particular server or trunk matches any resource of its kind.
 pub(super) fn is_sized_resource(
     bottleneck: &Bottleneck,
     resource: &SizedResource,

@@ -35,8 +35,8 @@ pub(crate) struct CapacityRequest {
 }
 
 impl CapacityRequest {
-    /// Creates a request to size `resource` in `situations`, each with its own targets. `baseline`
-    /// is the scenario from `source` with the `--set` options in `set` applied.
+    /// Creates a request to size `resource` in `situations`, each with its own targets. `set` holds
+    /// the `--set` overrides, and `baseline` is the scenario from `source` with these applied.
     pub(crate) fn new(
         source: Source<'_>,
         set: &[String],
@@ -59,9 +59,9 @@ impl CapacityRequest {
         };
         let mut situations =
             situations.into_iter().map(build_situation).collect::<Result<Vec<_>, _>>()?;
-        let first = &mut situations[0];
-        if let Some(metric) = busy_calls_metric(first) {
-            first.criteria.ensure_probe(&metric, None);
+        let baseline_situation = &mut situations[0];
+        if let Some(metric) = busy_calls_metric(baseline_situation) {
+            baseline_situation.criteria.ensure_probe(&metric, None);
         }
         let (candidates, prices) = (Vec::new(), None);
         Ok(Self {
@@ -87,21 +87,19 @@ impl CapacityRequest {
         situations: Vec<SituationResult>,
         trial: &Trial<'_>,
     ) -> CapacityPlan {
-        let first = &self.situations[0];
-        let baseline = first.scenario();
-        let call_blocking = busy_calls_metric(first).and_then(|metric| {
-            let value = first
+        let baseline_situation = &self.situations[0];
+        let baseline = baseline_situation.scenario();
+        let call_blocking = busy_calls_metric(baseline_situation).and_then(|metric| {
+            let value_probe = baseline_situation
                 .criteria
                 .probes
                 .iter()
                 .position(|it| it.metric == metric && it.window.is_none())?;
-            let check = TargetCheck {
-                target: 0,
-                value_probe: value,
-                weight_probe: None,
-                offered_probe: None,
-            };
-            let mut runs = trial.samples.runs(0).iter().map(AsRef::as_ref);
+            // This check belongs to no target, so `target` is only a placeholder. It serves to
+            // compute the probe's mean, which is its excess over 0.
+            let check =
+                TargetCheck { target: 0, value_probe, weight_probe: None, offered_probe: None };
+            let mut runs = trial.sequential_test.runs(0).iter().map(AsRef::as_ref);
             Some((metric, WeightedSample::new(&check, &mut runs).excess_over(0.0).mean()?))
         });
         let busiest_hour = busy_hour(baseline);
@@ -116,7 +114,7 @@ impl CapacityRequest {
             formula: formula::analytic_estimate(
                 baseline,
                 &self.resource,
-                &first.criteria.claims,
+                &baseline_situation.criteria.claims,
                 &situations[0],
             ),
             situations,
@@ -125,7 +123,7 @@ impl CapacityRequest {
             start: baseline.start.since_monday(),
             days: baseline.measured_window().length().as_secs_f64() / 86_400.0,
             end: baseline.measured_window().until,
-            shown_day_start: first.day_start,
+            shown_day_start: baseline_situation.day_start,
             call_blocking,
             costs: None,
         }
@@ -133,7 +131,8 @@ impl CapacityRequest {
 }
 
 /// Returns the metric for calls that get a busy signal, if a target limits blocked faxes and their
-/// callers redial. With redials, the fraction of blocked calls differs from that of blocked faxes.
+/// callers redial. Such a target hides busy signals, because a fax that gets through on a redial
+/// does not count as blocked.
 fn busy_calls_metric(situation: &Situation) -> Option<String> {
     situation
         .criteria

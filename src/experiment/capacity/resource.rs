@@ -19,8 +19,9 @@ pub(crate) enum SizedResource {
 }
 
 impl SizedResource {
-    /// Returns the resource that limits the site's calls, or an error message if no single number
-    /// describes it.
+    /// Returns the resource that limits the site's calls: the trunk if all servers share a single
+    /// one, or the servers' lines if there is no trunk and all servers have equally many. In any
+    /// other case, returns an error message that asks the user what to size.
     pub(crate) fn from_scenario(scenario: &Scenario) -> Result<Self, String> {
         let servers = 0..scenario.servers.len();
         let lines = |server: usize| scenario.servers[server].lines;
@@ -46,8 +47,8 @@ impl SizedResource {
     }
 
     /// Returns the lines or channels that `axis` (a scenario key with a list of values) varies, if
-    /// any. To find them, this loads the scenario with the `--set` options in `set`, gives the key
-    /// a sentinel value, and looks for where that value appears.
+    /// any. To find them, this loads the scenario with the `--set` options in `set` applied, gives
+    /// the key a sentinel value, and looks for where that value appears.
     pub(crate) fn from_axis(source: Source<'_>, set: &[String], axis: &Axis) -> Option<Self> {
         let load_with = |capacity: u32| {
             let set = set.iter().cloned().chain([format!("{}={capacity}", axis.path)]).collect();
@@ -71,8 +72,9 @@ impl SizedResource {
         (!sized_servers.is_empty()).then_some(Self::Lines(sized_servers))
     }
 
-    /// Returns the corresponding resource in `changed`, which is `baseline` with some values
-    /// overridden.
+    /// Returns the corresponding resource in `changed`, which is `baseline` with the overrides of a
+    /// what-if situation applied. Fails if the overrides change the capacity being sized, or if
+    /// they change the number of servers while only some servers are being sized.
     pub(super) fn for_changed_scenario(
         &self,
         baseline: &Scenario,
@@ -105,7 +107,8 @@ impl SizedResource {
         }
     }
 
-    /// Returns the smallest valid capacity, which must cover the reserved lines or channels.
+    /// Returns the smallest valid capacity. It is at least 1, and must cover the channels reserved
+    /// for one direction or the lines that a server reserves for its own clients.
     pub(crate) fn min_capacity(&self, scenario: &Scenario) -> u32 {
         let reserved = match self {
             Self::Channels(trunk) => {

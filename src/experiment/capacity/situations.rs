@@ -10,8 +10,8 @@ use crate::units::{Span, Time};
 const EXAMPLES: &str = "use a form such as \"40 % more\", \"server down\", \"server down at 10:00 for 4 h\", \"provider down for \
                         30 min\" or \"remote.busy=0.2\"";
 
-/// Parses `SITUATION` or `SITUATION: TARGET, TARGET`. Returns the situation and its own targets, if
-/// it has any.
+/// Parses `SITUATION` or `SITUATION: TARGET, TARGET`, where a target is a service target such as
+/// `calls.busy <= 2 %`. Returns the situation and the texts of its own targets, if it has any.
 pub(crate) fn parse<'t>(
     text: &'t str,
     baseline: &Scenario,
@@ -41,7 +41,7 @@ fn parse_kind(description: &str, baseline: &Scenario) -> Result<SituationKind, S
     }
     let mut words =
         description.split_whitespace().filter(|word| !["a", "one", "the", "is"].contains(word));
-    let target = match words.next() {
+    let outage_target = match words.next() {
         Some("server") => OutageSubject::EachServer,
         Some("provider" | "trunk") => OutageSubject::EachTrunk,
         _ => return Err(unknown()),
@@ -66,7 +66,7 @@ fn parse_kind(description: &str, baseline: &Scenario) -> Result<SituationKind, S
             _ => return Err(unknown()),
         }
     }
-    schedule_outage(target, at, duration, baseline).map(SituationKind::Outage)
+    schedule_outage(outage_target, at, duration, baseline).map(SituationKind::Outage)
 }
 
 /// Parses a time such as "10:00" into the time since midnight.
@@ -76,34 +76,36 @@ fn parse_time_of_day(text: &str) -> Option<Span> {
     (hours < 24 && minutes < 60).then(|| Span::from_secs(hours * 3_600 + minutes * 60))
 }
 
-/// Returns the time a quarter into the busy hour, when the servers have work in progress.
+/// Returns the time a quarter of the way into the busy hour, when the servers have work in
+/// progress.
 pub(crate) fn default_failure_time(scenario: &Scenario) -> Time {
-    let hour = busy_hour(scenario);
-    hour.begin + Span::from_nanos(hour.end.since(hour.begin).as_nanos() / 4)
+    let busiest_hour = busy_hour(scenario);
+    busiest_hour.begin + Span::from_nanos(busiest_hour.end.since(busiest_hour.begin).as_nanos() / 4)
 }
 
 /// Creates an outage that starts at the time of day `at` on the day of the busy hour, or at
 /// [`default_failure_time`] if `at` is `None`.
 pub(crate) fn schedule_outage(
-    target: OutageSubject,
+    outage_target: OutageSubject,
     at: Option<Span>,
     duration: Option<Span>,
     baseline: &Scenario,
 ) -> Result<OutageSpec, String> {
-    let hour = busy_hour(baseline);
+    let busiest_hour = busy_hour(baseline);
     let from = match at {
         None => default_failure_time(baseline),
         Some(at) => {
             /// One day in nanoseconds.
             const DAY: u64 = 86_400_000_000_000;
-            // The extra day keeps the value positive if that midnight precedes the start of the
-            // run. It is subtracted again below.
-            let shifted_midnight = (hour.begin.as_nanos() + DAY)
-                .checked_sub(baseline.start.after(hour.begin).since_monday().as_nanos() % DAY);
-            let at = shifted_midnight
+            // Find the midnight before the busy hour. That midnight may precede the start of the
+            // run, so add a day to keep the value positive. The day is subtracted again below.
+            let shifted_midnight = (busiest_hour.begin.as_nanos() + DAY).checked_sub(
+                baseline.start.after(busiest_hour.begin).since_monday().as_nanos() % DAY,
+            );
+            let start_nanos = shifted_midnight
                 .map(|midnight| midnight + at.as_nanos())
                 .and_then(|at| at.checked_sub(DAY));
-            at.map(Time::from_nanos).ok_or("the outage starts before the run begins")?
+            start_nanos.map(Time::from_nanos).ok_or("the outage starts before the run begins")?
         }
     };
     if from >= baseline.measured_window().until {
@@ -112,14 +114,14 @@ pub(crate) fn schedule_outage(
     let window = baseline
         .outage_window(from, duration)
         .ok_or("the outage lies outside the measured period")?;
-    Ok(OutageSpec { part: target, at: from, duration, window })
+    Ok(OutageSpec { part: outage_target, at: from, duration, window })
 }
 
 /// One scenario of a situation. For example, "server down" has one case for each server.
 #[derive(Clone, Debug)]
 pub(super) struct Case {
     pub(super) scenario: Scenario,
-    /// The component that fails in this case.
+    /// The server, trunk or other component that fails in this case, if the situation is an outage.
     pub(super) failed: Option<Part>,
 }
 
@@ -134,7 +136,7 @@ pub(super) fn expand_cases(
     kind: &SituationKind,
     mut scenario: Scenario,
 ) -> Result<Vec<Case>, String> {
-    let OutageSpec { part: target, at, duration, .. } = match kind {
+    let OutageSpec { part: outage_target, at, duration, .. } = match kind {
         SituationKind::Outage(outage) => outage,
         SituationKind::Baseline | SituationKind::Overrides(_) => {
             return Ok(vec![Case { scenario, failed: None }]);
@@ -152,7 +154,7 @@ pub(super) fn expand_cases(
             return Ok(vec![Case { scenario, failed: None }]);
         }
     };
-    let parts: Vec<_> = match target {
+    let parts: Vec<_> = match outage_target {
         OutageSubject::Scripted(component) => {
             return Ok(vec![Case { scenario, failed: Some(component.part) }]);
         }

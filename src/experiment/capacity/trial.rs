@@ -1,5 +1,6 @@
-//! Trials: the runs of one configuration in one situation (an operating condition), and their
-//! assessment against the situation's targets.
+//! Trials for capacity planning. A trial is the set of runs of one configuration in one situation
+//! (an operating condition, such as an outage). It is assessed against the situation's service
+//! targets.
 
 use super::blind_spots::BlindSpotProbes;
 use super::observer::{CapacityObserver, ObservationScope, RunObservation};
@@ -20,7 +21,8 @@ use crate::simulation;
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
 use crate::units::{Span, Time};
 
-/// Minimum runs behind the figures in a report.
+/// The minimum number of runs on which the figures in a report are based, unless the user allows
+/// fewer.
 pub(super) const MIN_REPORTED_RUNS: u32 = 20;
 /// A cause of waiting is reported only if it affects more than this fraction of outgoing faxes.
 const MIN_WAIT_FRACTION: f64 = 0.005;
@@ -47,7 +49,7 @@ pub(crate) struct RunSpec {
 #[derive(Clone, Debug)]
 pub(crate) struct Situation {
     pub(super) kind: SituationKind,
-    /// The scenarios to run, such as one for each server that can fail. The worst decides the
+    /// The scenarios to run, such as one for each server that can fail. The worst case decides the
     /// verdict.
     pub(super) cases: Vec<Case>,
     pub(super) criteria: Criteria,
@@ -70,7 +72,8 @@ impl Situation {
         let mut criteria =
             Criteria::new(&scenario, targets, outage.map_or(Period::WholeRun, Period::Outage));
         let blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage);
-        // Runs have a metric such as `within(10 min)` only if their scenario names it.
+        // A run produces a parameterized metric, such as `within(10 min)`, only if its scenario
+        // lists that metric.
         scenario.study.metrics = Some(criteria.probes.iter().map(|it| it.metric.clone()).collect());
         let day_start = busy_day_start(&scenario);
         Ok(Self {
@@ -88,8 +91,8 @@ impl Situation {
         &self.cases[0].scenario
     }
 
-    /// Creates a search over `candidate_count` values, each of which must pass all checks in all
-    /// cases.
+    /// Creates a search for the smallest of `candidate_count` candidate values that passes all
+    /// checks in all cases. Each candidate gets at most `max_runs` runs per case.
     pub(super) fn new_search(&self, candidate_count: usize, max_runs: u32) -> Search {
         Search::new(candidate_count, max_runs)
             .with_checks(self.criteria.checks.len() * self.cases.len())
@@ -104,11 +107,16 @@ impl Situation {
         let scenario = &run.scenario;
         let outage = self.kind.outage().map(|outage| outage.window);
         let window = outage.unwrap_or_else(|| scenario.measured_window());
-        let deadline =
-            self.criteria.claims.iter().filter_map(deadline).min().unwrap_or(DEFAULT_DEADLINE);
+        let deadline = self
+            .criteria
+            .claims
+            .iter()
+            .filter_map(delivery_deadline)
+            .min()
+            .unwrap_or(DEFAULT_DEADLINE);
         let scope = ObservationScope {
             window,
-            failed: self.cases[run.case].failed,
+            failed_part: self.cases[run.case].failed,
             day_start: self.day_start,
             deadline,
         };
@@ -123,15 +131,16 @@ impl Situation {
         Some(observer.finish(scenario.measured_window().until, values))
     }
 
-    /// Returns the part that is down in `case`.
+    /// Returns the component that is down in the case at index `case`, if any.
     pub(super) fn failed_part(&self, case: usize) -> Option<Component> {
         let Case { scenario, failed } = &self.cases[case];
         failed.map(|part| scenario.component(part))
     }
 }
 
-/// Returns the time that `claim` allows for a fax, if it sets one.
-fn deadline(claim: &MetricClaim) -> Option<Span> {
+/// Returns the time that a target allows for a fax, if it sets one: either the duration in a metric
+/// name such as `within(10 min)`, or an upper limit on a time.
+fn delivery_deadline(claim: &MetricClaim) -> Option<Span> {
     let time_limit =
         (claim.unit == "s" && claim.is_upper_bound()).then(|| Span::from_secs_f64(claim.limit));
     metrics::span(&claim.measure).or(time_limit)
@@ -151,7 +160,8 @@ pub(super) struct Trial<'s> {
     pub(super) situation: &'s Situation,
     /// The cases to run: each one's index in the situation, and its modified scenario.
     cases: Vec<(usize, Scenario)>,
-    pub(super) samples: sampling::SequentialTest<'s, RunObservation>,
+    /// The results of the runs so far, and the verdict for each check.
+    pub(super) sequential_test: sampling::SequentialTest<'s, RunObservation>,
 }
 
 impl<'s> Trial<'s> {
@@ -171,22 +181,22 @@ impl<'s> Trial<'s> {
             change(&mut scenario);
             (case, scenario)
         };
-        let samples = sampling::SequentialTest::new(&situation.criteria, cases.len());
-        Self { situation, cases: cases.map(changed).collect(), samples }
+        let sequential_test = sampling::SequentialTest::new(&situation.criteria, cases.len());
+        Self { situation, cases: cases.map(changed).collect(), sequential_test }
     }
 
     /// Calls `action` with a sampler that executes this trial's runs through `executor`.
     fn with_sampler<T, E>(
         &mut self,
         executor: RunExecutor<'_, E>,
-        progress: &str,
+        progress_message: &str,
         action: impl FnOnce(
             &mut sampling::SequentialTest<'s, RunObservation>,
             Sampler<'_, RunObservation, E>,
         ) -> Result<T, E>,
     ) -> Result<T, E> {
-        let Self { situation, cases, samples } = self;
-        action(samples, &mut |requested| {
+        let Self { situation, cases, sequential_test } = self;
+        action(sequential_test, &mut |requested| {
             let run = |&(index, seed): &(usize, u32)| {
                 let (case, scenario) = &cases[index];
                 RunSpec {
@@ -195,23 +205,24 @@ impl<'s> Trial<'s> {
                 }
             };
             executor(
-                progress,
+                progress_message,
                 &requested.iter().map(run).collect::<Vec<_>>(),
                 &|run, should_continue| situation.simulate(run, should_continue),
             )
         })
     }
 
-    /// Runs each of `cases` until it has `count` runs.
+    /// Runs each of `cases` (indices into this trial's own list of cases) until it has `count`
+    /// runs.
     pub(super) fn extend<E>(
         &mut self,
         cases: &[usize],
         count: u32,
         executor: RunExecutor<'_, E>,
-        progress: &str,
+        progress_message: &str,
     ) -> Result<(), E> {
-        self.with_sampler(executor, progress, |samples, sampler| {
-            samples.extend(cases, count, sampler)
+        self.with_sampler(executor, progress_message, |sequential_test, sampler| {
+            sequential_test.extend(cases, count, sampler)
         })
     }
 
@@ -220,9 +231,9 @@ impl<'s> Trial<'s> {
         &mut self,
         count: u32,
         executor: RunExecutor<'_, E>,
-        progress: &str,
+        progress_message: &str,
     ) -> Result<(), E> {
-        self.extend(&(0..self.cases.len()).collect::<Vec<_>>(), count, executor, progress)
+        self.extend(&(0..self.cases.len()).collect::<Vec<_>>(), count, executor, progress_message)
     }
 
     /// Runs until the verdict is conclusive or the replication limit is reached.
@@ -230,54 +241,60 @@ impl<'s> Trial<'s> {
         &mut self,
         search: &Search,
         executor: RunExecutor<'_, E>,
-        progress: &str,
+        progress_message: &str,
     ) -> Result<TargetVerdict, E> {
-        self.with_sampler(executor, progress, |samples, sampler| samples.decide(search, sampler))
+        self.with_sampler(executor, progress_message, |sequential_test, sampler| {
+            sequential_test.decide(search, sampler)
+        })
     }
 
-    /// Decides whether this configuration meets the targets, as the only candidate of a search.
-    /// Then adds enough runs to report its figures.
+    /// Decides whether this configuration meets the targets, treating it as a search with a single
+    /// candidate. Then adds enough runs to report its figures, and returns the assessment.
     pub(super) fn run_and_assess<E>(
         &mut self,
         max_runs: u32,
         executor: RunExecutor<'_, E>,
-        progress: &str,
+        progress_message: &str,
     ) -> Result<Assessment, E> {
         let search = self.situation.new_search(1, max_runs);
-        let met = self.decide(&search, executor, progress)?;
-        self.extend_all(MIN_REPORTED_RUNS.min(max_runs), executor, progress)?;
-        if met == TargetVerdict::No {
+        let verdict = self.decide(&search, executor, progress_message)?;
+        self.extend_all(MIN_REPORTED_RUNS.min(max_runs), executor, progress_message)?;
+        if verdict == TargetVerdict::No {
             // Sampling stops at the first missed check, but the report needs verdicts for the
             // others too.
-            self.samples.update_verdicts(&search);
+            self.sequential_test.update_verdicts(&search);
         }
         Ok(self.assess(&search))
     }
 
     /// Summarizes the runs so far. Every case must have at least one run.
     pub(super) fn assess(&self, search: &Search) -> Assessment {
-        let Self { situation, samples, .. } = self;
+        let Self { situation, sequential_test, .. } = self;
         let criteria = &situation.criteria;
         let target_result = |(index, claim): (usize, &MetricClaim)| {
-            let worst = samples.worst_for_target(index);
+            // The `(case, check)` pair with the worst result. A target without checks has none.
+            let worst = sequential_test.worst_for_target(index);
             let probe = worst.map(|(_, check)| criteria.probe_of(check));
             TargetResult {
                 target: target_from_claim(claim),
                 applies: worst.is_some(),
                 mean: worst.and_then(|(case, check)| {
-                    interval::mean_from_moments(&samples.moments(case, check), DEFAULT_CONFIDENCE)
+                    interval::mean_from_moments(
+                        &sequential_test.moments(case, check),
+                        DEFAULT_CONFIDENCE,
+                    )
                 }),
                 verdict: worst.map_or(TargetVerdict::Undecided, |(case, check)| {
-                    samples.verdict_of(case, check)
+                    sequential_test.verdict_of(case, check)
                 }),
-                margin: worst.and_then(|(case, check)| samples.margin(case, check, search)),
+                margin: worst.and_then(|(case, check)| sequential_test.margin(case, check, search)),
                 metric: probe.map_or(&claim.measure, |probe| &probe.metric).clone(),
                 window: probe.and_then(|probe| probe.window),
                 failed_part: worst.and_then(|(case, _)| situation.failed_part(case)),
             }
         };
-        let case = samples.worst_case();
-        let observations = samples.runs(case);
+        let worst_case = sequential_test.worst_case();
+        let observations = sequential_test.runs(worst_case);
         let counts = Counters::mean(&observations.iter().map(|run| run.counts).collect::<Vec<_>>());
         let hourly_usage = |hour: usize| {
             // Average the hour's `[mean, peak]` usage over the runs.
@@ -287,6 +304,8 @@ impl<'s> Trial<'s> {
             })
         };
         let outage = situation.kind.outage().map(|outage| outage.window);
+        // In an outage situation, every window other than the outage itself is a busy hour within
+        // it.
         let mut busy_hours = Vec::new();
         for window in (0..criteria.checks.len()).filter_map(|check| criteria.probe_of(check).window)
         {
@@ -295,9 +314,9 @@ impl<'s> Trial<'s> {
             }
         }
         let mut assessment = Assessment {
-            verdict: samples.verdict(),
+            verdict: sequential_test.verdict(),
             targets: criteria.claims.iter().enumerate().map(target_result).collect(),
-            failed_part: situation.failed_part(case),
+            failed_part: situation.failed_part(worst_case),
             busy_hours,
             blind_spots: situation.blind_spots.find(self),
             counts,
@@ -309,7 +328,8 @@ impl<'s> Trial<'s> {
         assessment
     }
 
-    /// Returns the most common cause of waiting among outgoing faxes, unless it is negligible.
+    /// Returns the root cause of the most common kind of wait among outgoing faxes, or `None` if
+    /// too few faxes are affected.
     fn main_wait(&self, assessment: &Assessment) -> Option<Counter> {
         /// The lines count as saturated if their mean utilisation in the busiest hour is at least
         /// this.
@@ -320,10 +340,11 @@ impl<'s> Trial<'s> {
         let (_, scenario) = &self.cases[0];
         let total_capacity =
             self.situation.resource.as_ref().map(|it| it.capacity(scenario) * it.server_count());
+        // The first value of `peak_use` is the highest hourly mean of the lines or channels in use.
         let is_saturated = total_capacity
             .is_some_and(|total| assessment.peak_use()[0] >= SATURATED * f64::from(total));
-        // When all lines are busy, disks fill with faxes waiting for a line, so the lines are the
-        // root cause.
+        // `WaitedForServer` includes waiting for disk space. When all lines are busy, the disks
+        // fill with faxes that wait for a line, so the lines are the root cause.
         let root_cause = if dominant == Counter::WaitedForServer && is_saturated {
             Counter::WaitedForLine
         } else {
