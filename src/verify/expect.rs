@@ -1,6 +1,6 @@
 //! Evaluates a scenario's expectations, which consist of claims. A claim compares a metric with a
-//! number, its `limit`. A single run is evaluated by its value, and several runs by the confidence
-//! interval of their mean.
+//! number, its `limit`, as in `lost == 0`. A single run is evaluated by its value, and several runs
+//! by the confidence interval of their mean.
 //!
 //! An agreement claim says that the mean equals an exact value known from theory. Its `limit` is
 //! that value.
@@ -26,18 +26,21 @@ pub struct Evaluation {
     pub mean: Option<MeanEstimate>,
     /// The seed and value of the run that is least favourable to the claim.
     pub worst: Option<(u64, f64)>,
-    /// How the mean compares with the exact value, if the claim names one.
+    /// How the mean compares with the exact value, for an agreement claim whose mean has a
+    /// confidence interval.
     pub agreement: Option<Agreement>,
 }
 
 /// How a mean compares with an exact value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Agreement {
-    /// The value lies in the mean's interval at [`AGREEMENT_LEVEL`].
+    /// The exact value lies in the mean's confidence interval at [`AGREEMENT_LEVEL`].
     Inside,
-    /// The value lies outside that interval, which happens by chance 1 % of the time.
+    /// The exact value lies outside that interval, but not `Far` outside. This happens by chance
+    /// about 1 % of the time.
     Missed,
-    /// The value lies outside even the interval at `FAR_LEVEL`.
+    /// The exact value lies outside even the 99.9999 % confidence interval, so chance does not
+    /// explain it.
     Far,
 }
 
@@ -58,9 +61,9 @@ pub fn misses_allowed(count: usize) -> usize {
     max_chance_failures(count, 1.0 - AGREEMENT_LEVEL, FALSE_ALARM_RATE)
 }
 
-/// Returns the maximum half-width of a mean's confidence interval when comparing the mean with an
-/// exact value. `within` gives the half-width as a fraction of that value; the default is 1 %, or
-/// 5 % for a probability below 0.01.
+/// Returns how narrow a mean's confidence interval must be for an agreement claim, as its maximum
+/// half-width. `within` is that half-width as a fraction of the exact value. Its default is 1 %, or
+/// 5 % if the exact value is a probability below 0.01.
 pub fn max_half_width(claim: &MetricClaim, within: Option<f64>) -> f64 {
     // The unit "1" means dimensionless.
     let is_small_probability = claim.unit == "1" && claim.limit < 0.01;
@@ -106,8 +109,8 @@ pub fn evaluate_agreement(
     Evaluation { verdict, mean, worst: None, agreement }
 }
 
-/// Returns the value of the claim's metric in a run, or `None` if it is undefined, for example
-/// because the run has no fax of the metric's direction or source.
+/// Returns the value of the claim's metric in a run, or `None` if it is undefined. For example, a
+/// metric about incoming faxes is undefined in a run that has none.
 pub fn metric_value(claim: &MetricClaim, record: &Record) -> Option<f64> {
     find_metric_value(claim, &record.values())
 }
@@ -118,8 +121,8 @@ pub(crate) fn find_metric_value(claim: &MetricClaim, values: &[MetricValue]) -> 
     let offered_faxes = value_of(&metrics::offered_metric(&claim.measure));
     let is_defined = offered_faxes > Some(0.0) || !metrics::is_about_jobs(&claim.measure);
     let value = value_of(&claim.measure).filter(|_| is_defined)?;
-    // Percentiles of large samples are approximate, so treat a value within the approximation error
-    // of the limit as equal to the limit.
+    // Percentiles of large samples are approximate. If the value differs from the limit by no more
+    // than the approximation error, treat the two as equal.
     let is_percentile =
         [".p50", ".p95", ".p99"].iter().any(|suffix| claim.measure.ends_with(suffix));
     let is_approximate = is_percentile && offered_faxes > Some(MAX_EXACT_VALUES as f64);
@@ -145,7 +148,8 @@ pub fn evaluate(
             let met = claim.comparison.holds(value, claim.limit);
             if met { CheckVerdict::Passed } else { CheckVerdict::Failed }
         }
-        // Metrics are never negative, so the true mean is 0 only if every value is 0.
+        // Metrics are never negative, so a single positive value proves that the true mean is
+        // above 0. No confidence interval is needed.
         Some(MeanEstimate { value, .. }) if claim.limit == 0.0 && value > 0.0 => {
             let met = claim.comparison.holds(value, 0.0);
             if met { CheckVerdict::Passed } else { CheckVerdict::Failed }
@@ -186,6 +190,7 @@ fn interval_verdict(claim: &MetricClaim, Interval { low, high }: Interval) -> Ch
 mod tests {
     use super::*;
 
+    /// Returns a claim about an arbitrary dimensionless metric.
     fn claim(comparison: Comparison, limit: f64) -> MetricClaim {
         let (measure, limit_text) = ("late".to_owned(), limit.to_string());
         MetricClaim { measure, unit: "1", comparison, limit, limit_text }
@@ -231,20 +236,24 @@ mod tests {
 
     #[test]
     fn no_values_are_vacuous_and_one_leaves_mean_undecided() {
-        let late = claim(Comparison::Less, 3.0);
-        assert_eq!(evaluate(&late, false, &[(1, None)]).verdict, CheckVerdict::Vacuous);
-        assert_eq!(evaluate(&late, true, &[(1, None), (2, None)]).verdict, CheckVerdict::Vacuous);
-        let single = evaluate(&late, true, &[(1, None), (2, Some(0.0))]);
+        let below_three = claim(Comparison::Less, 3.0);
+        assert_eq!(evaluate(&below_three, false, &[(1, None)]).verdict, CheckVerdict::Vacuous);
+        assert_eq!(
+            evaluate(&below_three, true, &[(1, None), (2, None)]).verdict,
+            CheckVerdict::Vacuous
+        );
+        let single = evaluate(&below_three, true, &[(1, None), (2, Some(0.0))]);
         assert_eq!((single.verdict, single.worst), (CheckVerdict::Undecided, Some((2, 0.0))));
     }
 
+    /// Evaluates whether the sample 1, 2, 3, 4, 5 agrees with the exact value `limit`.
     fn agreement(
         limit: f64,
         allowance: f64,
         half_width_limit: Option<f64>,
     ) -> (CheckVerdict, Option<Agreement>) {
-        // The mean is 3 and its standard error 0.707: t is 4.604 at 99 %, and about 41 at 99.9999
-        // %.
+        // The mean is 3 and its standard error 0.707. Student's t is 4.604 at 99 %, so that
+        // interval is 3 ± 3.256. The 99.9999 % interval is about ten times as wide.
         let values: Vec<_> = (1..).zip([1.0, 2.0, 3.0, 4.0, 5.0].map(Some)).collect();
         let evaluation = evaluate_agreement(
             &claim(Comparison::Agrees, limit),
@@ -272,10 +281,11 @@ mod tests {
 
     #[test]
     fn small_probabilities_allow_wider_intervals() {
-        let width = |limit, within| max_half_width(&claim(Comparison::Agrees, limit), within);
-        let widths = [width(2.0, None), width(0.002, None), width(2.0, Some(0.5))];
-        for (width, expected) in widths.into_iter().zip([0.02, 0.0001, 1.0]) {
-            assert!((width - expected).abs() < 1e-12, "{width} is not {expected}");
+        let half_width = |limit, within| max_half_width(&claim(Comparison::Agrees, limit), within);
+        let half_widths =
+            [half_width(2.0, None), half_width(0.002, None), half_width(2.0, Some(0.5))];
+        for (half_width, expected) in half_widths.into_iter().zip([0.02, 0.0001, 1.0]) {
+            assert!((half_width - expected).abs() < 1e-12, "{half_width} is not {expected}");
         }
     }
 

@@ -1,8 +1,8 @@
-//! Golden records of runs, stored as small TOML files.
+//! Golden records of runs, stored as small TOML files. There are two versions of the format.
 //!
-//! Version 2 holds a `transcript` of the run. Version 1 holds the run's digest at four levels of
-//! detail, and checkpoints that locate where another run diverges. Two of those levels, `timing`
-//! and `draws` (random numbers), depend on engine internals.
+//! Version 2 holds a `transcript` of the run. Version 1 holds the run's digest (a hash) at four
+//! levels of detail, and checkpoints that locate where another run diverges. Two of those levels,
+//! `timing` and `draws` (random numbers), depend on engine internals.
 
 mod file;
 mod transcript;
@@ -49,6 +49,7 @@ pub struct Checkpoints {
 #[derive(Clone, Copy, Debug)]
 struct Checkpoint {
     at: Time,
+    /// The run's digest at that time, shortened to 16 bits.
     digest: u16,
 }
 
@@ -73,13 +74,15 @@ impl Observer for Checkpoints {
                 number % 2 == 0
             });
         }
+        // The interval may just have doubled, so test again.
         if events.is_multiple_of(self.interval) {
             self.entries.push(Checkpoint { at, digest: digest.short() });
         }
     }
 }
 
-/// A version 1 golden record: digests and checkpoints.
+/// A version 1 golden record: digests and checkpoints. A version 2 transcript also contains one,
+/// for the digests of its lines.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GoldenRecord {
     /// One digest per level, in the order of `DIGEST_LEVELS`.
@@ -203,6 +206,7 @@ impl GoldenRecord {
 
     /// Compares checkpoints to find where `run` diverges from this record.
     pub fn first_difference(&self, run: &Checkpoints) -> Divergence {
+        // The intervals may differ. Both are powers of two, so compare at the coarser one.
         let interval = self.interval.max(run.interval);
         let [golden_stride, run_stride] = [self.interval, run.interval]
             .map(|source_interval| (interval / source_interval) as usize);
@@ -233,12 +237,13 @@ fn header_comment(name: &str) -> String {
 mod tests {
     use super::*;
 
-    /// Simulates a run of `events` events. If `changed` is given, the event with that number
-    /// differs from the standard run.
-    fn run(events: u64, changed: Option<u64>) -> (GoldenRecord, Checkpoints) {
+    /// Returns the record and checkpoints of a fake run of `events` events, where event `n` occurs
+    /// at `n` nanoseconds. If `changed_event` is given, the event with that number has a different
+    /// `timing` digest.
+    fn run(events: u64, changed_event: Option<u64>) -> (GoldenRecord, Checkpoints) {
         let (mut digest, mut checkpoints) = (Digest::default(), Checkpoints::default());
         for event in 1..=events {
-            digest.fold(DigestLevel::Timing, if changed == Some(event) { 0 } else { event });
+            digest.fold(DigestLevel::Timing, if changed_event == Some(event) { 0 } else { event });
             checkpoints.after_event(Time::from_nanos(event), event, &digest);
         }
         (GoldenRecord::new(&digest, events, &checkpoints), checkpoints)
@@ -264,13 +269,13 @@ mod tests {
     fn short_run_divergence_is_located_exactly() {
         let (golden, identical) = run(200, None);
         assert_eq!(golden.first_difference(&identical).differs, None);
-        for changed in [1, 2, 77, 200] {
-            let (current, checkpoints) = run(200, Some(changed));
+        for changed_event in [1, 2, 77, 200] {
+            let (current, checkpoints) = run(200, Some(changed_event));
             assert_eq!(current.differing(&golden), ["timing"]);
-            let difference = golden.first_difference(&checkpoints);
+            let divergence = golden.first_difference(&checkpoints);
             assert_eq!(
-                (difference.same, difference.differs),
-                (changed - 1, { Some((changed, Time::from_nanos(changed))) })
+                (divergence.same, divergence.differs),
+                (changed_event - 1, { Some((changed_event, Time::from_nanos(changed_event))) })
             );
         }
     }
@@ -279,15 +284,16 @@ mod tests {
     fn long_run_divergence_is_located_between_checkpoints() {
         let (golden, _) = run(10_000, None);
         let (_, checkpoints) = run(10_000, Some(7_000));
-        let difference = golden.first_difference(&checkpoints);
+        let divergence = golden.first_difference(&checkpoints);
         assert_eq!(checkpoints.interval, 64);
-        assert_eq!((difference.same, difference.differs.unwrap().0), (6_976, 7_040));
-        // Runs of very different lengths have different intervals; the coarser one applies.
+        assert_eq!((divergence.same, divergence.differs.unwrap().0), (6_976, 7_040));
+        // Runs of very different lengths have different intervals, and the coarser one applies: 256
+        // against the longer run, and the golden record's 64 against the shorter one.
         let (_, longer) = run(40_000, Some(7_000));
-        let difference = golden.first_difference(&longer);
-        assert_eq!((difference.same, difference.differs.unwrap().0), (6_912, 7_168));
+        let divergence = golden.first_difference(&longer);
+        assert_eq!((divergence.same, divergence.differs.unwrap().0), (6_912, 7_168));
         let (_, shorter) = run(300, Some(100));
-        let difference = golden.first_difference(&shorter);
-        assert_eq!((difference.same, difference.differs.unwrap().0), (64, 128));
+        let divergence = golden.first_difference(&shorter);
+        assert_eq!((divergence.same, divergence.differs.unwrap().0), (64, 128));
     }
 }

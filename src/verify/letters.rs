@@ -1,8 +1,10 @@
 //! Expected message sequences, in which each message is identified by its letter: a one-character
 //! code for its type, taken from the patent if the message appears there.
-//! `faxsim trace --format letters` prints such sequences, and they can be written by hand. Each
-//! line is one message, `from to letter route`, with an optional `#` comment. The route is `lan` or
-//! `pstn`. A gap, written as the line `...`, matches any number of messages.
+//! `faxsim trace --format letters` prints such sequences, and they can be written by hand.
+//!
+//! Each line is one message, `from to letter route`, with an optional `#` comment. The `route`
+//! field is the medium that carries the message: `lan` or `pstn`. A gap, written as the line `...`,
+//! matches any number of messages.
 
 use std::fmt;
 
@@ -81,9 +83,9 @@ pub(crate) fn parse_segments(text: &str) -> Result<Vec<Vec<ExpectedMessage>>, St
     Ok(segments)
 }
 
-/// Matches `segments`, in order, against the message lines in `run`. If one is missing, returns its
-/// index and the position in `run` at which the search for it began. The first segment must match
-/// at the start of the run, and the last segment at the end.
+/// Matches `segments`, in order, against the message lines in `run`. The first segment must match
+/// at the start of the run, and the last segment at the end. If a segment is missing, returns its
+/// index and the position in `run` at which the search for it began.
 pub(crate) fn find_missing_segment(
     segments: &[Vec<ExpectedMessage>],
     run: &[String],
@@ -111,8 +113,8 @@ pub(crate) fn find_missing_segment(
 
 /// Parses one message. The caller fills in the line number.
 fn parse_message(content: &str, comment: &str) -> Option<ExpectedMessage> {
-    let words: Vec<_> = content.split_whitespace().collect();
-    let [from, to, letter, medium] = words[..] else { return None };
+    let fields: Vec<_> = content.split_whitespace().collect();
+    let [from, to, letter, medium] = fields[..] else { return None };
     let mut chars = letter.chars();
     let (Some(letter), None) = (chars.next(), chars.next()) else { return None };
     let pstn = match medium {
@@ -147,6 +149,7 @@ mod tests {
 
     #[test]
     fn gap_matches_any_messages() {
+        // Each line is `from to letter route`, and the nodes are named `a`, `b` and `c`.
         let run = ["a b a lan", "b c i lan", "c b j lan", "b a m lan"].map(str::to_owned);
         let missing = |text: &str| find_missing_segment(&parse_segments(text).unwrap(), &run);
         let full_text = run.join("\n");
@@ -159,6 +162,8 @@ mod tests {
         ] {
             assert_eq!(missing(text), None, "{text}");
         }
+        // Each `expected` is the missing segment's index, and the position in `run` at which the
+        // search for it began.
         for (text, expected) in [
             ("", (0, 0)),
             ("a b a lan", (0, 0)),

@@ -2,15 +2,17 @@
 //! has not changed.
 //!
 //! The real server logic runs in an untimed model, the [`world`], which must satisfy the
-//! [`invariants`]. A random [`walk`] samples the model's states, and a [`check`] explores them
-//! exhaustively. Each violation comes with a [`log`] that [`replay`] can repeat. The [`mutants`] of
-//! the protocol show that the invariants detect bugs. The world uses no network model: anything
-//! that the server logic's interface allows can happen in it.
+//! [`invariants`]. A random [`walk`] samples the model's states, and the model checker ([`check`])
+//! explores them exhaustively. Each violation comes with a [`log`] of actions that [`replay`] can
+//! repeat. The [`mutants`] of the protocol, each with a deliberate bug, show that the invariants
+//! detect bugs. The world uses no network model: anything that the server logic's interface allows
+//! can happen in it.
 //!
 //! Full simulation runs are checked too. [`fuzz`] generates random runs and checks invariants on
 //! them, and [`expect`] evaluates the expectations that a scenario states about its own results.
-//! Runs are also compared with [`golden`] records and with expected message sequences
-//! ([`letters`]). When an expectation fails, `suspect` finds a fax that illustrates the failure.
+//! Runs are also compared with [`golden`] records and with expected message sequences, written with
+//! a one-letter code for each message type ([`letters`]). When an expectation fails, `suspect`
+//! finds a fax that illustrates the failure.
 
 pub mod check;
 pub mod expect;

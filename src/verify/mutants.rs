@@ -16,8 +16,8 @@ use crate::scenario::{self, Overrides};
 #[deprecated]
 pub use crate::compat::verify_mutants::*;
 
-/// A system in which a mutant violates an invariant, kept as small as possible so that the search
-/// is quick.
+/// A system in which a mutant violates an invariant, kept as small as possible so that model
+/// checking is quick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MutantSetup {
     /// The number of servers.
@@ -26,11 +26,13 @@ pub struct MutantSetup {
     pub faxes: u32,
     /// The maximum number of failures of a server or one of its components.
     pub faults: u8,
-    /// The maximum number of lost messages, documents and calls, and of duplicated messages.
+    /// The maximum number of transient failures: lost or duplicated messages, broken transfers and
+    /// failed calls.
     pub losses: u8,
     /// The number of disks that must hold a job before it is accepted.
     pub copies: u32,
-    /// The delivery guarantee, which determines how servers treat a job in doubt.
+    /// The delivery guarantee. It determines how servers treat a job when they cannot tell whether
+    /// it was delivered.
     pub delivery: Delivery,
 }
 
@@ -107,7 +109,8 @@ impl MutantSetup {
         }
     }
 
-    /// Returns the system to model-check with this setup.
+    /// Returns the system to model-check with this setup. Without a `mutant`, it runs the correct
+    /// protocol.
     pub fn system(self, mutant: Option<Mutant>) -> System {
         let Self { servers, faxes, faults, losses, copies, delivery } = self;
         let settings = HardenedSettings { copies, delivery, mutant, ..HardenedSettings::default() };
@@ -157,11 +160,11 @@ pub fn scenario_overrides(mutant: Mutant) -> Vec<String> {
     overrides
 }
 
-/// The number of states within which a search must detect a mutant.
+/// The number of states within which the model checker must detect a mutant.
 const MAX_STATES: u32 = 300_000;
 
-/// Model-checks the mutant's system until an invariant is violated or `should_continue` returns
-/// false.
+/// Model-checks the mutant's system until an invariant is violated, the state space or the state
+/// limit is exhausted, or `should_continue` returns false.
 pub fn find(mutant: Mutant, mut should_continue: impl FnMut() -> bool) -> Report {
     let system = MutantSetup::for_mutant(mutant).system(Some(mutant));
     let limits = Limits { states: MAX_STATES, threads: NonZeroUsize::MIN };
@@ -175,8 +178,8 @@ const SCENARIO_TEXT: &str = include_str!("../../scenarios/office-1993.toml");
 /// The number of runs within which fuzzing must detect a mutant.
 const MAX_RUNS: u64 = 20_000;
 
-/// Fuzzes `mutant` on `threads` threads until an invariant is violated or `should_continue` returns
-/// false.
+/// Fuzzes `mutant` on `threads` threads until an invariant is violated, the run limit is reached,
+/// or `should_continue` returns false.
 pub fn find_by_fuzzing(
     mutant: Mutant,
     threads: NonZeroUsize,

@@ -35,7 +35,7 @@ pub trait ReplayObserver {
 /// An observer that does nothing.
 impl ReplayObserver for () {}
 
-/// A random walk that continues from the end of a log.
+/// A random walk that continues from the end of a log, forming the tail of the replay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RandomTail {
     /// The random seed.
@@ -75,7 +75,7 @@ pub enum ViolationPoint {
 pub struct ReplayResult {
     /// The actions applied, from the log and then from the random walk.
     pub taken: Vec<ActionLine>,
-    /// The number of entries in `taken` that came from the log.
+    /// The number of entries in `taken` that came from the log rather than from the random walk.
     pub of_log: usize,
     /// The lines of the log that were skipped.
     pub skipped: Vec<SkippedLine>,
@@ -122,8 +122,8 @@ impl Replayer {
     fn actions_with_text(&self, text: &str) -> Vec<Action> {
         let mut world = self.world.clone();
         world.normalize_budget();
-        // `World::enabled` does not list mid-step crashes or new pauses, so parse those from the
-        // text.
+        // `World::enabled` lists neither mid-step crashes nor, in a replay, the start of a pause,
+        // so parse those from the text.
         let unlisted_action =
             Action::parse_stop_within(text).or_else(|| Action::parse_pause_or_resume(text));
         if let Some(action) = unlisted_action.filter(|action| world.is_enabled(action)) {
@@ -164,8 +164,9 @@ impl Replayer {
 
     /// Applies an enabled action.
     pub fn take(&mut self, chosen: &ChosenAction, observer: &mut impl ReplayObserver) {
-        // Skip reduction after duplicating a message or sending an instant heartbeat. The next
-        // action is to deliver that message, and reduction would remove it first.
+        // Skip reduction after duplicating a message, or after sending a heartbeat that must arrive
+        // immediately or not at all. The next action is to deliver that message, and reduction
+        // would remove it first.
         let skip_reduction = matches!(chosen.action, Action::Double(_))
             || self.world.is_instant_heartbeat(&chosen.action);
         self.apply_observed(chosen, observer);
@@ -188,7 +189,8 @@ impl Replayer {
 
     fn reduce(&mut self) {
         if self.use_reductions {
-            // Unlike a search, this keeps the real round numbers, which logs refer to.
+            // Unlike the model checker's reductions, these do not renumber the servers' rounds of
+            // requests for help, because logs refer to the real numbers.
             Reductions::FOR_REPLAY.canonicalize(&mut self.world);
         }
     }
@@ -209,9 +211,9 @@ impl Replayer {
         let mut budget = start.setting.budget;
         for _ in 0..tail.steps {
             self.world.set_budget(budget);
-            let choice = rng.next_u64() as u32;
+            let random_number = rng.next_u64() as u32;
             let Some(action) =
-                ActionWeights::OCCASIONAL_FAULTS.choose(&self.world.enabled(), choice)
+                ActionWeights::OCCASIONAL_FAULTS.choose(&self.world.enabled(), random_number)
             else {
                 break;
             };
@@ -240,8 +242,8 @@ impl Replayer {
         observer: &mut impl ReplayObserver,
     ) -> Result<(), (ViolationPoint, Violation)> {
         let mut world = self.world.clone();
-        // As in a search, let work in progress, such as message deliveries, finish before any
-        // repair.
+        // As the model checker does, let work in progress, such as message deliveries, finish
+        // before any repair.
         let idle_result =
             if self.use_reductions { walk::run_until_idle(&mut world, actions) } else { Ok(()) };
         let result = idle_result.and_then(|()| walk::run_to_quiescence(&mut world, actions));
@@ -258,8 +260,8 @@ impl Replayer {
     }
 }
 
-/// Replays the enabled lines of a log, adds a random walk if `tail` is given, and runs the world to
-/// quiescence. Stops at the first violation.
+/// Replays the lines of a log, skipping those whose action is not enabled. Then adds a random walk
+/// if `tail` is given, and runs the world to quiescence. Stops at the first violation.
 pub fn replay(
     start: &LogStart,
     lines: &[ActionLine],
@@ -309,10 +311,12 @@ struct ChoiceCursor<'a> {
     recorded: &'a [u32],
     /// The number of choices made so far.
     position: usize,
+    /// Whether every choice so far was less than its number of options.
     all_in_range: bool,
 }
 
 impl ChoiceCursor<'_> {
+    /// Returns the index of the option to take, out of `n` options.
     fn next_choice(&mut self, n: u32) -> u32 {
         let choice = self.recorded.get(self.position).copied().unwrap_or(0);
         self.position += 1;

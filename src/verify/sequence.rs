@@ -1,4 +1,4 @@
-//! Checks whether the messages of some fax contain an expected sequence, allowing other messages in
+//! Checks whether any one fax's messages contain an expected sequence, allowing other messages in
 //! between. The sequences come from the `messages` key of the scenario's `expect` entries.
 
 use std::collections::BTreeMap;
@@ -23,8 +23,8 @@ struct SequenceProgress<'s> {
     best: BestMatch,
 }
 
-/// The fax that matched the most messages, with that count. The earliest wins a tie. `None` if no
-/// fax matched the first message.
+/// The fax that matched the most messages, with that count. In a tie, the fax that reached the
+/// count first wins. `None` if no fax matched the first message.
 pub(crate) type BestMatch = Option<(JobId, usize)>;
 
 impl<'s> SequenceMatcher<'s> {

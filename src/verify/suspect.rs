@@ -1,4 +1,5 @@
-//! Finds the fax that best illustrates why a metric is higher or lower than the scenario expects.
+//! Finds the suspect: the fax that best illustrates why a metric is higher or lower than the
+//! scenario expects.
 
 use std::collections::BTreeMap;
 
@@ -17,8 +18,8 @@ pub(crate) struct SuspectFinder {
     /// Restricts the search to one traffic source, by its index in the scenario, if the metric is
     /// specific to one.
     source_index: Option<u32>,
-    /// The submission time of each fax awaiting a result or, for `LongestWait`, the time of each
-    /// fax's first call.
+    /// For `SlowestResult`, the submission time of each fax that awaits a result. For
+    /// `LongestWait`, the time of each fax's first call.
     timestamps: BTreeMap<JobId, Time>,
     /// The selected fax so far, with the duration by which it is ranked. The `First*` criteria rank
     /// every fax with zero, so that the first one stays selected.
@@ -28,7 +29,7 @@ pub(crate) struct SuspectFinder {
 /// The criterion for selecting a fax.
 #[derive(Clone, Copy)]
 enum Criterion {
-    /// The first fax whose settlement satisfies the predicate.
+    /// The first fax whose settlement (the record of how it ended) satisfies the predicate.
     FirstSettlement(fn(&Settlement) -> bool),
     /// The first fax that is not delivered within this time.
     FirstOverdue(Span),
@@ -38,7 +39,7 @@ enum Criterion {
     SlowestDelivery,
     /// The fax whose client waited longest for a result.
     SlowestResult,
-    /// The fax that waited longest for its first call.
+    /// The fax that waited longest between being encoded and its first call.
     LongestWait,
 }
 
@@ -58,6 +59,7 @@ impl Criterion {
             ("delivered", false) => Self::FirstSettlement(|it| it.outcome != Some(Delivered)),
             ("blocked", true) => Self::FirstSettlement(|it| it.blocked),
             ("stranded", true) => Self::FirstSettlement(|it| it.stranded),
+            // The `within` metric names a time limit for delivery.
             ("within", false) => Self::FirstOverdue(metrics::span(metric)?),
             ("calls", true) if metric.contains(".busy") => Self::FirstEvent(|it| match it {
                 TraceEvent::Dialled(dial) if dial.finds.is_busy() => Some(dial.job),
@@ -105,6 +107,7 @@ impl SuspectFinder {
         let source_index = scenario.traffic.iter().position(|traffic| traffic.name == prefix);
         let has_prefix = direction.is_some() || source_index.is_some();
         let criterion = Criterion::for_metric(if has_prefix { rest } else { metric }, is_too_high)?;
+        // `FirstEvent` cannot filter by direction or traffic source.
         if has_prefix && matches!(criterion, Criterion::FirstEvent(_)) {
             return None;
         }
@@ -115,6 +118,7 @@ impl SuspectFinder {
     /// Returns the selected fax, once the run has ended at `now`.
     pub(crate) fn finish(mut self, now: Time) -> Option<JobId> {
         if matches!(self.criterion, Criterion::SlowestResult) {
+            // These clients are still waiting for a result.
             for (job, submitted_at) in std::mem::take(&mut self.timestamps) {
                 self.consider(now.since(submitted_at), job);
             }

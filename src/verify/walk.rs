@@ -31,8 +31,8 @@ impl ActionWeights {
     /// Faults and losses are frequent, and timers often fire early.
     pub const FREQUENT_FAULTS: Self = Self { weights: [16, 8, 5, 2, 2] };
 
-    /// Selects one of the enabled `actions` using the random number `choice`.
-    pub(super) fn choose(&self, actions: &[Action], choice: u32) -> Option<Action> {
+    /// Selects one of the enabled `actions` using `random_number`.
+    pub(super) fn choose(&self, actions: &[Action], random_number: u32) -> Option<Action> {
         const KINDS: [ActionKind; 5] = [
             ActionKind::Progress,
             ActionKind::Timer,
@@ -45,11 +45,11 @@ impl ActionWeights {
             let is_enabled = of_kind(kind).next().is_some();
             if is_enabled { self.weights[kind as usize] } else { 0 }
         });
-        let sum: u32 = weights.iter().sum();
-        // The remainder of `choice` selects the kind, and the quotient selects an action of that
-        // kind.
-        let mut remainder = choice.checked_rem(sum)?;
-        let quotient = choice / sum;
+        let total_weight: u32 = weights.iter().sum();
+        // Divide `random_number` by the total weight. The remainder selects the kind, and the
+        // quotient selects an action of that kind.
+        let mut remainder = random_number.checked_rem(total_weight)?;
+        let quotient = random_number / total_weight;
         for (kind, weight) in KINDS.into_iter().zip(weights) {
             if remainder < weight {
                 let count = of_kind(kind).count();
@@ -68,7 +68,7 @@ pub struct Failure {
     pub setting: Setting,
     /// The actions of the walk.
     pub log: Vec<Action>,
-    /// The actions applied afterwards to reach quiescence, up to the violation.
+    /// The actions applied after the walk to reach quiescence, up to the violation.
     pub calm: Vec<Action>,
     /// The violated invariant.
     pub violation: Violation,
@@ -86,8 +86,8 @@ impl fmt::Display for Failure {
     }
 }
 
-/// Performs a random walk in which each of `choices` selects an enabled action, then runs to
-/// quiescence. Returns the walk if it violates an invariant.
+/// Performs a random walk in which each of the random numbers in `choices` selects an enabled
+/// action, then runs to quiescence. Returns the walk if it violates an invariant.
 pub fn random_walk(setting: &Setting, weights: &ActionWeights, choices: &[u32]) -> Option<Failure> {
     walk(setting, choices, |world, &choice| weights.choose(&world.enabled(), choice))
 }
@@ -124,7 +124,7 @@ pub fn shorten(failure: Failure) -> Failure {
             let mut setting = best.setting.clone();
             setting.jobs[job_index] = JobSpec::Nothing;
             let log = best.log.clone();
-            adopt_if_smaller(&mut best, &setting, &log);
+            replace_if_smaller(&mut best, &setting, &log);
         }
         let mut chunk_len = previous_len.div_ceil(2);
         while chunk_len > 0 {
@@ -133,7 +133,7 @@ pub fn shorten(failure: Failure) -> Failure {
                 let mut log = best.log.clone();
                 log.drain(start..(start + chunk_len).min(log.len()));
                 let setting = best.setting.clone();
-                if !adopt_if_smaller(&mut best, &setting, &log) {
+                if !replace_if_smaller(&mut best, &setting, &log) {
                     start += chunk_len;
                 }
             }
@@ -147,7 +147,7 @@ pub fn shorten(failure: Failure) -> Failure {
 
 /// Replays `log` in `setting`. Replaces `best` if the walk violates the same invariant with fewer
 /// jobs or actions, and returns whether it did.
-fn adopt_if_smaller(best: &mut Failure, setting: &Setting, log: &[Action]) -> bool {
+fn replace_if_smaller(best: &mut Failure, setting: &Setting, log: &[Action]) -> bool {
     match follow_log(setting, log) {
         Some(candidate)
             if candidate.violation.law == best.violation.law
@@ -162,14 +162,14 @@ fn adopt_if_smaller(best: &mut Failure, setting: &Setting, log: &[Action]) -> bo
 
 /// The number of timer rounds within which the world must become quiescent. A timer round fires
 /// each armed timer once.
-const MAX_SETTLE_ROUNDS: usize = 40;
+const MAX_TIMER_ROUNDS: usize = 40;
 /// The number of timer rounds after which a draining server must be empty.
 const DRAIN_ROUNDS: usize = 12;
 /// The maximum number of actions between two timer rounds.
 const MAX_ACTIONS_PER_ROUND: usize = 2_000;
 
-/// The budget while running to quiescence. It allows no faults. It does allow losses, but only
-/// because dropping a stalled call counts as one.
+/// The fault budget while running to quiescence. It allows only losses, because dropping a stalled
+/// call counts as a loss.
 pub(super) const SETTLE_BUDGET: Budget =
     Budget { losses: u32::MAX, doubles: 0, stops: 0, deaths: 0, failures: 0, storages: 0 };
 
@@ -192,7 +192,7 @@ pub fn run_to_quiescence(world: &mut World, log: &mut Vec<Action>) -> Result<(),
         }
     }
     let mut result = Ok(());
-    for round in 0..MAX_SETTLE_ROUNDS {
+    for round in 0..MAX_TIMER_ROUNDS {
         run_until_idle(world, log)?;
         result = invariants::check_quiescent(world);
         if result.is_ok() {
@@ -227,7 +227,8 @@ fn fire_timers(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation
     Ok(())
 }
 
-/// Applies the enabled actions that match `predicate`, and drops stalled calls between servers.
+/// Gets stalled work moving: applies the enabled actions that match `predicate`, such as retries
+/// and hang-ups, and drops all calls between servers.
 fn retry_stalled(
     world: &mut World,
     log: &mut Vec<Action>,
@@ -278,8 +279,8 @@ fn repair_all(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation>
     Ok(())
 }
 
-/// Applies progress actions, other than attempts that clients and callers retry, until none is
-/// enabled.
+/// Applies progress actions until none is enabled. Leaves out the attempts that clients and callers
+/// repeat until they succeed (see `is_retried`).
 pub(super) fn run_until_idle(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
     let max_len = log.len() + MAX_ACTIONS_PER_ROUND;
     loop {

@@ -1,12 +1,13 @@
 //! Records which kinds of messages, timers and faults occurred in a model checker search. A search
-//! verifies nothing about kinds that did not occur.
+//! says nothing about how a protocol handles the kinds that did not occur.
 
 use crate::protocol::{Message, Part, Timer};
 use crate::systems::Rules;
 use crate::verify::world::{Action, PAUSE, Payload, World};
 
-/// The first of the bit flags that say which protocols use a kind. It stands for the built-in
-/// protocols other than `hardened` and `shared-queue`.
+/// The patent's protocol, and the other built-in protocols except `hardened` and `shared-queue`.
+/// This constant and the following ones are bit flags, which say in [`KINDS`] which protocols use a
+/// kind.
 const PATENT: u8 = 1;
 const HARDENED: u8 = 2;
 const SHARED_QUEUE: u8 = 4;
@@ -17,7 +18,8 @@ const CUSTOM: u8 = 8;
 const ANY_PROTOCOL: u8 = BUILT_IN | CUSTOM;
 
 /// The name of each kind and the protocols that use it. A message's name includes its one-letter
-/// code. A kind's index is its bit in [`ActionCoverage`].
+/// code; some codes serve several messages. A kind's index is its bit in [`ActionCoverage`]. The
+/// `*_kind_index` functions below hard-code these indices.
 const KINDS: [(&str, u8); 47] = [
     ("message a, an image", BUILT_IN),
     ("message k, encoded data", PEER_TO_PEER),
@@ -84,8 +86,8 @@ impl ActionCoverage {
         self.0 |= other.0;
     }
 
-    /// Returns the kinds that the protocol `rules` uses but that never occurred. For a user-defined
-    /// protocol, only fault kinds are listed.
+    /// Returns the names of the kinds that never occurred although the protocol in `rules` uses
+    /// them. For a user-defined protocol, only fault kinds are listed.
     pub fn missing(self, rules: &Rules) -> impl Iterator<Item = &'static str> {
         let protocol = match rules {
             Rules::Registered(_) => CUSTOM,
@@ -104,16 +106,18 @@ impl ActionCoverage {
 /// Returns the index of the action's kind in `KINDS`, or `None` if its coverage is not tracked.
 fn action_kind_index(action: &Action, world: &World) -> Option<u8> {
     Some(match action {
+        // A document transfer between two servers completes.
         Action::Carry(key) => {
             let transfer = world.transfers().iter().find(|transfer| transfer.tie == *key)?;
             return message_kind_index(&transfer.message);
         }
         Action::Deliver(envelope) => match &envelope.parcel {
             Payload::Message(message) => return message_kind_index(message),
+            // Session-level acknowledgements are not protocol messages.
             Payload::Told(_) | Payload::Shown(_) => return None,
         },
         Action::Elapse(_, timer) => return timer_kind_index(*timer),
-        // Pauses are optional, so they do not count towards coverage.
+        // Pauses are injected only on request, so they do not count towards coverage.
         Action::Fail(_, PAUSE) => return None,
         Action::Stop(id) | Action::StopWithin(id, _) if world.is_queue(*id) => 45,
         Action::Fail(id, _) if world.is_queue(*id) => 46,
@@ -132,6 +136,7 @@ const fn message_kind_index(message: &Message) -> Option<u8> {
     Some(match message {
         Message::Image { .. } => 0,
         Message::CodedData { .. } => 1,
+        // A server asks its peers for help with the resource that it lacks.
         Message::Notice { trouble: shortage, .. } => match shortage {
             Part::Storage => 2,
             Part::Line => 3,

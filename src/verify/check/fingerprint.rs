@@ -1,9 +1,9 @@
-//! 64-bit state fingerprints. The hash has fixed keys, so it is the same in every run and on every
-//! machine.
+//! 64-bit fingerprints (hashes) of model checker states. The hash has fixed keys, so it is the same
+//! in every run and on every machine.
 //!
-//! If two states have the same fingerprint, the search misses one of them. Among `n` states, the
-//! probability of a collision is about `n² / 2⁶⁵`: one in ten thousand at sixty million states
-//! (hash compaction: Stern and Dill, CHARME 1995).
+//! The search remembers visited states only by their fingerprints (hash compaction: Stern and Dill,
+//! CHARME 1995). If two states have the same fingerprint, it misses one of them. Among `n` states,
+//! the probability of a collision is about `n² / 2⁶⁵`: one in ten thousand at sixty million states.
 
 use std::hash::{Hash, Hasher};
 

@@ -1,7 +1,9 @@
-//! The state graph, with states identified by index. For each state it stores the step that first
-//! reached it and its outgoing edges. The edges serve to check that every state can reach
-//! quiescence without further faults or message losses, so steps that inject those are not recorded
-//! as edges.
+//! The model checker's state graph, with states identified by index. For each state it stores the
+//! step (transition) that first reached it, and its outgoing edges.
+//!
+//! The edges are used to check that every state can reach quiescence, in which all work is
+//! finished, without further faults or message losses. Steps that inject a fault or loss are
+//! therefore not recorded as edges.
 
 /// The transition by which a state was first reached.
 #[derive(Clone, Copy, Debug)]
@@ -16,12 +18,14 @@ struct Parent {
 pub(super) struct StateGraph {
     /// For each state, the state from which it was first reached, or `NO_PARENT`.
     parents: Vec<u32>,
-    /// For each state, the index of the step that first reached it. For an initial state (a root),
-    /// its index among the roots.
+    /// For each state, the step that first reached it, as an index among its parent's steps. An
+    /// initial state (a root) stores its index among the roots instead.
     steps: Vec<u16>,
-    /// States that need no path to quiescence: they are quiescent or violate an invariant.
+    /// The final states, which need no path to quiescence: they are quiescent or violate an
+    /// invariant.
     final_states: Vec<u32>,
-    /// The number of edges from each expanded state.
+    /// The number of edges from each expanded state, that is, each state whose successors are
+    /// known.
     out_degrees: Vec<u16>,
     /// Edge targets, grouped by source state in state order.
     edges: Vec<u32>,
@@ -99,6 +103,8 @@ impl StateGraph {
         // States are numbered breadth first, so the roots come first and the rest of `parents` is
         // sorted.
         let mut counts = Vec::new();
+        // `end` is the number of states up to the current depth. The next depth consists of their
+        // children.
         let mut end = self.parents.partition_point(|&parent| parent == NO_PARENT);
         while counts.last() != Some(&(end as u32)) {
             counts.push(end as u32);
@@ -143,7 +149,7 @@ impl StateGraph {
 mod tests {
     use super::*;
 
-    /// Edges: 0 to 1 and 2, 1 to the final state 3, and 2 to itself.
+    /// The edges are 0 → 1, 0 → 2, 1 → 3 and 2 → 2. State 3 is final.
     #[test]
     fn state_without_path_to_final_state_is_stuck() {
         let mut graph = StateGraph::default();
@@ -158,13 +164,14 @@ mod tests {
         }
         graph.mark_final(last);
         assert_eq!(graph.first_stuck_state(), Some(children[1]));
+        // The path consists of the root's index and the step indices, as passed above.
         assert_eq!(graph.path(last), (5, vec![0, 2]));
         assert_eq!(graph.depth(last), 2);
         graph.mark_final(children[1]);
         assert_eq!(graph.first_stuck_state(), None);
     }
 
-    /// Edges: 3 to 2, 2 to 0, and 0 to the final state 1.
+    /// The edges are 3 → 2, 2 → 0 and 0 → 1. State 1 is final.
     #[test]
     fn final_state_is_reachable_through_back_edges() {
         let mut graph = StateGraph::default();

@@ -1,9 +1,9 @@
 //! An explicit-state model checker. It explores every behaviour of a small system: all
-//! interleavings of deliveries, timers, faults and losses, and all random choices. The search is
-//! breadth first, so it finds the shortest counterexample to each invariant.
+//! interleavings of message deliveries, timers, faults and message losses, and all random choices.
+//! The search is breadth first, so it finds the shortest counterexample to each invariant.
 //!
 //! `system` defines the transitions, `search` explores them, `visited` and `graph` store the
-//! states, `fingerprint` hashes them, and `coverage` records which kinds of messages, timers and
+//! states, `fingerprint` hashes states, and `coverage` records which kinds of messages, timers and
 //! faults occurred.
 
 mod coverage;
@@ -41,13 +41,13 @@ pub struct Limits {
 /// The result of a search.
 #[derive(Clone, Debug)]
 pub struct Report {
-    /// Whether every state was expanded. If false, the search was stopped early.
+    /// Whether the whole state space was explored. If false, the search was stopped early.
     pub is_exhausted: bool,
     /// The number of states discovered.
     pub states: u32,
     /// The number of transitions explored.
     pub transitions: u64,
-    /// The depth of the last expanded state.
+    /// The depth of the last state whose successors were explored.
     pub depth: u32,
     /// For each depth from 0, the number of states at that depth or less.
     pub by_depth: Vec<u32>,
@@ -75,8 +75,8 @@ pub struct CounterexampleTrace {
 }
 
 impl CounterexampleTrace {
-    /// Formats the counterexample as a replay log. Replaying it violates the same invariant,
-    /// provided that the search used all [`Reductions`].
+    /// Formats the counterexample as a log that can be replayed. Replaying it violates the same
+    /// invariant, provided that the search used all [`Reductions`].
     pub fn log(&self) -> String {
         let start = LogStart { setting: self.setting.clone(), tidied: true };
         let text = log::format_log(&start, self.steps.iter().flat_map(Step::actions));
@@ -106,7 +106,7 @@ pub struct Progress {
     pub states: u32,
     /// The number of transitions explored.
     pub transitions: u64,
-    /// The depth of the last expanded state.
+    /// The depth of the last state whose successors were explored.
     pub depth: u32,
     /// The number of violated invariants found so far.
     pub broken: usize,
@@ -116,8 +116,8 @@ pub struct Progress {
 /// report.
 const PROGRESS_INTERVAL: u32 = 512;
 
-/// Explores the state space of `system` until it is exhausted, a limit is reached or
-/// `should_continue` returns false.
+/// Explores the state space of `system` until every state has been explored, the state limit is
+/// reached or `should_continue` returns false.
 pub fn check(
     system: &System,
     limits: &Limits,
@@ -158,7 +158,8 @@ pub fn check_with(
         return report;
     }
     // Symmetry reduction swaps server IDs, but a counterexample must use the real ones. So repeat
-    // the search without that reduction, which may take twice as many states.
+    // the search without that reduction. This search may visit twice as many states, so double the
+    // limit.
     let reductions = Reductions { exchange: false, ..system.reductions };
     let limits = Limits { states: limits.states.saturating_mul(2), ..*limits };
     search(&System { reductions, ..*system }, extra, &limits, should_continue)
@@ -184,6 +185,7 @@ fn search(
         states < limits.states && (!should_report || should_continue(progress()))
     });
     let is_exhausted = search.is_done();
+    // Check liveness, which needs the complete graph.
     if is_exhausted && let Some(state) = search.explored.graph.first_stuck_state() {
         let description =
             "from this state on, a job never finishes or is never cleaned up".to_owned();
@@ -195,6 +197,8 @@ fn search(
     let settings = system.settings();
     let build_trace = |&(state, ref violation): &(u32, Violation)| {
         let (root, steps) = search.trace(state);
+        // A violation of `EVERY_JOB_COMPLETES` is found only after the whole search. Any other is
+        // found when its state is discovered.
         let states = if violation.law == EVERY_JOB_COMPLETES {
             search.explored.graph.len() as u32
         } else {

@@ -1,7 +1,7 @@
-//! Parallel breadth-first search. A state is *discovered* when a step first reaches it, and
-//! *expanded* once all its successors are known. Worker threads expand batches of states, and one
-//! thread merges the results in state order, so the result does not depend on the number of
-//! threads.
+//! The model checker's parallel breadth-first search. A state is *discovered* when a step
+//! (transition) first reaches it, and *expanded* once all its successors are known. Worker threads
+//! expand batches of states, and one thread merges the results in state order, so the result does
+//! not depend on the number of threads.
 
 use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -18,7 +18,7 @@ use crate::verify::world::Action;
 /// The maximum number of states in a batch.
 const BATCH_SIZE: usize = 256;
 /// The maximum number of batches per thread that are waiting to be expanded or merged.
-const BATCHES_IN_FLIGHT: usize = 8;
+const MAX_BATCHES_PER_THREAD: usize = 8;
 
 /// A breadth-first search over the states of a [`System`].
 #[derive(Debug)]
@@ -54,9 +54,10 @@ type Batch = Vec<Option<HashedState>>;
 struct Transition {
     /// The index of the step among those enabled in the parent state.
     step: u16,
+    /// The hash of the successor state.
     fingerprint: u64,
-    /// Whether the step is recorded as an edge of the graph. Only steps that inject no fault or
-    /// loss are.
+    /// Whether the step is recorded as an edge of the graph. A step that injects a fault or a
+    /// message loss is not.
     is_edge: bool,
     /// Whether the fingerprint was unknown when the worker looked it up. If so, the state is the
     /// next entry of [`Successors::new_states`].
@@ -64,7 +65,9 @@ struct Transition {
 }
 
 enum StateStatus {
+    /// Some work is unfinished, or some fault is not yet repaired.
     Active,
+    /// All work is finished and all repairable faults are repaired.
     Quiescent,
     Violating(Violation),
 }
@@ -153,7 +156,7 @@ impl<'a> Search<'a> {
             let (mut sent_count, mut merged_count) = (0, 0);
             let mut out_of_order = BTreeMap::new();
             'all: loop {
-                while sent_count - merged_count < threads * BATCHES_IN_FLIGHT
+                while sent_count - merged_count < threads * MAX_BATCHES_PER_THREAD
                     && let Some(batch) = explored.next_batch()
                 {
                     batch_tx.send((sent_count, batch)).expect(NO_PANIC);
@@ -177,9 +180,11 @@ impl<'a> Search<'a> {
         });
     }
 
-    /// Returns the index of the initial state and the steps that lead from it to `state`. The
-    /// search renumbers the servers' rounds (their numbered requests to peers) canonically; the
-    /// steps returned have the real round numbers.
+    /// Returns the index of the initial state and the steps that lead from it to `state`.
+    ///
+    /// Servers number their requests to peers, and these numbers are called rounds. The search
+    /// renumbers rounds canonically. To recover the real numbers, this function follows the same
+    /// path in parallel without that reduction.
     pub(super) fn trace(&self, state: u32) -> (usize, Vec<Step>) {
         let (root, step_indices) = self.explored.graph.path(state);
         let real_system = System {
@@ -245,7 +250,8 @@ impl ExploredSpace {
         should_continue: &mut impl FnMut(&Self) -> bool,
     ) -> bool {
         for successors in results {
-            // Some states may have been inserted since the worker found them to be new.
+            // Grow the table if the new states do not fit. Some of them may have been inserted
+            // since the worker looked them up, so count again before growing.
             let count_new = |visited: &VisitedTable| {
                 successors
                     .transitions
@@ -329,8 +335,8 @@ impl<'a> Worker<'a> {
         Self { system, visited, interner, actions, new_in_batch }
     }
 
-    /// Returns the successors of each state in `batch`. The states are dropped here, on the worker
-    /// thread, because dropping them takes as long as creating them.
+    /// Returns the successors of each state in `batch`. The batch is dropped here rather than on
+    /// the merging thread, because dropping a state takes as long as creating it.
     fn expand_batch(&mut self, batch: Batch) -> Vec<Successors> {
         let visited = self.visited.read().expect(NO_PANIC);
         self.new_in_batch.clear();
@@ -385,12 +391,15 @@ mod tests {
         let built_in = timeless(Rules::SharedQueue(SharedQueueSettings::default()));
         let [built_in_counts, wrapped_counts] =
             [built_in, wrap_as_registered(built_in)].map(|rules| {
+                // One server and one plain fax, a disk of two pages, at most one fault and no
+                // losses.
                 let (servers, faxes, services, room, faults, losses) = (1, 1, false, 2, 1, 0);
                 let reductions = Reductions::ALL;
                 let system =
                     System { rules, servers, faxes, services, room, faults, losses, reductions };
                 let mut search = Search::new(&system, ExtraFaults::default());
                 search.run(1, |_| true);
+                // The numbers of states, transitions and violations.
                 (
                     search.explored.graph.len(),
                     search.explored.transitions,
@@ -401,9 +410,11 @@ mod tests {
         assert_eq!(wrapped_counts, built_in_counts);
     }
 
-    /// Despite all reductions, every state must be reachable with the real round numbers. This
-    /// fails if a server compares its own round numbers with a peer's. That mistake is most likely
-    /// between a fax's owner and its mirror, the peer that keeps the second copy.
+    /// Every state that the reduced search finds must also be reachable with the real round
+    /// numbers; a sample of the states is checked. This fails if a server compares its own round
+    /// numbers with a peer's, because renumbering does not preserve that comparison. The mistake is
+    /// most likely between the server that owns a fax and its mirror, the peer that keeps the
+    /// second copy.
     #[test]
     fn every_state_can_be_traced() {
         for (copies, faults, losses, sample_interval) in [(1, 1, 2, 23), (2, 2, 0, 101)] {

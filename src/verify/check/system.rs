@@ -1,10 +1,10 @@
 //! The transition system under test: a few servers that run the real protocol code, their initial
 //! states and the steps enabled in each state. A *world* is the state of all servers, messages in
-//! flight and jobs.
+//! flight and jobs. A *site* is the state of one server in a world.
 //!
-//! Two budgets bound the search: one for faults of all kinds, and one for losses, which include
-//! duplicated and delayed messages, broken transfers and failed calls. This module alone decides
-//! which budget an action consumes.
+//! Two budgets bound the search: one for faults of all kinds, and one for *losses*. Besides lost
+//! messages, losses include duplicated and delayed messages, broken transfers and failed calls.
+//! This module alone decides which budget an action consumes.
 
 use std::collections::HashMap;
 use std::fmt;
@@ -32,19 +32,20 @@ pub struct System {
     /// The number of servers. Each has one client.
     pub servers: u32,
     /// The number of one-page faxes. The search covers every mix of outgoing and incoming faxes
-    /// across the servers, including one document sent to several recipients. All outgoing faxes go
-    /// to the same number. With more than one fax, it covers servers with one line and with two.
+    /// across the servers, including several faxes that share one document. All outgoing faxes go
+    /// to the same number. With more than one fax, the search is done both with one telephone line
+    /// per server and with two.
     pub faxes: u32,
     /// Whether the mixes also include deferred and internal (client-to-client) faxes, both with a
     /// priority and an expiry time.
     pub services: bool,
     /// The capacity of each disk, in pages.
     pub room: u32,
-    /// The maximum number of failures of servers and their parts (disk, fax modem or image
-    /// processing).
+    /// The maximum number of faults, such as the failure of a server or of one of its components
+    /// (disk, fax modem or image processing).
     pub faults: u8,
-    /// The maximum combined number of lost messages, broken transfers, failed calls and duplicated
-    /// messages.
+    /// The maximum combined number of lost, delayed or duplicated messages, broken transfers and
+    /// failed calls.
     pub losses: u8,
     /// The state-space reductions to apply.
     pub reductions: Reductions,
@@ -54,33 +55,35 @@ pub struct System {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ExtraFaults {
-    /// Servers can also crash in the middle of a step, before any one of their outputs.
+    /// Servers can also crash in the middle of a step, before any one of the outputs with which
+    /// they react to an input.
     pub stops_within_steps: bool,
     /// Servers can also freeze and later resume with their volatile state intact.
     pub pauses: bool,
 }
 
-/// Returns `rules` with all durations made equal. A search has no clock, and states must not differ
-/// in durations alone.
+/// Returns `rules` with the durations in its settings made equal, as [`Rules::timeless`] does. The
+/// search has no clock, so states should not differ in durations alone.
 pub fn timeless(rules: Rules) -> Rules {
     rules.timeless()
 }
 
 /// State-space reductions that preserve every verdict. The `world` module justifies each of them.
 ///
-/// The following reductions are omitted because they save too little, or cost more than they save:
+/// The following reductions are not implemented, because they save too little or cost more than
+/// they save:
 /// - Stopping once every job has finished, and failing only servers that have work: saves less than
 ///   10 %.
 /// - Skipping a world already visited with at least as much budget left: saves 3 to 5 % of the
 ///   states.
-/// - Partial-order reduction (exploring one order of steps on different servers): with the budgets
-///   exhausted, 2 to 4 % fewer states in twice the time, because a step's messages are not known in
-///   advance.
+/// - Partial-order reduction (exploring one order of steps on different servers): where no fault or
+///   loss budget is left, gives 2 to 4 % fewer states in twice the time, because a step's messages
+///   are not known in advance.
 /// - Confluence (prioritizing a step that commutes with all others): would leave a fifth of the
 ///   states, but finding such a step requires exploring everything that can happen without it.
-/// - Bisimulation (merging states with the same future): with the budgets exhausted, would merge
-///   half of the states. But they differ in many small ways, and the three most frequent
-///   differences account for only 4 to 9 % of the states.
+/// - Bisimulation (merging states with the same future): where no budget is left, would merge half
+///   of the states. But such states differ in many small ways, and removing the three most frequent
+///   differences saves only 4 to 9 % of the states.
 /// - Skipping a timer that leads deterministically back to the same state: saves 2 %.
 /// - Memoizing an action on the data that it reads: saves a quarter of the time with one thread and
 ///   an eighth with two, but needs a second implementation of the actions.
@@ -90,7 +93,8 @@ pub struct Reductions {
     /// Renumbers rounds (a server's numbered requests to its peers) canonically, preserving their
     /// order.
     pub rounds: bool,
-    /// Immediately delivers no-op messages, which have no effect whenever they arrive.
+    /// Immediately delivers no-op messages: those that would have no effect no matter when they
+    /// arrive.
     pub idle: bool,
     /// Dead-variable reduction: clears state that can no longer affect behaviour.
     pub dead: bool,
@@ -104,7 +108,8 @@ impl Reductions {
     pub const ALL: Self = Self { rounds: true, idle: true, dead: true, exchange: true };
     /// No reductions.
     pub const NONE: Self = Self { rounds: false, idle: false, dead: false, exchange: false };
-    /// The reductions for replay logs, which contain the real round numbers.
+    /// The reductions for replay logs. Logs contain the real round numbers, so rounds are not
+    /// renumbered.
     pub(in crate::verify) const FOR_REPLAY: Self = Self { idle: true, ..Self::NONE };
 
     /// Reduces `world` to the canonical form shared by all equivalent worlds.
@@ -130,7 +135,7 @@ impl Reductions {
 /// A search state: a world and its remaining fault and loss budgets.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
-    /// The servers, the messages and transfers in flight, and the job ledger.
+    /// The servers, the messages and transfers in flight, and the progress of each job.
     pub world: World,
     /// The remaining fault budget.
     pub faults: u8,
@@ -153,8 +158,8 @@ pub struct Step {
 }
 
 impl Step {
-    /// Returns the step's actions in order. The random choices belong to the last action;
-    /// duplicating a message involves none.
+    /// Returns the step's actions in order. All random choices are attached to the last action,
+    /// because the earlier ones make none.
     pub fn actions(&self) -> impl Iterator<Item = ChosenAction> {
         let choices = self.choices.clone();
         let (first, last) = match self.then {
@@ -188,7 +193,8 @@ enum FaxKind {
     Incoming,
     /// Outgoing, with a priority, a send time and an expiry time.
     Deferred,
-    /// From one client to another, handled like a deferred fax.
+    /// From one client to another, with the same priority, send time and expiry time options as a
+    /// deferred fax.
     Internal,
 }
 
@@ -201,9 +207,9 @@ enum StepCost {
 }
 
 impl System {
-    /// Returns one configuration for each mix of faxes; each gives an initial state. Servers are
-    /// interchangeable, so each fax is placed either at a server that already has one or at the
-    /// first server without one.
+    /// Returns one configuration for each mix of faxes and each number of lines per server. Each
+    /// configuration gives an initial state. Servers are interchangeable, so each fax is placed
+    /// either at a server that already has one or at the first server without one.
     pub fn settings(&self) -> Vec<Setting> {
         let all_kinds =
             [FaxKind::Outgoing, FaxKind::Incoming, FaxKind::Deferred, FaxKind::Internal];
@@ -220,6 +226,7 @@ impl System {
                     let next_faxes = server_indices.flat_map(|server_index| {
                         kinds.iter().map(move |&kind| (server_index, kind))
                     });
+                    // An outgoing fax can also be followed by another with the same document.
                     let repeatable = mix.last().filter(|(_, kind)| {
                         matches!(kind, FaxKind::Outgoing | FaxKind::SameDocument)
                     });
@@ -228,7 +235,7 @@ impl System {
                             repeatable
                                 .map(|&(server_index, _)| (server_index, FaxKind::SameDocument)),
                         )
-                        .map(move |kind| mix.iter().copied().chain([kind]).collect())
+                        .map(move |fax| mix.iter().copied().chain([fax]).collect())
                         .collect::<Vec<_>>()
                 })
                 .collect();
@@ -258,6 +265,8 @@ impl System {
             room: self.room,
             attempts: 2,
             jobs: mix.iter().map(job_spec).collect(),
+            // The limits on lost and duplicated messages, crashes, permanent failures, and failures
+            // of other components and of disks.
             budget: Budget {
                 losses: self.losses.into(),
                 doubles: self.losses.into(),
@@ -269,7 +278,7 @@ impl System {
         }
     }
 
-    /// Returns the initial states, one for each mix of faxes.
+    /// Returns the initial states, one for each of [`System::settings`].
     pub fn roots(&self) -> Vec<State> {
         let initial_state = |setting: &Setting| {
             let (faults, losses) = (self.faults, self.losses);
@@ -304,7 +313,7 @@ impl System {
     /// Returns the canonical form of `state`, which all equivalent states share.
     pub(super) fn canonicalized(&self, mut state: State) -> State {
         // `State` counts the remaining faults and losses. The world's own budget only determines
-        // which kinds are possible.
+        // which kinds of them are possible, so reset its counts to a canonical value.
         state.world.normalize_budget();
         if state.faults == 0 {
             let losses_only =
@@ -337,8 +346,9 @@ impl System {
             };
             let budgets = (faults, losses);
             match action {
-                // Skip mid-step crashes. A server handles the first copy exactly like a single
-                // message, so the plain delivery already covers them.
+                // Duplicate the message and deliver the first copy in the same step. Mid-step
+                // crashes are skipped: a server handles that copy exactly like a single message, so
+                // the plain delivery already covers them.
                 Action::Double(envelope) => {
                     let then = Some(Action::Deliver(envelope));
                     self.visit_step(&state.world, budgets, (None, action, then), &mut visit);
@@ -379,8 +389,8 @@ impl System {
             let world = apply_step(world, (crash, action, then), |_, _, _| {}, &mut choices);
             let next = self.canonicalized(State { world, faults, losses });
             let step = Step { crash, action, then, choices: choices.selected.clone() };
-            // If the next step may depend on server IDs, this state cannot represent its symmetric
-            // counterpart, so visit both.
+            // The next step may depend on server IDs. In that case this state cannot stand for the
+            // one with the servers swapped, so visit both.
             if self.reductions.exchange
                 && next.world.depends_on_names()
                 && let Some(world) = next.world.with_servers_swapped()
@@ -409,11 +419,11 @@ impl System {
         !effective.is_empty()
     }
 
-    /// Returns whether `state` is quiescent: all repairable faults are repaired, every job is
-    /// settled and no resources are leaked.
+    /// Returns whether `state` is quiescent: all repairable faults are repaired, every job has
+    /// reached its final outcome and no resources are leaked.
     pub fn is_quiescent(state: &State) -> bool {
         let world = &state.world;
-        let is_healthy_or_gone = |site: &Arc<Site>| match site.state {
+        let is_healthy_or_permanently_failed = |site: &Arc<Site>| match site.state {
             RunState::Up => {
                 site.station.unit_works
                     && site.imaging_works
@@ -425,7 +435,7 @@ impl System {
             RunState::Gone => true,
         };
         let is_paused = |id: usize| world.is_paused(id.into());
-        world.sites().iter().all(is_healthy_or_gone)
+        world.sites().iter().all(is_healthy_or_permanently_failed)
             && !(0..world.sites().len()).any(is_paused)
             && invariants::check_quiescent(world).is_ok()
     }
@@ -451,9 +461,10 @@ fn apply_step(
     world
 }
 
-/// Returns the points in a step at which a crash has a different effect from a crash before or
-/// after the step: between storing a document and journaling it, and before each externally visible
-/// output.
+/// Returns a crash action for each point in a step at which a crash has a different effect from a
+/// crash before or after the step. These points are: after a received document is stored but before
+/// the protocol durably records it, before each externally visible output, and just after a job is
+/// accepted.
 fn crash_points(world: &World, action: Action, then: Option<Action>) -> Vec<Action> {
     let mut points = Vec::new();
     let receiver = match action {
@@ -515,18 +526,22 @@ fn cost(world: &World, action: &Action, pending: &PendingWork) -> StepCost {
         // The peer is up but its heartbeats are missing, so the link between the two servers has
         // failed.
         Action::Elapse(_, Timer::Silence(peer)) if world.is_responsive(peer) => StepCost::Fault,
-        // A pending faster action should have come first. Letting this one overtake it amounts to a
-        // delay or loss.
+        // Timing is assumed to be normal: pending fast work finishes before a slow action. If the
+        // slow action comes first, that work was delayed, which counts as a loss.
         _ if is_slow(action) && pending.is_overtaken_by(action) => StepCost::Loss,
-        // A remote fax machine that is kept waiting eventually hangs up.
+        // A remote fax machine that is kept waiting eventually hangs up. That is normal behaviour,
+        // so it costs nothing.
         Action::Hang(_) => StepCost::Free,
-        // A server likewise hangs up a call to a peer that cannot make progress.
+        // A server likewise hangs up a call to a peer if the transfer in that call cannot make
+        // progress. Any other broken transfer is a loss.
         Action::Break(key) => {
             let progress_actions = [Action::Begin(key), Action::Pass(key), Action::Carry(key)];
             let in_call = world.transfers().iter().any(|it| it.tie == key && it.in_call);
             let can_progress = progress_actions.iter().any(|action| world.is_enabled(action));
             if in_call && !can_progress { StepCost::Free } else { StepCost::Loss }
         }
+        // A `Nuisance` is a loss in the broad sense of the module comment, and a `Cure` ends a
+        // fault.
         _ => match action.kind() {
             ActionKind::Fault => StepCost::Fault,
             ActionKind::Nuisance => StepCost::Loss,
@@ -535,7 +550,8 @@ fn cost(world: &World, action: &Action, pending: &PendingWork) -> StepCost {
     }
 }
 
-/// Returns whether `action` takes longer than a message delivery: timers, user actions and repairs.
+/// Returns whether `action` takes longer than a message delivery: timers, repairs, and actions of
+/// users and remote fax machines.
 const fn is_slow(action: &Action) -> bool {
     matches!(
         action,
@@ -652,8 +668,8 @@ impl ChoiceEnumerator {
     }
 }
 
-/// A state with the cached fingerprints (hashes) of its sites, which hold the state of one server
-/// each. A successor shares most sites with its parent and reuses their fingerprints.
+/// A state with a cached fingerprint (hash) for each site, the state of one server. A successor
+/// shares most sites with its parent and reuses their fingerprints.
 #[derive(Debug)]
 pub(super) struct HashedState {
     pub(super) state: State,
@@ -676,13 +692,14 @@ impl HashedState {
     pub(super) fn successor(&self, state: State) -> Self {
         let parent_sites = self.state.world.sites().iter().zip(&self.site_fingerprints);
         let pairs = state.world.sites().iter().zip(parent_sites);
-        let fingerprint_of = |(site, (old, &old_fingerprint)): (&Arc<Site>, (&Arc<Site>, &u64))| {
-            if Arc::ptr_eq(site, old) {
-                old_fingerprint
-            } else {
-                FingerprintHasher::fingerprint(&**site)
-            }
-        };
+        let fingerprint_of =
+            |(site, (parent_site, &parent_fingerprint)): (&Arc<Site>, (&Arc<Site>, &u64))| {
+                if Arc::ptr_eq(site, parent_site) {
+                    parent_fingerprint
+                } else {
+                    FingerprintHasher::fingerprint(&**site)
+                }
+            };
         let site_fingerprints = pairs.map(fingerprint_of).collect();
         Self { state, site_fingerprints }
     }

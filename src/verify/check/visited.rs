@@ -1,6 +1,6 @@
-//! The visited-state table, which maps fingerprints to state indices. It uses open addressing with
-//! linear probing in two flat arrays, takes 12 octets per slot and is at most three quarters full.
-//! One thread inserts while others read.
+//! The model checker's table of visited states, which maps state fingerprints (hashes) to state
+//! indices. It uses open addressing with linear probing in two flat arrays, takes 12 octets per
+//! slot and is at most three quarters full. One thread inserts while others read.
 
 use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize, Ordering};
 
@@ -28,8 +28,8 @@ impl VisitedTable {
         }
     }
 
-    /// Returns the slot that holds `fingerprint`, or where it would be inserted, and the slot's
-    /// state index or [`EMPTY`].
+    /// Returns the slot that holds `fingerprint` and the state index stored there. If the
+    /// fingerprint is absent, returns the slot where it would be inserted, and [`EMPTY`].
     fn find_slot(&self, fingerprint: u64) -> (usize, u32) {
         let mask = self.indices.len() - 1;
         let mut slot = fingerprint as usize & mask;
@@ -88,6 +88,7 @@ mod tests {
     #[test]
     fn finds_exactly_the_inserted_fingerprints() {
         let mut visited = VisitedTable::new();
+        // Multiples of 4096, the initial number of slots, cause many collisions.
         let fingerprint = |n: u32| u64::from(n) * 4096;
         for n in 0..20_000 {
             assert_eq!(visited.get(fingerprint(n)), None);

@@ -20,7 +20,7 @@ pub use crate::compat::verify_fuzz_campaign::*;
 /// are always repeated.
 const REPEAT_INTERVAL: u64 = 8;
 
-/// The number of runs per thread between calls to `should_continue`.
+/// The size of a batch, in runs per thread. `should_continue` is called before each batch.
 const RUNS_PER_THREAD_PER_BATCH: usize = 32;
 
 /// The name of the invariant that runs are deterministic.
@@ -121,8 +121,8 @@ fn run_and_verify(network: &BaseNetwork, seed: u64) -> Result<(TrialResult, bool
     Ok((trial_result, should_repeat))
 }
 
-/// Generates and runs the plan for `seed`. Despite its type, the return value need not be a
-/// failure: it holds the plan and its result whether or not an invariant was violated.
+/// Generates and runs the plan for `seed`. The returned [`Counterexample`] holds the plan and its
+/// result. Despite the type's name, the run need not have violated an invariant.
 pub fn run_seed(network: &BaseNetwork, seed: u64) -> Result<Counterexample, ScenarioError> {
     let plan = generator::plan(network, seed);
     let trial_result = trial::run(network, &plan)?;

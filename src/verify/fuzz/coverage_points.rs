@@ -1,4 +1,5 @@
-//! Coverage points: behaviours that a fuzzing campaign must exercise to count as thorough.
+//! Coverage points: behaviours that a fuzzing campaign must exercise to count as thorough. Most
+//! correspond to a [`TraceEvent`] or a [`Message`], whose documentation explains the behaviour.
 
 use std::collections::BTreeMap;
 
@@ -80,15 +81,20 @@ coverage_points! {
 /// breaking change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Situation {
+    /// A fax waits for the time at which it may be dialled.
     SendWindow,
     HangingLine,
     LongOutage,
     CrashLoop,
+    /// A job survives a disk loss after its copies were restored from an earlier one.
     SecondDeath,
     TrunkOutage,
     LargeFax,
+    /// A server freezes for a while without crashing.
     Pause,
+    /// A fax is accepted without its second copy.
     OneCopy,
+    /// A client is referred to a peer that has space for its fax.
     Referral,
 }
 
@@ -126,7 +132,8 @@ impl CoverageCounts {
         self.0[CoveragePoint::ALL.len() + situation as usize] += 1;
     }
 
-    /// Sets the count of mid-step crashes, for which there is no trace event.
+    /// Sets the count of mid-step crashes, in which a server crashes partway through handling an
+    /// input. No trace event reports them.
     pub(super) const fn with_mid_step_crashes(mut self, count: u32) -> Self {
         self.0[CoveragePoint::StoppedWithinStep as usize] = count;
         self
@@ -161,15 +168,16 @@ impl CoverageCounts {
 #[derive(Clone, Debug)]
 pub(super) struct CoverageTracker {
     pub(super) counts: CoverageCounts,
-    /// How long a server waits for its peers' answers, if known.
-    answer_time: Option<Span>,
+    /// How long a server waits for its peers to answer a request for help. `None` unless the
+    /// protocol is `hardened`.
+    answer_timeout: Option<Span>,
     /// When each server last asked its peers for help with a job.
     asked_at: BTreeMap<(ServerId, JobId), Time>,
 }
 
 impl CoverageTracker {
-    pub(super) fn new(answer_time: Option<Span>) -> Self {
-        Self { counts: CoverageCounts::default(), answer_time, asked_at: BTreeMap::new() }
+    pub(super) fn new(answer_timeout: Option<Span>) -> Self {
+        Self { counts: CoverageCounts::default(), answer_timeout, asked_at: BTreeMap::new() }
     }
 
     pub(super) fn on_event(&mut self, now: Time, event: &TraceEvent) {
@@ -221,14 +229,16 @@ impl CoverageTracker {
         if medium == Medium::Pstn && !message.is_document() {
             self.counts.record(CoveragePoint::MessageByPstn);
         }
+        // A `Notice` asks a peer for help with a job, and an `Answer` is the peer's reply.
         match message {
             Message::Notice { job, .. } => {
                 self.asked_at.insert((from, job), now);
             }
             Message::Answer { job, .. } => {
                 let asked_at = self.asked_at.get(&(to, job));
-                let deadline =
-                    asked_at.zip(self.answer_time).map(|(&at, answer_time)| at + answer_time);
+                let deadline = asked_at
+                    .zip(self.answer_timeout)
+                    .map(|(&at, answer_timeout)| at + answer_timeout);
                 if deadline.is_some_and(|deadline| now > deadline) {
                     self.counts.record(CoveragePoint::OfferAfterDeadline);
                 }
@@ -245,18 +255,19 @@ impl CoverageTracker {
             Medium::Lan => CoveragePoint::TakeoverByLan,
             Medium::Pstn => CoveragePoint::TakeoverByPstn,
         });
-        let cause = takeover.cause.map(|part| match part {
+        let cause_point = takeover.cause.map(|part| match part {
             crate::protocol::Part::Storage => CoveragePoint::TakeoverForStorage,
             crate::protocol::Part::Line => CoveragePoint::TakeoverForLine,
             crate::protocol::Part::Unit => CoveragePoint::TakeoverForUnit,
             crate::protocol::Part::Imaging => CoveragePoint::TakeoverForImaging,
         });
-        if let Some(point) = cause {
+        if let Some(point) = cause_point {
             self.counts.record(point);
         }
     }
 }
 
+/// Returns the coverage point for a job's final outcome, if that outcome has one.
 fn settlement_point(settlement: &Settlement) -> Option<CoveragePoint> {
     match settlement.outcome? {
         Outcome::Refused => Some(CoveragePoint::Refused),

@@ -13,8 +13,8 @@ pub(super) fn all_have_peers(scenario: &Scenario) -> bool {
     scenario.servers.len() > 1 && scenario.servers.iter().all(|server| has_peers(&server.peers))
 }
 
-/// Returns the actions that let a network survive losing a server: two copies of each job, and
-/// every server in each terminal's server list.
+/// Returns the actions that let a network survive losing a server. They configure two copies of
+/// each job, and let each terminal fall back on every other server.
 pub(super) fn redundancy_actions(scenario: &Scenario) -> Vec<PlanAction> {
     let mut actions: Vec<_> = protocol_setting(scenario, "copies", 2).into_iter().collect();
     let servers = names(&scenario.servers);
@@ -27,8 +27,8 @@ pub(super) fn redundancy_actions(scenario: &Scenario) -> Vec<PlanAction> {
     actions
 }
 
-/// Returns an action that changes a protocol setting, if the protocol has that setting and
-/// tolerates message loss.
+/// Returns an action that changes a protocol setting. Returns `None` unless the protocol both has
+/// that setting and tolerates message loss.
 pub(super) fn protocol_setting(
     scenario: &Scenario,
     key: &str,
@@ -48,6 +48,7 @@ pub(super) fn format_seconds(seconds: f64) -> String {
     format_millis((seconds * 1_000.0).round().max(1.0) as u64)
 }
 
+/// Formats a number of milliseconds as seconds for a scenario file, such as `1.500 s`.
 pub(super) fn format_millis(millis: u64) -> String {
     format!("{}.{:03} s", millis / 1_000, millis % 1_000)
 }

@@ -19,13 +19,13 @@ use crate::units::{Span, Time};
 #[deprecated]
 pub use crate::compat::verify_fuzz_generator::*;
 
-/// The simulated time allowed for a run, which ends earlier if it becomes quiescent. Most plans
-/// apply all their actions within two hours; some need a longer run.
+/// The simulated time allowed for a run, which ends earlier if it becomes quiescent: two hours for
+/// the plan's actions, plus the stall timeout. A run is extended if its actions take longer.
 const RUN_LENGTH: Span =
     Span::from_secs(2 * 3_600 + trial::STALL_TIMEOUT.as_nanos() / 1_000_000_000);
 
-/// The minimum and maximum number of documents in a run.
-const DOCUMENT_COUNT_RANGE: (u32, u32) = (10, 90);
+/// The minimum and maximum number of faxes in a plan's ordinary traffic.
+const FAX_COUNT_RANGE: (u32, u32) = (10, 90);
 
 /// The possible lengths, in seconds, of the window in which a plan's actions start.
 const WINDOW_SECS: [u32; 3] = [120, 600, 1_800];
@@ -34,11 +34,14 @@ const WINDOW_SECS: [u32; 3] = [120, 600, 1_800];
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum FaultKind {
     ServerCrash,
+    /// The node that holds the shared queue crashes, or its disk fails.
     QueueCrash,
     ModemFailure,
     LineFailure,
+    /// A line is stuck off-hook.
     StuckLine,
     StorageFailure,
+    /// Image processing fails.
     ImagingFailure,
     SlowImaging,
     LanFailure,
@@ -53,6 +56,7 @@ enum FaultKind {
     OneWayPartition,
     PermanentCrash,
     TrunkFailure,
+    /// A remote fax machine is switched off.
     FacsimileOff,
 }
 
@@ -114,7 +118,7 @@ pub fn plan(network: &BaseNetwork, seed: u64) -> FuzzPlan {
     let window_secs = rng.choose(&WINDOW_SECS);
     let mut generator = PlanGenerator { scenario, start_ms: 0, window_secs, rng };
     let mut actions = generator.vary_parameters();
-    actions.extend(generator.random_documents());
+    actions.extend(generator.random_faxes());
     actions.extend(generator.random_faults());
     actions.extend(limit_neighbours(scenario, seed));
     actions.extend(enable_ask_in_turn(scenario, seed));
@@ -136,27 +140,28 @@ fn limit_neighbours(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
     })
 }
 
-/// In some runs, makes the documents that wait for a line take turns asking the peers for one.
+/// In some runs, makes the faxes that wait for a line take turns asking the peers for one.
 fn enable_ask_in_turn(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
     let mut rng = Sampler(RandomStreams::new(seed, 0).stream("turns"));
     rng.bernoulli(0.5).then(|| protocol_setting(scenario, "ask-in-turn", true))?
 }
 
-/// Makes facsimiles resume an interrupted document with the remaining pages, which tests that
-/// servers keep the pages already received.
+/// Makes the remote fax machines resume an interrupted fax by sending only the remaining pages.
+/// This tests that servers keep the pages already received.
 fn enable_resume(scenario: &Scenario) -> impl Iterator<Item = PlanAction> {
     let facsimiles = names(&scenario.facsimiles).into_iter();
     facsimiles.map(|name| PlanAction::set(&["facsimiles", &name, "resumes"], true))
 }
 
-/// In some runs, makes documents wait for a line at the server with the shortest queue.
+/// In some runs, makes faxes wait for a line at the server with the shortest queue.
 fn enable_shortest_queue(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
     let mut rng = Sampler(RandomStreams::new(seed, 0).stream("queues"));
     rng.bernoulli(0.3).then(|| protocol_setting(scenario, "waits-at", "shortest-queue"))?
 }
 
-/// In some runs, crashes servers partway through the outputs with which they react to an input, if
-/// the protocol tolerates message loss.
+/// In some runs, crashes servers in the middle of a step: a server has handled an input, but has
+/// executed only some of the resulting outputs. Applies only if the protocol tolerates message
+/// loss.
 fn mid_step_crashes(scenario: &Scenario, seed: u64) -> Vec<PlanAction> {
     let mut rng = Sampler(RandomStreams::new(seed, 0).stream("stops within steps"));
     let rules = scenario.rules_of(scenario.rules);
@@ -199,8 +204,8 @@ pub fn append_random_actions(
     while actions.len() < count as usize {
         let fault_kind = generator.rng.choose(&applicable);
         actions.extend(generator.fault_actions(fault_kind));
-        let at = generator.random_time();
-        actions.push(generator.random_document(at));
+        let at = generator.random_time_ms();
+        actions.push(generator.random_fax(at));
     }
     plan.actions.extend(actions.into_iter().take(count as usize));
     Ok(())
@@ -218,7 +223,7 @@ struct PlanGenerator<'n> {
 
 impl PlanGenerator<'_> {
     /// Returns a random time within the window, in milliseconds.
-    fn random_time(&mut self) -> u64 {
+    fn random_time_ms(&mut self) -> u64 {
         self.start_ms + u64::from(self.rng.below(self.window_secs * 1_000))
     }
 
@@ -243,8 +248,8 @@ impl PlanGenerator<'_> {
         actions
     }
 
-    /// Sets `key` on a random subset of `entries` (a table name and the names of its entries),
-    /// sampling a separate value for each.
+    /// Sets `key` on a random subset of a table's entries, sampling a separate value for each.
+    /// `entries` holds the name of the table and the names of its entries.
     fn set_on_some<V: Into<Value>>(
         &mut self,
         actions: &mut Vec<PlanAction>,
@@ -265,8 +270,8 @@ impl PlanGenerator<'_> {
             i64::from(1 + rng.below(3))
         });
         if self.rng.bernoulli(0.3) {
-            let small_count = |rng: &mut Sampler| i64::from(rng.below(4));
-            self.set_on_some(actions, ("servers", &servers), "waiting-room", small_count);
+            let queue_limit = |rng: &mut Sampler| i64::from(rng.below(4));
+            self.set_on_some(actions, ("servers", &servers), "waiting-room", queue_limit);
         }
     }
 
@@ -302,8 +307,8 @@ impl PlanGenerator<'_> {
     fn vary_retries(&mut self, actions: &mut Vec<PlanAction>) {
         let servers = names(&self.scenario.servers);
         for (key, max_count) in [("dials", 4), ("tries", 3)] {
-            let small_count = |rng: &mut Sampler| i64::from(1 + rng.below(max_count));
-            self.set_on_some(actions, ("servers", &servers), key, small_count);
+            let attempt_limit = |rng: &mut Sampler| i64::from(1 + rng.below(max_count));
+            self.set_on_some(actions, ("servers", &servers), key, attempt_limit);
         }
         for cause in ["busy", "no-answer", "broken"] {
             let time = |rng: &mut Sampler| format_seconds(rng.log_uniform(1.0, 300.0));
@@ -327,8 +332,8 @@ impl PlanGenerator<'_> {
                 }
             }
         }
-        let small_count = |rng: &mut Sampler| i64::from(1 + rng.below(4));
-        self.set_on_some(actions, ("facsimiles", &facsimiles), "lines", small_count);
+        let line_count = |rng: &mut Sampler| i64::from(1 + rng.below(4));
+        self.set_on_some(actions, ("facsimiles", &facsimiles), "lines", line_count);
     }
 
     /// Randomizes protocol settings, if the protocol tolerates message loss.
@@ -363,8 +368,8 @@ impl PlanGenerator<'_> {
         }
     }
 
-    /// Sets short enough delays for the terminals that they read their documents before the run
-    /// ends.
+    /// Sets each terminal's delays for reading a fax and for asking again. They are short enough
+    /// that the terminals read their faxes before the run ends.
     fn set_read_times(&mut self, actions: &mut Vec<PlanAction>) {
         for terminal in names(&self.scenario.terminals) {
             let time = format_seconds(self.rng.log_uniform(1.0, 600.0));
@@ -374,15 +379,15 @@ impl PlanGenerator<'_> {
         }
     }
 
-    fn random_documents(&mut self) -> Vec<PlanAction> {
-        let (min_count, max_count) = DOCUMENT_COUNT_RANGE;
+    fn random_faxes(&mut self) -> Vec<PlanAction> {
+        let (min_count, max_count) = FAX_COUNT_RANGE;
         let count = min_count + self.rng.below(max_count - min_count + 1);
-        let mut times_ms: Vec<_> = (0..count).map(|_| self.random_time()).collect();
+        let mut times_ms: Vec<_> = (0..count).map(|_| self.random_time_ms()).collect();
         times_ms.sort_unstable();
-        times_ms.into_iter().map(|at| self.random_document(at)).collect()
+        times_ms.into_iter().map(|at| self.random_fax(at)).collect()
     }
 
-    fn random_document(&mut self, at_ms: u64) -> PlanAction {
+    fn random_fax(&mut self, at_ms: u64) -> PlanAction {
         let Scenario { terminals, facsimiles, documents, .. } = self.scenario;
         let (terminals, facsimiles) = (names(terminals), names(facsimiles));
         let mut keys = Table::new();
@@ -393,9 +398,10 @@ impl PlanGenerator<'_> {
         put("at", format_millis(at_ms).into());
         put("documents", rng.choose(&names(documents)).into());
         let terminal = rng.choose(&terminals);
-        // A percentage selects the kind: 0..30 incoming, 30..75 outgoing, 75..82 between terminals,
-        // 82..89 broadcast, 89..95 circulation (passed from one recipient to the next), 95..100
-        // bulletin board.
+        // The percentage `roll` selects the kind of fax: 0..30 incoming, 30..75 outgoing, 75..82
+        // between terminals, 82..89 broadcast, 89..95 circulation (passed from one recipient to the
+        // next), 95..100 bulletin board. Without remote fax machines, the first two also become
+        // bulletin board posts.
         let roll = rng.below(100);
         if roll < 30 && !facsimiles.is_empty() {
             put("from", rng.choose(&facsimiles).into());
@@ -440,8 +446,8 @@ impl PlanGenerator<'_> {
             .collect();
         enabled_kinds.retain(|_| self.rng.bernoulli(0.4));
         if enabled_kinds.contains(&FaultKind::PermanentCrash) {
-            // A permanent crash already loses one disk, and fewer disks must be lost than each job
-            // has copies.
+            // Jobs are only guaranteed to survive while fewer disks are lost than a job has copies.
+            // A permanent crash already loses one disk, so no other disk may fail.
             enabled_kinds.retain(|&it| it != FaultKind::StorageFailure);
         }
         let mut actions = Vec::new();
@@ -459,11 +465,15 @@ impl PlanGenerator<'_> {
         actions
     }
 
+    /// Returns the actions that inject one random fault of the given kind.
     fn fault_actions(&mut self, fault_kind: FaultKind) -> Vec<PlanAction> {
         let Scenario { lans, bridges, servers, queues, trunks, facsimiles, .. } = self.scenario;
+        // A fault's `part` key names the component that fails, such as `s1.unit` for the fax modem
+        // of server `s1`.
         let server = self.rng.choose(&names(servers));
         let part = |name: &str| format!("{server}.{name}");
-        let (at, duration) = (self.random_time(), format_seconds(self.rng.log_uniform(0.1, 600.0)));
+        let (at, duration) =
+            (self.random_time_ms(), format_seconds(self.rng.log_uniform(0.1, 600.0)));
         let at = format_millis(at);
         let fault = |part: String| {
             PlanAction::new(
@@ -516,7 +526,7 @@ impl PlanGenerator<'_> {
     /// Returns background traffic that nearly saturates a LAN for a while.
     fn congestion(&mut self) -> PlanAction {
         let lan = self.rng.choose(&names(&self.scenario.lans));
-        let start_ms = self.random_time();
+        let start_ms = self.random_time_ms();
         let end_ms = start_ms + 1 + u64::from(self.rng.below(600_000));
         let stage = |at: u64, load: f64| {
             Value::Table(Table::from_iter([
@@ -578,6 +588,7 @@ impl PlanGenerator<'_> {
         let effect = match fault_kind {
             FaultKind::MessageDuplication => "doubled",
             FaultKind::MessageDelay => "late",
+            // Without an `effect` key, a disturbance drops the messages.
             _ => return PlanAction { kind: PlanActionKind::Disturbance, keys },
         };
         put("effect", effect.into());

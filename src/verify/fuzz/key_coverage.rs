@@ -13,7 +13,7 @@ use crate::scenario::{self, Fault, Overrides, Part};
 const REPORTS: &str = "only changes what is measured or reported";
 const TOPOLOGY: &str = "describes the network, which the user provides";
 const TIMING: &str = "only changes how long things take, which generated keys already vary";
-const ARRIVALS: &str =
+const ARRIVAL_PROCESS: &str =
     "is another arrival process; plans list each arrival so that they can be shrunk";
 const ENDLESS: &str = "never ends, but a run must become quiescent";
 const POLICY: &str = "configures the protocol under test, which the user chooses";
@@ -23,7 +23,7 @@ const POLICY: &str = "configures the protocol under test, which the user chooses
 const EXEMPT: &[(&str, &str, &str)] = &[
     ("", "warm-up late-after acceptable-wait", REPORTS),
     ("", "rules", POLICY),
-    ("", "load", ARRIVALS),
+    ("", "load", ARRIVAL_PROCESS),
     ("", "setup-time start repair-crews", TIMING),
     ("[[expect]]", "", REPORTS),
     ("[study]", "", REPORTS),
@@ -43,12 +43,12 @@ const EXEMPT: &[(&str, &str, &str)] = &[
     (
         "[[traffic]]",
         "rate stages every interval sources think-time batch at-most redial-chance",
-        ARRIVALS,
+        ARRIVAL_PROCESS,
     ),
     (
         "[[traffic]]",
         "log xferfaxlog columns fax-numbers date-order time-zone logged-call-times terminals facsimiles",
-        ARRIVALS,
+        ARRIVAL_PROCESS,
     ),
     ("[[traffic]]", "channels other-numbers", TOPOLOGY),
     ("[bridges.NAME]", "", TOPOLOGY),
@@ -73,7 +73,8 @@ const EXEMPT: &[(&str, &str, &str)] = &[
     ("[trunks.NAME]", "other-traffic other-call-time", ENDLESS),
 ];
 
-/// Five servers on two LANs, with nothing else set.
+/// Two bridged LANs with five servers on one and a terminal on the other, plus a remote fax machine
+/// and a document.
 const NETWORK: &str = "[lans.a]\n[lans.b]\n[bridges.ab]\njoins = ['a', 'b']\n[servers.s]\ncount = 5\nlan = 'a'\n\
     [terminals.pc]\nlan = 'b'\nserver = 's1'\n[facsimiles.far]\n[documents.letter]\npages = ['itu1']\n";
 
@@ -95,8 +96,12 @@ fn add_keys(file: &Table, keys: &mut BTreeSet<(String, String)>) {
     }
 }
 
-/// Numbers the fault kinds. The match is exhaustive so that a new kind of `Part` must be added
-/// here. The test below then fails until the generator produces faults for it.
+/// Numbers the fault kinds. `is_queue` says whether the fault is on the node that holds the shared
+/// queue.
+///
+/// The match is exhaustive, so a new variant of `Part` (a component that can fail) must be added
+/// here. Once the count in the test below is raised, the test fails until the generator produces
+/// that fault.
 const fn fault_kind_index(fault: &Fault, is_queue: bool) -> u32 {
     match fault.part {
         Part::Server(_) if is_queue => 0,
@@ -142,9 +147,12 @@ fn every_key_and_fault_is_generated_or_exempt() {
         *table == key.0 && (names.is_empty() || names.split(' ').any(|name| name == key.1))
     };
     let is_exempt = |key: &(String, String)| EXEMPT.iter().any(|entry| covers(entry, key));
-    let mismatched: Vec<_> =
+    let both_or_neither: Vec<_> =
         keys.iter().filter(|key| generated_keys.contains(key) == is_exempt(key)).collect();
-    assert!(mismatched.is_empty(), "each key must be either generated or exempt: {mismatched:?}");
+    assert!(
+        both_or_neither.is_empty(),
+        "each key must be either generated or exempt: {both_or_neither:?}"
+    );
     for (table, names, _) in EXEMPT {
         let is_known = |name: &str| {
             keys.iter().any(|key| key.0 == *table && (name.is_empty() || key.1 == name))

@@ -1,7 +1,8 @@
 //! Checks liveness invariants for protocols that [declare](crate::protocol::Guarantees) them:
 //! progress that stays possible must eventually happen. The run is sampled at fixed intervals. A
-//! violation is reported only if its condition holds at every sample for a grace period longer than
-//! all the timeouts of a generated run combined.
+//! violation is reported only if its condition holds at every sample throughout a grace period.
+//! Each grace period is long enough for the timeouts that could delay that progress in a generated
+//! run.
 //!
 //! A job's owner is the server responsible for it, its mirror is the peer that stores its second
 //! copy, and a helper is a peer to which the owner has handed it over.
@@ -20,16 +21,16 @@ const RESTORES_COPIES: &str = "lost copies are restored";
 const SHARES_RESOURCES: &str = "no fax starves beside an idle peer";
 
 const SAMPLE_INTERVAL: Span = Span::from_secs(60);
-/// How long a job may wait although a peer could take it. A helper asks for a line again after
-/// `check-after`, which is at most 15 minutes. Its clock may run at half speed, which makes that 30
-/// minutes. The rest is a margin.
+/// How long a job may wait although a peer could take it. A helper asks for a line again after the
+/// `check-after` setting, which generated plans keep within 15 minutes. The helper's clock may run
+/// at half speed, which makes that 30 minutes. The rest is a margin.
 const STARVATION_GRACE: Span = Span::from_secs(45 * 60);
 /// How long a job may lack a copy that could be made. A dead peer may be detected only after
 /// `check-after`, and the job may then need a new owner and a new copy.
 const RESTORATION_GRACE: Span = Span::from_secs(90 * 60);
-/// How long a server may keep draining although it could finish. A draining server finishes
-/// redialling the faxes it sends for peers, which can take an hour on a clock that may run at half
-/// speed.
+/// How long a server may keep draining although it could finish. A draining server first finishes
+/// redialling the faxes that it sends for peers. That can take an hour by its own clock, which may
+/// run at half speed.
 const DRAIN_GRACE: Span = Span::from_secs(150 * 60);
 
 /// Samples a run and tracks how long each liveness condition has held.
@@ -48,8 +49,8 @@ pub(super) struct LivenessMonitor {
     disks_lost_at_restore: BTreeMap<JobId, u32>,
 }
 
-/// Updates `since` to the start times of the conditions in `true_now`, and returns those that have
-/// held for at least `grace`.
+/// Updates `since`, which maps each condition to the time since which it has held, so that it has
+/// exactly the conditions in `true_now`. Returns those that have held for at least `grace`.
 fn track_conditions<K: Ord + Copy>(
     since: &mut BTreeMap<K, Time>,
     true_now: Vec<K>,
@@ -63,9 +64,11 @@ fn track_conditions<K: Ord + Copy>(
     since.iter().filter(|(_, start)| now.since(**start) >= grace).map(|(key, _)| *key).collect()
 }
 
-/// Returns whether `job` is in doubt under at-most-once delivery. Such a job waits for a server
-/// that knows the result, or is abandoned.
+/// Returns whether `job` is in doubt (it is unknown whether it was delivered) under at-most-once
+/// delivery. Such a job must not be sent again, so it waits for a server that knows the result, or
+/// is abandoned.
 fn is_blocked_in_doubt(run: &ObservedRun<'_>, job: JobId) -> bool {
+    // `may_doubt` means that delivery is at-least-once.
     !run.observer().may_doubt && run.observer().in_doubt.contains(&job)
 }
 
@@ -118,6 +121,8 @@ impl LivenessMonitor {
         to_result(NO_JOB_LOST, self.find_loss_after_restore(run))
     }
 
+    /// Describes a job that was lost too soon after its copies were restored, if any. Also records
+    /// coverage if a restored job has survived a further disk loss.
     fn find_loss_after_restore(&mut self, run: &ObservedRun<'_>) -> Option<String> {
         let (observer, disks_lost) = (run.observer(), invariants::durability::lost_disk_count(run));
         let must_survive = |job: &JobId| {
@@ -130,8 +135,8 @@ impl LivenessMonitor {
                 && invariants::durability::has_no_copy(run, job)
                 && !run.is_result_in_transit(job.id)
         };
-        let gone = run.jobs().filter(is_gone).map(|job| job.id);
-        let job = gone.chain(observer.lost_jobs.iter().copied()).find(must_survive);
+        let gone_jobs = run.jobs().filter(is_gone).map(|job| job.id);
+        let lost_job = gone_jobs.chain(observer.lost_jobs.iter().copied()).find(must_survive);
         let has_survived_further_disk_loss = |job: JobFacts<'_>| {
             let lost_at_restore = self.disks_lost_at_restore.get(&job.id);
             job.outcome.is_none()
@@ -142,7 +147,7 @@ impl LivenessMonitor {
         if run.jobs().any(has_survived_further_disk_loss) {
             self.coverage.record_situation(Situation::SecondDeath);
         }
-        job.map(|job| format!("job {} was lost after its copies had been restored", job.0))
+        lost_job.map(|job| format!("job {} was lost after its copies had been restored", job.0))
     }
 
     /// Describes a job that has lacked a copy for too long, if any. Also records which jobs have
@@ -155,13 +160,16 @@ impl LivenessMonitor {
         is_stable: bool,
     ) -> Option<String> {
         let observer = run.observer();
+        // Returns the job's key in `copy_state_since`, or `None` if it lacks a copy that cannot be
+        // made.
         let copy_state = |job: JobFacts<'_>| {
             let holders = || job.whole_at.iter().copied().filter(|&it| run.is_responsive(it));
             if holders().count() as u32 >= observer.copies {
                 return Some((job.id, true));
             }
-            // With at-most-once delivery, a mirror waits for a dead owner until the fax is due, and
-            // then abandons the fax.
+            // If the job has no owner, a holder of a copy is expected to become one, but only with
+            // at-least-once delivery (`may_doubt`). With at-most-once delivery, a mirror waits for
+            // a dead owner until the fax is due, and then abandons the fax.
             let owner =
                 run.owner_of(job.id).or_else(|| holders().next().filter(|_| observer.may_doubt))?;
             let holder = holders().next()?;
@@ -194,6 +202,8 @@ impl LivenessMonitor {
         None
     }
 
+    /// Describes a server that has kept draining for too long although its peers could take its
+    /// jobs, if any.
     fn find_stuck_drain(
         &mut self,
         run: &ObservedRun<'_>,
@@ -230,6 +240,8 @@ impl LivenessMonitor {
         ))
     }
 
+    /// Describes a job that has waited too long for a resource although a peer could have helped,
+    /// if any.
     fn find_starved_job(&mut self, run: &ObservedRun<'_>, now: Time) -> Option<String> {
         let mut waiting = Vec::new();
         for job in run.jobs().filter(|_| run.are_lans_healthy()) {
@@ -258,15 +270,15 @@ impl LivenessMonitor {
                 continue;
             }
             let octets = run.bitmap_size(job.id);
-            let has_space = |sender: ServerId, peer: ServerId| {
+            let can_store_at = |sender: ServerId, peer: ServerId| {
                 run.has_spare_space(peer, octets) && run.are_connected(now, sender, peer)
             };
-            let can_copy = |owner: ServerId| {
+            let can_make_second_copy = |owner: ServerId| {
                 run.observer().copies == 1
-                    || run.peers_of(owner).into_iter().any(|it| has_space(owner, it))
+                    || run.peers_of(owner).into_iter().any(|it| can_store_at(owner, it))
             };
             let could_help = |&peer: &ServerId| {
-                has_space(server, peer)
+                can_store_at(server, peer)
                     && if job.accepted {
                         // A helper never hands a fax back to its owner, or to a server that is not
                         // one of the owner's peers.
@@ -275,7 +287,8 @@ impl LivenessMonitor {
                             && run.is_in_send_window(job.id, now)
                             && run.owner_of(job.id).is_none_or(is_owners_peer)
                     } else {
-                        job.whole_at.contains(&server) || can_copy(peer) && run.can_call(peer)
+                        job.whole_at.contains(&server)
+                            || can_make_second_copy(peer) && run.can_call(peer)
                     }
             };
             let peers = run.peers_of(server).into_iter().filter(could_help);

@@ -1,5 +1,5 @@
-//! Records the history of a run that the invariants need: lost and in-doubt jobs, failed disks, and
-//! coverage.
+//! Records the history of a run that the invariants need, such as lost jobs, jobs in doubt, failed
+//! disks and calls made. Also records the run's coverage.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,12 +39,13 @@ pub struct InvariantObserver {
     pub(super) guarantees: Guarantees,
     /// The number of outgoing calls per job and server since that server last received the job.
     pub(super) calls: BTreeMap<(JobId, ServerId), u32>,
-    /// Whether the protocol gets a fax back, undialled, if the server can no longer make a call
-    /// that it had requested.
+    /// Whether the protocol is told when a call that it requested can no longer be made. It then
+    /// knows that the fax was not dialled.
     pub(super) takes_back_dials: bool,
     /// Jobs that have been dialled or sent from one server to another.
-    pub(super) dispatched: BTreeSet<JobId>,
-    /// Whether a mid-step crash or a pause can make a server lose track of a dial it has requested.
+    pub(super) dialled_or_handed_over: BTreeSet<JobId>,
+    /// Whether the scenario has mid-step crashes or server pauses. Either can make a server lose
+    /// track of a call that it has requested.
     pub(super) may_lose_dials: bool,
     /// Whether any job was accepted with one copy instead of two.
     pub(super) has_single_copies: bool,
@@ -85,7 +86,7 @@ impl InvariantObserver {
             guarantees: rules.map_or(Guarantees::NONE, |rules| rules.assumptions().guarantees),
             calls: BTreeMap::new(),
             takes_back_dials: rules.is_some_and(|rules| rules.assumptions().takes_back_dials),
-            dispatched: BTreeSet::new(),
+            dialled_or_handed_over: BTreeSet::new(),
             may_lose_dials: scenario.faults.iter().any(|it| {
                 matches!(it.when, FaultSchedule::Outputs { .. }) || it.paused_server().is_some()
             }),
@@ -143,19 +144,20 @@ impl Observer for InvariantObserver {
             TraceEvent::DrainBegins(_) | TraceEvent::DrainEnds(_) => self.last_change = now,
             TraceEvent::Dialled(dial) if dial.direction == Direction::Outgoing => {
                 *self.calls.entry((dial.job, dial.server)).or_default() += 1;
-                self.dispatched.insert(dial.job);
+                self.dialled_or_handed_over.insert(dial.job);
             }
             TraceEvent::Departure(departure) if departure.message.is_document() => {
                 if let (Node::Server(to), Some(job)) = (departure.to, departure.message.job()) {
                     self.calls.remove(&(job, to));
-                    self.dispatched
+                    self.dialled_or_handed_over
                         .extend(matches!(departure.from, Node::Server(_)).then_some(job));
                 }
             }
-            // Count the job as dispatched already: its document may queue behind a failed bridge
+            // Count the job as handed over already: its document may queue behind a failed bridge
             // and never produce a `Departure` event.
-            TraceEvent::Takeover(takeover) => _ = self.dispatched.insert(takeover.job),
-            // `Span::MAX` means that the client will never be notified.
+            TraceEvent::Takeover(takeover) => _ = self.dialled_or_handed_over.insert(takeover.job),
+            // The value is how long the client has waited for its result. `Span::MAX` means that it
+            // will never be notified.
             TraceEvent::NoResult(Span::MAX) => self.never_told = true,
             TraceEvent::InDoubt { job, .. } => {
                 self.in_doubt.insert(*job);

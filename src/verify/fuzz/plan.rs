@@ -20,10 +20,12 @@ pub struct BaseNetwork {
     pub scenario: Scenario,
     /// The name used in error messages.
     pub name: String,
+    /// The scenario as TOML, without `REPLACED_KEYS`.
     table: Table,
 }
 
-/// The scenario keys that a plan replaces, in addition to each LAN's `other-traffic`.
+/// The scenario keys that are removed from the base network, because the plan defines the run
+/// instead. Each LAN's `other-traffic` is removed too.
 const REPLACED_KEYS: [&str; 10] = [
     "title",
     "seed",
@@ -94,7 +96,8 @@ fn merge(target: &mut Table, source: &Table) {
 pub struct FuzzPlan {
     /// The seed of the run.
     pub seed: u64,
-    /// The minimum length of the run, unless it becomes quiescent earlier.
+    /// The simulated time allowed for the run. The run ends earlier if it becomes quiescent, and is
+    /// extended while actions remain or jobs keep settling.
     pub length: Span,
     /// The changes applied to the network.
     pub actions: Vec<PlanAction>,
@@ -121,7 +124,8 @@ impl FuzzPlan {
         root
     }
 
-    /// Formats this plan as a log: the scenario name, its `--set` options, and one action per line.
+    /// Formats this plan as a replayable log. A header gives the scenario's name, its `--set`
+    /// options, the seed and the length, and one action per line follows.
     pub fn log(&self, scenario: &str, overrides: &[String]) -> String {
         let (scenario, overrides) = (scenario.to_owned(), overrides.to_vec());
         let header =
@@ -145,7 +149,7 @@ pub struct PlanAction {
 pub enum PlanActionKind {
     /// Changes a value in the network's configuration.
     Set,
-    /// Submits a document.
+    /// Submits a fax.
     Traffic,
     /// Makes a component fail.
     Fault,

@@ -10,6 +10,7 @@ impl Sampler {
         self.0.unit_open() < probability
     }
 
+    /// Samples uniformly from `0..n`.
     pub(super) fn below(&mut self, n: u32) -> u32 {
         self.0.below(n)
     }

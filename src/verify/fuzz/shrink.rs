@@ -11,7 +11,7 @@ use super::trial::{self, TrialResult};
 #[deprecated]
 pub use crate::compat::verify_fuzz_shrink::*;
 
-/// A plan that violates an invariant, with the result of its run.
+/// A plan with the result of its run. Normally the run violates an invariant.
 #[derive(Clone, Debug)]
 pub struct Counterexample {
     /// The plan.
@@ -131,8 +131,9 @@ fn simplifications(table: &Table, key: &str) -> Vec<Table> {
     candidates
 }
 
-/// Returns simpler values, in seconds, for the time in `text`: shorter ones if it is a duration,
-/// then the value rounded up.
+/// Returns simpler values, in seconds, for the time in `text`. If the time is a duration rather
+/// than an instant, shorter values come first. The last is the time rounded up, unless it is
+/// already a whole number. Returns nothing if `text` is not a time in seconds.
 fn simpler_times(text: &str, is_instant: bool) -> impl Iterator<Item = f64> {
     let seconds = text.strip_suffix(" s").and_then(|number| number.parse::<f64>().ok());
     seconds.into_iter().flat_map(move |seconds| {

@@ -36,7 +36,8 @@ const SITUATIONS: [(&str, f64, AddSituation); 11] = [
     ("slow disk", 0.02, |it| it.add_slow_disk()),
 ];
 
-/// Adds situations to `actions`, whose existing entries all start within `horizon` seconds.
+/// Adds situations to `actions`. The existing actions all start within the first `horizon` seconds
+/// of the run.
 pub(super) fn add_situations(
     scenario: &Scenario,
     seed: u64,
@@ -104,7 +105,8 @@ impl SituationGenerator<'_> {
         self.actions.push(PlanAction::set(path, value));
     }
 
-    /// Returns a fault of `part` that starts before the horizon and lasts `duration` seconds.
+    /// Returns an action that fails `part`, a server or another component, for `duration` seconds.
+    /// The fault starts at a random time before the horizon.
     fn fault(&mut self, part: String, duration: f64) -> PlanAction {
         let at = format_seconds(self.time_before(self.horizon));
         PlanAction::new(
@@ -113,8 +115,8 @@ impl SituationGenerator<'_> {
         )
     }
 
-    /// Returns a fax between a random terminal and a random facsimile, or between two terminals if
-    /// there are no facsimiles.
+    /// Returns a fax between a random terminal and a random remote fax machine, or between two
+    /// terminals if the network has no remote fax machines.
     fn random_fax(&mut self, at: f64, is_outgoing: bool) -> PlanAction {
         let Scenario { terminals, facsimiles, documents, .. } = self.scenario;
         let terminal = self.rng.choose(&names(terminals));
@@ -226,8 +228,8 @@ impl SituationGenerator<'_> {
         self.actions.push(fault);
     }
 
-    /// Freezes servers for a while. Requires a protocol that tolerates message loss, because a
-    /// pause looks the same as lost messages.
+    /// Freezes servers for a while. Requires a protocol that tolerates message loss, because to its
+    /// peers a frozen server looks like one whose messages are lost.
     fn add_server_pauses(&mut self) {
         if !self.tolerates_losses {
             return;
@@ -249,8 +251,9 @@ impl SituationGenerator<'_> {
                 ("at", format_seconds(self.time_before(self.horizon))),
                 ("for", format_seconds(duration)),
             ];
-            // Case 2 is a partition, which drops messages from one server to another. A case whose
-            // guard fails falls through to a later one.
+            // Cases 0 and 1 are drains. Case 2 is a partition, which drops messages from one server
+            // to another. The others are failures. A case whose guard fails falls through to a
+            // later one.
             let action = match self.rng.below(9) {
                 0 | 1 => with_key(PlanAction::new(PlanActionKind::Drain, timing), "server", server),
                 2 if self.tolerates_losses && server != peer => with_key(
@@ -276,9 +279,11 @@ impl SituationGenerator<'_> {
     }
 
     /// Crashes one server permanently, and a second one after there has been time to restore all
-    /// copies. So that the cluster can survive this, it also removes all other faults that lose
-    /// copies and any `neighbours` setting, and configures two copies and a full server list for
-    /// each terminal.
+    /// copies. The cluster must be able to survive both crashes, so this also changes the rest of
+    /// the plan:
+    ///
+    /// - It removes disk failures, other permanent crashes and any `neighbours` limit on peers.
+    /// - It configures two copies of each job, and lets each terminal fall back on every server.
     fn add_second_permanent_crash(&mut self) {
         if !(self.tolerates_losses && self.servers.len() > 2 && all_have_peers(self.scenario)) {
             return;
@@ -344,8 +349,8 @@ impl SituationGenerator<'_> {
         self.set(&["servers", &server, "storage-rate"], format!("{rate} kbit/s"));
     }
 
-    /// Randomizes scenario keys that no other generator changes, and adds outages of some
-    /// facsimiles.
+    /// Randomizes scenario keys that no other generator changes, and adds outages of some remote
+    /// fax machines.
     fn vary_rare_settings_and_fail_facsimiles(&mut self) {
         let scenario = self.scenario;
         for (key, low, high) in

@@ -18,7 +18,8 @@ use crate::verify::invariants::Violation;
 #[deprecated]
 pub use crate::compat::verify_fuzz_trial::*;
 
-/// A run that makes no progress for this long is stuck. Longer than any timeout in a network.
+/// A run in which no job settles for this long is stuck. This is longer than any timeout in a
+/// network.
 pub(super) const STALL_TIMEOUT: Span = Span::from_secs(9 * 3_600);
 
 /// The result of one checked run.
@@ -36,7 +37,8 @@ pub struct TrialResult {
     pub events: u64,
     /// The digest of the whole run.
     pub digest: Digest,
-    /// The number of messages affected by each disturbance.
+    /// The number of messages affected by each of the scenario's disturbances, which drop,
+    /// duplicate or delay messages.
     pub disturbed: Vec<u32>,
 }
 
@@ -122,16 +124,16 @@ fn advance(
             }
             monitor.sample(run)?;
         } else if run.events() > events_before {
-            // Advancing may only send heartbeats, which do not count as events. In that case this
-            // branch is skipped and the loop continues.
+            // An advance that only sent heartbeats leaves the event count unchanged. It skips this
+            // branch, and the loop continues.
             invariants::check_safety(run)?;
             return Ok(true);
         }
     }
 }
 
-/// Runs until the system is quiescent. Otherwise it runs for at least the scenario's length, and
-/// gives up once no job has settled for `STALL_TIMEOUT`.
+/// Runs until the system is quiescent. If that does not happen, the run lasts for at least the
+/// scenario's length. It then ends with a violation once no job has settled for `STALL_TIMEOUT`.
 fn run_to_quiescence(
     run: &mut ObservedRun<'_>,
     monitor: &mut LivenessMonitor,

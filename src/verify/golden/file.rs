@@ -41,14 +41,17 @@ struct FileV2 {
     _version: u32,
     /// The revision of the simulation model that produced the run.
     revision: Option<u32>,
+    /// The hexadecimal digest of the transcript at the `outcome` level.
     outcome: String,
+    /// The hexadecimal digest of the transcript at the `messages` level.
     messages: String,
     /// The total number of transcript lines, including those not stored.
     lines: u64,
     /// The stored lines are in exactly one of `text` (plain) and `packed` (compressed).
     text: Option<String>,
     packed: Option<String>,
-    /// The checkpoint interval. Present, with `checkpoints`, only if some lines are not stored.
+    /// The number of lines between checkpoints. This key and `checkpoints` are present only if some
+    /// lines are not stored.
     every: Option<u64>,
     checkpoints: Option<String>,
     /// The metrics, one `name = value` per line.
@@ -75,8 +78,9 @@ impl StoredRecord {
         }
     }
 
-    /// Returns the names of the aspects (digest levels or metrics) in which `current` differs from
-    /// this record. For version 1, digest levels that depend on engine internals are ignored.
+    /// Returns the names of the aspects in which `current` differs from this record: digest levels,
+    /// and `measures` if any metric differs. For version 1, digest levels that depend on engine
+    /// internals are ignored.
     pub(crate) fn differing_aspects(&self, current: &RecordedRun) -> Vec<&'static str> {
         match self {
             Self::Version1(golden) => {
@@ -133,7 +137,8 @@ impl Transcript {
             }
             _ => return Err("expected exactly one of `text` and `packed`".to_owned()),
         };
-        // A transcript does not use these two levels, so they keep their initial values.
+        // A transcript does not use the `timing` and `draws` levels, so they keep their initial
+        // values.
         let [timing, draws] =
             [DigestLevel::Timing, DigestLevel::Draws].map(|level| Digest::EMPTY.get(level));
         let [timing, draws] = [timing, draws].map(|digest| format!("{digest:x}"));
@@ -170,6 +175,6 @@ fn unpack(packed: &str) -> Result<String, String> {
     let encoded: String = packed.split_whitespace().collect();
     let octets = BASE64_STANDARD.decode(encoded).map_err(|error| error.to_string())?;
     let mut text = String::new();
-    let read = ZlibDecoder::new(&octets[..]).read_to_string(&mut text);
-    read.map(|_| text).map_err(|error| error.to_string())
+    let read_result = ZlibDecoder::new(&octets[..]).read_to_string(&mut text);
+    read_result.map(|_| text).map_err(|error| error.to_string())
 }

@@ -15,8 +15,8 @@ use crate::simulation::{Observer, Outcome, Settlement, TraceEvent};
 use crate::units::Time;
 use crate::verify::letters;
 
-/// The maximum number of lines stored: enough for a whole day in an office. Digests and checkpoints
-/// cover the rest of a longer run.
+/// The maximum number of lines stored: enough for a whole day's traffic in an office scenario.
+/// Digests and checkpoints cover the rest of a longer run.
 pub(super) const MAX_LINES: usize = 4_096;
 
 /// The maximum number of metrics stored. In a very large network, this covers the run's totals and
@@ -27,8 +27,8 @@ const MAX_METRICS: usize = 1_000;
 /// differences from summation order.
 const SIGNIFICANT_DIGITS: usize = 6;
 
-/// The first model revision in which the `spent` metrics, which break down where faxes spend their
-/// time, attribute that time to root causes.
+/// The revision of the simulation model that redefined the `spent` metrics, which break down where
+/// faxes spend their time. From this revision on, they attribute that time to root causes.
 const ROOT_CAUSE_REVISION: u32 = 4;
 
 /// The contents of a version 2 golden record.
@@ -65,7 +65,8 @@ impl Transcript {
         self.digests.first_difference(run)
     }
 
-    /// Returns the names of the aspects in which `other` differs.
+    /// Returns the names of the aspects in which `other` differs: digest levels, and `measures` if
+    /// any metric differs.
     pub(crate) fn differing_aspects(&self, other: &Self) -> Vec<&'static str> {
         let mut aspects = self.digests.differing(&other.digests);
         if !self.differing_metrics(other).is_empty() {
@@ -75,8 +76,8 @@ impl Transcript {
     }
 
     /// Returns each differing metric as its name, its value in `self` and its value in `other`.
-    /// Metrics present in only one transcript are ignored, because they vary between releases and
-    /// scenarios.
+    /// Metrics present in only one transcript are ignored, because the set of metrics varies
+    /// between releases and scenarios.
     pub(crate) fn differing_metrics<'a>(
         &'a self,
         other: &'a Self,
@@ -212,7 +213,7 @@ mod tests {
 
     #[test]
     fn metrics_round_to_six_digits_but_keep_integer_part() {
-        let format_metric = |value, unit| {
+        let format_value = |value, unit| {
             format_metric(MetricValue { name: String::new(), unit, value }).map(|(_, value)| value)
         };
         for (value, expected) in [
@@ -224,9 +225,9 @@ mod tests {
             (99.999_999_9, "100"),
             (0.000_123_456_78, "0.000123457"),
         ] {
-            assert_eq!(format_metric(Some(value), "1").as_deref(), Some(expected));
+            assert_eq!(format_value(Some(value), "1").as_deref(), Some(expected));
         }
-        assert_eq!(format_metric(Some(0.5), "erlang").as_deref(), Some("0.5 erlang"));
-        assert_eq!(format_metric(None, "s"), None);
+        assert_eq!(format_value(Some(0.5), "erlang").as_deref(), Some("0.5 erlang"));
+        assert_eq!(format_value(None, "s"), None);
     }
 }

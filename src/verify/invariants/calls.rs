@@ -1,5 +1,5 @@
 //! Invariants on dialling: no call is made before a job's send time, and no server exceeds the dial
-//! limit for a job. Both apply only to protocols that declare them.
+//! limit for a job. Each applies only to protocols that declare the guarantee.
 
 use crate::verify::world::{DialViolation, World};
 

@@ -1,5 +1,6 @@
-//! Invariant: with at-most-once delivery, a recipient never gets a document twice. Otherwise it
-//! may, but only if a server has first declared the delivery in doubt.
+//! Invariant: with at-most-once delivery, a recipient never gets a fax twice. With at-least-once
+//! delivery it may, but only if a server has first declared the job in doubt, meaning that the
+//! server cannot tell whether the fax was delivered.
 
 use crate::verify::plurals::format_times;
 use crate::verify::world::{JobProgress, World};

@@ -15,6 +15,8 @@ pub(super) fn find_violation(world: &World) -> Option<String> {
     let draining =
         world.sites().iter().enumerate().filter(|(_, site)| site.is_up() && site.draining);
     draining.map(|(index, site)| (index, site.logic().view())).find_map(|(index, view)| {
+        // Subtract the jobs that may stay: second copies (`mirrored`), jobs handed over by peers
+        // (`helping`), and received faxes that a peer also stores (`safe`).
         let own_jobs = view.jobs.saturating_sub(view.mirrored + view.helping + view.safe);
         (own_jobs > 0).then(|| format!("s{index} still has {} of its own", format_jobs(own_jobs)))
     })

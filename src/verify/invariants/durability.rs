@@ -1,5 +1,6 @@
 //! Invariant: an accepted job is lost only if faults have destroyed as many complete copies of it
-//! as the protocol's `copies` setting requires.
+//! as the protocol's `copies` setting requires. A lost copy stops counting against the job once it
+//! has been replaced.
 //!
 //! The check is lenient where servers cannot know better:
 //!
@@ -7,10 +8,10 @@
 //!   owns the job. A new copy alone is not enough, because ownership may have passed to a peer
 //!   whose disk has since failed.
 //! - A lost copy does not count as replaced while a running server relies on it. Suppose that a
-//!   peer confirms a copy and then dies. The server believes that its own copy and the peer's are
-//!   safe, and tells a helper (a peer to which it had handed the job) to drop a third. If the
-//!   server's own disk then fails, two copies have been lost, so losing the job is allowed. The
-//!   server cannot know earlier, because it detects the death only through missed heartbeats.
+//!   peer confirms a copy and then dies. The server detects the death only later, through missed
+//!   heartbeats. Until then it believes that its own copy and the peer's are safe, and tells a
+//!   helper (a peer to which it had handed the job) to drop a third. If the server's own disk then
+//!   fails, two copies have been lost, so losing the job is allowed.
 //! - A client may have submitted its document to a server that cannot make a second copy, and
 //!   received the result from another server. The document may then stay on the first server,
 //!   because neither server can detect this.

@@ -36,9 +36,11 @@ impl fmt::Display for Violation {
     }
 }
 
-/// Servers keep an accepted job until it is settled.
+/// Servers keep an accepted job until it is delivered or abandoned, unless faults destroy all its
+/// copies.
 pub const NO_JOB_LOST: &str = "no job is lost";
-/// A client gets one result for a job, and another only if the job is in doubt.
+/// A client gets one result for a job, and a different one only if the job is in doubt, that is, a
+/// server could not determine whether it was delivered.
 pub const REPORTED_ONCE: &str = "nobody is told twice";
 /// A recipient gets a document a second time only if the first delivery is in doubt, that is, a
 /// server could not determine whether it succeeded.
@@ -87,8 +89,8 @@ pub fn check_safety(world: &World) -> Result<(), Violation> {
     check_all(&SAFETY_INVARIANTS, world)
 }
 
-/// Checks that draining servers are empty, once everything else is idle. Clients need not have
-/// requested their documents yet.
+/// Checks that draining servers have no jobs of their own. Call this once everything else is idle.
+/// Clients need not have requested their received faxes yet.
 pub fn check_drained(world: &World) -> Result<(), Violation> {
     check_all(&[("a drained server is empty", drained::find_violation)], world)
 }

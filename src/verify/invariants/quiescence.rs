@@ -2,11 +2,12 @@
 //! resources are leaked. At that point every fault is repaired, no more messages are lost, and
 //! clients have requested their documents. The exceptions are:
 //!
-//! - Jobs may remain unsettled if as many servers have failed permanently as there are copies.
+//! - A job may remain unsettled if as many servers have failed permanently, or as many of its
+//!   copies have been lost, as the protocol keeps copies.
 //! - New jobs need not be accepted if the disks may be too small or too few servers remain.
-//! - With a shared store, the first exception is narrower. An incoming job may remain unsettled
-//!   only if its client's home server has failed permanently, and an outgoing job only if all
-//!   servers have.
+//! - With a shared queue, permanent failures count differently. They excuse an incoming job only if
+//!   its client's home server (the one that the client uses first) has failed, and an outgoing job
+//!   only if all servers have.
 
 use crate::ids::JobId;
 use crate::verify::plurals::{format_count, format_jobs};
@@ -27,9 +28,12 @@ fn may_stay_unaccepted(world: &World, job: &Job) -> bool {
     let is_home_dead = is_home_dead(world, job);
     !job.accepted
         && match job.journey {
+            // The remote fax machine has stopped calling, so no submission is outstanding.
             JobProgress::Incoming { client: None, given_up: true, .. } => false,
-            // The client may already have a result from a server that took over the job.
+            // A client submits this job. It may already have a result from a server that took over
+            // the job.
             JobProgress::Outgoing { .. } | JobProgress::Incoming { client: Some(_), .. } => {
+                // With a shared queue, clients do not fail over to another server.
                 let has_no_server = is_home_dead && world.queue().is_some();
                 has_no_server || too_few_left || !world.has_ample_space()
             }
@@ -64,7 +68,7 @@ pub(super) fn find_unsettled_job(world: &World) -> Option<String> {
             _ if job.sender().is_some_and(|client| client != ClientState::Done) => {
                 "was never accepted"
             }
-            // The job has expired.
+            // The servers have abandoned the job because it expired.
             JobProgress::Incoming { .. } if job.given_up => return None,
             JobProgress::Outgoing { .. } if !job.accepted => return None,
             // Only the server that knows the result, or the peer with its second copy, can report
@@ -77,10 +81,12 @@ pub(super) fn find_unsettled_job(world: &World) -> Option<String> {
             JobProgress::Outgoing { reports, .. } if reports.is_empty() => {
                 "has no result at its client"
             }
+            // `shown` means that the client has received the image.
             JobProgress::Incoming { shown: true, .. } | JobProgress::Outgoing { .. } => {
                 return None;
             }
             JobProgress::Incoming { .. } if job.accepted => "never reached its client",
+            // The remote fax machine has stopped calling.
             JobProgress::Incoming { given_up: true, .. } => return None,
             JobProgress::Incoming { .. } => "was never accepted",
         };
@@ -88,6 +94,7 @@ pub(super) fn find_unsettled_job(world: &World) -> Option<String> {
     })
 }
 
+/// Describes a leftover reservation, stored document, job or transfer, if any.
 pub(super) fn find_leak(world: &World) -> Option<String> {
     let is_exempt =
         |id: JobId| dead_server_count(world) > 0 && may_stay_unsettled(world, world.job(id));

@@ -1,7 +1,7 @@
-//! Invariant: a client gets one result per job, and a different one only if the job is in doubt.
-//! The same server may repeat the result. A second server may report it only if that server cannot
-//! know of the first report, because the job was taken over or is in doubt. A job reported as sent
-//! has been delivered.
+//! Invariant: a client gets one result per job. It may get a different one only if the job is in
+//! doubt, meaning that a server could not tell whether it was delivered. The same server may repeat
+//! the result. A second server may report it only if the job was taken over or is in doubt, because
+//! that server then cannot know of the first report. A job reported as sent has been delivered.
 
 use std::collections::BTreeSet;
 

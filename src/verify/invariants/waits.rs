@@ -3,7 +3,7 @@
 //! - A waiting job has a timer, an expected request from its client, or an operation in progress: a
 //!   diagnosis (a check of the server's resources), encoding, a call, a page or a transfer.
 //! - A reservation for a peer has a lease timer, or its document is arriving or stored.
-//! - A peer that may go silent has a heartbeat timeout.
+//! - A server has a heartbeat timeout for each of its peers.
 //!
 //! With a shared queue, the queue has a timeout for each server that it has heard from, and servers
 //! may wait for the queue's messages. The queue's own jobs are not checked: they wait for a line, a
@@ -15,8 +15,8 @@ use crate::station::Reservation;
 use crate::verify::plurals::format_count;
 use crate::verify::world::{Envelope, JobProgress, Payload, TransferKey, World};
 
-/// Checks only protocols that declare this guarantee. The patent's protocol, for example, has no
-/// timer when it waits for one of the server's own resources.
+/// Checks only protocols that declare this guarantee. The patent's protocol, for example, does not
+/// declare it: a job that waits for one of its server's own resources has no timer.
 pub(super) fn find_violation(world: &World) -> Option<String> {
     let Assumptions { waits_end, has_queue, .. } = world.rules().assumptions();
     if !waits_end {
@@ -70,7 +70,8 @@ fn find_endless_reservation(world: &World, id: ServerId) -> Option<String> {
 fn find_unmonitored_peer(world: &World, id: ServerId) -> Option<String> {
     let site = &world.sites()[id.index()];
     let others = (0..world.sites().len()).map(ServerId::from).filter(|&other| other != id);
-    // The queue resumes monitoring a silent server at that server's next heartbeat.
+    // The queue needs no timeout for a server that it already considers silent. That server's next
+    // heartbeat makes the queue resume monitoring it.
     let awaits_heartbeat = |peer: ServerId| {
         let heartbeat = world.sites()[peer.index()].logic().heartbeat();
         world.is_queue(id) && heartbeat.is_some_and(|it| site.logic().heeds(peer, &it))
@@ -86,14 +87,15 @@ fn find_unmonitored_peer(world: &World, id: ServerId) -> Option<String> {
 fn has_wakeup(world: &World, id: ServerId, job: JobId) -> bool {
     let site = &world.sites()[id.index()];
     let involves_job = |key: TransferKey| key.job == job && (key.from == id || key.to == id);
+    // A client that has been notified of a received fax will request it.
     let is_client_notified = match &world.job(job).journey {
         JobProgress::Incoming { told, .. } => !told.is_empty(),
         JobProgress::Outgoing { .. } => false,
     };
     let is_about_job = |envelope: &Envelope| {
-        let parcel = envelope.parcel;
+        let payload = envelope.parcel;
         envelope.to == Node::Server(id)
-            && matches!(parcel, Payload::Message(message) if message.job() == Some(job))
+            && matches!(payload, Payload::Message(message) if message.job() == Some(job))
     };
     is_client_notified
         || world.job(job).call_at(id).is_some()

@@ -1,6 +1,6 @@
 //! Action logs of the untimed model: a header with the initial configuration, then one action per
-//! line. If several enabled actions have the same text, the line also says which one is meant. It
-//! also records any random choices that servers made.
+//! line. If several enabled actions have the same text, the line says which one is meant. A line
+//! also records any random choices that servers made during its action.
 //!
 //! `syntax` checks how each action is written, to distinguish a typo from an action that is not
 //! enabled.
@@ -22,9 +22,11 @@ pub use crate::compat::verify_log::*;
 /// The initial conditions of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogStart {
-    /// The model's configuration. Its fault budget applies only to a random walk after the log.
+    /// The model's configuration. Its fault budget does not limit the logged actions, only a random
+    /// walk that continues from them.
     pub setting: Setting,
-    /// Whether state reductions are applied after each action, as in an exhaustive search.
+    /// Whether state-space reductions are applied after each action, as they are during model
+    /// checking.
     #[doc(alias = "reduced")]
     pub tidied: bool,
 }
@@ -54,7 +56,7 @@ pub struct ActionLine {
 /// The text that introduces a line's random choices.
 const CHOICES_PREFIX: &str = " (by chance: [";
 
-/// The maximum number of actions listed for the final run to quiescence.
+/// The maximum number of actions that `format_quiescence_comment` lists.
 const MAX_LISTED_ACTIONS: usize = 100;
 
 impl ChosenAction {
@@ -122,7 +124,7 @@ pub fn format_comment(content: impl fmt::Display) -> String {
     content.lines().fold(String::new(), |text, line| text + "# " + line + "\n")
 }
 
-/// Formats the actions of the final run to quiescence as comment lines.
+/// Formats, as comment lines, the actions that lead from the end of a log to quiescence.
 pub fn format_quiescence_comment(actions: &[Action]) -> String {
     let mut text = String::new();
     if !actions.is_empty() {

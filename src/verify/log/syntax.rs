@@ -67,8 +67,8 @@ enum Token {
     Number,
     /// One of the listed words.
     Choice(&'static [&'static str]),
-    /// The rest of the line, which must start with one of the listed words unless the list is
-    /// empty. The second field describes the expected text in error messages.
+    /// The rest of the line. The first field lists the words that it may start with, and is empty
+    /// if any word is allowed. The second field describes the expected text in error messages.
     Rest(&'static [&'static str], &'static str),
 }
 
@@ -220,6 +220,7 @@ mod tests {
     use crate::protocol::Rules;
     use crate::verify::world::{Budget, JobSpec};
 
+    /// Returns a model with two servers, `s0` and `s1`, and one job.
     fn setting() -> Setting {
         Setting {
             rules: Rules::Conventional.into(),
@@ -235,6 +236,7 @@ mod tests {
     #[test]
     fn typos_are_located_and_explained() {
         let error_for = |text: &str| check(text, &setting()).unwrap_err();
+        // Each case is a line, the byte range of its error, and the error message.
         let cases = [
             ("delivr s0 > s1 t", 0..6, "`delivr` is not an action; did you mean `deliver`?"),
             (

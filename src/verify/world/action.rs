@@ -24,8 +24,8 @@ pub struct Envelope {
 pub enum Payload {
     /// A protocol message. A message to a client may carry the image itself.
     Message(Message),
-    /// Session-level acknowledgement that the client has received a notification: message **e** (a
-    /// fax has arrived) or **m** (the result of sending a fax).
+    /// Session-level acknowledgement that the client has received a notification: the patent's
+    /// message **e** (a fax has arrived) or **m** (the result of sending a fax).
     Told(JobId),
     /// Session-level acknowledgement that the client has received the image.
     Shown(JobId),
@@ -48,7 +48,7 @@ pub enum Action {
     Hang(JobId),
     /// The remote fax machine stops redialling.
     GiveUp(JobId),
-    /// A client requests its image from the given server.
+    /// A client requests the image of a received fax from the given server.
     Read(JobId, ServerId),
     /// A message is delivered.
     Deliver(Envelope),
@@ -59,8 +59,8 @@ pub enum Action {
     Double(Envelope),
     /// A transfer of a document between two servers starts arriving at its receiver.
     Begin(TransferKey),
-    /// A page of an incoming call, relayed by the server that answered, arrives at the transfer's
-    /// receiver.
+    /// A page of an incoming call arrives at the transfer's receiver. The server that answered the
+    /// call relays it there.
     Pass(TransferKey),
     /// A transfer completes.
     #[doc(alias = "CompleteTransfer")]
@@ -71,19 +71,20 @@ pub enum Action {
     LearnBroken(TransferKey),
     /// A diagnosis completes: the server finishes checking which of its parts are usable.
     Diagnose(ServerId, Diagnosis),
-    /// Like [`Action::Diagnose`] on behalf of a peer that needs help, but the server withholds its
-    /// idle lines for its own clients.
+    /// Like [`Action::Diagnose`] for a peer that has asked for help, except that the server keeps
+    /// its idle lines for its own clients instead of offering them.
     KeepLines(ServerId, Diagnosis),
     /// Image processing finishes encoding or decoding a document.
     #[doc(alias = "Encode")]
     Code(ServerId, JobId),
-    /// A server dials for a document that was queued behind its earlier call to the same number.
+    /// A server dials for a fax that was queued behind the server's earlier call to the same
+    /// number.
     Dial(ServerId, JobId),
     /// The recipient of an outgoing call confirms the last page.
     Confirm(ServerId, JobId),
     /// An outgoing call ends.
     CallEnds(ServerId, JobId, CallEnd),
-    /// The first server's probe call, which tests whether the second server is up, ends.
+    /// A probe call ends. The first server made it to test whether the second server is up.
     Probe(ServerId, ServerId),
     /// A timer fires.
     Elapse(ServerId, Timer),
@@ -108,9 +109,10 @@ pub enum Action {
     Drain(ServerId, bool),
 }
 
-/// The part that stands for a pause: [`Action::Fail`] pauses the server and [`Action::Repair`]
-/// resumes it. Downstream code matches on `Action` exhaustively, so no variant can be added;
-/// `Part::Line` is free for this use because lines never fail in a world.
+/// The part that stands for a pause, in which a server freezes: [`Action::Fail`] pauses the server
+/// and [`Action::Repair`] resumes it. Pauses have no variants of their own, because downstream code
+/// matches on `Action` exhaustively. `Part::Line` is free for this use because lines never fail in
+/// a world.
 pub(crate) const PAUSE: Part = Part::Line;
 
 /// The point during the next action at which a server crashes.
@@ -143,9 +145,10 @@ pub enum ActionKind {
     Timer,
     /// A transient failure, such as a lost message or a busy recipient.
     Nuisance,
-    /// A part or a server fails, or a server starts draining.
+    /// A part or a server fails, a server pauses or starts draining, or congestion starts.
     Fault,
-    /// A recovery: a part is repaired or a server returns to service.
+    /// A recovery: a part is repaired, a server restarts, resumes or returns to service, or
+    /// congestion ends.
     #[doc(alias = "Recovery")]
     Cure,
 }
@@ -241,8 +244,8 @@ impl fmt::Display for Envelope {
                     Message::Claim { round, of: previous_owner, .. } => {
                         write!(f, " round {round}, once {}'s", label(previous_owner))
                     }
-                    // Several servers may have takeovers in flight, so name the server and the
-                    // term.
+                    // A term identifies a takeover by its server and number. Several servers may
+                    // have takeovers in flight, so show both.
                     Message::Adopted { term, .. } => {
                         write!(f, " by {}, takeover {}", label(term.server), term.number)
                     }

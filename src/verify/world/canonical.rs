@@ -1,5 +1,5 @@
-//! Reduces equivalent worlds (states of the model) to one canonical form, so that a search visits
-//! them only once.
+//! Reduces equivalent worlds (states of the model) to one canonical form, so that the model checker
+//! visits them only once.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -11,8 +11,8 @@ use crate::ids::ServerId;
 use crate::protocol::{Node, Timer};
 
 impl World {
-    /// Sorts the pending diagnoses, whose order is irrelevant, and merges identical messages in
-    /// flight, which are treated as arriving together.
+    /// Sorts each server's pending diagnoses (checks of its resources), whose order is irrelevant.
+    /// Also merges identical messages in flight, which are treated as arriving together.
     pub fn sort_and_dedup(&mut self) {
         for site in &mut self.sites {
             if !site.diagnoses.is_sorted() {
@@ -22,8 +22,8 @@ impl World {
         self.in_flight.dedup();
     }
 
-    /// Drops the instant heartbeats that are in flight. A heartbeat is instant if its sender's
-    /// protocol declares it through `heartbeat`; it then arrives immediately or not at all.
+    /// Drops the instant heartbeats that are in flight. An instant heartbeat arrives immediately or
+    /// not at all. A protocol opts into this by returning a message from its `heartbeat` method.
     pub fn drop_heartbeats(&mut self) {
         let Self { in_flight, sites, .. } = self;
         let is_instant = |envelope: &Envelope| {
@@ -44,19 +44,19 @@ impl World {
         )
     }
 
-    /// Returns the heartbeats that would affect their receivers if delivered now.
+    /// Returns the instant heartbeats that would affect their receivers if sent and delivered now.
     pub fn effective_heartbeats(&self) -> SmallVec<[Envelope; 4]> {
-        let responsive =
+        let responsive_sites =
             || self.sites.iter().enumerate().filter(|&(id, _)| self.is_responsive(id.into()));
         let mut effective = SmallVec::new();
-        for (id, site) in responsive()
+        for (id, site) in responsive_sites()
             .filter(|(_, site)| site.station.volatile.timers.contains_key(&Timer::Heartbeat))
         {
             let Some(message) = site.logic().heartbeat() else { continue };
             let from = ServerId::from(id);
             let is_affected =
                 |&(to, peer): &(usize, &Arc<Site>)| to != id && peer.logic().heeds(from, &message);
-            effective.extend(responsive().filter(is_affected).map(|(to, _)| Envelope {
+            effective.extend(responsive_sites().filter(is_affected).map(|(to, _)| Envelope {
                 from: Node::Server(from),
                 to: Node::Server(to.into()),
                 parcel: Payload::Message(message),
@@ -78,7 +78,8 @@ impl World {
         };
     }
 
-    /// Hashes everything that distinguishes worlds except the servers' own state.
+    /// Hashes everything that distinguishes worlds except the servers' own state and the fault
+    /// budget.
     pub fn hash_without_sites(&self, hasher: &mut impl Hasher) {
         self.lines_per_server.hash(hasher);
         self.jobs.hash(hasher);

@@ -1,12 +1,18 @@
 //! Dead-variable reduction (Bozga, Fernandez and Ghirvu, SAS 1999): state that can no longer affect
-//! behaviour is reset, so that it does not distinguish worlds (states of the model).
+//! behaviour is reset, so that it does not distinguish worlds (states of the model). The following
+//! state is dead:
 //!
-//! | Dead state | Justification |
-//! |---|---|
-//! | The last round number that a server has seen from a peer | It serves only to recognize stale notices (requests for help), so it is dead if none is in flight. Later notices have higher numbers. |
-//! | A probe call to a peer that has since been heard from | The result of the call is ignored. If the peer goes silent again, it is probed again. |
-//! | A crashed server's reservations, and the peers that it considered dead or unreachable | A restart clears them before they are read. This holds only while the disk is intact and can no longer fail; otherwise the server would first learn of the disk failure. Nor does it hold after a crash in the middle of a step that accepts a fax. |
-//! | The entire state of a permanently failed server | It is never read again. The `faults` module resets it when the server fails. |
+//! - The last round number that a server has seen from a peer, if no stale notice from that peer is
+//!   in flight. A notice is a request for help, and the peer numbers its rounds of notices. The
+//!   number serves only to recognize stale notices, and later notices have higher numbers.
+//! - A probe call, which tests whether a peer is up, once that peer has been heard from. The result
+//!   of the call is ignored. If the peer goes silent again, it is probed again.
+//! - A crashed server's reservations, and the peers that it considered dead or unreachable. A
+//!   restart clears them before they are read. This holds only while the disk is intact and can no
+//!   longer fail; otherwise the server would first learn of the disk failure. Nor does it hold
+//!   after a crash in the middle of a step that accepts a fax.
+//! - The entire state of a permanently failed server, which is never read again. The `faults`
+//!   module resets it when the server fails.
 
 use super::{Payload, RunState, Site, World};
 use crate::ids::ServerId;
@@ -40,8 +46,8 @@ impl World {
         }
     }
 
-    /// Returns a peer whose last round number server `id` can forget, because no notice is in
-    /// flight that the server would have to recognize as stale.
+    /// Returns a peer whose last round number server `id` can forget. The server needs that number
+    /// only while a stale notice from the peer is in flight.
     fn find_forgettable_peer(&self, id: ServerId) -> Option<ServerId> {
         let has_stale_notice = |peer: ServerId, last_round: HandoverId| {
             self.in_flight.iter().any(|envelope| {

@@ -15,6 +15,7 @@ pub(in crate::verify) enum DialViolation {
     OverLimit(JobId, ServerId),
 }
 
+/// The calls that servers have made, and any violation among them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct DialLog {
     /// Deferred jobs whose send time has not been reached.
@@ -51,7 +52,8 @@ impl DialLog {
         self.not_due.retain(|other| *other != job);
     }
 
-    /// Resets the count when a server receives the job again.
+    /// Resets the count of calls that `server` has made for `job`, because it has received the job
+    /// again.
     pub(super) fn reset(&mut self, job: JobId, server: ServerId) {
         self.calls.retain(|call| *call != (job, server));
     }

@@ -25,7 +25,7 @@ const fn handover_of(message: &Message) -> Option<(JobId, HandoverId, HandoverPu
 }
 
 impl World {
-    /// Passes a node's `output` to its station for execution.
+    /// Passes an `output` of the server's protocol node to its station for execution.
     pub(super) fn execute_output(&mut self, server: ServerId, mut output: Output) {
         self.on_output_journaled(&output);
         if let Output::Dial { job, to } = &mut output {
@@ -42,7 +42,8 @@ impl World {
         match effect {
             StationEffect::QueueInput(server, input) => self.enqueue_input(server, input),
             StationEffect::QueueInputFirst(input) => {
-                // Keep the inputs that jump the queue in their original order.
+                // Insert the input at the front of the queue, but behind earlier inputs that also
+                // jumped the queue, so that these keep their order.
                 let was_queued_first =
                     |it: &Input| matches!(it, Input::Unheard(_) | Input::Elapsed(Timer::Redial(_)));
                 let queued_first =
@@ -66,8 +67,8 @@ impl World {
             StationEffect::Abort { job, to } => {
                 self.abort_transfers(|key, _| key.from == server && key.to == to && key.job == job);
                 // If the receiver has crashed, the transfer is marked broken, and `abort_transfers`
-                // has skipped it. The sender aborts before learning of the crash, so remove that
-                // one too.
+                // has skipped it. The sender is aborting it before learning of the crash, so remove
+                // the broken transfer too.
                 self.transfers.retain(|t| (t.tie.from, t.tie.to, t.tie.job) != (server, to, job));
                 self.notify_handover_aborted(server, job);
             }
@@ -100,6 +101,7 @@ impl World {
             }
             StationEffect::PlaceCall(job, _) => {
                 self.dials.record_call(job, server);
+                // `false`: the recipient has not confirmed every page yet.
                 self.site_mut(server).calls.insert(job, false);
             }
             StationEffect::NotDialled { .. } => {
@@ -130,8 +132,8 @@ impl World {
         }
     }
 
-    /// Updates the job ledger with an event that `server` reports, or checks its verdict that a
-    /// peer is dead.
+    /// Handles an event that `server` reports. A job event updates the job ledger, the model's
+    /// ground truth. A verdict that a peer is dead is checked instead.
     fn record_in_ledger(&mut self, server: ServerId, output: Output) {
         match output {
             Output::Expired(job) => {
@@ -152,7 +154,7 @@ impl World {
     /// responsive and could have been called. A server that cannot call is not at fault, because it
     /// knows only that the peer is silent.
     fn check_declared_dead(&mut self, server: ServerId, peer: ServerId) {
-        let can_call = self.site(server).can_call() && self.free_lines(server) > 0;
+        let can_call = self.site(server).can_call() && self.unreserved_idle_lines(server) > 0;
         if can_call && self.is_responsive(peer) {
             self.invalid_request = Some("a live server is declared dead");
         }
@@ -202,13 +204,13 @@ impl World {
     /// succeeded. Consumes any line that the receiver reserved for the call.
     fn seize_both_lines(&mut self, from: ServerId, to: ServerId, job: JobId) -> bool {
         let can_call = |id| self.site(id).can_call() && !self.is_paused(id);
-        if !can_call(from) || !can_call(to) || self.free_lines(from) == 0 {
+        if !can_call(from) || !can_call(to) || self.unreserved_idle_lines(from) == 0 {
             return false;
         }
         if self.site(to).station.volatile.promises.get(from, job).to_be_called {
             self.dispatch_event(to, Event::PeerCallAnswered(from, job));
         }
-        self.free_lines(to) > 0
+        self.unreserved_idle_lines(to) > 0
     }
 
     /// Checks that `server` stores the complete document and has no other call in progress for
@@ -249,7 +251,7 @@ impl World {
         }
     }
 
-    /// Confirms the pending page. Confirming the last page accepts the job.
+    /// Confirms the pending page of an incoming call. Confirming the last page accepts the job.
     fn confirm_page(&mut self, server: ServerId, id: JobId) {
         let job = self.job_mut(id);
         if let JobProgress::Incoming { confirmed, call: Some(call), .. } = &mut job.journey {
@@ -264,8 +266,8 @@ impl World {
     }
 
     /// If the protocol may accept a job with only one copy and has done so, counts the missing copy
-    /// as lost. An unaccepted upload on a crashed peer is not a copy, because the peer discards it
-    /// on restart.
+    /// as lost. A document on a crashed peer counts as a copy only if `server` relies on it.
+    /// Otherwise it is an unaccepted upload, which the peer discards on restart.
     fn record_missing_copy(&mut self, server: ServerId, id: JobId) {
         if !self.rules.assumptions().accepts_one_copy {
             return;
@@ -279,6 +281,7 @@ impl World {
         }
     }
 
+    /// Records that `server` has accepted the job that a client submitted.
     fn accept(&mut self, server: ServerId, id: JobId) {
         let job = self.job_mut(id);
         match job.sender_mut() {
@@ -287,7 +290,7 @@ impl World {
                 job.accepted = true;
                 self.record_missing_copy(server, id);
             }
-            // The terminal already knows the outcome.
+            // The client already knows the outcome.
             Some(ClientState::Done) => {}
             _ => self.invalid_request = Some("a server accepts a fax that no client is submitting"),
         }
@@ -314,7 +317,8 @@ impl Transfer {
         matches!(self.message, Message::CodedData { .. })
     }
 
-    /// Returns whether pages of an incoming call are relayed over this transfer.
+    /// Returns whether this is the kind of transfer over which pages of an incoming call are
+    /// relayed: an image that the receiver keeps for a client, other than as a second copy.
     pub(super) fn carries_relayed_pages(&self) -> bool {
         let is_for_client =
             matches!(self.message, Message::Image { request: Request::Keep(_), .. });

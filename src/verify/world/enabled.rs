@@ -13,8 +13,9 @@ use crate::units::Octets;
 const FALLIBLE_PARTS: [Part; 3] = [Part::Storage, Part::Unit, Part::Imaging];
 
 impl World {
-    /// Returns all enabled actions except mid-step crashes, in an order that depends only on the
-    /// world.
+    /// Returns the enabled actions, in an order that depends only on the world. Some are not
+    /// listed: mid-step crashes, unanswered calls, and the start of a pause unless pauses have been
+    /// turned on.
     pub fn enabled(&self) -> Vec<Action> {
         let mut actions = Vec::with_capacity(32);
         self.enabled_into(&mut actions);
@@ -152,7 +153,8 @@ impl World {
             }
             Action::Read(id, from) => self.can_request_image(id, from),
             Action::Deliver(envelope) => self.is_in_flight(&envelope),
-            // The acknowledgement of an image is part of the session, so it cannot be lost.
+            // A client's acknowledgement of an image belongs to the same session as the image, so
+            // it cannot be lost on its own.
             Action::Lose(envelope) => {
                 self.budget.losses > 0
                     && !matches!(envelope.parcel, Payload::Shown(_))
@@ -196,10 +198,10 @@ impl World {
                     && !self.is_queue(id)
             }
             Action::Fail(id, part) => {
-                let budget =
+                let remaining_budget =
                     if part == Part::Storage { self.budget.storages } else { self.budget.failures };
                 let has_part = part == Part::Storage || !self.is_queue(id);
-                budget > 0 && has_part && self.part_works(id, part) == Some(true)
+                remaining_budget > 0 && has_part && self.part_works(id, part) == Some(true)
             }
             Action::Repair(id, part) => self.part_works(id, part) == Some(false),
             Action::Congest(id, congested) => {
@@ -257,13 +259,15 @@ impl World {
         is_for_peer
             && diagnosis.parts.has(Part::Line)
             && site.diagnoses.contains(diagnosis)
-            && site.station.volatile.reservable_lines(self.free_lines(id)) > 0
+            && site.station.volatile.reservable_lines(self.unreserved_idle_lines(id)) > 0
     }
 
     fn can_receive_call(&self, id: JobId) -> bool {
         let job = self.job(id);
         let home = job.home();
-        job.can_start_incoming_call() && self.site(home).can_call() && self.free_lines(home) > 0
+        job.can_start_incoming_call()
+            && self.site(home).can_call()
+            && self.unreserved_idle_lines(home) > 0
     }
 
     fn can_request_image(&self, id: JobId, from: ServerId) -> bool {
@@ -287,7 +291,8 @@ impl World {
         self.transfers.iter().find(|transfer| transfer.tie == key)
     }
 
-    /// Returns whether `server` has space for `octets` more of the incoming `document`.
+    /// Returns whether `server` has space for `octets` more of an incoming document. `document`
+    /// holds its job and the sending server, which is `None` if a client sends it.
     fn has_space(&self, server: ServerId, document: IncomingKey, octets: Octets) -> bool {
         let site = self.site(server);
         let (job, from) = document;
@@ -327,7 +332,7 @@ impl World {
             && self.receiver_has_space(transfer, self.available_pages(transfer))
     }
 
-    /// Returns whether the next relayed page can arrive.
+    /// Returns whether the next page of an incoming call can be relayed over `transfer`.
     fn can_relay_page(&self, transfer: &Transfer) -> bool {
         let TransferKey { from, job, .. } = transfer.tie;
         let relaying =
@@ -349,8 +354,8 @@ impl World {
             && self.receiver_has_space(transfer, pages)
     }
 
-    /// Returns the number of pages that have arrived or that the sender has stored and can
-    /// therefore send.
+    /// Returns the number of pages that `transfer` can deliver so far: those that have already
+    /// arrived, or those that the sender stores, whichever is more.
     pub(super) fn available_pages(&self, transfer: &Transfer) -> u32 {
         transfer.pages.max(self.pages(transfer.tie.from, transfer.tie.job))
     }

@@ -12,7 +12,7 @@ use crate::station::{DocumentInfo, Environment, Event, StationEffect};
 use crate::systems::Rules;
 use crate::units::Octets;
 
-/// The outputs of one node step.
+/// The outputs with which a protocol node responds to one input.
 pub(super) type Outputs = SmallVec<[Output; 8]>;
 
 impl World {
@@ -30,11 +30,11 @@ impl World {
         outputs: &mut Outputs,
         choose: &mut dyn FnMut(u32) -> u32,
     ) {
-        let (mut store_space, mut complete_jobs) = (None, SmallVec::new());
-        // `store_space` and `complete_jobs` are needed only while a received page is waiting to be
-        // stored.
+        let (mut shared_store_space, mut complete_jobs) = (None, SmallVec::new());
+        // `shared_store_space` and `complete_jobs` are needed only while a received page is waiting
+        // to be stored.
         if self.site(server).station.has_pending_page() {
-            store_space = self.queue().map(|store| self.free_space_in_store(store));
+            shared_store_space = self.queue().map(|store| self.free_space_in_store(store));
             complete_jobs
                 .extend(self.job_ids().filter(|&id| self.pages(server, id) == self.job(id).pages));
         }
@@ -49,7 +49,7 @@ impl World {
             transfers,
             idle_lines,
             imaging_works,
-            store_space,
+            shared_store_space,
             complete_jobs,
             effects,
             outputs,
@@ -70,9 +70,9 @@ struct StationView<'a> {
     transfers: &'a [Transfer],
     idle_lines: u32,
     imaging_works: bool,
-    /// The free space in the shared store. `None` if there is no shared store or no page is
-    /// pending.
-    store_space: Option<Octets>,
+    /// The free space in the shared store (the shared queue's disk). `None` if there is no shared
+    /// store or no page is pending.
+    shared_store_space: Option<Octets>,
     /// The jobs for which the server stores every page. Empty unless a page is pending.
     complete_jobs: SmallVec<[JobId; 4]>,
     effects: &'a mut SmallVec<[StationEffect; 4]>,
@@ -84,8 +84,9 @@ impl Environment for StationView<'_> {
     type TimerKey = ();
     type JobHandle = ();
     const HEADER_SIZE: Octets = Octets::ZERO;
-    // A reservation must leave some space free. Sizes count as rounded up by one page, which
-    // provides that space and so lets a one-page disk reserve one page.
+    // A station grants a reservation only if some space stays free, so a one-page disk could never
+    // reserve one page. The station subtracts this amount (one page) from the requested space,
+    // which makes that possible.
     const SIZE_ROUNDING: Octets = Octets::new(1);
 
     fn push_effect(&mut self, effect: StationEffect) {
@@ -132,7 +133,7 @@ impl Environment for StationView<'_> {
     }
 
     fn shared_store_space(&self) -> Option<Octets> {
-        self.store_space
+        self.shared_store_space
     }
 
     fn imaging_works(&self) -> bool {

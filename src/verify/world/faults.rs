@@ -63,8 +63,8 @@ impl World {
     pub(super) fn fail_permanently(&mut self, id: ServerId) {
         self.crash(id, RunState::Gone);
         self.lose_documents(id);
-        // The server's state is never read again, so reset it to avoid distinguishing equivalent
-        // worlds.
+        // The server's state is never read again. Reset it, so that it does not distinguish worlds
+        // (states of the model) that are otherwise equal.
         let mut node = self.site(id).logic().clone();
         node.begin_anew();
         let site = Site::new(node, None, self.site(id).station.storage.capacity());
@@ -84,7 +84,7 @@ impl World {
     }
 
     /// Fails the disk of server `id`, permanently losing its contents. A document that is also in
-    /// the shared store does not count as having lost a copy.
+    /// the shared store (the shared queue's disk) does not count as having lost a copy.
     fn lose_documents(&mut self, id: ServerId) {
         self.discard_partial_documents(id);
         let stored = self.site(id).station.storage.jobs().map(|job| (job, self.pages(id, job)));
@@ -92,10 +92,10 @@ impl World {
         self.dispatch_event(id, Event::StorageFailed);
         let queue = self.queue();
         for (job, pages) in stored {
-            let is_in_store =
+            let is_in_shared_store =
                 queue.is_some_and(|queue| queue != id && self.pages(queue, job) == pages);
             let job = self.job_mut(job);
-            if pages == job.pages && !is_in_store {
+            if pages == job.pages && !is_in_shared_store {
                 job.copies_lost += 1;
                 job.made_good = false;
             }
@@ -110,8 +110,8 @@ impl World {
                 self.budget.failures -= 1;
                 let site = self.site_mut(id);
                 site.imaging_works = false;
-                let jobs = Vec::from_iter(std::mem::take(&mut site.coding));
-                self.dispatch_event(id, Event::ImagingFailed(&jobs));
+                let interrupted_jobs = Vec::from_iter(std::mem::take(&mut site.coding));
+                self.dispatch_event(id, Event::ImagingFailed(&interrupted_jobs));
             }
             PAUSE => self.pause(id),
         }

@@ -16,8 +16,8 @@ pub struct Job {
     pub terminal: TerminalId,
     /// The number of pages.
     pub pages: u32,
-    /// The first job with the same document image, which identifies that image on disk. Usually
-    /// this job itself.
+    /// The ID of the first job that has the same document image. It identifies the image on disk,
+    /// and is usually this job's own ID.
     pub image: JobId,
     /// The priority, deferral and expiry requested by the sender.
     pub handling: JobOptions,
@@ -25,7 +25,7 @@ pub struct Job {
     pub journey: JobProgress,
     /// Whether the servers have accepted responsibility for the job.
     pub accepted: bool,
-    /// Whether a server has declared that it is unknown if the recipient got the fax.
+    /// Whether a server has declared that it cannot tell if the recipient got the fax.
     pub in_doubt: bool,
     /// Whether a server has taken over the job from a dead or draining server.
     pub taken_over: bool,
@@ -59,11 +59,11 @@ pub enum JobProgress {
         confirmed: u32,
         /// The incoming call in progress, if any.
         call: Option<IncomingCall>,
-        /// Whether the remote fax machine has stopped calling. Always true if there is no such
-        /// caller.
+        /// Whether the remote fax machine has stopped calling. Always true if no remote fax machine
+        /// sends the fax.
         given_up: bool,
-        /// The servers from which the client can request the document. Empty until the client has
-        /// learned of the document's arrival.
+        /// The servers that have notified the client of the fax's arrival, and from which the
+        /// client can request it.
         told: BTreeSet<ServerId>,
         /// Whether the client has received the image.
         shown: bool,
@@ -207,6 +207,8 @@ impl Job {
         }
     }
 
+    /// Returns the slot for the job's incoming call, or `None` if the job is outgoing. The slot is
+    /// empty while no call is in progress.
     pub(super) fn incoming_call_mut(&mut self) -> Option<&mut Option<IncomingCall>> {
         match &mut self.journey {
             JobProgress::Outgoing { .. } => None,

@@ -12,8 +12,9 @@ use crate::protocol::JobOptions;
 pub enum JobSpec {
     /// A fax from the given client to a remote fax machine.
     Outgoing(TerminalId, u32, JobOptions),
-    /// The previous job's document, sent to another recipient. If the previous job has a different
-    /// client or page count, this is an ordinary outgoing fax.
+    /// An outgoing fax that sends the previous job's document to another recipient. If the previous
+    /// job has a different client or page count, or no client sends it, this is an ordinary
+    /// outgoing fax.
     Again(TerminalId, u32, JobOptions),
     /// A fax from another client to the given client.
     Internal(TerminalId, u32, JobOptions),
@@ -24,7 +25,8 @@ pub enum JobSpec {
 }
 
 impl JobSpec {
-    /// Returns the client that sends or receives the job.
+    /// Returns the client named in the specification: the sender of an outgoing fax, and otherwise
+    /// the recipient. `None` for a placeholder.
     pub const fn terminal(&self) -> Option<TerminalId> {
         match *self {
             Self::Outgoing(terminal, ..)

@@ -1,6 +1,7 @@
-//! Crashes in the middle of a step, in which a server handles one input. The server's journal (its
-//! write-ahead log) has recorded the input, and some outputs have been executed. The remaining
-//! outputs are lost, except for those that are [already durable](Output::durable_effect).
+//! Crashes in the middle of a step, which is a server's handling of one input. The server's journal
+//! (its write-ahead log) has recorded the input, and some of the resulting outputs have been
+//! executed. The remaining outputs are lost, except for those that are [already
+//! durable](Output::durable_effect).
 
 use smallvec::SmallVec;
 
@@ -63,10 +64,12 @@ impl World {
         }
         let accepted_jobs: SmallVec<[JobId; 2]> =
             outputs.iter().filter_map(Output::accepted_job).collect();
-        // A step is known to have completed only once the journal records the next one. A step that
-        // accepts a job therefore has an extra crash point after its last output.
+        // A step is known to have completed only once the journal records the next one. A server
+        // that crashes right after accepting a job therefore cannot tell whether the acceptance was
+        // executed. Such a step has an extra crash point after its last output.
         if outputs.len() + usize::from(!accepted_jobs.is_empty()) <= outputs_before_crash {
-            // The crash point lies in a later step, so count this step's outputs off.
+            // The crash point lies in a later step, so subtract this step's outputs from its
+            // number.
             *number -= outputs.len() as u32;
             return false;
         }
@@ -81,7 +84,8 @@ impl World {
         true
     }
 
-    /// Updates the ledger for `output` as soon as it is journaled, whether or not it is executed.
+    /// Updates the job ledger as soon as `output` is journaled, whether or not it is executed: an
+    /// output that reports a failure marks the job as abandoned.
     pub(super) fn on_output_journaled(&mut self, output: &Output) {
         if let Output::Send { message: Message::Result { job, result, .. }, .. } = *output
             && result != CallResult::Sent

@@ -1,12 +1,14 @@
-//! The untimed model used by searches, walks and replays. It runs the real
+//! The untimed model used by model checking, random walks and replays. It runs the real
 //! [servers](crate::station), and the shared queue if there is one, without a clock or network
 //! models. A [`World`] is one complete state of the model, and every possible transition is an
 //! [`Action`].
 //!
 //! Any message in flight may be delivered next, lost or duplicated. An armed timer may fire at any
 //! moment. Document sizes are measured in pages. A ledger outside the servers ([`Job`]) holds the
-//! ground truth about each document, whatever the servers believe. The world has no randomness of
-//! its own: the caller selects the next action and resolves the servers' random choices.
+//! ground truth about each fax, whatever the servers believe. The world has no randomness of its
+//! own: the code that drives it selects the next action and resolves the servers' random choices.
+//!
+//! A site is a server or the shared queue. The shared store is the shared queue's disk.
 
 mod action;
 mod canonical;
@@ -88,12 +90,13 @@ pub struct World {
     budget: Budget,
     /// Describes an impossible request that a server made to its driver (here, the world), if any.
     invalid_request: Option<&'static str>,
-    /// The server that crashes during the next action, and at which point. Always `None` between
-    /// the steps of a search.
+    /// The server that crashes during the next action, and at which point. Always `None` in the
+    /// states that the model checker stores.
     pending_crash: Option<(ServerId, CrashPoint)>,
-    /// Whether the search includes crashes in the middle of a step.
+    /// Whether model checking includes crashes in the middle of a step, in which a server handles
+    /// one input.
     allows_mid_step_crashes: bool,
-    /// Whether servers can pause.
+    /// Whether servers can pause, that is, freeze for a while without crashing.
     allows_pauses: bool,
     /// The paused servers, sorted.
     paused: SmallVec<[ServerId; 2]>,
@@ -193,12 +196,12 @@ impl World {
         &self.sites
     }
 
-    /// Mutable access to the servers, for interning.
+    /// Returns the servers mutably, so that equal ones can be interned.
     pub(in crate::verify) fn sites_mut(&mut self) -> &mut [Arc<Site>] {
         &mut self.sites
     }
 
-    /// Mutable access to the jobs, for interning.
+    /// Returns the jobs mutably, so that equal ones can be interned.
     pub(in crate::verify) fn jobs_mut(&mut self) -> &mut [Arc<Job>] {
         &mut self.jobs
     }
@@ -232,7 +235,7 @@ impl World {
     }
 
     /// Returns the node that holds the shared queue and the shared document store, if there is one.
-    /// In that case each client uses only its home server.
+    /// In that case each client uses only its home server, the one with the same index.
     pub fn queue(&self) -> Option<ServerId> {
         self.rules.have_queue().then(|| (self.sites.len() - 1).into())
     }
@@ -346,9 +349,12 @@ impl World {
         self.pending_inputs.clear();
     }
 
-    /// Resets a job's count of lost copies once it is fully replicated again. This requires that a
-    /// copy has been made since the last loss, that a running server owns the job, and that no
-    /// server relies on a lost copy or is about to be told that one is safe.
+    /// Resets each job's count of lost copies once the job is fully replicated again. This requires
+    /// all of the following:
+    ///
+    /// - A copy has been made since the last one was lost, and enough running servers hold one.
+    /// - A running server owns the job.
+    /// - No server relies on a lost copy, or is about to be told that such a copy is safe.
     fn update_lost_copies(&mut self) {
         for id in self.job_ids() {
             let may_vouch_for_lost_copy = |envelope: &Envelope| {
@@ -359,7 +365,7 @@ impl World {
                 ) if job == id)
             };
             // A server that is down may discard its copy when it restarts.
-            let running_holders =
+            let running_holder_count =
                 self.holders(id).filter(|&holder| self.site(holder).is_up()).count();
             let pages = self.job(id).pages;
             let relies_on_lost_copy = |site: &Arc<Site>| {
@@ -370,7 +376,7 @@ impl World {
             if self.job(id).copies_lost > 0
                 && self.job(id).made_good
                 && self.sites.iter().any(is_owner)
-                && running_holders as u32 >= self.copies()
+                && running_holder_count as u32 >= self.copies()
                 && !self.in_flight.iter().any(may_vouch_for_lost_copy)
                 && !self.sites.iter().any(relies_on_lost_copy)
             {
@@ -394,7 +400,7 @@ impl World {
     }
 
     /// Returns the number of lines of `server` that are idle and not reserved.
-    fn free_lines(&self, server: ServerId) -> u32 {
+    fn unreserved_idle_lines(&self, server: ServerId) -> u32 {
         self.idle_lines(server).saturating_sub(self.site(server).station.volatile.promises.lines())
     }
 

@@ -1,6 +1,6 @@
-//! Eliminates no-op messages between servers by delivering them immediately, without a separate
-//! search step. A message is a no-op if it has no effect on its receiver now and the protocol
-//! declares that it will have none later
+//! Eliminates no-op messages between servers by delivering them immediately, so that the model
+//! checker needs no separate step for them. A message is a no-op if it has no effect on its
+//! receiver now and the protocol declares that it will have none later
 //! ([`Protocol::stays_idle`](crate::protocol::Protocol::stays_idle)).
 //!
 //! This adds no behaviour, because any message may arrive immediately. Nor does it hide a
@@ -8,12 +8,12 @@
 //! immediately instead:
 //!
 //! - All servers behave as before.
-//! - The new trace stays within the loss budget. A slow action, such as a timer or a repair, can
-//!   consume that budget when it overtakes a message, and there is now one message fewer to
-//!   overtake.
+//! - The new trace stays within the loss budget. The model checker can charge that budget when a
+//!   slow action, such as a timer or a repair, overtakes a message in flight. There is now one
+//!   message fewer to overtake.
 //! - The durability invariant gets no more lenient. It does not count a lost copy as replaced while
-//!   a `Void` message from the handover's sender is in flight (`update_lost_copies`), and that
-//!   interval only gets shorter.
+//!   a `Void` message, which cancels a handover, is in flight from the handover's sender
+//!   (`update_lost_copies`). Delivering such a message immediately only shortens that interval.
 //!
 //! An invariant violated at the end of the trace is therefore still violated, in at most as many
 //! steps. Liveness violations are preserved too: if the state without the message can reach
@@ -57,8 +57,8 @@ impl World {
         }
     }
 
-    /// Returns whether a transfer or message in flight from `from` to `to` refers to the handover
-    /// identified by `job` and `round`.
+    /// Returns whether a transfer, or an `Assigned` or `Claim` message, is in flight from `from` to
+    /// `to` for the handover identified by `job` and `round`.
     fn has_handover_in_flight(
         &self,
         to: ServerId,

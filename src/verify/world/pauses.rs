@@ -2,15 +2,16 @@
 //! that arrived in the meantime. While it is paused, its peers miss its heartbeats and their calls
 //! go unanswered.
 //!
-//! A server pauses only when it has no call or transfer in progress. Pausing during one is modelled
-//! as aborting it first, which consumes the loss budget.
+//! A server pauses only when it has no call or transfer in progress. A pause during a call or
+//! transfer is modelled as two actions: an abort, which counts against the budget for losses, and
+//! then the pause.
 
 use super::{Action, ClientState, Envelope, PAUSE, World};
 use crate::ids::ServerId;
 use crate::protocol::Node;
 
-/// Retries would accumulate without bound at a paused server, so a peer's job timers are suspended
-/// while this many of its messages are queued there.
+/// A server's job timers are suspended while this many of its messages are queued at paused
+/// servers. Otherwise its retries would accumulate there without bound.
 const MAX_BACKLOG: usize = 2;
 
 impl Action {

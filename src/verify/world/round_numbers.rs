@@ -1,9 +1,11 @@
-//! Renumbers rounds canonically. A round is one attempt by a server to find a peer for a job, and
-//! each server numbers its own rounds.
+//! Renumbers rounds canonically, so that states that differ only in their round numbers become
+//! equal. A round is one attempt by a server to find a peer for a job, and each server numbers its
+//! own rounds.
 //!
-//! Each server's lowest round number in use becomes 1, the next 2, and so on. This preserves
+//! Each server's lowest round number in use becomes 1, the next 2, and so on. The counter from
+//! which a server takes its next number is set to its highest number in use. This preserves
 //! behaviour, because servers do only two things with round numbers: compare them, and increment
-//! their own latest one. The latest one is mapped to the highest number in use.
+//! their own counter.
 
 use std::sync::Arc;
 
@@ -89,6 +91,7 @@ impl World {
     }
 }
 
+/// Like `visit_message_rounds`, but read-only, for a message in flight.
 fn visit_envelope_rounds(envelope: &Envelope, visit: &mut impl FnMut(ServerId, HandoverId)) {
     if let Payload::Message(mut message) = envelope.parcel {
         visit_message_rounds(&mut message, envelope.from, envelope.to, &mut |server, round| {
@@ -97,6 +100,8 @@ fn visit_envelope_rounds(envelope: &Envelope, visit: &mut impl FnMut(ServerId, H
     }
 }
 
+/// Calls `visit` for each round number in `message`, with the server that issued it: either the
+/// sender or the receiver.
 fn visit_message_rounds(
     message: &mut Message,
     from: Node,

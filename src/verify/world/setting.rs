@@ -32,7 +32,8 @@ pub struct Budget {
     /// Duplicated messages.
     #[doc(alias = "duplicates")]
     pub doubles: u32,
-    /// Server crashes from which the server can restart. Pauses also count.
+    /// Server crashes from which the server can restart. Pauses, in which a server freezes for a
+    /// while, also count.
     #[doc(alias = "crashes")]
     pub stops: u32,
     /// Permanent server failures.
@@ -44,7 +45,7 @@ pub struct Budget {
 }
 
 impl Setting {
-    /// Returns the number of nodes: the servers plus the shared queue, if any.
+    /// Returns the number of sites: the servers plus the shared queue, if any.
     pub const fn sites(&self) -> u32 {
         self.servers + self.rules.have_queue() as u32
     }

@@ -14,7 +14,7 @@ use crate::units::{Octets, Span};
 pub enum RunState {
     /// The server is running.
     Up,
-    /// The server has crashed. Its disk and journal are intact.
+    /// The server has crashed. Its disk and its journal (write-ahead log) are intact.
     Down,
     /// The server has failed permanently and its disk is lost.
     Gone,
@@ -27,14 +27,16 @@ pub struct Diagnosis {
     pub parts: Parts,
     /// The reason for the diagnosis.
     pub subject: DiagnosisReason,
-    /// If set, the usable parts are reserved, with this many pages of disk space.
+    /// If set, the diagnosis also reserves the parts that it finds usable. The value is the disk
+    /// space to reserve, in pages.
     pub reserve: Option<u32>,
 }
 
 /// A server with its parts, or the shared queue with its disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Site {
-    /// The real server implementation. On its disk, a page takes one octet and a header takes none.
+    /// The real server implementation. On its disk, a page takes one octet and a job's header (its
+    /// metadata) takes none.
     pub(crate) station: Station,
     /// Whether the server is up, down or permanently failed.
     pub state: RunState,
@@ -60,12 +62,12 @@ pub(super) fn pages_to_octets(pages: u32) -> Octets {
     Octets::new(u64::from(pages))
 }
 
-/// Returns the setup for server `id` in a fully connected group of `servers`, with `dials` attempts
-/// per job.
-pub(super) fn server_setup(id: ServerId, servers: usize, dials: u32) -> ServerSetup {
-    let peers: Vec<_> = (0..servers).map(ServerId::from).filter(|&peer| peer != id).collect();
+/// Returns the setup for server `id` in a fully connected group of `server_count` servers, with
+/// `dials` call attempts per job.
+pub(super) fn server_setup(id: ServerId, server_count: usize, dials: u32) -> ServerSetup {
+    let peers: Vec<_> = (0..server_count).map(ServerId::from).filter(|&peer| peer != id).collect();
     let same_lan_peers = peers.clone();
-    let next = ServerId::from((id.index() + 1) % servers);
+    let next = ServerId::from((id.index() + 1) % server_count);
     ServerSetup {
         id,
         peers,

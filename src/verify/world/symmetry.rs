@@ -1,19 +1,20 @@
 //! Symmetry reduction (Ip and Dill, Formal Methods in System Design 9, 1996): two servers that
-//! differ only in their IDs can be swapped. Of two states related by such a swap, a search visits
-//! only the one in which the first server has less work, as judged by a few counters.
+//! differ only in their IDs can be swapped. Of two states related by such a swap, the model checker
+//! visits only the one in which the first server has less work, as judged by a few counters.
 //!
-//! The reduction applies to the last two servers, provided that their clients have no documents and
-//! the protocol declares that IDs do not matter (`hardened` with one copy). IDs still matter in two
-//! cases:
+//! The reduction applies to the last two servers, provided that their clients have no faxes and the
+//! protocol declares that IDs do not matter (as `hardened` does with one copy). IDs still matter in
+//! two cases:
 //!
 //! - Between two takeovers with the same term number, the higher server ID wins.
 //! - A client whose server is down fails over to the next running server.
 //!
-//! A state whose next step may be such a case is not equivalent to its swapped counterpart. Every
-//! search step that reaches such a state therefore also reaches that counterpart.
+//! A state whose next step may be such a case is not equivalent to its swapped counterpart. An
+//! earlier swap may have hidden that counterpart, so whenever the model checker reaches such a
+//! state, it visits the counterpart too.
 //!
-//! Counterexamples must use the servers' real IDs, so after a violation the search is repeated
-//! without this reduction.
+//! Counterexamples must use the servers' real IDs, so after a violation the model checker runs
+//! again without this reduction.
 
 use std::sync::Arc;
 
@@ -44,18 +45,18 @@ impl World {
         })
     }
 
-    /// Returns the last two servers if they can be swapped: their clients have no documents and IDs
-    /// do not matter.
+    /// Returns the last two servers if they can be swapped: their clients have no faxes and IDs do
+    /// not matter.
     fn symmetric_pair(&self) -> Option<[ServerId; 2]> {
         let first = self.sites.len().checked_sub(2)?;
         let have_no_jobs = self.jobs.iter().all(|job| job.home().index() < first);
         (have_no_jobs && self.is_symmetric).then(|| [first, first + 1].map(ServerId::from))
     }
 
-    /// Returns whether the protocol declares that IDs do not matter and swapping the last two
-    /// servers leaves the initial nodes unchanged. The second test is needed because a protocol
-    /// that wraps another may inherit the declaration without forwarding
-    /// [`take_place_of`](crate::protocol::Protocol::take_place_of).
+    /// Returns whether two conditions hold: the protocol declares that IDs do not matter, and
+    /// swapping the last two servers leaves the initial protocol nodes unchanged. The second test
+    /// is needed because a protocol that wraps another may inherit the declaration without
+    /// forwarding [`take_place_of`](crate::protocol::Protocol::take_place_of).
     pub(super) fn nodes_are_symmetric(&self) -> bool {
         let Some(first) = self.sites.len().checked_sub(2) else { return false };
         if self.rules.assumptions().names_matter {

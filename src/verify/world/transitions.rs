@@ -1,5 +1,10 @@
-//! Executes one action of the untimed model: updates the state outside the servers and queues the
-//! resulting inputs for them. Failures and repairs are in `faults`.
+//! Executes one action on a `World`, the state of the untimed model. An action updates the state
+//! outside the servers and queues the resulting inputs for the servers. Failures and repairs are in
+//! `faults`.
+//!
+//! A server consists of its protocol node and its station, which manages the server's resources.
+//! The node receives inputs, and the station receives events. `site(id)` is the state of one
+//! server, and a job's `journey` is its progress.
 
 use super::{
     Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, Job,
@@ -63,6 +68,7 @@ impl World {
                 self.dispatch_event(server, Event::DestinationAvailable(DESTINATION));
             }
             Action::Confirm(server, job) => {
+                // `true` records that the recipient has confirmed every page.
                 self.site_mut(server).calls.insert(job, true);
                 if let JobProgress::Outgoing { deliveries, .. } = &mut self.job_mut(job).journey {
                     *deliveries += 1;
@@ -86,7 +92,7 @@ impl World {
                 self.budget.stops -= 1;
                 self.crash(server, RunState::Down);
             }
-            // Takes effect during the next action; see `apply_with`.
+            // This crash takes effect during the next action; see `apply_with`.
             Action::StopWithin(..) => {}
             Action::Restart(server) => self.restart(server),
             Action::Die(server) => {
@@ -120,6 +126,7 @@ impl World {
         self.dispatch_event(server, Event::Encoded(job));
     }
 
+    /// Makes the job's client start to upload its document to the server `to`.
     fn submit(&mut self, id: JobId, to: ServerId) {
         self.on_resubmission(id);
         if let Some(client) = self.job_mut(id).sender_mut() {
@@ -127,14 +134,15 @@ impl World {
         }
     }
 
-    /// Resets the lost-copy count of a resubmitted job, unless a server still holds the job and may
-    /// rely on those copies.
+    /// Resets the count of lost copies if the job is being sent in again. The count is kept while a
+    /// server still holds the job, because that server may still rely on the lost copies.
     fn on_resubmission(&mut self, id: JobId) {
         if self.job(id).copies_lost > 0 && self.holders(id).next().is_none() {
             self.job_mut(id).copies_lost = 0;
         }
     }
 
+    /// Ends a client's upload: the server stores the document and receives the client's request.
     fn complete_upload(&mut self, id: JobId) {
         if let Some(ClientState::Sends(to)) = self.job(id).sender()
             && self.crash_if_due_before_input(to)
@@ -155,6 +163,8 @@ impl World {
         }
         self.dials.reset(id, to);
         let octets = self.space_needed(to, id, false);
+        // A document is identified by its job and the peer that sends it, which is `None` for a
+        // client.
         self.dispatch_event(to, Event::ChunkReceived((id, None), octets));
         self.dispatch_event(
             to,
@@ -168,8 +178,8 @@ impl World {
         self.enqueue_input(to, Input::Received { from: Node::Terminal(terminal), message });
     }
 
-    /// Starts an incoming call. A redial sends only the pages that were not confirmed or are no
-    /// longer stored.
+    /// Starts an incoming call. A caller that redials resumes after the last page that is both
+    /// confirmed and still stored.
     fn start_incoming_call(&mut self, id: JobId) {
         self.on_resubmission(id);
         let (server, terminal) = (self.job(id).home(), self.job(id).terminal);
@@ -227,14 +237,19 @@ impl World {
         }
     }
 
+    /// Tells `server` that a line is usable, if the server is in a state to make a call and has a
+    /// free line.
     pub(super) fn notify_line_idle(&mut self, server: ServerId) {
-        if self.site(server).can_call() && !self.is_paused(server) && self.free_lines(server) > 0 {
+        if self.site(server).can_call()
+            && !self.is_paused(server)
+            && self.unreserved_idle_lines(server) > 0
+        {
             self.enqueue_input(server, Input::Usable(Part::Line));
         }
     }
 
-    /// Notifies `freed_at` that it has free disk space. If it is the shared queue, also notifies
-    /// the servers that have a page waiting for space.
+    /// Notifies the server `freed_at` that its disk has free space. If `freed_at` is the shared
+    /// queue, also notifies the servers that have a page waiting for space.
     pub(super) fn notify_space_freed(&mut self, freed_at: ServerId) {
         for server in (0..self.sites.len()).map(ServerId::from) {
             if server == freed_at
@@ -263,6 +278,8 @@ impl World {
         }
     }
 
+    /// Delivers a message to a server or a client. A client acknowledges a notification with
+    /// `Told`, and the image of a fax with `Shown`.
     fn deliver(&mut self, envelope: Envelope) {
         match (envelope.from, envelope.to, envelope.parcel) {
             (from, Node::Server(to), Payload::Message(message)) => {
@@ -275,7 +292,8 @@ impl World {
                 self.deliver_to_client(from, job, message);
                 let reply = |payload| Envelope { from: to, to: envelope.from, parcel: payload };
                 // A client that already has the image answers any message about the job by
-                // acknowledging the image, because the server may not know yet.
+                // acknowledging the image again, because the earlier acknowledgement may not have
+                // reached this server.
                 if matches!(self.job(job).journey, JobProgress::Incoming { shown: true, .. }) {
                     self.send_message(reply(Payload::Shown(job)));
                 } else if !message.is_document() {
@@ -289,8 +307,8 @@ impl World {
     fn deliver_to_client(&mut self, server: ServerId, job: JobId, message: Message) {
         let queue = self.queue();
         let job = self.job_mut(job);
-        // With a shared queue, the client fetches from its home server, whichever server notified
-        // it.
+        // With a shared queue, the client fetches the fax from its home server, regardless of which
+        // server notified the client.
         let source = if queue.is_some() { job.home() } else { server };
         match (&mut job.journey, message) {
             (JobProgress::Outgoing { client, reports, .. }, Message::Result { result, .. }) => {
@@ -314,7 +332,8 @@ impl World {
         self.enqueue_input(key.to, key.start_input());
     }
 
-    /// Advances a transfer until the receiver has `pages` pages. They consume reserved space first.
+    /// Advances a transfer until the receiver has `pages` pages. The new pages use up the
+    /// receiver's reserved disk space first.
     fn advance_transfer(&mut self, key: TransferKey, pages: u32) {
         let TransferKey { from, to, job, .. } = key;
         let octets = self.transfer(key).map_or(Octets::ZERO, |t| self.remaining_octets(t, pages));
@@ -324,7 +343,8 @@ impl World {
         self.dispatch_event(to, Event::ChunkReceived((job, Some(from)), octets));
     }
 
-    /// Relays the page that is waiting at the sender to the receiver.
+    /// Relays one page to the receiver of the transfer. The page came from a caller and is waiting
+    /// at the sender.
     fn relay_page(&mut self, key: TransferKey) {
         let TransferKey { from, job, .. } = key;
         let Some(pages) = self.transfer(key).map(|t| self.available_pages(t) + 1) else { return };
@@ -350,8 +370,9 @@ impl World {
             Event::TransferComplete { document: (job, Some(from)), is_encoded },
         );
         self.dials.reset(job, to);
-        let entry = self.job_mut(job);
-        entry.made_good = entry.copies_lost > 0;
+        let job_state = self.job_mut(job);
+        // If a copy of the job has been lost, this new copy replaces it.
+        job_state.made_good = job_state.copies_lost > 0;
         self.end_transfer(key, true);
         self.enqueue_input(to, Input::Received { from: Node::Server(from), message });
     }
@@ -361,11 +382,11 @@ impl World {
         let Some(index) = self.transfers.iter().position(|t| t.tie == key) else { return };
         let transfer = self.transfers.remove(index);
         let TransferKey { from, to, job, .. } = key;
-        let begun = transfer.begun && !transfer.broken;
-        for (server, input) in key.end_inputs(begun, is_complete) {
+        let is_receiving = transfer.begun && !transfer.broken;
+        for (server, input) in key.end_inputs(is_receiving, is_complete) {
             self.enqueue_input(server, input);
         }
-        if begun && !is_complete {
+        if is_receiving && !is_complete {
             self.dispatch_event(to, Event::TransferAborted((job, Some(from))));
         }
         if !is_complete {
@@ -377,16 +398,17 @@ impl World {
         }
     }
 
-    /// Tells the sender's station that a handover was aborted, if the protocol's sessions report
-    /// this.
+    /// Tells the station of the sender `from` that the handover of `job` to a peer was aborted.
+    /// Does nothing unless the protocol assumes that sessions report such aborts.
     pub(super) fn notify_handover_aborted(&mut self, from: ServerId, job: JobId) {
         if self.rules.assumptions().sessions_tell {
             self.dispatch_event(from, Event::HandoverAborted(job));
         }
     }
 
-    /// Aborts the transfers that match `predicate`, which receives the key and whether the transfer
-    /// uses a call.
+    /// Aborts the transfers that match `predicate`, except those whose receiver has already
+    /// crashed. The predicate receives the transfer's key and whether the transfer uses a PSTN
+    /// call.
     pub(super) fn abort_transfers(&mut self, predicate: impl Fn(&TransferKey, bool) -> bool) {
         let matching = self.transfers.iter().filter(|t| !t.broken && predicate(&t.tie, t.in_call));
         for key in matching.map(|t| t.tie).collect::<Vec<_>>() {
@@ -415,20 +437,21 @@ impl World {
         self.dispatch_event(id, Event::Diagnosed(request, readings));
     }
 
-    /// Ends a probe call, which tests whether `peer` is up. A running peer without a free line is
-    /// busy and may answer next time. A call takes longer than any message, so whatever a crashed
-    /// peer sent has either arrived already or never will. Its messages still in flight are
-    /// therefore dropped.
+    /// Ends a probe call from the server `id`, which tests whether `peer` is up. A running peer
+    /// without a free line is busy and may answer next time.
+    ///
+    /// If the peer has crashed, its messages in flight are dropped. A call takes longer than any
+    /// message, so a message that has not arrived by the end of the call never will.
     fn finish_probe(&mut self, id: ServerId, peer: ServerId) {
         self.site_mut(id).probes.remove(&peer);
-        let end = if !self.site(id).station.unit_works || self.free_lines(id) == 0 {
+        let end = if !self.site(id).station.unit_works || self.unreserved_idle_lines(id) == 0 {
             CallEnd::NotDialled
         } else if !self.site(peer).is_up() {
             self.in_flight.retain(|envelope| envelope.from != Node::Server(peer));
             CallEnd::Broken
         } else if self.is_paused(peer) {
             CallEnd::Broken
-        } else if !self.site(peer).station.unit_works || self.free_lines(peer) == 0 {
+        } else if !self.site(peer).station.unit_works || self.unreserved_idle_lines(peer) == 0 {
             CallEnd::Busy
         } else {
             CallEnd::Complete

@@ -1,6 +1,8 @@
-//! Invariants about dialling: no call is made outside a fax's send window, no server exceeds its
-//! `dials` limit for a fax, and no fax is in doubt (its delivery status unknown) without a call.
-//! Each applies only to protocols that declare the guarantee.
+//! Invariants about dialling. Each applies only to protocols that declare the guarantee.
+//!
+//! - No call is made outside a fax's send window, the times at which it may be dialled.
+//! - No server exceeds its `dials` limit for a fax.
+//! - No fax is in doubt (its delivery status unknown) without a call.
 
 use super::ObservedRun;
 use crate::simulation::JobFacts;
@@ -33,9 +35,11 @@ pub(super) fn find_excess_calls(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Op
     })
 }
 
-/// Reports a fax that is in doubt although it was never dialled or handed over to a peer. This is
-/// checked only with `takes_back_dials`, under which the protocol is told when a requested call was
-/// not made. The server then knows that the fax was not sent.
+/// Reports a fax that is in doubt although it was never dialled or handed over to a peer.
+///
+/// This is checked only if the server can know that it never made the call. The protocol must be
+/// told when a requested call is not made (`takes_back_dials`). The run must also have no mid-step
+/// crashes, pauses, disk failures or second copies.
 pub(super) fn find_doubt_without_call(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
     let observer = run.observer();
     let knows_if_dialled = observer.takes_back_dials
@@ -44,6 +48,6 @@ pub(super) fn find_doubt_without_call(run: &ObservedRun<'_>, job: &JobFacts<'_>)
         && observer.copies == 1;
     (knows_if_dialled
         && observer.in_doubt.contains(&job.id)
-        && !observer.dispatched.contains(&job.id))
+        && !observer.dialled_or_handed_over.contains(&job.id))
     .then(|| format!("job {} is in doubt, but was never dialled or handed over", job.id.0))
 }

@@ -1,6 +1,6 @@
-//! Invariant: a facsimile receives a document twice only if a server has first declared the job in
-//! doubt, meaning that it cannot tell whether the job was delivered. With at-most-once delivery, a
-//! facsimile never receives a document twice.
+//! Invariant: a remote fax machine receives a fax twice only if a server has first declared the job
+//! in doubt, meaning that the server cannot tell whether the fax was delivered. With at-most-once
+//! delivery, no fax is ever received twice.
 
 use super::ObservedRun;
 use crate::simulation::JobFacts;

@@ -6,8 +6,8 @@ use super::ObservedRun;
 use crate::ids::ServerId;
 use crate::simulation::JobFacts;
 
-/// Reports a job whose final outcome is "lost". The run no longer lists such a job, so
-/// `find_violation` cannot see it.
+/// Reports a job whose final outcome is "lost". The simulation removes such a job from its job
+/// list, so `find_violation` cannot see it.
 pub(super) fn find_settled_loss(run: &ObservedRun<'_>) -> Option<String> {
     let job = run.observer().lost.filter(|_| !is_loss_allowed(run))?;
     Some(format!("job {} was lost", job.0))
@@ -20,8 +20,8 @@ pub(super) fn find_violation(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Optio
         .then(|| format!("job {} was accepted, but no server has it", job.id.0))
 }
 
-/// Returns whether no copy of the job remains: it is not in transit between servers, and only
-/// permanently crashed servers store it, if any.
+/// Returns whether no copy of the job remains: no server stores it, apart from permanently crashed
+/// ones, and it is not in transit between servers.
 pub(in crate::verify::fuzz) fn has_no_copy(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> bool {
     job.whole_at.iter().all(|&server| run.is_gone_for_good(server)) && !job.moves
 }
@@ -33,7 +33,8 @@ pub(in crate::verify::fuzz) fn lost_disk_count(run: &ObservedRun<'_>) -> u32 {
     run.observer().storages_failed + dead_server_count
 }
 
-/// Returns whether enough disks have been lost that losing a job is allowed.
+/// Returns whether enough disks have been lost that losing a job is allowed. One disk is enough
+/// once any job has been accepted with a single copy.
 pub(super) fn is_loss_allowed(run: &ObservedRun<'_>) -> bool {
     let observer = run.observer();
     lost_disk_count(run) >= if observer.has_single_copies { 1 } else { observer.copies }

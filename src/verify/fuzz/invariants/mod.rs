@@ -28,7 +28,7 @@ pub use crate::compat::verify_fuzz_invariants::*;
 /// Checks one job and describes the violation, if any.
 type JobCheck = fn(&ObservedRun<'_>, &JobFacts<'_>) -> Option<String>;
 
-/// The checks of each job, each with the name of its invariant.
+/// The per-job checks, each with the name of its invariant.
 const JOB_CHECKS: [(&str, JobCheck); 7] = [
     (NO_JOB_LOST, durability::find_violation),
     (REPORTED_ONCE, reported_once::find_violation),
@@ -39,8 +39,8 @@ const JOB_CHECKS: [(&str, JobCheck); 7] = [
     ("no fax is in doubt without a call", calls::find_doubt_without_call),
 ];
 
-/// Checks the run as a whole, including finished jobs that it no longer lists, and describes the
-/// violation, if any.
+/// Checks the run as a whole and describes the violation, if any. Unlike a `JobCheck`, it also
+/// covers finished jobs, which the simulation has removed from its job list.
 type RunCheck = fn(&ObservedRun<'_>) -> Option<String>;
 
 const RUN_CHECKS: [(&str, RunCheck); 3] = [

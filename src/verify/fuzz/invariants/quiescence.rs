@@ -8,8 +8,11 @@ use crate::simulation::JobFacts;
 use crate::verify::plurals::format_jobs;
 use crate::verify::world::TimerName;
 
-/// Returns whether nothing more is expected for the job: it has ended and its client is not waiting
-/// for a result, it was lost with its disks, or it cannot be accepted.
+/// Returns whether nothing more is expected for the job. There are three cases:
+///
+/// - It has ended, and its client either has the result or no longer holds the document.
+/// - It was lost, and enough disks have failed to allow that.
+/// - It is allowed to remain unaccepted.
 pub(super) fn is_settled(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> bool {
     match job.outcome {
         Some(_) => job.has_result || !job.is_kept,
@@ -75,9 +78,9 @@ pub(super) fn find_leftovers(run: &ObservedRun<'_>) -> Option<String> {
     if run.jobs().any(|job| job.outcome.is_none() && may_stay_unaccepted(run, &job)) {
         return None;
     }
-    // A server cannot distinguish a permanent failure from a long outage. So it must keep its
-    // record of a fax that is stored only on dead peers. Without the record, the fax would be
-    // deleted if one of those peers returned.
+    // A fax is stranded if it is stored only on permanently crashed peers. A server cannot
+    // distinguish a permanent crash from a long outage, so it must keep its record of such a fax.
+    // Without the record, the fax would be deleted if one of those peers returned.
     let is_stranded = |job: &JobFacts<'_>| {
         job.accepted && job.outcome.is_none() && !job.whole_at.is_empty() && is_settled(run, job)
     };

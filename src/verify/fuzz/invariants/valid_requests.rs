@@ -1,4 +1,5 @@
-//! Invariant: no server calls a facsimile to send a document that the server does not have.
+//! Invariant: no server calls a remote fax machine to send a document that the server does not
+//! have.
 
 use super::ObservedRun;
 use crate::simulation::JobFacts;
