@@ -6,6 +6,7 @@ use std::path::Path;
 
 /// Writes a file atomically: after a crash it is either complete or as it was before.
 pub(super) fn replace(path: &Path, contents: &[u8]) -> io::Result<()> {
+    // The contents go to a temporary file first, which is then renamed.
     let temporary = path.with_file_name("unfinished");
     let mut file = File::create(&temporary)?;
     file.write_all(contents)?;

@@ -28,7 +28,7 @@ pub(super) fn spawn(directory: &PortDirectory) -> io::Result<u16> {
 }
 
 /// Connects a call to the dialled server, and forwards the caller's data until either side hangs
-/// up.
+/// up. Data flows only from the caller to the callee.
 fn connect(mut call: TcpStream, directory: &PortDirectory) {
     let Ok(Some((PeerFrame::Dial(to), _))) = receive(&mut call) else { return };
     let port = directory.lock().unwrap_or_else(PoisonError::into_inner).get(&to).copied();

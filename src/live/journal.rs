@@ -26,7 +26,7 @@ pub(crate) struct JournalEntry {
     /// The page count, if the input is a message that carries a document.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub(crate) pages: u32,
-    /// The zero-based page number, if the input is a page received in a call.
+    /// The zero-based page number, if the input is a page received in a fax call.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub(crate) page: u32,
     /// The encoding of the received page, as an index into [`Coding::ALL`].
@@ -56,12 +56,9 @@ impl JournalEntry {
 pub(super) struct Journal(File);
 
 impl Journal {
-    /// Opens the existing journal if `is_restart`, and otherwise creates a new one. Returns the
-    /// journal and its entries.
-    ///
     /// An incomplete (torn) last line was being written when the server crashed, so the server has
-    /// not acted on it. The line is removed unless `keep_torn_line` is set, which is an injected
-    /// bug.
+    /// not acted on it. The line is removed unless `keep_torn_line` is set, which simulates a bug
+    /// for testing.
     pub(super) fn open(
         path: &Path,
         is_restart: bool,
@@ -135,6 +132,7 @@ mod tests {
     fn open_truncates_only_the_torn_last_line() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("journal");
+        // The two flags are `is_restart` and `keep_torn_line`.
         let (mut journal, entries) = Journal::open(&path, false, false).unwrap();
         assert_eq!(entries, []);
         journal.append(&entry_at(1)).unwrap();
@@ -154,6 +152,7 @@ mod tests {
     fn open_rejects_a_damaged_missing_or_unexpected_journal() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("journal");
+        // The two flags are `is_restart` and `keep_torn_line`. A restart must find a journal.
         assert!(Journal::open(&path, true, false).is_err());
         let (mut journal, _) = Journal::open(&path, false, false).unwrap();
         (1..4).for_each(|at| journal.append(&entry_at(at)).unwrap());

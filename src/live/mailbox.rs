@@ -19,6 +19,7 @@ const RECEIVE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The messages and document pages received from peers.
 pub(super) struct Mailbox {
+    /// The frames from all connections, each with its sender and its pages.
     inbox: Receiver<(ServerId, PeerFrame, Pages)>,
     /// Every message received so far, with its sender.
     messages: BTreeSet<(ServerId, Message)>,
@@ -32,11 +33,11 @@ impl Mailbox {
     pub(super) fn open(shared_secret: u64) -> io::Result<(Self, u16)> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
         let port = listener.local_addr()?.port();
-        let (sender, inbox) = mpsc::channel();
+        let (inbox_sender, inbox) = mpsc::channel();
         thread::spawn(move || {
             for connection in listener.incoming().flatten() {
-                let sender = sender.clone();
-                thread::spawn(move || read_connection(connection, shared_secret, &sender));
+                let inbox_sender = inbox_sender.clone();
+                thread::spawn(move || read_connection(connection, shared_secret, &inbox_sender));
             }
         });
         Ok((Self { inbox, messages: BTreeSet::new(), documents: BTreeMap::new() }, port))
@@ -60,7 +61,7 @@ impl Mailbox {
             {
                 break;
             }
-            let Ok((from, frame, pages)) = self.inbox.recv_timeout(RECEIVE_TIMEOUT) else {
+            let Ok((frame_sender, frame, pages)) = self.inbox.recv_timeout(RECEIVE_TIMEOUT) else {
                 return Err(match document_job {
                     Some(_) => {
                         format!("{received_pages} of {page_count} pages arrived with `{message}`")
@@ -68,7 +69,7 @@ impl Mailbox {
                     None => format!("`{message}` did not arrive"),
                 });
             };
-            self.insert(from, &frame, pages);
+            self.insert(frame_sender, &frame, pages);
         }
         let pages = document_job.and_then(|job| self.documents.remove(&(from, job)));
         Ok(pages.unwrap_or_default().into_values().collect())
@@ -91,12 +92,13 @@ impl Mailbox {
     }
 }
 
-/// Forwards the frames of a connection to `sender` until it closes. A broken connection is not an
-/// error: the simulator decides which messages count as delivered.
+/// Checks the shared secret in the peer's greeting, and then forwards the connection's frames to
+/// `inbox_sender` until it closes. A broken connection is not an error: the simulator decides which
+/// messages count as delivered.
 fn read_connection(
     mut connection: TcpStream,
     shared_secret: u64,
-    sender: &Sender<(ServerId, PeerFrame, Pages)>,
+    inbox_sender: &Sender<(ServerId, PeerFrame, Pages)>,
 ) {
     let Ok(Some((PeerFrame::Greeting { key: peer_secret, from }, _))) = receive(&mut connection)
     else {
@@ -106,7 +108,7 @@ fn read_connection(
         return;
     }
     while let Ok(Some((frame, pages))) = receive(&mut connection) {
-        if sender.send((from, frame, pages)).is_err() {
+        if inbox_sender.send((from, frame, pages)).is_err() {
             return;
         }
     }

@@ -1,11 +1,12 @@
-//! Runs the servers of a scenario as real processes. Each process keeps a journal and pages on
-//! disk, can be killed, and talks to its peers over TCP. The simulator supplies the environment:
-//! clients, facsimiles, the telephone network and time.
+//! Runs the servers of a scenario as real processes, which is called a live run. Each process keeps
+//! a write-ahead journal and page files on disk, can be killed, and talks to its peers over TCP.
+//! The simulator supplies the environment: clients, remote fax machines (facsimiles), the telephone
+//! network and time.
 //!
 //! - The [`Supervisor`] observes a simulated run. It gives each process the same inputs as its
 //!   simulated server, and requires the same outputs.
-//! - `server` is one such process, with a single thread that owns the protocol node. The server
-//!   writes each input to its `journal` before acting on it, keeps pages in its `store`, and
+//! - `server` is one such process, with a single thread that owns the protocol state machine. The
+//!   server writes each input to its `journal` before acting on it, keeps pages in its `store`, and
 //!   receives messages through its `mailbox`.
 //! - `exchange` carries the calls between servers.
 //! - `wire` defines the format in which the processes communicate.
@@ -35,17 +36,18 @@ use crate::image::{PageImage, sample_page};
 use crate::network::page::Resolution;
 
 /// The page images that a scenario supplies, indexed by document kind (the document's position in
-/// the scenario), then by page kind (the page's position in that document's `pages` list).
+/// the scenario), then by page kind (the page's position in that document's `pages` list). An entry
+/// is `None` if the scenario has no image file for that page.
 pub(crate) type PageImages = Vec<Vec<Option<PageImage>>>;
 
-/// The pages that clients and callers send: images from the scenario's files, or else generated
-/// pages that show the job's number.
+/// The pages that clients and calling fax machines send: images from the scenario's files, or else
+/// generated pages that show the job's number.
 struct OriginalPages<'a> {
     images: &'a PageImages,
     /// The scan resolution of each document kind.
     resolutions: Vec<Resolution>,
-    /// Recently generated pages, keyed by job and zero-based page number. Each is needed again for
-    /// comparison on delivery.
+    /// Recently generated pages, keyed by job and zero-based page number. A page is needed twice:
+    /// when it is submitted, and for comparison when it is delivered.
     cache: BTreeMap<(JobId, u32), PageImage>,
 }
 
@@ -84,7 +86,7 @@ impl OriginalPages<'_> {
 pub(crate) enum InjectedBug {
     /// The server executes a step's outputs before it writes the step to its journal.
     SendFirst,
-    /// On restart, the server does not truncate a torn last line of its journal.
+    /// On restart, the server does not remove a torn (partly written) last line from its journal.
     KeepTorn,
 }
 

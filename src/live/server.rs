@@ -1,6 +1,7 @@
-//! The server process of a live run. The process owns the protocol state machine (the node), the
-//! write-ahead journal of its inputs, and the page files. The simulator dictates the order of the
-//! server's steps, but gives it only information that a real server could observe locally.
+//! The server process of a live run, in which servers are real processes. The process owns the
+//! protocol state machine (the node), the write-ahead journal of its inputs, and the page files. A
+//! step is the handling of one input. The simulator dictates the order of the server's steps, but
+//! gives it only information that a real server could observe locally.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read, Write};
@@ -111,7 +112,8 @@ impl PageIndex {
     }
 }
 
-/// Pages sent to clients and facsimiles, each with the index of the output that sent it.
+/// Pages sent to clients and remote fax machines, each as the index of the output that sent it and
+/// the page's data.
 type SentPages = Vec<(usize, Vec<u8>)>;
 
 /// The destination of a document that is forwarded to a peer while its pages are still arriving.
@@ -218,8 +220,9 @@ impl<'s> LiveServer<'s> {
         Ok(())
     }
 
-    /// Executes a step, stopping after `output_limit` outputs if that is given. Returns all outputs
-    /// of the step, and the pages sent to clients and facsimiles.
+    /// Executes a step. `output_limit` simulates a crash in the middle of the step: only that many
+    /// outputs are executed. Returns all outputs of the step, executed or not, and the pages sent
+    /// to clients and remote fax machines.
     fn run_step(
         &mut self,
         entry: &JournalEntry,
@@ -252,8 +255,9 @@ impl<'s> LiveServer<'s> {
         match entry.input {
             Input::Received { from, message } => {
                 let pages = match from {
-                    // While the network is idle, the simulator does not simulate each heartbeat.
-                    // The peer's process may thus never have sent this one, so do not wait for it.
+                    // While the network is idle, the simulator skips over heartbeats instead of
+                    // running a step for each. The peer's process may thus never have sent this
+                    // one, so do not wait for it.
                     Node::Server(_) if matches!(message, Message::Heartbeat { .. }) => {
                         return Ok(());
                     }
@@ -302,17 +306,18 @@ impl<'s> LiveServer<'s> {
         self.page_index.stored_pages(job).map(|page| self.store.read(job, page)).collect()
     }
 
-    /// Executes one output. Returns the pages that it sends to a client or a facsimile.
+    /// Executes one output. Returns the pages that it sends to a client or a remote fax machine.
     fn execute_output(&mut self, output: &Output) -> io::Result<Pages> {
         match *output {
             Output::Send { to: Node::Server(to), message, way: medium } => {
+                // A message with a header (the job's metadata) carries the job's document.
                 let document = message.header().zip(message.job());
                 let pages = match document {
                     Some((_, job)) => self.read_document(job)?,
                     None => Pages::new(),
                 };
-                // A mirror only keeps a backup copy, so pages that arrive later are not relayed to
-                // it.
+                // A mirror is a peer that only keeps a backup copy, so pages that arrive later are
+                // not relayed to it.
                 if let Some((header, job)) = document
                     && header.purpose != HandoverPurpose::Mirror
                 {
@@ -343,6 +348,7 @@ impl<'s> LiveServer<'s> {
                 }
             }
             Output::Discard(job) => {
+                // Keep the file of a pending page, which the node may still want to store or relay.
                 let pending = self.page_index.pending.get(&job).copied();
                 for page in self.page_index.stored_pages(job).filter(|page| Some(*page) != pending)
                 {

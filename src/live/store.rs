@@ -1,4 +1,5 @@
-//! A server's page store: one TIFF file per page, each written atomically.
+//! The page store of a server that runs as a real process: one TIFF file per page, each written
+//! atomically.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -33,8 +34,8 @@ impl PageStore {
     }
 
     /// Writes a page and syncs it to disk.
-    pub(super) fn write(&self, job: JobId, page: u32, file: &[u8]) -> io::Result<()> {
-        durable::replace(&self.0.join(file_name(job, page)), file)
+    pub(super) fn write(&self, job: JobId, page: u32, contents: &[u8]) -> io::Result<()> {
+        durable::replace(&self.0.join(file_name(job, page)), contents)
     }
 
     pub(super) fn read(&self, job: JobId, page: u32) -> io::Result<Vec<u8>> {
@@ -61,8 +62,8 @@ impl PageStore {
 
     pub(super) fn list(&self) -> io::Result<PageSet> {
         let mut pages = PageSet::new();
-        for file in fs::read_dir(&self.0)? {
-            pages.extend(file?.file_name().to_str().and_then(parse_file_name));
+        for entry in fs::read_dir(&self.0)? {
+            pages.extend(entry?.file_name().to_str().and_then(parse_file_name));
         }
         Ok(pages)
     }

@@ -1,6 +1,7 @@
-//! Supervises the server processes of a live run: starts them, gives them the same inputs as the
-//! simulated servers, compares their outputs, and kills them when the simulated servers crash, even
-//! in the middle of a step.
+//! Supervises the server processes of a live run, in which each simulated server also runs as a
+//! real process. The supervisor starts the processes, gives them the same inputs as the simulated
+//! servers, and compares their outputs. It kills a process when its simulated server crashes, even
+//! in the middle of a step (the handling of one input).
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -110,11 +111,12 @@ pub(crate) struct Supervisor<'a> {
     folder: &'a Path,
     make_command: CommandFactory<'a>,
     servers: Vec<SupervisedServer>,
-    /// The page count and TIFF file of each document that was sent to a client or facsimile but has
-    /// no final outcome yet. The file is empty unless [`SupervisorOptions::output_folder`] is set.
+    /// The page count and TIFF file of each document that was sent to a client or remote fax
+    /// machine but has no final outcome yet. The file is empty unless
+    /// [`SupervisorOptions::output_folder`] is set.
     sent_documents: BTreeMap<JobId, (usize, Vec<u8>)>,
-    /// Each job's document kind and the kind of each of its pages, which together identify the
-    /// original pages (see [`PageImages`]).
+    /// For each job, the index of its document type in the scenario, and the index of each of its
+    /// pages in that document type. Together they identify the original pages (see [`PageImages`]).
     document_kinds: BTreeMap<JobId, (u32, Vec<u16>)>,
     port_directory: PortDirectory,
     exchange_port: u16,
@@ -207,6 +209,7 @@ impl<'a> Supervisor<'a> {
         }
     }
 
+    /// Records a divergence, unless an earlier one has been recorded.
     fn record_divergence(&mut self, at: Time, server: ServerId, error: ServerError) {
         self.divergence.get_or_insert(Divergence { at, server, error });
         self.has_diverged.set(true);
@@ -273,9 +276,11 @@ impl<'a> Supervisor<'a> {
             let Some(process) = &mut supervised.process else { continue };
             // A failed write means that the process has exited, which the next request detects.
             if ServerId::from(index) == server {
-                for (&server, &port) in &*directory {
-                    let _ = process
-                        .send_request(&ControlRequest::SetAddress(server, port), &Pages::new());
+                for (&known_server, &known_port) in &*directory {
+                    let _ = process.send_request(
+                        &ControlRequest::SetAddress(known_server, known_port),
+                        &Pages::new(),
+                    );
                 }
             } else {
                 let _ =
@@ -291,7 +296,8 @@ impl<'a> Supervisor<'a> {
         self.stats.kills += 1;
         if std::mem::take(&mut self.servers[server.index()].is_mid_step) {
             self.stats.mid_step_kills += 1;
-            // Append a torn line, as if power had failed while the next entry was being written.
+            // Append a torn (partly written) line, as if power had failed while the next entry was
+            // being written.
             let journal =
                 OpenOptions::new().append(true).open(self.server_folder(server).join(JOURNAL_FILE));
             let _ = journal.and_then(|mut journal| journal.write_all(b"6b9d0f2c {\"at\":"));
@@ -312,16 +318,18 @@ impl<'a> Supervisor<'a> {
             let path = folder.join(format!("job-{}.tif", job.0));
             let saved = fs::create_dir_all(&folder).and_then(|()| fs::write(path, file));
             if let Err(error) = saved {
+                // The error concerns no particular server, so it is attributed to the first.
                 self.record_divergence(now, ServerId(0), error.into());
             }
         }
     }
 
-    /// Returns the pages that a client or facsimile sends with the step's input.
+    /// Returns the pages that a client or remote fax machine sends with the step's input.
     fn input_pages(&mut self, step: &Step<'_>) -> Pages {
         match *step.input {
             Input::Received { from: Node::Terminal(_), message } if message.is_document() => {
                 let job = message.job().expect("a document message has a job");
+                // `step.kinds.1` has one entry for each page of the document.
                 let files = (0..step.kinds.1.len() as u32)
                     .map(|page| store::encode_page(self.originals.page(job, step.kinds, page)));
                 files.collect()
@@ -344,8 +352,8 @@ impl<'a> Supervisor<'a> {
             done: executed_count,
             ..
         } = *step;
-        // `step.kinds` is the document kind and the kind of each page, so its list has one entry
-        // per page.
+        // `step.kinds` is `(document kind, page kinds)`, with one page kind for each page of the
+        // job's document.
         if let Some(job) = input.job().filter(|_| !step.kinds.1.is_empty()) {
             let (document_kind, page_kinds) = step.kinds;
             self.document_kinds.entry(job).or_insert_with(|| (document_kind, page_kinds.to_vec()));
@@ -384,9 +392,9 @@ impl<'a> Supervisor<'a> {
         self.check_sent_pages(server, &outputs, &output_indices, pages).map_err(ServerError::from)
     }
 
-    /// Checks that the pages sent to clients and facsimiles match the originals, and records the
-    /// documents. `output_indices` holds, for each of `files`, the index of the output that sent
-    /// it.
+    /// Checks that the pages sent to clients and remote fax machines match the originals, and
+    /// records the documents. `output_indices` holds, for each of `files`, the index of the output
+    /// that sent it.
     fn check_sent_pages(
         &mut self,
         server: ServerId,
@@ -399,6 +407,7 @@ impl<'a> Supervisor<'a> {
             documents.entry(output_index).or_default().push(file);
         }
         for (output_index, files) in documents {
+            // A fax call carries encoded page data, whereas a client gets TIFF files (no encoding).
             let (job, coding) = match outputs.get(output_index) {
                 Some(Output::Dial { job, to }) => {
                     (*job, Some(negotiated_encoding(self.scenario, server, *to)))

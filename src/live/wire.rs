@@ -1,5 +1,5 @@
-//! The wire format between the processes of a live run. Each frame consists of a JSON header
-//! followed by pages.
+//! The wire format between the processes of a live run, in which servers are real processes. Each
+//! frame consists of a JSON header followed by pages.
 
 use std::io::{self, ErrorKind, Read, Write};
 
@@ -32,8 +32,8 @@ pub(super) enum ControlRequest {
     },
     /// Announces the port on which a server listens.
     SetAddress(ServerId, u16),
-    /// Executes a step with the frame's pages. The second field limits the number of outputs
-    /// executed, for a crash in the middle of the step.
+    /// Executes a step (the handling of one input) with the frame's pages. The second field limits
+    /// the number of outputs executed, to simulate a crash in the middle of the step.
     RunStep(JournalEntry, Option<usize>),
     /// Asks for the jobs of which the server stores pages.
     ListJobs,
@@ -44,7 +44,7 @@ pub(super) enum ControlRequest {
 pub(super) enum ControlReply {
     /// The server is listening on `port`, and has replayed `steps` journal entries.
     Ready { port: u16, steps: usize },
-    /// The outputs of a step. The frame's pages are those sent to clients and facsimiles;
+    /// The outputs of a step. The frame's pages are those sent to clients and remote fax machines;
     /// `output_indices` holds, for each page, the index of the output that sent it.
     StepDone { outputs: Vec<Output>, output_indices: Vec<usize> },
     /// The jobs of which the server stores pages.
@@ -58,7 +58,7 @@ pub(super) enum ControlReply {
 pub(crate) enum ServerError {
     /// An I/O operation failed, for example because the disk is full.
     Io(String),
-    /// The server behaved incorrectly.
+    /// The server behaved incorrectly, or failed in another way that the text describes.
     Misbehaviour(String),
 }
 
