@@ -1,5 +1,6 @@
-//! Reports how many calls get a busy signal, as a supplement to a metric of blocked faxes. When
-//! callers redial, few faxes are blocked even though many calls are.
+//! Reports how many calls get a busy signal, as a supplement to a metric of blocked faxes. A fax
+//! that gets through on a redial does not count as blocked, so few faxes may be blocked even though
+//! many calls are.
 
 use std::ops::Add;
 
@@ -39,10 +40,10 @@ impl BusyCallCounts {
 
     /// Returns a phrase such as "29.4 % of calls get a busy signal, 363 of 1234 per run".
     pub(crate) fn describe(&self) -> String {
-        let [busy, attempts] =
+        let [busy_signals, attempts] =
             [self.busy_signals, self.attempts].map(|it| format::count(it / f64::from(self.runs)));
         let percentage = format::percentage(self.busy_fraction());
-        format!("{percentage} of calls get a busy signal, {busy} of {attempts} per run")
+        format!("{percentage} of calls get a busy signal, {busy_signals} of {attempts} per run")
     }
 }
 
@@ -50,23 +51,23 @@ impl Add for BusyCallCounts {
     type Output = Self;
 
     fn add(self, other: Self) -> Self {
-        let [busy, attempts] =
+        let [busy_signals, attempts] =
             [self.busy_signals + other.busy_signals, self.attempts + other.attempts];
-        Self { busy_signals: busy, attempts, runs: self.runs + other.runs }
+        Self { busy_signals, attempts, runs: self.runs + other.runs }
     }
 }
 
 impl CallMetricNames {
-    /// Returns the call metrics for `blocked_metric`, if that metric counts blocked faxes whose
-    /// callers redial.
+    /// Returns the names of the call metrics that accompany `blocked_metric`. Returns `None` unless
+    /// that metric counts blocked faxes and their callers redial.
     pub(crate) fn for_blocked_metric(blocked_metric: &str, scenario: &Scenario) -> Option<Self> {
-        let busy = scenario.busy_signal_metric(blocked_metric)?;
-        let attempts = format!("{}made", busy.strip_suffix("busy")?);
-        Some(Self { blocked_faxes: blocked_metric.to_owned(), busy_fraction: busy, attempts })
+        let busy_fraction = scenario.busy_signal_metric(blocked_metric)?;
+        let attempts = format!("{}made", busy_fraction.strip_suffix("busy")?);
+        Some(Self { blocked_faxes: blocked_metric.to_owned(), busy_fraction, attempts })
     }
 
-    /// Returns the text to append to the observed value in the report on a claim, a bound on a
-    /// metric that the scenario states.
+    /// Returns a remark on busy signals for the report on a claim. A claim is a bound on a metric,
+    /// stated in the scenario file. The remark follows the metric's observed value.
     pub(crate) fn claim_suffix(&self, counts: &BusyCallCounts) -> String {
         format!("; {} ({})", counts.describe(), self.busy_fraction)
     }

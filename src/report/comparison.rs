@@ -1,6 +1,6 @@
 //! Renders the findings of a study as tables, CSV and JSON. A finding is the mean of one metric in
 //! one variation under one policy, with its difference from the baseline policy. Its field `at`
-//! holds the indices `[variation, policy, metric]`.
+//! holds the indices `[variation, policy, metric]`. The plan's field `rules` lists the policies.
 //!
 //! Intervals and verdicts are reported as given, never recomputed.
 
@@ -25,7 +25,8 @@ use crate::statistics::significance::PairedVerdict;
 #[deprecated]
 pub use crate::compat::report_comparison::*;
 
-/// The table label for a metric that has the same value under both policies in every run.
+/// The table label for a metric whose value under a policy equals that under the baseline in every
+/// run.
 const IDENTICAL_LABEL: &str = "identical in every run";
 
 /// The display labels of the verdicts, in the order of [`VERDICT_NAMES`].
@@ -42,7 +43,8 @@ fn table_verdict_label(verdict: PairedVerdict, better: Option<Better>) -> &'stat
     if verdict == PairedVerdict::Same { IDENTICAL_LABEL } else { verdict_label(verdict, better) }
 }
 
-/// The names of all verdicts on a difference, as written in CSV and JSON.
+/// The names of all verdicts on a difference, as written in CSV and JSON. "more" and "less" are for
+/// metrics without a preferred direction, and "not told apart" means not significant.
 pub const VERDICT_NAMES: [&str; 5] = ["better", "worse", "more", "less", "not told apart"];
 
 /// Renders the study's conclusion, which precedes the tables.
@@ -52,8 +54,9 @@ pub(crate) fn headline(plan: &StudyPlan, findings: &[Finding]) -> String {
     format!("{bold}{result}{bold:#}\n{details}\n\n")
 }
 
-/// Renders one table per metric, then a count of how often each policy is better or worse than the
-/// baseline. Ends with a warning if consecutive batch means are correlated.
+/// Renders one table per metric. If there are several policies, adds a count of how often each is
+/// better or worse than the baseline. Ends with a warning if consecutive batch means are
+/// correlated.
 pub fn tables(plan: &StudyPlan, findings: &[Finding]) -> String {
     let mut text = String::new();
     for (metric, study_metric) in plan.metrics.iter().enumerate() {
@@ -72,6 +75,7 @@ pub fn tables(plan: &StudyPlan, findings: &[Finding]) -> String {
 /// confidence intervals too narrow. Otherwise returns an empty string.
 fn correlated_batches_warning(plan: &StudyPlan, findings: &[Finding]) -> String {
     let correlated = findings.iter().filter_map(|finding| Some((finding, finding.correlation?)));
+    // `is_told` means that the correlation is significant.
     let mut correlated: Vec<_> =
         correlated.filter(|(_, correlation)| correlation.is_told).collect();
     correlated.stable_sort_by(|(_, a), (_, b)| b.value.total_cmp(&a.value));
@@ -122,7 +126,7 @@ fn metric_table<'f>(
         .into_iter()
         .map(|Finding { at, mean, difference, .. }| {
             let [variation, policy, _] = *at;
-            let mean = mean.as_ref().map_or_else(
+            let mean_cells = mean.as_ref().map_or_else(
                 || ["-".to_owned(), String::new()],
                 |mean| format_estimate(mean.value, mean.interval.as_ref(), ""),
             );
@@ -135,12 +139,12 @@ fn metric_table<'f>(
             let is_first_policy = policy == 0;
             let variation =
                 if is_first_policy { plan.variations[variation].name.as_str() } else { "" };
-            let [mean, margin] = mean;
+            let [mean_text, margin] = mean_cells;
             let [difference_text, difference_margin] = difference_cells;
             vec![
                 variation.to_owned(),
                 policy_name(&plan.rules[policy]).into_owned(),
-                mean,
+                mean_text,
                 margin,
                 difference_text,
                 difference_margin,
@@ -175,19 +179,19 @@ fn verdict_counts_table(plan: &StudyPlan, findings: &[Finding]) -> String {
         plan.comparisons(),
         if plan.comparisons() == 1 { "comparison" } else { "comparisons" },
     );
-    let policies = plan.rules.iter().enumerate().filter(|(index, _)| *index != plan.baseline);
-    let count = |index: usize, label: &str| {
-        let policy_findings = findings.iter().filter(|finding| finding.at[1] == index);
+    let policies = plan.rules.iter().enumerate().filter(|(policy, _)| *policy != plan.baseline);
+    let count = |policy: usize, label: &str| {
+        let policy_findings = findings.iter().filter(|finding| finding.at[1] == policy);
         let labels = policy_findings.filter_map(|finding| {
             let verdict = finding.difference.as_ref()?.verdict;
             Some(table_verdict_label(verdict, plan.metrics[finding.at[2]].better))
         });
         labels.filter(|candidate| *candidate == label).count()
     };
-    let has_identical = (0..plan.rules.len()).any(|index| count(index, IDENTICAL_LABEL) > 0);
+    let has_identical = (0..plan.rules.len()).any(|policy| count(policy, IDENTICAL_LABEL) > 0);
     let columns = || VERDICT_LABELS.into_iter().chain(has_identical.then_some(IDENTICAL_LABEL));
-    let rows = policies.map(|(index, name)| {
-        let counts = columns().map(|label| count(index, label).to_string());
+    let rows = policies.map(|(policy, name)| {
+        let counts = columns().map(|label| count(policy, label).to_string());
         std::iter::once(policy_name(name).into_owned()).chain(counts).collect()
     });
     let headings = std::iter::once("policy").chain(columns());
@@ -203,8 +207,9 @@ fn legend() -> String {
     )
 }
 
-/// Formats `value` and the ± half-width of its interval, with enough decimals for two significant
-/// digits of the half-width. If `sign` is not empty, a positive value gets a plus sign.
+/// Formats `value` and the ± half-width of its interval as two texts, with enough decimals for two
+/// significant digits of the half-width. The second text is empty without an interval. `sign` is
+/// only a flag: if it is not empty, a positive value gets a plus sign.
 pub fn format_estimate(value: f64, interval: Option<&Interval>, sign: &str) -> [String; 2] {
     let half_width = interval.map(|interval| (interval.high - interval.low) / 2.0);
     let decimals_for = |number: f64| {
@@ -326,10 +331,10 @@ impl<W: io::Write> RunsWriter<W> {
         plan: &StudyPlan,
         variation: usize,
         replication: u32,
-        outcome: &ReplicationValues,
+        value_rows: &ReplicationValues,
     ) -> csv::Result<()> {
         let first_number = u64::from(replication - 1) * u64::from(plan.batches) + 1;
-        for (number, batch) in (first_number..).zip(outcome.chunks(plan.rules.len())) {
+        for (number, batch) in (first_number..).zip(value_rows.chunks(plan.rules.len())) {
             let number = number.to_string();
             for (policy, values) in plan.rules.iter().zip(batch) {
                 for (metric, value) in plan.metrics.iter().zip(values) {

@@ -1,7 +1,8 @@
-//! Phrases the conclusion of a study: first its worst cases, then how the policies compare.
+//! Phrases the conclusion of a study: first its worst cases, then how the policies compare with the
+//! baseline policy.
 //!
 //! A finding is the result for one metric in one variation under one policy. Variables named `at`
-//! hold its indices, `[variation, policy, metric]`.
+//! hold its indices, `[variation, policy, metric]`. The plan's field `rules` lists the policies.
 
 use std::borrow::Cow;
 
@@ -16,7 +17,7 @@ use crate::record::metrics::{self, Better};
 use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 
-/// Maximum number of values to list in one sentence.
+/// The number of items that a sentence lists before it shortens a long list.
 const MAX_LISTED: usize = 5;
 /// Upper limit on the number of replications to recommend.
 const MAX_ADVISED_REPLICATIONS: f64 = 2_000.0;
@@ -56,8 +57,9 @@ impl<'a> StudySummary<'a> {
         }
     }
 
-    /// Returns a sentence that compares the best policy's worst run with the baseline's worst run,
-    /// or `None` unless the former is better. `values` holds the per-run values of each policy.
+    /// Returns a sentence that compares the best policy's worst run with the baseline's worst run.
+    /// Returns `None` unless there is a best policy and its worst run is the better of the two.
+    /// `values` holds the per-run values of each policy.
     pub(crate) fn compare_worst_runs(&self, metric: usize, values: &[Vec<f64>]) -> Option<String> {
         let (best, _) = self.best_policy()?;
         let better = self.plan.metrics[metric].better?;
@@ -65,16 +67,19 @@ impl<'a> StudySummary<'a> {
             let pick = if better == Better::Less { f64::max } else { f64::min };
             values[policy].iter().copied().reduce(pick)
         };
-        let (best_value, base_value) = (worst(best)?, worst(self.plan.baseline)?);
-        let is_better =
-            if better == Better::Less { best_value < base_value } else { best_value > base_value };
-        let [best_value, base_value] = [best_value, base_value]
+        let (best_value, baseline_value) = (worst(best)?, worst(self.plan.baseline)?);
+        let is_better = if better == Better::Less {
+            best_value < baseline_value
+        } else {
+            best_value > baseline_value
+        };
+        let [best_value, baseline_value] = [best_value, baseline_value]
             .map(|value| self.display_unit(metric).format_with_suffix(value, None));
         let (runs, policy) = (values[best].len(), self.policy_name(best));
         let baseline = self.policy_name(self.plan.baseline);
         is_better.then(|| {
             format!(
-                "Worst of {runs} runs: {best_value} under {policy}, {base_value} under {baseline}"
+                "Worst of {runs} runs: {best_value} under {policy}, {baseline_value} under {baseline}"
             )
         })
     }
@@ -86,6 +91,8 @@ impl<'a> StudySummary<'a> {
         // The comparison sentence already gives the baseline's value in the worst variation.
         let already_stated =
             self.best_policy().map(|(_, metric)| [*variation, self.plan.baseline, metric]);
+        // A worst case also needs no sentence if it only compares policies in a single variation,
+        // unless it counts a bad outcome.
         let needs_sentence = |at: &&FindingIndex| {
             Some(**at) != already_stated
                 && (comparison.is_none()
@@ -94,8 +101,9 @@ impl<'a> StudySummary<'a> {
         };
         let worst_in_variation =
             worst.iter().find(|at| at[0] == *variation).filter(|_| already_stated.is_none());
-        // The headline gets the most severe worst case, and the first one in the worst variation.
-        // The others go into the details.
+        // The headline gets the most severe worst case. Unless the comparison sentence covers the
+        // worst variation, it also gets the first worst case in that variation. The others go into
+        // the details.
         let is_leading =
             |at: &&FindingIndex| [worst.first(), worst_in_variation].contains(&Some(*at));
         let (leading, others): (Vec<&FindingIndex>, Vec<&FindingIndex>) =
@@ -123,8 +131,8 @@ impl<'a> StudySummary<'a> {
         crate::record::conclusion::harm_rank(&self.plan.metrics[metric].name).is_some()
     }
 
-    /// Returns a sentence such as "Rejected faxes: 193 on average with outage.part=sip (the worst
-    /// mean)."
+    /// Returns a sentence that states the worst mean of a metric, and the variation and policy in
+    /// which it occurs, such as "Rejected faxes: 193 on average with load=2 (the worst mean)."
     fn describe_worst_case(&self, at @ [variation, policy, metric]: FindingIndex) -> String {
         let plan = self.plan;
         let (label, value) = (metric_heading(&plan.metrics[metric].name), self.format_mean(at));
@@ -182,8 +190,9 @@ impl<'a> StudySummary<'a> {
                 (self.compare_in_variation(*at), self.describe_improvement(*at, worse))
             }
             Comparison::Different(indices) => {
-                let is_better = |at: &&FindingIndex| self.table.is_better(self.table.get(**at));
-                let subject = if indices.iter().any(|at| is_better(&at) == Some(true)) {
+                let better_or_worse =
+                    |at: &&FindingIndex| self.table.is_better(self.table.get(**at));
+                let subject = if indices.iter().any(|at| better_or_worse(&at) == Some(true)) {
                     format!("Only {IDEAL_POLICY}, an idealised reference,")
                 } else {
                     "No policy".to_owned()
@@ -195,7 +204,7 @@ impl<'a> StudySummary<'a> {
                     }
                 }
                 let details = first_per_policy.iter().take(MAX_LISTED).map(|at| {
-                    let relation = is_better(at).map_or("different", |is_better| {
+                    let relation = better_or_worse(at).map_or("different", |is_better| {
                         if is_better { "better" } else { "worse" }
                     });
                     let variation = &self.plan.variations[at[0]].name;
@@ -213,8 +222,8 @@ impl<'a> StudySummary<'a> {
             Comparison::NotSignificant(needed) => {
                 let advice = match *needed {
                     Some((metric, runs @ ..MAX_ADVISED_REPLICATIONS)) => {
-                        // Add a margin of 20 % and round up to the estimate's leading decimal
-                        // place.
+                        // Add a margin of 20 % and round up to a multiple of the estimate's leading
+                        // power of ten: 130 becomes 200.
                         let power_of_ten = libm::pow(10.0, libm::floor(libm::log10(runs.max(1.0))));
                         let (runs, name) = (
                             libm::ceil(runs * 1.2 / power_of_ten) * power_of_ten,
@@ -312,7 +321,7 @@ impl<'a> StudySummary<'a> {
         }
     }
 
-    /// Formats a mean with its unit, using the same digits as the tables.
+    /// Formats a mean with its unit, to the precision that its confidence interval supports.
     pub(crate) fn format_mean(&self, at: FindingIndex) -> String {
         let mean = self.table.get(at).mean;
         mean.map_or_else(
@@ -337,8 +346,8 @@ impl<'a> StudySummary<'a> {
     }
 }
 
-/// Joins `items`, replacing the tail of a long list with its count. Returns `None` if there are no
-/// items.
+/// Joins `items` with commas and "and". If two or more items follow the first `MAX_LISTED`, they
+/// are replaced by their count. Returns `None` if there are no items.
 fn join_truncated(mut items: Vec<String>) -> Option<String> {
     if items.len() > MAX_LISTED + 1 {
         let omitted = items.split_off(MAX_LISTED).len();
@@ -358,6 +367,8 @@ fn describe_value(study_metric: &StudyMetric, value: &str) -> String {
         "blocked" => format!("blocks {value} of faxes"),
         "late" => format!("has {value} late {noun} on average"),
         "jain.carried" => format!("has a load-balancing fairness of {value}"),
+        // The adjective is as long as the name's direction prefix, such as `outgoing.`, so the
+        // slice skips that prefix.
         name if &name[direction_adjective(name).len()..] == "delivery_time.mean" => {
             format!("has a mean {}delivery time of {value}", direction_adjective(name))
         }
@@ -392,6 +403,7 @@ pub(crate) fn prose_term(name: &str) -> Option<&'static str> {
 /// Returns a descriptive heading for a metric, or its name if there is none.
 pub(crate) fn metric_heading(name: &str) -> String {
     let direction = direction_adjective(name);
+    // The adjective is as long as the name's direction prefix, such as `outgoing.`.
     let rest = &name[direction.len()..];
     let heading = match rest {
         "refused" => format!("rejected {direction}faxes"),
@@ -428,8 +440,9 @@ impl DisplayUnit {
         if self.name.is_empty() { String::new() } else { format!(" {}", self.name) }
     }
 
-    /// Returns enough decimals, up to three, to show one digit of the interval's half-width.
-    /// Without an interval, a tenth of `value` takes the place of the half-width.
+    /// Returns enough decimals, up to three, to show one digit of the interval's half-width. If
+    /// there is no interval or its width is zero, a whole number gets no decimals, and for any
+    /// other `value` a tenth of it takes the place of the half-width.
     fn decimals(&self, value: f64, interval: Option<Interval>) -> usize {
         let half_width =
             interval.map_or(0.0, |interval| (interval.high - interval.low) / 2.0) / self.size;

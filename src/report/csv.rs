@@ -57,14 +57,14 @@ pub(crate) fn servers_with_values(
     Ok(out.flush()?)
 }
 
-/// Writes the takeover counts by requester (`asker`), helper, cause and medium (`way`). The helper
-/// is the peer that took over the fax.
+/// Writes the takeover counts by requester (`asker`), helper, cause and medium (`way`). In a
+/// takeover, the requester hands a fax over to a peer, the helper.
 pub fn takeovers(record: &Record, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["asker", "helper", "cause", "way", "count"])?;
-    for kind in &record.takeovers {
-        let count = kind.count.to_string();
-        out.write_record([&kind.asker, &kind.helper, kind.cause, kind.way, &count])?;
+    for group in &record.takeovers {
+        let count = group.count.to_string();
+        out.write_record([&group.asker, &group.helper, group.cause, group.way, &count])?;
     }
     Ok(out.flush()?)
 }
@@ -74,13 +74,13 @@ pub fn takeovers(record: &Record, out: impl Write) -> Result<()> {
 pub struct MessageRow<'a> {
     /// The send time, in seconds since the start of the run.
     pub at_s: f64,
-    /// The number of the job that the message concerns, if any.
+    /// The number of the job (fax) that the message concerns, if any.
     pub job: Option<u32>,
     /// The sender.
     pub from: &'a str,
     /// The receiver.
     pub to: &'a str,
-    /// The letter that identifies the message type, as in sequence charts.
+    /// The one-letter code of the message type, as in sequence charts.
     pub letter: char,
     /// A description of the message.
     pub message: String,
@@ -210,12 +210,12 @@ pub(crate) struct JobCauses<'a> {
 pub struct JobWriter<W: Write>(Writer<W>);
 
 impl<W: Write> JobWriter<W> {
-    /// Writes the header.
+    /// Creates a writer and writes the header row.
     pub fn new(out: W) -> Result<Self> {
         Self::with_columns(out, &[])
     }
 
-    /// Writes the header, with the columns of [`JobCauses`] appended.
+    /// Creates a writer and writes the header row, with the columns of [`JobCauses`] appended.
     pub(crate) fn with_causes(out: W) -> Result<Self> {
         Self::with_columns(
             out,
@@ -269,6 +269,8 @@ mod tests {
     use super::*;
     use crate::report::sample_record;
 
+    /// Returns what `write` writes for the sample record. Its server is named "a, b", which CSV
+    /// must quote.
     fn render_sample(write: impl FnOnce(&Record, &mut Vec<u8>) -> Result<()>) -> String {
         let mut out = Vec::new();
         write(&sample_record(), &mut out).unwrap();

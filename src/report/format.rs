@@ -46,18 +46,18 @@ pub(crate) fn set_program_name(name: String) {
     let _ = PROGRAM_NAME.set(name);
 }
 
-/// Whether prose calls the patent's policy `patent`. That policy's other name is `seed` (unrelated
-/// to the random seed), which results and stored files always use.
+/// Whether reports call the patent's policy `patent` in text for people. That policy's other name
+/// is `seed`, which is unrelated to the random seed. Data files always use `seed`.
 static USE_PATENT_NAME: AtomicBool = AtomicBool::new(false);
 
-/// Chooses whether prose calls the patent's policy `patent` or `seed`. The command line passes
-/// `false` if the user wrote `seed`.
+/// Chooses whether text for people calls the patent's policy `patent` or `seed`. The command-line
+/// program passes `false` if the user wrote `seed`.
 pub(crate) fn set_use_patent_name(use_patent_name: bool) {
     USE_PATENT_NAME.store(use_patent_name, Ordering::Relaxed);
 }
 
-/// Returns the display name of a policy. A selection strategy in `name`, as in `hardened/nearest`,
-/// is kept. Not for CSV, JSON or file names.
+/// Returns the display name of a policy. If `name` includes a strategy for selecting peers, as in
+/// `hardened/nearest`, that suffix is kept. Not for CSV, JSON or file names.
 pub(crate) fn policy_name(name: &str) -> Cow<'_, str> {
     if USE_PATENT_NAME.load(Ordering::Relaxed) { display_policy_name(name) } else { name.into() }
 }
@@ -74,8 +74,8 @@ pub fn shell_quote(text: &str) -> String {
     shell_quote_for(text, cfg!(windows))
 }
 
-/// Quotes `text` for Windows or Unix shells. Reports are shared between platforms, so both cases
-/// use syntax that all shells read alike where possible.
+/// Quotes `text` for Windows or Unix shells. A report may be read on another platform, so where
+/// possible the quoting is the same on both.
 fn shell_quote_for(text: &str, is_windows: bool) -> String {
     let is_safe = |c: char| {
         c.is_alphanumeric() || "/._-+=:@%,".contains(c) || is_windows && "\\~".contains(c)
@@ -83,7 +83,8 @@ fn shell_quote_for(text: &str, is_windows: bool) -> String {
     if !text.is_empty() && text.chars().all(is_safe) {
         text.to_owned()
     } else if is_windows {
-        // Windows programs read `\"` as an escaped quote, so double a trailing backslash.
+        // Windows programs read `\"` as an escaped quote, so a trailing backslash would escape the
+        // closing quote. Double the backslash to prevent that.
         let extra_backslash = if text.ends_with('\\') { "\\" } else { "" };
         format!("\"{}{extra_backslash}\"", text.replace('"', "\\\""))
     } else if text.contains(['"', '$', '`', '\\', '!']) {
@@ -194,13 +195,13 @@ pub fn mean(mean: f64) -> String {
     format!("{mean:.decimals$}")
 }
 
-/// Formats an index between 0 and 1, such as Jain's fairness index, with three decimals.
+/// Formats a score between 0 and 1, such as Jain's fairness index, with three decimals.
 pub fn index(index: f64) -> String {
     format!("{index:.3}")
 }
 
-/// Formats `value` with its `unit` (`1`, `s`, `B`, `erlang`), precisely enough to compare it with a
-/// limit.
+/// Formats `value` with its `unit`, to at most four decimals. The unit is `s`, `B`, `erlang`, or
+/// `1` for a dimensionless value.
 pub fn value_with_unit(value: f64, unit: &str) -> String {
     let decimals = match unit {
         "s" => 3,
@@ -211,8 +212,9 @@ pub fn value_with_unit(value: f64, unit: &str) -> String {
     if unit == "1" { number } else { format!("{number} {unit}") }
 }
 
-/// Formats `value` with enough decimals to show which side of `limit` it is on. Uses a percentage
-/// if `limit_text`, the limit as the user wrote it, is a percentage.
+/// Formats `value` with enough decimals to show which side of `limit` it is on. `limit_text` is the
+/// limit as the user wrote it. A dimensionless value (unit `1`) is shown as a percentage if the
+/// limit was written as one.
 pub(crate) fn value_against_limit(value: f64, unit: &str, limit: f64, limit_text: &str) -> String {
     /// The precision limit of an `f64`.
     const MAX_DECIMALS: usize = 15;
@@ -264,6 +266,7 @@ pub fn escape_xml(text: &str) -> String {
         .replace('"', "&quot;")
 }
 
+/// Returns the number of decimals that shows `number` with three digits: 1.23, 12.3 or 123.
 fn decimals_for_three_digits(number: f64) -> usize {
     match number {
         ..9.995 => 2,
@@ -275,13 +278,16 @@ fn decimals_for_three_digits(number: f64) -> usize {
 /// Splits `text` into lines of at most `width` characters, at spaces where possible.
 pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
     let (mut lines, mut rest) = (Vec::new(), text);
-    while let Some((end, next)) = rest.char_indices().nth(width.max(1)) {
-        let space_at =
-            if next == ' ' { Some(end) } else { rest[..end].rfind(' ').filter(|at| *at > 0) };
-        let end =
+    while let Some((end, first_overflowing)) = rest.char_indices().nth(width.max(1)) {
+        let space_at = if first_overflowing == ' ' {
+            Some(end)
+        } else {
+            rest[..end].rfind(' ').filter(|at| *at > 0)
+        };
+        let break_at =
             space_at.or_else(|| rest[..end].rfind(['/', '=', '.']).map(|at| at + 1)).unwrap_or(end);
-        lines.push(rest[..end].to_owned());
-        rest = rest[end..].trim_start();
+        lines.push(rest[..break_at].to_owned());
+        rest = rest[break_at..].trim_start();
     }
     lines.push(rest.to_owned());
     lines
@@ -380,13 +386,13 @@ mod tests {
 
     #[test]
     fn time_of_week_wraps_into_the_next_week() {
-        let sunday = Span::from_secs(6 * 86_400 + 23 * 3_600);
-        assert_eq!(time_of_week(sunday, 59.9), "Sun 23:00:59");
-        assert_eq!(time_of_week(sunday, 5_400.0), "Mon 00:30");
+        let sunday_at_23h = Span::from_secs(6 * 86_400 + 23 * 3_600);
+        assert_eq!(time_of_week(sunday_at_23h, 59.9), "Sun 23:00:59");
+        assert_eq!(time_of_week(sunday_at_23h, 5_400.0), "Mon 00:30");
     }
 
     #[test]
-    fn octets_have_three_digits() {
+    fn sizes_are_rounded_to_three_digits() {
         let cases = [
             (0.0, "0 B"),
             (999.4, "999 B"),

@@ -9,9 +9,10 @@ use crate::record::verdict::{CheckRecord, CheckVerdict};
 /// The number of error annotations that GitHub shows per step.
 const MAX_ANNOTATIONS: usize = 10;
 
-/// Maximum number of reports in a job summary, which GitHub limits to 1 MiB.
+/// Maximum number of check reports in a job summary. GitHub limits the summary to 1 MiB.
 const MAX_REPORTS: usize = 50;
 
+/// Returns the checks that did not pass, which include the inconclusive ones.
 fn failing_checks(checks: &[CheckRecord]) -> Vec<&CheckRecord> {
     checks.iter().filter(|check| check.verdict != CheckVerdict::Passed).collect()
 }
@@ -38,8 +39,8 @@ fn annotation(check: &CheckRecord) -> String {
     format!("::error file={file},line={line},title={title}::{}\n", escape_data(report.trim_end()))
 }
 
-/// Returns the job summary: `totals` as its heading, then the reports of the first 50 checks that
-/// did not pass.
+/// Returns the summary of the GitHub Actions job: `totals` as its heading, then the reports of the
+/// first 50 checks that did not pass.
 pub fn summary(checks: &[CheckRecord], totals: &str) -> String {
     let failing = failing_checks(checks);
     let mut text = format!("### faxsim test: {totals}\n\n");
@@ -101,8 +102,8 @@ mod tests {
 
     #[test]
     fn annotations_are_capped_at_the_github_limit() {
-        for (failing, suffix) in [(10, "lost"), (11, "2 more checks did not pass")] {
-            let text = annotations(&vec![check(CheckVerdict::Failed); failing]);
+        for (failing_count, suffix) in [(10, "lost"), (11, "2 more checks did not pass")] {
+            let text = annotations(&vec![check(CheckVerdict::Failed); failing_count]);
             assert_eq!(text.lines().count(), 10);
             assert!(text.ends_with(&format!("{suffix}\n")), "{text}");
         }

@@ -1,5 +1,6 @@
-//! Summarises the findings of a run in sentences: first the harm done (faxes that were lost,
-//! duplicated, failed or late), then its causes.
+//! Summarises a run in sentences: first the harm done (faxes that were lost, duplicated, failed or
+//! late), then its causes. The sentences are based on the run's findings, which is the analysis
+//! that attributes harm and delay to causes.
 
 use super::format::{self, short_span, span};
 use crate::ids::Part;
@@ -23,7 +24,7 @@ pub(crate) struct Headline {
 
 /// Returns the headline of a run.
 pub(crate) fn for_run(results: &Results) -> Headline {
-    // Name at most two harms and one outage.
+    // Explain at most two groups of harmed faxes and one outage.
     let cause = describe_causes(results, [2, 1]).join(" ");
     Headline { result: summarise_faxes(&results.run.findings.faxes), cause }
 }
@@ -44,7 +45,8 @@ pub(crate) fn format_thousands(count: u64) -> String {
     })
 }
 
-/// Describes the lost, duplicated, failed and late faxes, then the delivered ones.
+/// Describes the lost, duplicated, failed and late faxes, then the delivered ones, then any that
+/// are unread or still in progress.
 pub(crate) fn summarise_faxes(faxes: &FaxCounts) -> String {
     let harms = [
         (faxes.lost, "fax was lost", "faxes were lost"),
@@ -94,7 +96,8 @@ fn join_nonzero_counts(counts: &[(u64, &str, &str)]) -> Option<String> {
 }
 
 /// Returns one sentence for each of the `max_harms` largest harms and each of the `max_outages`
-/// most harmful outages.
+/// most harmful outages. A `Harm` is a group of faxes that suffered in the same way for the same
+/// reason.
 pub(crate) fn describe_causes(
     Results { record, run, .. }: &Results,
     [max_harms, max_outages]: [usize; 2],
@@ -111,36 +114,31 @@ pub(crate) fn cause_count(findings: &RunFindings) -> usize {
     findings.harms.len() + findings.harmful_outages().count()
 }
 
-/// Returns whether `part` froze for a while but never went down. A finding has the state `Paused`
-/// only if all outages of its component were pauses.
-fn was_only_paused(part: &Component, findings: &RunFindings) -> bool {
+/// Returns whether `component` froze for a while but never went down. One matching entry is enough,
+/// because an entry has the state `Paused` only if all outages of its component were pauses.
+fn was_only_paused(component: &Component, findings: &RunFindings) -> bool {
     let mut outages = findings.outages.iter();
-    outages.any(|it| it.component == *part && it.downtime.state == PartState::Paused)
+    outages.any(|it| it.component == *component && it.downtime.state == PartState::Paused)
 }
 
 /// Returns a phrase such as "server s1 was down" or "server s1 was paused".
-fn describe_down_or_paused(part: &Component, findings: &RunFindings) -> String {
-    describe_state(part, if was_only_paused(part, findings) { "paused" } else { "down" })
+fn describe_down_or_paused(component: &Component, findings: &RunFindings) -> String {
+    describe_state(component, if was_only_paused(component, findings) { "paused" } else { "down" })
 }
 
 /// Returns a sentence that states a harm and its reason.
 fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
-    let Harm {
-        kind,
-        direction,
-        count,
-        reason,
-        failed_component: failed,
-        saturated_component: full,
-    } = harm;
-    let (adjective, late_after) = (direction.name(), findings.late_after);
-    let faxes = pluralise(*count, &format!("{adjective} fax"), &format!("{adjective} faxes"));
+    let Harm { kind, direction, count, reason, failed_component, saturated_component: saturated } =
+        harm;
+    let (direction_name, late_after) = (direction.name(), findings.late_after);
+    let faxes =
+        pluralise(*count, &format!("{direction_name} fax"), &format!("{direction_name} faxes"));
     let verb = if *count == 1 { "was" } else { "were" };
     let statement = match kind {
         HarmKind::Lost => format!("{faxes} {verb} lost"),
         HarmKind::Duplicated => {
             format!(
-                "{} of {adjective} faxes {verb} delivered",
+                "{} of {direction_name} faxes {verb} delivered",
                 pluralise(*count, "duplicate", "duplicates")
             )
         }
@@ -149,56 +147,66 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
             format!("{faxes} {verb} late (over {})", short_span(late_after.as_secs_f64()))
         }
     };
-    // `failed` is the component whose failure is to blame, and `full` the one that had no idle line
-    // or channel.
-    let explanation = match (*reason, failed, full) {
+    // `failed_component` is the component whose failure is to blame, and `saturated` is the one
+    // that had no idle line or channel.
+    let explanation = match (*reason, failed_component, saturated) {
         (HarmReason::Protocol, None, _) => ", although no component had failed".to_owned(),
-        (HarmReason::Protocol, Some(part), _) => {
-            format!(" during the outage of {}", component_name(part))
+        (HarmReason::Protocol, Some(component), _) => {
+            format!(" during the outage of {}", component_name(component))
         }
-        (HarmReason::Delay(Cause::Down), Some(part), _) => {
-            format!(" because {}", describe_down_or_paused(part, findings))
+        (HarmReason::Delay(Cause::Down), Some(component), _) => {
+            format!(" because {}", describe_down_or_paused(component, findings))
         }
-        (HarmReason::Delay(_), Some(part), _) => {
-            format!(" because {}", describe_state(part, "degraded"))
+        (HarmReason::Delay(_), Some(component), _) => {
+            format!(" because {}", describe_state(component, "degraded"))
         }
         (HarmReason::Delay(cause), None, _) => {
             format!(": the main delay was time {}", delay_phrase(cause))
         }
-        (HarmReason::Failure(FailureReason::ServerDown), Some(part), _) => {
-            format!(": stuck on {}, which stayed down", component_name(part))
+        (HarmReason::Failure(FailureReason::ServerDown), Some(component), _) => {
+            format!(": stuck on {}, which stayed down", component_name(component))
         }
         (
             HarmReason::Failure(FailureReason::StorageFailed),
-            Some(part @ Component { part: Part::Storage(_), .. }),
+            Some(component @ Component { part: Part::Storage(_), .. }),
             _,
         ) => {
-            format!(": {} failed", component_name(part))
+            format!(": {} failed", component_name(component))
         }
-        (HarmReason::Failure(FailureReason::CallerDown), Some(part), _) => {
-            format!(": no call got through because {}", describe_down_or_paused(part, findings))
+        (HarmReason::Failure(FailureReason::CallerDown), Some(component), _) => {
+            format!(
+                ": no call got through because {}",
+                describe_down_or_paused(component, findings)
+            )
         }
-        (HarmReason::Failure(FailureReason::CallerBroken), Some(part), _) => {
-            format!(": the call was dropped when {} failed", component_name(part))
+        (HarmReason::Failure(FailureReason::CallerBroken), Some(component), _) => {
+            format!(": the call was dropped when {} failed", component_name(component))
         }
         (
             HarmReason::Failure(failure @ (FailureReason::CallerBusy | FailureReason::NoLine)),
-            Some(part),
+            Some(component),
             _,
         ) => {
-            format!(": {} while {}", failure.description(), describe_down_or_paused(part, findings))
+            format!(
+                ": {} while {}",
+                failure.description(),
+                describe_down_or_paused(component, findings)
+            )
         }
-        (HarmReason::Failure(failure), Some(part), _) => {
+        (HarmReason::Failure(failure), Some(component), _) => {
             format!(
                 ": {} because {}",
                 failure.description(),
-                describe_down_or_paused(part, findings)
+                describe_down_or_paused(component, findings)
             )
         }
-        (HarmReason::Failure(FailureReason::CallerBusy), None, Some(full)) => {
-            let resource =
-                if matches!(full.part, Part::Trunk(_)) { "channels of trunk" } else { "lines of" };
-            format!(": all {resource} {} were busy on the caller's last attempt", full.owner)
+        (HarmReason::Failure(FailureReason::CallerBusy), None, Some(saturated)) => {
+            let resource = if matches!(saturated.part, Part::Trunk(_)) {
+                "channels of trunk"
+            } else {
+                "lines of"
+            };
+            format!(": all {resource} {} were busy on the caller's last attempt", saturated.owner)
         }
         (HarmReason::Failure(failure), None, _) => format!(": {}", failure.description()),
     };
@@ -207,17 +215,22 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
 
 /// Describes when and for how long a component was out of service, and how that affected faxes.
 fn describe_outage(outage: &OutageFinding, record: &Record) -> String {
-    let OutageFinding { component, downtime, delayed, delay, lacked_second_copy: lacked_copy } =
-        outage;
+    let OutageFinding {
+        component,
+        downtime,
+        delayed,
+        delay,
+        lacked_second_copy: faxes_without_copy,
+    } = outage;
     let state = match downtime.state {
         PartState::Down => "down",
         PartState::Paused => "paused",
         PartState::Drained => "drained",
         PartState::Slow => "slow",
     };
-    let length = short_span(downtime.seconds);
+    let duration = short_span(downtime.seconds);
     let from = match record.start {
-        // Earlier downtime is not measured.
+        // Downtime during the warm-up is not measured, so the outage may have begun earlier.
         _ if record.warm_up > Span::ZERO
             && downtime.first_start <= record.warm_up.as_secs_f64() =>
         {
@@ -231,16 +244,17 @@ fn describe_outage(outage: &OutageFinding, record: &Record) -> String {
     };
     let period = match (downtime.count, downtime.is_ongoing) {
         (1, true) => format!("from {from} to the end"),
-        (1, false) => format!("for {length} from {from}"),
-        (2, _) => format!("twice, for {length} in total"),
-        (count, _) => format!("{} times, for {length} in total", format_thousands(count)),
+        (1, false) => format!("for {duration} from {from}"),
+        (2, _) => format!("twice, for {duration} in total"),
+        (count, _) => format!("{} times, for {duration} in total", format_thousands(count)),
     };
     let mut text = format::capitalise(&format!("{} {period}", describe_state(component, state)));
+    // `delayed` counts the delayed faxes in each direction, and `delay` is their total in seconds.
     let delayed_total: u64 = delayed.iter().sum();
     if delayed_total > 0 {
         let items = Direction::ALL.into_iter().zip(delayed).filter(|(_, count)| **count > 0);
         let items: Vec<_> = items
-            .map(|(it, count)| format!("{} {}", format_thousands(*count), it.name()))
+            .map(|(direction, count)| format!("{} {}", format_thousands(*count), direction.name()))
             .collect();
         let faxes = if delayed_total == 1 { "fax" } else { "faxes" };
         let mean = span(delay / delayed_total as f64);
@@ -250,16 +264,18 @@ fn describe_outage(outage: &OutageFinding, record: &Record) -> String {
             format::join_with_and(&items)
         );
     }
-    if *lacked_copy > 0 {
-        let faxes = pluralise(*lacked_copy, "fax", "faxes");
+    if *faxes_without_copy > 0 {
+        let faxes = pluralise(*faxes_without_copy, "fax", "faxes");
         text = format!("{text}. No server could store a second copy of {faxes} in time (`copies`)");
     }
     text + "."
 }
 
 /// Returns the name of a component as used in a sentence.
+// `owner` is the name of the server, trunk or LAN that the component is or belongs to.
 pub(crate) fn component_name(Component { part, owner, is_queue }: &Component) -> String {
     match part {
+        // A component that is named after its kind becomes "the trunk" rather than "trunk trunk".
         _ if owner == part.noun() => format!("the {owner}"),
         Part::Server(_) if *is_queue => format!("the shared queue ({owner})"),
         Part::Server(_) | Part::Lan(_) | Part::Bridge(_) | Part::Trunk(_) => {
@@ -308,7 +324,8 @@ fn delay_phrase(cause: Cause) -> String {
 /// Maximum number of delay causes to name per direction.
 const MAX_CAUSES: usize = 3;
 
-/// Describes where faxes spent their time, in one sentence per direction.
+/// Describes where faxes spent their time, in one sentence per direction. If the disks filled up, a
+/// last sentence says what the stored faxes were waiting for.
 pub(crate) fn describe_time_breakdown(findings: &RunFindings) -> Vec<String> {
     let sentence = |TimeBreakdown { direction, mean, causes, .. }: &TimeBreakdown| {
         let total: f64 = causes.iter().map(|(_, seconds)| seconds).sum();
@@ -325,9 +342,9 @@ pub(crate) fn describe_time_breakdown(findings: &RunFindings) -> Vec<String> {
             causes.iter().take(MAX_CAUSES).filter(|(_, seconds)| *seconds >= total / 100.0);
         let milestone = if *direction == Direction::Outgoing { "delivered" } else { "stored" };
         let causes: Vec<_> = notable.map(format_cause).collect();
-        let adjective = format::capitalise(direction.name());
+        let direction_name = format::capitalise(direction.name());
         format!(
-            "{adjective} faxes took {} on average to be {milestone}: {}.",
+            "{direction_name} faxes took {} on average to be {milestone}: {}.",
             span(*mean),
             causes.join(", ")
         )
@@ -346,8 +363,12 @@ mod tests {
     fn summary_lists_harm_first_in_order_of_severity() {
         let all_delivered = FaxCounts { offered: 30, delivered: 30, ..FaxCounts::default() };
         assert_eq!(summarise_faxes(&all_delivered), "All 30 faxes were delivered.");
-        let duplicated = summarise_faxes(&FaxCounts { duplicates: 24, ..all_delivered });
-        assert_eq!(duplicated, "24 duplicates were delivered. All 30 faxes were delivered.");
+        let summary_with_duplicates =
+            summarise_faxes(&FaxCounts { duplicates: 24, ..all_delivered });
+        assert_eq!(
+            summary_with_duplicates,
+            "24 duplicates were delivered. All 30 faxes were delivered."
+        );
         let counts = FaxCounts {
             delivered: 20,
             unread: 4,

@@ -1,6 +1,7 @@
-//! Display names of invariants and of the fuzzer's coverage points. Each of these also has an
-//! identifier: a fixed English phrase that action logs, file names, CSV and JSON use. The
-//! identifiers must not change, so their wording may differ from the display names.
+//! Display names of invariants and of the fuzzer's coverage points (the kinds of event that random
+//! runs should exercise). Each invariant and coverage point also has an identifier: a fixed English
+//! phrase that is used in action logs, file names, CSV and JSON. The identifiers must not change,
+//! so their wording may differ from the display names.
 
 /// The identifier of each invariant, and its display name.
 const INVARIANT_NAMES: [(&str, &str); 18] = [
@@ -59,6 +60,7 @@ const COVERAGE_POINT_NAMES: [(&str, &str); 27] = [
 /// be a server name, which must keep its case.
 const CAPITALISABLE_WORDS: [&str; 8] = ["from", "a", "an", "job", "messages", "more", "the", "two"];
 
+/// Returns the display name that `table` gives for `identifier`, or else `identifier` itself.
 fn look_up<'a>(table: &[(&str, &'a str)], identifier: &'a str) -> &'a str {
     table.iter().find(|(known, _)| *known == identifier).map_or(identifier, |(_, name)| name)
 }
@@ -117,17 +119,18 @@ mod tests {
             include_str!("../verify/fuzz/campaign.rs"),
             include_str!("../verify/fuzz/trial.rs"),
         ];
-        let mut found = Vec::new();
+        let mut identifiers_in_source = Vec::new();
         for source in sources {
+            // In those files, an identifier is a string literal that follows one of these prefixes.
             for prefix in [": &str = \"", " (\"", "[(\"", "law: \""] {
-                found
+                identifiers_in_source
                     .extend(source.split(prefix).skip(1).filter_map(|rest| rest.split('"').next()));
             }
         }
         let mut with_display_name = INVARIANT_NAMES.map(|(identifier, _)| identifier);
-        found.sort_unstable();
+        identifiers_in_source.sort_unstable();
         with_display_name.sort_unstable();
-        assert_eq!(found, with_display_name);
+        assert_eq!(identifiers_in_source, with_display_name);
     }
 
     #[test]

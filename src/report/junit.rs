@@ -1,6 +1,6 @@
 //! Formats the check results of `faxsim test` as JUnit XML for CI servers, with one test suite per
 //! file. JUnit XML has several schemas; the output follows the strictest, `junit-10.xsd` of the
-//! Jenkins xUnit plugin. It is deterministic except for the timings.
+//! Jenkins xUnit plugin. The output is deterministic except for the timings.
 
 use std::fmt::{self, Write as _};
 use std::path::{Component, Path};
@@ -23,19 +23,19 @@ pub fn xml_with_times(checks: &[CheckRecord], times: &[Duration]) -> Result<Stri
         count_attributes(checks),
         time_attribute(times)
     )?;
-    let mut remaining = times;
+    let mut remaining_times = times;
     for suite in checks.chunk_by(|a, b| a.file == b.file) {
         let file = escape_attribute(&suite[0].file);
-        let (times, rest) = remaining.split_at(suite.len().min(remaining.len()));
-        remaining = rest;
-        let (counts, time) = (count_attributes(suite), time_attribute(times));
+        let (suite_times, rest) = remaining_times.split_at(suite.len().min(remaining_times.len()));
+        remaining_times = rest;
+        let (counts, time) = (count_attributes(suite), time_attribute(suite_times));
         writeln!(
             out,
             "    <testsuite name=\"{file}\" file=\"{file}\" skipped=\"0\" {counts}{time}>"
         )?;
         for (index, check) in suite.iter().enumerate() {
-            let times = times.get(index..=index).unwrap_or_default();
-            write_test_case(check, times, &mut out)?;
+            let case_time = suite_times.get(index..=index).unwrap_or_default();
+            write_test_case(check, case_time, &mut out)?;
         }
         out += "    </testsuite>\n";
     }
@@ -70,8 +70,9 @@ fn write_test_case(check: &CheckRecord, times: &[Duration], out: &mut String) ->
     writeln!(out, "        </testcase>")
 }
 
-/// Returns the child element for a verdict: none if the check passed, `failure` if it failed, and
-/// `error` if it was vacuous or inconclusive or its file is invalid.
+/// Returns the name of the child element for a verdict. A passed check has none, and a failed one
+/// has `failure`. The element is `error` if the check was vacuous (had nothing to observe), was
+/// inconclusive, or has an invalid file.
 const fn result_element(verdict: CheckVerdict) -> Option<&'static str> {
     match verdict {
         CheckVerdict::Passed => None,
@@ -80,6 +81,7 @@ const fn result_element(verdict: CheckVerdict) -> Option<&'static str> {
     }
 }
 
+/// Returns the `tests`, `failures` and `errors` attributes for `checks`.
 fn count_attributes(checks: &[CheckRecord]) -> String {
     let [failures, errors] = ["failure", "error"].map(|kind| {
         checks.iter().filter(|check| result_element(check.verdict) == Some(kind)).count()
@@ -147,6 +149,7 @@ mod tests {
         let text = xml_with_times(&checks, &[1_500, 20, 7].map(Duration::from_millis)).unwrap();
         let times = text.split("time=\"").skip(1).map(|rest| rest.split('"').next().unwrap());
         let times: Vec<_> = times.collect();
+        // In document order: the total, then each suite followed by its cases.
         assert_eq!(times, ["1.527", "1.520", "1.500", "0.020", "0.007", "0.007"], "{text}");
     }
 

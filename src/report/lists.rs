@@ -1,16 +1,16 @@
 //! Renders reference lists for the console: metrics, scenario keys, call durations, policy facts
 //! (the variables of policy expressions) and mutants.
 //!
-//! The last argument of `render_table` is the line width and the indices of the columns that may
-//! wrap.
+//! In the calls of `render_table`, the second argument says which columns are numeric. The last one
+//! is the line width and the indices of the columns that may wrap.
 
 use super::format;
 use super::tables::render_table;
 use crate::record::metrics::Metric;
 use crate::scenario::CallEstimates;
 
-/// Renders the name, unit and definition of each metric. Definitions are wrapped to fit `width`
-/// columns.
+/// Renders the name, unit and definition of each metric. Definitions are wrapped to fit a line of
+/// `width` characters.
 pub fn metrics(metrics: impl Iterator<Item = Metric>, width: Option<u16>) -> String {
     let rows = metrics
         .map(|metric| [metric.name, metric.unit, metric.definition].map(str::to_owned).to_vec());
@@ -23,15 +23,16 @@ pub fn metrics(metrics: impl Iterator<Item = Metric>, width: Option<u16>) -> Str
 }
 
 /// Renders scenario keys, grouped under the headers of their TOML tables. Each key is
-/// `[table, name, default, meaning]`. Defaults and meanings are wrapped to fit `width` columns.
+/// `[table, name, default, meaning]`. Defaults and meanings are wrapped to fit a line of `width`
+/// characters.
 pub(crate) fn keys(keys: &[[String; 4]], width: Option<u16>) -> String {
-    let rows = keys.chunk_by(|a, b| a[0] == b[0]).flat_map(|keys| {
-        let table = &keys[0][0];
+    let rows = keys.chunk_by(|a, b| a[0] == b[0]).flat_map(|table_keys| {
+        let table = &table_keys[0][0];
         let header = (!table.is_empty()).then(|| vec![table.clone(), String::new(), String::new()]);
         let row = |[_, name, default, meaning]: &[String; 4]| {
             vec![format!("  {name}"), default.clone(), meaning.clone()]
         };
-        header.into_iter().chain(keys.iter().map(row))
+        header.into_iter().chain(table_keys.iter().map(row))
     });
     render_table(
         ["Key", "default", "meaning"],
@@ -41,12 +42,13 @@ pub(crate) fn keys(keys: &[[String; 4]], width: Option<u16>) -> String {
     )
 }
 
-/// Renders the call durations for a file's pages, by resolution, encoding and modem.
+/// Renders the estimated duration of a call that sends the pages of an image file. There is a row
+/// for each resolution and encoding, and a column for each modem mode.
 pub(crate) fn call_durations(calls: &CallEstimates) -> String {
-    let rows = calls.rows.iter().map(|(names, octets, times)| {
+    let rows = calls.rows.iter().map(|(resolution_and_encoding, octets, times)| {
         let times = times.map(|time| format::span(time.as_secs_f64()));
-        let names = names.map(str::to_owned);
-        names.into_iter().chain([octets.get().to_string()]).chain(times).collect()
+        let resolution_and_encoding = resolution_and_encoding.map(str::to_owned);
+        resolution_and_encoding.into_iter().chain([octets.get().to_string()]).chain(times).collect()
     });
     let headings = ["Resolution", "encoding", "bytes"].into_iter().chain(calls.modems);
     render_table(headings, |column| column >= 2, rows, None)
@@ -63,8 +65,9 @@ pub(crate) fn facts(rows: impl Iterator<Item = [&'static str; 3]>, width: Option
 pub const MUTANT_COLUMNS: [&str; 7] =
     ["Mutant", "what it does wrong", "the law it breaks", "steps", "states", "runs", "time"];
 
-/// Renders the results of mutation testing in the columns of [`MUTANT_COLUMNS`]. Descriptions are
-/// wrapped to fit `width` columns.
+/// Renders the results of mutation testing in the columns of [`MUTANT_COLUMNS`], with plainer
+/// headings for the second and third. Those two columns are wrapped to fit a line of `width`
+/// characters.
 pub fn mutants(rows: impl IntoIterator<Item = Vec<String>>, width: Option<u16>) -> String {
     let mut headings = MUTANT_COLUMNS;
     headings[1..3].copy_from_slice(&["bug", "violated invariant"]);

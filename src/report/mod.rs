@@ -65,6 +65,8 @@ fn sample_server() -> crate::record::ServerRecord {
     }
 }
 
+/// Returns the results of a made-up run for tests: two hours with one server and three outgoing
+/// faxes, under the patent's policy (named `seed`).
 #[cfg(test)]
 fn sample_record() -> crate::record::Record {
     use crate::record::metrics::DEFAULT_LIMITS;

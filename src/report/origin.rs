@@ -1,7 +1,7 @@
-//! Records the provenance of an output folder in its `origin.json`: the command that produced the
-//! folder, the run's fingerprint if the folder holds a single run, and the names of the files
-//! written. The record contains no dates or directories, so the same command produces identical
-//! bytes anywhere.
+//! Records the provenance of an output folder in its `origin.json`. That file holds the command
+//! that produced the folder and the names of the files written. If the folder holds a single run,
+//! it also identifies that run. The file contains no dates or directory paths, so the same command
+//! produces identical bytes anywhere.
 
 use serde::{Deserialize, Serialize};
 
@@ -22,12 +22,13 @@ pub struct Origin {
     program: String,
     /// The command that produced the folder.
     pub command: Command,
-    /// The model revision. `None` in folders written before revisions were recorded.
+    /// The revision of the simulation model. `None` in folders written before revisions were
+    /// recorded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     revision: Option<u32>,
-    /// The run's fingerprint, if the folder holds a single run.
+    /// Identifies the run, if the folder holds a single one.
     #[serde(skip_serializing_if = "Option::is_none")]
-    run: Option<RunFingerprint>,
+    run: Option<RunIdentity>,
     /// The names of the other files in the folder.
     pub files: Vec<String>,
 }
@@ -37,8 +38,8 @@ pub struct Origin {
 pub struct Command {
     /// The version of the program.
     pub version: String,
-    /// The arguments after `faxsim`, with file paths reduced to file names. Excludes the output
-    /// location and the thread count.
+    /// The arguments after `faxsim`, with file paths reduced to file names. The output location and
+    /// the thread count are left out, because they do not affect the output.
     #[doc(alias = "args")]
     pub words: Vec<String>,
     /// The BLAKE3 hash of the command's input, or `None` if it reads no input.
@@ -61,9 +62,10 @@ impl Command {
     }
 }
 
-/// Uniquely identifies a run: its inputs, and a digest of what happened in it.
+/// Identifies a run by its scenario title, policy and random seed, and by a digest of what happened
+/// in it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct RunFingerprint {
+struct RunIdentity {
     /// The title of the scenario.
     title: String,
     /// The policy that the servers followed.
@@ -75,13 +77,13 @@ struct RunFingerprint {
     digest: HexDigest,
 }
 
-/// The four hashes of a run's digest, in hexadecimal.
+/// The four hashes of a run's digest, in hexadecimal: one each for outcomes, messages, timing and
+/// random draws.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct HexDigest {
     outcome: String,
     messages: String,
     timing: String,
-    /// The hash of the random draws.
     draws: String,
 }
 
@@ -91,8 +93,8 @@ impl Origin {
     pub fn new(command: Command, record: Option<&Record>, files: Vec<String>) -> Self {
         let run = record.map(|record| {
             let [outcome, messages, timing, draws] =
-                record.digest.map(|word| format!("{word:016x}"));
-            RunFingerprint {
+                record.digest.map(|hash| format!("{hash:016x}"));
+            RunIdentity {
                 title: record.title.clone(),
                 rules: record.rules.clone(),
                 seed: record.seed,
@@ -108,7 +110,8 @@ impl Origin {
         serde_json::to_string_pretty(self).expect("an Origin always serialises") + "\n"
     }
 
-    /// Parses the contents of `origin.json`. Returns `None` if faxsim did not write them.
+    /// Parses the contents of `origin.json`. Returns `None` if they are malformed or were not
+    /// written by faxsim.
     pub fn from_json(text: &str) -> Option<Self> {
         serde_json::from_str(text).ok().filter(|origin: &Self| origin.program == PROGRAM)
     }

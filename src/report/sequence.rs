@@ -14,7 +14,8 @@ pub struct Arrow<'a> {
     pub at: Timestamp,
     /// The single letter that abbreviates the message type in traces.
     pub letter: char,
-    /// Whether to draw a double line, for a message sent over the PSTN.
+    /// Whether the message is sent over the PSTN. If so, the arrow is drawn with `=` instead of
+    /// `-`.
     pub double: bool,
     /// Whether the message is lost. If so, a cross replaces the arrowhead.
     pub lost: bool,
@@ -25,7 +26,7 @@ pub struct Arrow<'a> {
 /// The kind of marker for an event other than a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MarkKind {
-    /// A general event.
+    /// Any event other than a timer expiry.
     #[doc(alias = "Event")]
     News,
     /// A timer expiry.
@@ -47,7 +48,7 @@ const TIMESTAMP_WIDTH: usize = 12;
 /// Width left of the lifelines: a timestamp and two spaces.
 const LEFT_MARGIN: usize = TIMESTAMP_WIDTH + 2;
 
-/// Minimum distance between lifelines, which fits an arrow with its letter.
+/// Minimum distance between lifelines: enough for an arrow with its message's letter.
 const MIN_LIFELINE_SPACING: usize = 8;
 
 /// Spaces after the last name.
@@ -61,53 +62,55 @@ const MAX_NAME_GAP: usize = 6;
 pub struct TextChart {
     names: Vec<String>,
     /// The column of each lifeline.
-    lifelines: Vec<usize>,
+    lifeline_columns: Vec<usize>,
     /// The column at which notes start.
     note_column: usize,
 }
 
 impl TextChart {
-    /// Creates the widest chart that fits into `width` columns, leaving `notes` columns for notes.
-    /// `names` labels the lifelines from left to right. Returns `None` if no layout fits.
-    pub fn fitting(names: &[String], notes: usize, width: usize) -> Option<Self> {
+    /// Creates the widest chart that fits into `width` columns, leaving `note_width` columns for
+    /// notes. `names` labels the lifelines from left to right. Returns `None` if no layout fits.
+    pub fn fitting(names: &[String], note_width: usize, width: usize) -> Option<Self> {
         let charts = (1..=MAX_NAME_GAP).rev().map(|gap| Self::new(names.to_vec(), gap));
-        charts.into_iter().find(|chart| chart.note_column + notes <= width)
+        charts.into_iter().find(|chart| chart.note_column + note_width <= width)
     }
 
     /// Creates a chart with at least `gap` columns between names.
     fn new(names: Vec<String>, gap: usize) -> Self {
-        let mut lifelines = Vec::with_capacity(names.len());
+        let mut lifeline_columns = Vec::with_capacity(names.len());
         let mut next_name_column = LEFT_MARGIN;
         for name in &names {
             let width = name.chars().count();
             let centred = next_name_column + width / 2;
-            let lifeline =
-                lifelines.last().map_or(centred, |last| centred.max(last + MIN_LIFELINE_SPACING));
+            let lifeline = lifeline_columns
+                .last()
+                .map_or(centred, |last| centred.max(last + MIN_LIFELINE_SPACING));
             next_name_column = lifeline - width / 2 + width + gap;
-            lifelines.push(lifeline);
+            lifeline_columns.push(lifeline);
         }
-        Self { names, lifelines, note_column: next_name_column - gap + RIGHT_PADDING }
+        Self { names, lifeline_columns, note_column: next_name_column - gap + RIGHT_PADDING }
     }
 
     /// Renders the header, with each name above its lifeline.
     pub fn head(&self) -> String {
-        let mut head = String::new();
-        for (name, lifeline) in self.names.iter().zip(&self.lifelines) {
+        let mut header = String::new();
+        for (name, lifeline) in self.names.iter().zip(&self.lifeline_columns) {
             let start = lifeline - name.chars().count() / 2;
-            head.extend(std::iter::repeat_n(' ', start - head.chars().count()));
-            head.push_str(name);
+            header.extend(std::iter::repeat_n(' ', start - header.chars().count()));
+            header.push_str(name);
         }
-        head
+        header
     }
 
     /// Renders an arrow between the lifelines with indices `from` and `to`.
     pub fn row(&self, from: usize, to: usize, arrow: &Arrow<'_>) -> String {
         let mut row = self.blank_row(arrow.at);
-        let (from, to) = (self.lifelines[from], self.lifelines[to]);
-        let (left, right) = (from.min(to), from.max(to));
+        let (from_column, to_column) = (self.lifeline_columns[from], self.lifeline_columns[to]);
+        let (left, right) = (from_column.min(to_column), from_column.max(to_column));
         let middle = usize::midpoint(left, right);
         let stroke = stroke(arrow.double);
-        match (from < to, arrow.lost) {
+        // The first value is whether the arrow points to the right.
+        match (from_column < to_column, arrow.lost) {
             (true, false) => {
                 row[left + 1..right].fill(stroke);
                 row[right - 1] = '>';
@@ -139,7 +142,7 @@ impl TextChart {
     ) -> String {
         let mut row = self.blank_row(at);
         if let Some(lifeline) = lifeline {
-            row[self.lifelines[lifeline]] = kind.symbol();
+            row[self.lifeline_columns[lifeline]] = kind.symbol();
         }
         row.into_iter().chain(note.chars()).collect()
     }
@@ -149,7 +152,7 @@ impl TextChart {
     fn blank_row(&self, at: Timestamp) -> Vec<char> {
         let mut row: Vec<char> = format!("{at:>TIMESTAMP_WIDTH$}").chars().collect();
         row.resize(self.note_column, ' ');
-        for &lifeline in &self.lifelines {
+        for &lifeline in &self.lifeline_columns {
             row[lifeline] = '|';
         }
         row
@@ -157,35 +160,36 @@ impl TextChart {
 }
 
 /// Renders a message without lifelines, for traces with too many participants for a chart. Names
-/// are padded to `width` columns.
-pub fn arrow_line(from: &str, to: &str, width: usize, arrow: &Arrow<'_>) -> String {
-    let Arrow { at, letter, double, lost, note } = *arrow;
-    let half_shaft = String::from_iter([stroke(double); 2]);
-    let head = if lost { 'x' } else { '>' };
+/// are padded to `name_width` columns.
+pub fn arrow_line(from: &str, to: &str, name_width: usize, arrow: &Arrow<'_>) -> String {
+    let Arrow { at, letter, double: is_pstn, lost, note } = *arrow;
+    let half_shaft = String::from_iter([stroke(is_pstn); 2]);
+    let arrowhead = if lost { 'x' } else { '>' };
     format!(
-        "{at:>TIMESTAMP_WIDTH$}  {from:>width$} {half_shaft}{letter}{half_shaft}{head} {to:width$}  {note}"
+        "{at:>TIMESTAMP_WIDTH$}  {from:>name_width$} {half_shaft}{letter}{half_shaft}{arrowhead} {to:name_width$}  {note}"
     )
 }
 
 /// Renders an event without lifelines, with a marker next to its `participant`, if any. Names are
-/// padded to `width` columns.
+/// padded to `name_width` columns.
 pub fn mark_line(
     participant: Option<&str>,
     kind: MarkKind,
-    width: usize,
+    name_width: usize,
     at: Timestamp,
     note: &str,
 ) -> String {
     let symbol = if participant.is_some() { kind.symbol() } else { ' ' };
     format!(
-        "{at:>TIMESTAMP_WIDTH$}  {:>width$} {symbol}      {:width$}  {note}",
+        "{at:>TIMESTAMP_WIDTH$}  {:>name_width$} {symbol}      {:name_width$}  {note}",
         participant.unwrap_or_default(),
         ""
     )
 }
 
-const fn stroke(double: bool) -> char {
-    if double { '=' } else { '-' }
+/// Returns the character of an arrow's shaft.
+const fn stroke(is_pstn: bool) -> char {
+    if is_pstn { '=' } else { '-' }
 }
 
 #[cfg(test)]
@@ -195,9 +199,9 @@ mod tests {
     use super::*;
     use crate::units::Time;
 
-    fn arrow(double: bool) -> Arrow<'static> {
+    fn arrow(is_pstn: bool) -> Arrow<'static> {
         let at = Timestamp::Instant(Time::from_nanos(43_210_000_000));
-        Arrow { at, letter: 'b', double, lost: false, note: "job 1" }
+        Arrow { at, letter: 'b', double: is_pstn, lost: false, note: "job 1" }
     }
 
     fn chart(names: &[&str]) -> TextChart {

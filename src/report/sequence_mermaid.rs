@@ -8,8 +8,9 @@ use super::sequence_svg::{Arrow, ArrowEnd, Row, SequenceChart};
 /// Mermaid refuses to render a diagram with more characters than this.
 const MAX_TEXT_SIZE: usize = 50_000;
 
-/// Renders a chart without its state bars. PSTN messages are dashed, and lost messages end in a
-/// cross. Rows beyond Mermaid's size limit are omitted, and the last line counts them.
+/// Renders a chart, leaving out its state bars (the periods of calls and outages) and time gaps.
+/// PSTN messages are dashed, and lost messages end in a cross. Rows beyond Mermaid's size limit are
+/// omitted, and the last line counts them.
 pub fn write(chart: &SequenceChart<'_>) -> String {
     write_truncated(chart, 0)
 }
@@ -19,6 +20,7 @@ pub(crate) fn write_truncated(
     &SequenceChart { names, rows, .. }: &SequenceChart<'_>,
     omitted_rows: u64,
 ) -> String {
+    // Participant N has the ID `pN`. A note over the first and the last one spans them all.
     let all_participants = format!("p0,p{}", names.len().saturating_sub(1));
     let mut text = "sequenceDiagram\n".to_owned();
     for (index, name) in names.iter().enumerate() {
@@ -66,7 +68,7 @@ pub(crate) fn write_truncated(
     text
 }
 
-/// Replaces the characters that end a Mermaid statement or start an entity code.
+/// Replaces `;`, which ends a Mermaid statement, and `#`, which starts an entity code.
 fn sanitise(text: &str) -> String {
     text.replace(';', ",").replace('#', "no. ")
 }
@@ -110,6 +112,7 @@ mod tests {
         let (at, sign, words) = (Timestamp::Step(2), MarkKind::News, "stops".to_owned());
         let row = Row::Mark { at, on: Some(0), sign, words };
         let names = ["one".to_owned()];
+        // 1,700 of these rows just fit into the size limit, and 1,730 just exceed it.
         for count in [1_700, 1_730, 5_000] {
             let rows = vec![row.clone(); count];
             let text = write(&SequenceChart { title: "", names: &names, rows: &rows, bars: &[] });

@@ -10,10 +10,12 @@ use super::tables::render_table;
 use crate::record::sizing::{AnalyticEstimates, ServerOutage, Sizing, SizingTrial, TargetVerdict};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 
-/// The suffix in the name of a method that treats the lines of all servers as one group.
+/// The suffix in the name of an estimation method that treats the lines of all servers as one
+/// group.
 pub(crate) const POOLED_SUFFIX: &str = "all servers pooled";
 
-/// Renders the result, a table of the values tried, and the estimates of other sizing methods.
+/// Renders the result, a table of the values tried, and any estimates from formulas and rules of
+/// thumb.
 pub fn text(sizing: &Sizing) -> String {
     text_with_notes(sizing, "", "")
 }
@@ -21,6 +23,7 @@ pub fn text(sizing: &Sizing) -> String {
 /// Like [`text`], with `warnings` directly below the result and `notes` above the table.
 pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> String {
     let mut text = describe_minimum(sizing) + warnings;
+    // `tried` has one entry (a trial) for each value tried and each target.
     let is_single_target = sizing.tried.iter().all(|trial| trial.target == sizing.target);
     if !is_single_target || sizing.outage.is_some() {
         text += &describe_limiting_targets(sizing);
@@ -34,10 +37,10 @@ pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> S
     if sizing.tried.iter().any(|trial| trial.met == TargetVerdict::Undecided) {
         text += "± is the 95 % confidence interval of one mean. Verdicts use a wider margin, so that all hold jointly.\n";
     }
-    if let Some(others) = &sizing.others {
+    if let Some(estimates) = &sizing.others {
         text.push('\n');
         let resource = if sizing.path.ends_with(".channels") { "channels" } else { "lines" };
-        text += &describe_other_methods(others, resource);
+        text += &describe_analytic_estimates(estimates, resource);
     }
     text
 }
@@ -75,14 +78,14 @@ fn describe_minimum(sizing: &Sizing) -> String {
     }
 }
 
-/// Names the targets that rule out a smaller value, and the worst-case server failure at the chosen
-/// value.
+/// Names the targets that rule out a smaller value. If server outages were simulated, also names
+/// the server whose failure is worst for each target at the smallest sufficient value.
 fn describe_limiting_targets(
     Sizing { path, tried, answer: min_sufficient, misses: max_insufficient, .. }: &Sizing,
 ) -> String {
     let mut text = String::new();
-    for SizingTrial { value, target, without: failed_server, met, .. } in tried {
-        if Some(value) == max_insufficient.as_ref() && *met == TargetVerdict::No {
+    for SizingTrial { value, target, without: failed_server, met: verdict, .. } in tried {
+        if Some(value) == max_insufficient.as_ref() && *verdict == TargetVerdict::No {
             let outage_clause =
                 failed_server.as_ref().map_or_else(String::new, |it| format!(" when {it} is down"));
             let _ = writeln!(
@@ -102,13 +105,13 @@ fn describe_limiting_targets(
 
 /// Describes the server outage during which the targets must also be met.
 fn describe_outage(ServerOutage { clock, after, lasts: duration }: &ServerOutage) -> String {
-    let after = format::span(after.as_secs_f64());
+    let time_into_run = format::span(after.as_secs_f64());
     let duration = duration.map_or_else(
         || "until the end of the run".to_owned(),
         |duration| format!("for {}", format::span(duration.as_secs_f64())),
     );
     format!(
-        "Each server in turn fails at {clock} ({after} into the run) and stays down {duration}.\n\
+        "Each server in turn fails at {clock} ({time_into_run} into the run) and stays down {duration}.\n\
          Targets must hold over the whole run, over the outage and in its busy hour.\n"
     )
 }
@@ -144,11 +147,15 @@ fn tried_values_table(
         } else {
             vec![value, trial.target.clone(), mean_text, margin, unit.to_owned(), runs, verdict]
         };
+        // `without` is the server whose failure is the worst case.
         row.extend(trial.without.clone());
         row
     });
     let (mut headings, numeric_columns) = if is_single_target {
         (vec![path.as_str(), &mean_heading, "", "runs", ""], [1, 3])
+    // The columns without a heading hold the margin of error, the unit (if there are several
+    // targets)
+    // and the verdict.
     } else {
         (vec![path, "target", "mean", "", "", "runs", ""], [2, 5])
     };
@@ -167,7 +174,7 @@ fn display_scale(trial: &SizingTrial) -> (f64, &'static str) {
 }
 
 /// Renders the estimates of formulas and rules of thumb. `resource` is "lines" or "channels".
-fn describe_other_methods(estimates: &AnalyticEstimates, resource: &str) -> String {
+fn describe_analytic_estimates(estimates: &AnalyticEstimates, resource: &str) -> String {
     let bold = Style::new().bold();
     let AnalyticEstimates {
         server,
@@ -184,8 +191,8 @@ fn describe_other_methods(estimates: &AnalyticEstimates, resource: &str) -> Stri
         format::span(*holding_time),
     );
     let rows = estimates.answers.iter().map(|(method, lines)| {
-        let lines = lines.map_or_else(|| "none".to_owned(), |lines| lines.to_string());
-        vec![method.clone(), lines]
+        let required_text = lines.map_or_else(|| "none".to_owned(), |lines| lines.to_string());
+        vec![method.clone(), required_text]
     });
     text += &render_table(["", resource], |column| column == 1, rows, None);
     if *other_lines > 0

@@ -1,5 +1,5 @@
 //! Renders the results of one run as tables for the terminal. Values are looked up by metric name;
-//! a "-" means that there were no samples. Here, a part is a named element of the scenario that
+//! a "-" means that there were no samples. Here, an element is a named item of the scenario that
 //! gets a row, such as a server, LAN or trunk.
 
 use std::cmp::Reverse;
@@ -23,19 +23,21 @@ use crate::units::Span;
 #[deprecated]
 pub use crate::compat::report_tables::*;
 
-/// Renders the tables of a run, with ANSI bold headings. Names and numbers are never wrapped. If
-/// there are many servers or LANs, only the most notable are shown.
+/// Renders the tables of a run, with ANSI bold headings. Names and numbers are never wrapped. A
+/// long table, such as that of many servers or LANs, shows only its most notable rows.
 pub fn run(record: &Record) -> String {
     render_tables(record, record.values(), false)
 }
 
-/// Like [`run`], but shows every server and LAN.
+/// Like [`run`], but shows every server, LAN, bridge and trunk, and every traffic source that made
+/// calls.
 pub fn run_with_all_parts(record: &Record) -> String {
     render_tables(record, record.values(), true)
 }
 
-/// Renders the findings and tables of a run, including the extended metrics. Unless `show_all` is
-/// set, only the most notable causes, servers and LANs are shown.
+/// Renders the tables of a run, preceded by its findings: how its faxes fared, what caused its
+/// problems, and where the time went. Unless `show_all` is set, only the most notable causes and
+/// table rows are shown.
 pub(crate) fn render_results(results: &Results, show_all: bool) -> String {
     let tables = render_tables(&results.record, results.values(), show_all);
     let (header, tables) = tables.split_once("\n\n").unwrap_or(("", &tables));
@@ -62,7 +64,7 @@ pub(crate) fn render_results(results: &Results, show_all: bool) -> String {
 }
 
 /// The maximum numbers of causes to explain, as `[fax problems, outages]`. A fax problem is a group
-/// of faxes that suffered the same harm, such as lateness, for the same reason.
+/// of faxes that went wrong in the same way, such as being late, for the same reason.
 const MAX_CAUSES: [usize; 2] = [5, 3];
 
 fn render_tables(record: &Record, values: Vec<MetricValue>, show_all: bool) -> String {
@@ -83,7 +85,8 @@ fn render_tables(record: &Record, values: Vec<MetricValue>, show_all: bool) -> S
     sections.join("\n")
 }
 
-/// The maximum number of rows in the table of takeovers, in which a peer takes on a server's fax.
+/// The maximum number of rows in the table of takeovers. In a takeover, a peer handles a fax for
+/// another server.
 const MAX_TAKEOVER_ROWS: usize = 20;
 
 /// A table of servers, LANs or the like is shown in full if it has at most this many rows. With
@@ -96,8 +99,9 @@ const TRUNCATED_ROWS: usize = 3;
 /// Formats a metric value for a table cell.
 type FormatFn = fn(f64) -> String;
 
-/// Builds tables from the metric values of a run, keyed by metric name.
+/// Builds tables from the metric values of a run.
 struct MetricTables {
+    /// The values by metric name. `None` means that there were no samples.
     values: BTreeMap<String, Option<f64>>,
     show_all: bool,
 }
@@ -129,7 +133,8 @@ impl MetricTables {
     }
 
     /// Returns `label` followed by one cell per column. Each column is
-    /// `(heading, metric name, formatter)`, and `prefix` is prepended to the metric name.
+    /// `(heading, metric name, formatter)`, and `prefix` is prepended to the metric name. An empty
+    /// metric name gives an empty cell.
     fn row(&self, label: &str, prefix: &str, columns: &[(&str, &str, FormatFn)]) -> Vec<String> {
         let cells = columns.iter().map(|&(_, name, formatter)| match name {
             "" => String::new(),
@@ -138,30 +143,33 @@ impl MetricTables {
         std::iter::once(label.to_owned()).chain(cells).collect()
     }
 
-    /// Returns the value of `metric` for `part`, or 0 if there were no samples.
-    fn value(&self, part: &str, metric: &str) -> f64 {
-        self.values[&format!("{part}.{metric}")].unwrap_or_default()
+    /// Returns the value of `metric` for the element called `element`, or 0 if there were no
+    /// samples.
+    fn value(&self, element: &str, metric: &str) -> f64 {
+        self.values[&format!("{element}.{metric}")].unwrap_or_default()
     }
 
-    /// Selects all `parts`, or only those with the highest `value` if there are many. Also returns
-    /// a footnote that describes the selection by `criterion`; it is empty if nothing is omitted.
+    /// Selects all `elements`, or only those with the highest `value` if there are many and
+    /// `show_all` is not set. Also returns a footnote, which is empty if nothing is omitted.
+    /// `criterion` describes the selection in the footnote, as in "the busiest".
     fn select_rows<'r, T>(
         &self,
-        parts: &'r [T],
+        elements: &'r [T],
         value: impl Fn(&T) -> f64,
         criterion: &str,
     ) -> (Vec<&'r T>, String) {
-        if self.show_all || parts.len() <= MAX_UNTRUNCATED_ROWS {
-            return (parts.iter().collect(), String::new());
+        if self.show_all || elements.len() <= MAX_UNTRUNCATED_ROWS {
+            return (elements.iter().collect(), String::new());
         }
-        let mut ranked: Vec<_> = parts.iter().map(|part| (value(part), part)).collect();
+        let mut ranked: Vec<_> = elements.iter().map(|element| (value(element), element)).collect();
         ranked.stable_sort_by(|(a, _), (b, _)| b.total_cmp(a));
-        let top = ranked.into_iter().take(TRUNCATED_ROWS).map(|(_, part)| part).collect();
-        let total = parts.len();
+        let top = ranked.into_iter().take(TRUNCATED_ROWS).map(|(_, element)| element).collect();
+        let total = elements.len();
         (top, format!("showing {TRUNCATED_ROWS} of {total}: {criterion} (`--all` shows all)\n"))
     }
 
-    /// Renders a table. Each column is `(heading, metric name, formatter)`.
+    /// Renders a table. `heading` is the heading of the first column, which holds the row labels.
+    /// Each further column is `(heading, metric name, formatter)`.
     fn table(
         heading: &str,
         columns: &[(&str, &str, FormatFn)],
@@ -171,23 +179,24 @@ impl MetricTables {
         render_table(std::iter::once(heading).chain(headings), |column| column > 0, rows, None)
     }
 
-    /// Renders a table with one row per `(name, size)` in `parts`, followed by that part's metrics.
-    fn parts_table<'r>(
+    /// Renders a table with one row per `(name, capacity)` in `elements`, followed by that
+    /// element's metrics. `headings` are the headings of the name and capacity columns.
+    fn elements_table<'r>(
         &self,
         headings: [&str; 2],
         columns: &[(&str, &str, FormatFn)],
-        parts: impl Iterator<Item = (&'r String, String)>,
+        elements: impl Iterator<Item = (&'r String, String)>,
     ) -> String {
-        let rows = parts.map(|(name, size)| {
+        let rows = elements.map(|(name, capacity)| {
             let mut row = self.row(name, &format!("{name}."), columns);
-            row.insert(1, size);
+            row.insert(1, capacity);
             row
         });
         let headings = headings.into_iter().chain(columns.iter().map(|(heading, ..)| *heading));
         render_table(headings, |column| column > 0, rows, None)
     }
 
-    /// Returns whether any faxes were sent from terminal to terminal. Most scenarios have none.
+    /// Returns whether any faxes were sent from one client PC to another. Most scenarios have none.
     fn has_internal(&self) -> bool {
         self.values["internal.offered"].is_some_and(|offered| offered > 0.0)
     }
@@ -198,8 +207,9 @@ impl MetricTables {
         ["outgoing", "incoming"].into_iter().chain(internal)
     }
 
+    /// Renders the number of faxes by direction and outcome.
     fn jobs_table(&self) -> String {
-        let by_direction: [(&str, &str, FormatFn); 6] = [
+        let direction_columns: [(&str, &str, FormatFn); 6] = [
             ("offered", "offered", format::count),
             ("delivered", "delivered", format::count),
             ("refused", "refused", format::count),
@@ -207,12 +217,12 @@ impl MetricTables {
             ("lost", "lost", format::count),
             ("in flight", "in_flight", format::count),
         ];
-        let mut total_columns = by_direction.to_vec();
+        let mut total_columns = direction_columns.to_vec();
         total_columns.push(("doubled", "doubled", format::count));
         total_columns.push(("late result", "late", format::count));
         let mut rows: Vec<_> = self
             .directions()
-            .map(|direction| self.row(direction, &format!("{direction}."), &by_direction))
+            .map(|direction| self.row(direction, &format!("{direction}."), &direction_columns))
             .collect();
         rows.push(self.row("all", "", &total_columns));
         Self::table("Faxes", &total_columns, rows)
@@ -233,7 +243,8 @@ impl MetricTables {
         Self::table("Offered faxes\ndelivered within", &columns, rows)
     }
 
-    /// Renders the blocking probabilities, if there were incoming calls.
+    /// Renders the call attempts and blocking probabilities of each traffic source, if there were
+    /// incoming calls.
     fn calls_table(&self, record: &Record) -> String {
         if self.values["calls.incoming.busy"].is_none() {
             return String::new();
@@ -285,6 +296,7 @@ impl MetricTables {
             + "delivery: delivered faxes only; result: until the client is told; reading: image retrieval\n"
     }
 
+    /// Renders the line utilisation, fax counts and rendering utilisation of each server.
     fn lines_table(&self, record: &Record) -> String {
         let columns: [(&str, &str, FormatFn); 8] = [
             ("busy\nmean", "lines_busy.mean", format::mean),
@@ -298,8 +310,8 @@ impl MetricTables {
         ];
         let utilisation = |server: &ServerRecord| self.value(&server.name, "lines_busy.share");
         let (servers, note) = self.select_rows(&record.servers, utilisation, "the busiest");
-        let parts = servers.into_iter().map(|it| (&it.name, it.lines.to_string()));
-        self.parts_table(["Servers", "lines"], &columns, parts) + &note
+        let elements = servers.into_iter().map(|it| (&it.name, it.lines.to_string()));
+        self.elements_table(["Servers", "lines"], &columns, elements) + &note
     }
 
     /// Renders the utilisation of the shared trunks, if there are any.
@@ -316,10 +328,11 @@ impl MetricTables {
         ];
         let utilisation = |trunk: &TrunkRecord| self.value(&trunk.name, "channels_busy.share");
         let (trunks, note) = self.select_rows(&record.trunks, utilisation, "the busiest");
-        let parts = trunks.into_iter().map(|it| (&it.name, it.channels.to_string()));
-        format!("\n{}{note}", self.parts_table(["Trunks", "channels"], &columns, parts))
+        let elements = trunks.into_iter().map(|it| (&it.name, it.channels.to_string()));
+        format!("\n{}{note}", self.elements_table(["Trunks", "channels"], &columns, elements))
     }
 
+    /// Renders the disk usage of each server, and how often it asked for help or helped a peer.
     fn storage_table(&self, record: &Record) -> String {
         let columns: [(&str, &str, FormatFn); 7] = [
             ("used\nmean", "storage.mean", format::octets),
@@ -333,8 +346,8 @@ impl MetricTables {
         let utilisation = |server: &ServerRecord| self.value(&server.name, "storage.share");
         let (servers, note) = self.select_rows(&record.servers, utilisation, "the fullest");
         let disk_size = |it: &ServerRecord| format::octets(it.storage.get() as f64);
-        let parts = servers.into_iter().map(|it| (&it.name, disk_size(it)));
-        self.parts_table(["Servers", "disk"], &columns, parts) + &note
+        let elements = servers.into_iter().map(|it| (&it.name, disk_size(it)));
+        self.elements_table(["Servers", "disk"], &columns, elements) + &note
     }
 
     fn load_balance_line(&self) -> String {
@@ -362,7 +375,8 @@ impl MetricTables {
             .map(|server| self.row(&server.name, &format!("{}.", server.name), &columns));
         let table = Self::table("Outages", &columns, rows) + &note;
         let mut summary = Vec::new();
-        // If only the shared queue was down, all servers were up throughout.
+        // `record.servers` also lists the shared queue, if the policy has one. If only that queue
+        // was down, all fax servers were up throughout, so this part of the summary is omitted.
         if record.servers_up.all < 1.0 {
             let [all_up, all_down] = ["servers_up.all", "servers_up.none"]
                 .map(|name| self.format_metric(name, format::percentage));
@@ -401,8 +415,8 @@ impl MetricTables {
         combinations.stable_sort_by_key(|combination| Reverse(combination.count));
         // There is a row for each combination of requester, reason, helping peer and medium. Many
         // servers produce many combinations, so show only the most frequent.
-        let uses_full_limit = self.show_all || record.servers.len() <= MAX_UNTRUNCATED_ROWS;
-        let max_rows = if uses_full_limit { MAX_TAKEOVER_ROWS } else { TRUNCATED_ROWS };
+        let allows_long_table = self.show_all || record.servers.len() <= MAX_UNTRUNCATED_ROWS;
+        let max_rows = if allows_long_table { MAX_TAKEOVER_ROWS } else { TRUNCATED_ROWS };
         let rows = combinations.iter().take(max_rows).map(|combination| {
             let count = combination.count.to_string();
             [&combination.asker, combination.cause, &combination.helper, combination.way, &count]
@@ -434,7 +448,8 @@ impl MetricTables {
         text
     }
 
-    /// Reports the counters specific to the `hardened` policy, unless all are zero.
+    /// Reports the counters specific to the `hardened` policy, unless all are zero: replicated
+    /// faxes, faxes taken over from dead servers, and faxes whose delivery was uncertain.
     fn fault_tolerance_line(&self, record: &Record) -> String {
         let Record { mirrored, adopted, in_doubt, given_up, .. } = *record;
         if [mirrored, adopted, in_doubt, given_up].iter().all(|&count| count == 0) {
@@ -450,6 +465,7 @@ impl MetricTables {
         )
     }
 
+    /// Renders the table of LANs, followed by that of bridges if there are any.
     fn lans_table(&self, record: &Record) -> String {
         let bold = Style::new().bold();
         if record.lans.is_empty() {
@@ -466,17 +482,18 @@ impl MetricTables {
         let (shown, note) = self.select_rows(&record.lans, load, "the busiest");
         let rows =
             shown.into_iter().map(|lan| self.row(&lan.name, &format!("{}.", lan.name), &columns));
-        let lans = Self::table("LANs", &columns, rows) + &note;
+        let lan_table = Self::table("LANs", &columns, rows) + &note;
         if record.bridges.is_empty() {
-            return lans;
+            return lan_table;
         }
+        // Bridges get only the utilisation column.
         let columns = [columns[0]];
         let utilisation = |bridge: &BridgeRecord| self.value(&bridge.name, "utilisation");
         let (shown, note) = self.select_rows(&record.bridges, utilisation, "the busiest");
         let rows = shown
             .into_iter()
             .map(|bridge| self.row(&bridge.name, &format!("{}.", bridge.name), &columns));
-        lans + "\n" + &Self::table("Bridges", &columns, rows) + &note
+        lan_table + "\n" + &Self::table("Bridges", &columns, rows) + &note
     }
 
     fn render_footer(&self, record: &Record) -> String {
@@ -515,6 +532,7 @@ mod tests {
         assert!(text.contains("\noutgoing result         -       -"), "{text}");
         assert!(text.contains("including a warm-up of 1 min\n"), "{text}");
         assert!(!text.contains("lower cost"), "{text}");
+        // The sample record has a single takeover.
         record.takeovers[0].cause = "lower cost";
         assert!(plain_text(&record).contains(", imaging 0, lower cost 1; "), "{text}");
         record.takeovers.clear();
@@ -586,6 +604,7 @@ mod tests {
         };
         record.servers = (1..=2_000).map(make_server).collect();
         let text = plain_text(&record);
+        // Only the table of lines has a cell with the value 9, the servers' line count.
         let busiest: Vec<_> = text.lines().filter(|line| line.contains("  9  ")).collect();
         assert!(busiest[0].starts_with("s999 ") && busiest[1].starts_with("s1999 "), "{text}");
         assert!(text.contains("\nshowing 3 of 2000: the busiest (`--all` shows all)\n"), "{text}");
@@ -595,7 +614,7 @@ mod tests {
     }
 
     #[test]
-    fn names_and_numbers_are_never_split_and_definitions_are_wrapped() {
+    fn names_are_never_split_and_metric_definitions_are_wrapped() {
         let mut record = sample_record();
         record.servers[0].name = "radiology-in-the-new-building-behind-the-old-chapel".to_owned();
         assert!(
@@ -608,6 +627,8 @@ mod tests {
 
     #[test]
     fn mutant_descriptions_are_wrapped_but_names_are_not() {
+        // A mutant is a deliberately faulty variant of the protocol. Its row starts with its name
+        // and description.
         let description = "A call that broke counts as one in which every page has been confirmed.";
         let row = ["broken-call-counts", description, "no job is lost", "4", "16", "18", "0.0 s"];
         let table = mutants([row.map(str::to_owned).to_vec()], Some(80));

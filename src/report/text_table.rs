@@ -4,8 +4,9 @@ use anstyle::Style;
 use comfy_table::presets::NOTHING;
 use comfy_table::{CellAlignment, ColumnConstraint, ContentArrangement, Table};
 
-/// Renders a borderless table with bold headings and right-aligned numeric columns. If `wrapping`
-/// is `Some((width, columns))`, only those columns are wrapped to fit the table into `width`.
+/// Renders a borderless table with bold headings. `is_numeric` selects, by index, the columns to
+/// right-align. If `wrapping` is `Some((width, columns))`, the columns with those indices are
+/// wrapped to fit the table into `width` characters. No other column is wrapped.
 pub(crate) fn render_table<'h>(
     headings: impl IntoIterator<Item = &'h str>,
     is_numeric: impl Fn(usize) -> bool,

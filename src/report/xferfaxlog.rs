@@ -1,5 +1,6 @@
 //! Writes the calls of a run as a HylaFAX activity log, for scripts such as `xferfaxstats`. Each
-//! row has the 19 tab-separated fields of xferfaxlog(5F); unknown fields are empty strings.
+//! row has the 19 tab-separated fields of the manual page xferfaxlog(5F). Fields for which the
+//! simulation has no value are written as `""`.
 
 use std::io::{Result, Write};
 
@@ -20,9 +21,10 @@ pub struct CallRecord<'a> {
     pub server: &'a str,
     /// The server's line, numbered from 1.
     pub line: u32,
-    /// The job number.
+    /// The number of the job (the fax that the call carries).
     pub job: u32,
-    /// The terminal (client PC) that submitted the document, or whose number was called.
+    /// The terminal (client PC) that submitted an outgoing document, or to which an incoming one is
+    /// addressed.
     pub terminal: &'a str,
     /// The facsimile that was dialled, or that called.
     pub facsimile: &'a str,
@@ -62,8 +64,11 @@ impl<W: Write> LogWriter<W> {
         let &CallRecord { job_time, connection_time, reason, dcs, .. } = call;
         self.row_count += 1;
         let row_number = self.row_count;
+        // The row number serves as HylaFAX's communication ID.
         write!(self.out, "{date}\t{}\t{row_number:09}\t", if sent { "SEND" } else { "RECV" })?;
         write!(self.out, "{server}.line{line}\t")?;
+        // The next four fields are the job ID, job tag, sender and dialled number. A received fax
+        // has its file name, no tag, the user `fax` and the local number instead.
         if sent {
             write!(self.out, "{job}\t\"\"\t{terminal}\t\"{facsimile}\"")?;
         } else {
@@ -85,7 +90,8 @@ impl<W: Write> LogWriter<W> {
     }
 }
 
-/// Formats `span` in whole seconds, as HylaFAX does (`util/FmtTime.c++`).
+/// Formats `span` as `H:MM:SS`, dropping fractions of a second, as HylaFAX does
+/// (`util/FmtTime.c++`).
 fn format_duration(span: Span) -> String {
     let seconds = span.as_nanos() / NANOS_PER_SECOND;
     format!("{}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60)

@@ -1,5 +1,5 @@
-//! Renders a recording as a looping SVG animation. It uses SMIL rather than a script, so it can be
-//! embedded in a document as an image.
+//! Renders a recorded run as a looping SVG animation. It uses SMIL rather than a script, so it can
+//! be embedded in a web page as an image.
 //!
 //! Times are in milliseconds. The short CSS classes are defined in `chart/svg.css`: `b` is bold
 //! text, `s` is small text, and `f` fills a shape with a named colour such as `work`.
@@ -17,7 +17,7 @@ use crate::ordering::CollectByInsertion as _;
 use crate::report::chart::svg::standalone_svg;
 use crate::report::format::{escape_xml, span};
 
-/// The maximum number of transfers in an animated SVG.
+/// The maximum number of transfers (faxes and messages in transit) in an animated SVG.
 pub(crate) const MAX_TRANSFERS: usize = 300;
 
 const MAX_MAP_WIDTH: i32 = 760;
@@ -41,6 +41,7 @@ impl Animator<'_> {
         let duration = self.pacing.duration();
         let (mut values, mut times) = (String::new(), String::new());
         for (index, (at, value)) in steps.iter().enumerate() {
+            // Skip a step that the next one replaces at once, or that lies beyond the end.
             if steps.get(index + 1).is_some_and(|(next, _)| next == at) || *at >= duration {
                 continue;
             }
@@ -85,7 +86,7 @@ impl Animator<'_> {
     }
 
     /// Renders the transfer at `index` as a token that moves along its route: a labelled pill for a
-    /// message, or a sheet of paper with the job number for a document.
+    /// message, or a sheet of paper with the job number for a fax.
     fn render_transfer(&self, map: &MapLayout, index: usize) -> String {
         let transfer = &self.recording.transfers[index];
         let route = map.route(transfer.endpoints, transfer.via_pstn);
@@ -161,6 +162,7 @@ impl MapOverlay for Animator<'_> {
         });
         let mut steps: Vec<_> = steps.collect();
         steps.dedup_by(|next, previous| next.1 == previous.1);
+        // The bar starts empty, and is animated only if it has at least two different widths.
         (0, if steps.len() < 2 { String::new() } else { self.animate_attribute("width", &steps) })
     }
 
@@ -186,6 +188,7 @@ impl MapOverlay for Animator<'_> {
 
     fn congestion_elements(&self, lan: usize) -> String {
         let states = &self.recording.link_states[lan];
+        // Any abnormal status of the LAN is drawn as congestion: a thick, dashed line.
         let congestion =
             states.iter().map(|(at, status)| (self.pacing.playback_time(*at), !status.is_empty()));
         let steps: Vec<_> = std::iter::once((0, false)).chain(congestion).collect();

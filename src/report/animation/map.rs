@@ -1,9 +1,10 @@
 //! Lays out the network map and routes messages across it.
 //!
-//! From top to bottom, the map shows the facsimiles (remote fax machines), the telephone network, a
-//! row of servers, their LANs and the terminals (client PCs). Servers that do not fit wrap into
-//! further rows. A backbone on the left then joins the rows to the telephone network, and one on
-//! the right joins the LANs.
+//! From top to bottom, the map shows the facsimiles (remote fax machines), the telephone network
+//! (PSTN), a row of servers, their LANs and the terminals (client PCs). Servers that do not fit
+//! wrap into further rows. A vertical line on the left, the PSTN backbone, then joins the rows to
+//! the telephone network. One on the right, the LAN backbone, joins the LANs. Each runs 8 pixels
+//! from its edge of the map.
 
 use super::Topology;
 
@@ -16,8 +17,8 @@ const MARGIN: i32 = 20;
 pub(super) const GAP: i32 = 12;
 /// The size of a [`Chip`], the box for a terminal or facsimile.
 pub(super) const CHIP_SIZE: Point = [104, 24];
-/// The vertical distance from a LAN to its terminals.
-const LAN_LABEL_HEIGHT: i32 = 25;
+/// The vertical distance from a LAN to its terminals, which leaves space for the LAN's name.
+const LAN_TO_TERMINALS_DISTANCE: i32 = 25;
 /// The distance from a terminal's left edge to its wire. The LAN's name starts to the right of that
 /// wire.
 pub(super) const WIRE_OFFSET: i32 = 8;
@@ -35,15 +36,17 @@ pub(in crate::report) struct MapLayout {
     /// Whether cards are small and omit their labels.
     pub(super) is_compact: bool,
     pub(super) card_size: Point,
-    /// The vertical distances from a card to the telephone line above it and to the LAN below it.
+    /// The vertical distances from a card to the PSTN wire above it (`[0]`) and to the LAN below it
+    /// (`[1]`).
     card_margins: [i32; 2],
     /// The top left corner of each server's card.
     pub(super) cards: Vec<Point>,
     /// The boxes for terminals and facsimiles.
     pub(super) chips: Vec<Chip>,
-    /// The LAN segments, one per row of servers: the LAN's index and the segment's start and end.
+    /// The horizontal lines that represent the LANs, as `(LAN index, left end, right end)`. A LAN
+    /// has one for each row that its servers occupy.
     pub(super) lan_segments: Vec<(usize, Point, Point)>,
-    /// All other connections: whether each is a telephone wire, and its start and end.
+    /// All other connections, as `(belongs to the PSTN, start, end)`.
     pub(super) wires: Vec<(bool, Point, Point)>,
     /// The position and SVG `text-anchor` of each bridge's name, or `None` if there is no space for
     /// it.
@@ -95,6 +98,8 @@ impl MapLayout {
         map.place_nodes(network, columns)
     }
 
+    /// Places the facsimiles, then each LAN with its servers and terminals, then the bridge names.
+    /// `columns` is the number of cards that fit into a row.
     fn place_nodes(mut self, network: &Topology<'_>, columns: i32) -> Self {
         let facsimiles =
             (0..network.facsimiles.len()).map(|it| network.facsimile_node(it)).collect();
@@ -105,6 +110,8 @@ impl MapLayout {
                 vec![[x, at[1] + CHIP_SIZE[1]], [x, PSTN_Y], [8, PSTN_Y]];
             self.add_wire((true, [x, at[1] + CHIP_SIZE[1]], [x, PSTN_Y]));
         }
+        // `phone_y` is the y coordinate of the PSTN wire above the current row, and `column` is the
+        // row's first free column.
         let (mut phone_y, mut column, mut bottom) = (PSTN_Y, 0, PSTN_Y);
         for lan in 0..network.lans.len() {
             let is_on_lan = |it: &usize| network.servers[*it].lan == lan;
@@ -122,12 +129,13 @@ impl MapLayout {
             let left = MARGIN + column * (self.card_size[0] + GAP);
             column += lan_columns;
             let (mut segment_end, mut row_y) = ([left, phone_y], phone_y);
+            // A LAN without servers still gets one empty row, so that it is drawn.
             for row in servers.chunks(columns as usize).chain(servers.is_empty().then_some(&[][..]))
             {
                 segment_end = self.place_server_row(lan, row, [left, row_y]);
                 row_y = segment_end[1] + GAP;
             }
-            let terminals_at = [left, segment_end[1] + LAN_LABEL_HEIGHT];
+            let terminals_at = [left, segment_end[1] + LAN_TO_TERMINALS_DISTANCE];
             for (at, node) in
                 self.place_chips(terminals, "clients", terminals_at, segment_end[0] - left)
             {
@@ -136,7 +144,7 @@ impl MapLayout {
                     vec![[x, at[1]], [x, segment_end[1]], [self.size[0] - 8, segment_end[1]]];
                 self.add_wire((false, [x, segment_end[1]], [x, at[1]]));
             }
-            bottom = bottom.max(segment_end[1] + LAN_LABEL_HEIGHT + CHIP_SIZE[1] + GAP);
+            bottom = bottom.max(segment_end[1] + LAN_TO_TERMINALS_DISTANCE + CHIP_SIZE[1] + GAP);
         }
         self.size[1] = bottom;
         self.connect_rows();
@@ -149,8 +157,8 @@ impl MapLayout {
         self
     }
 
-    /// Places a row of `servers` below the telephone line at `phone_y`. Returns the right end of
-    /// their LAN segment.
+    /// Places a row of `servers` below the PSTN wire at `phone_y`. Returns the right end of their
+    /// LAN segment.
     fn place_server_row(&mut self, lan: usize, servers: &[usize], [left, phone_y]: Point) -> Point {
         let [width, height] = self.card_size;
         let (top, right) = (phone_y + self.card_margins[0], self.size[0] - 8);
@@ -212,11 +220,12 @@ impl MapLayout {
             self.lan_segments.iter().map(|(_, from, _)| from[1]).min().unwrap_or_default();
         let bottom_lan_y =
             self.lan_segments.iter().map(|(_, from, _)| from[1]).max().unwrap_or_default();
+        // `medium` indexes `backbone_paths`: 0 is the LAN, 1 is the PSTN.
         for (medium, backbone_y) in [(0, top_lan_y), (1, PSTN_Y)] {
             for path in self.backbone_paths[medium].iter_mut().filter(|path| !path.is_empty()) {
-                let right_x = path[path.len() - 1];
-                if right_x[1] != backbone_y {
-                    path.push([right_x[0], backbone_y]);
+                let path_end = path[path.len() - 1];
+                if path_end[1] != backbone_y {
+                    path.push([path_end[0], backbone_y]);
                 }
             }
         }
@@ -326,6 +335,7 @@ mod tests {
                 assert!(route.windows(2).all(is_axis_aligned), "{from} to {to}: {route:?}");
             }
         }
+        // A facsimile reaches server 9 over the PSTN, but not over the LAN.
         let pstn_route = map.route([network.facsimile_node(0), 9], true);
         assert!(
             pstn_route.len() >= 4 && map.route([network.facsimile_node(0), 9], false).is_empty()

@@ -1,6 +1,6 @@
 //! Animates a run: faxes and messages move across a map of the network, and bars show each server's
 //! line and disk usage. Works on plain names, indices and times in milliseconds, and does not
-//! depend on the simulator.
+//! depend on the simulator. A job is one fax, and a document is its pages.
 //!
 //! - `map` lays out the network and routes messages across it.
 //! - `render` draws the map as SVG.
@@ -113,8 +113,8 @@ pub(crate) struct ServerSnapshot {
     pub(crate) busy_lines: u32,
     pub(crate) waiting_documents: u64,
     pub(crate) stored_octets: u64,
-    /// The status text. If there is any, its first character is a symbol: ▨ for a failure, ▲ for a
-    /// shortage.
+    /// The status text, which is empty in normal operation. Otherwise it starts with a symbol, such
+    /// as ▨ for a failure or ▲ for a shortage or a slowdown.
     pub(crate) status: Cow<'static, str>,
 }
 
@@ -133,9 +133,13 @@ pub(crate) enum CaptionKind {
     /// Shown only when the viewer follows a single job.
     Detail,
     Plain,
+    /// A component fails or slows down, or a planned drain of a server begins.
     Fault,
+    /// A peer takes a job over.
     Takeover,
+    /// A job is refused or abandoned.
     Refusal,
+    /// A job is lost or duplicated.
     Loss,
 }
 

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 
 use super::{CaptionKind, Recording};
 
-/// The minimum playback time after a transfer starts or a caption appears.
-const MIN_GAP_MS: f64 = 2_200.0;
+/// The minimum playback time after a major event: the start of a transfer, or a caption other than
+/// a `Detail`.
+const MIN_MAJOR_GAP_MS: f64 = 2_200.0;
 /// The minimum playback time after a caption of kind `Detail`.
 const MIN_DETAIL_GAP_MS: f64 = 500.0;
 /// The maximum playback time between two events.
@@ -33,6 +34,8 @@ impl Pacing {
         let (mut previous_at, mut playback, mut after_major) = (0, 0, false);
         for (at, is_major) in events {
             if at > previous_at {
+                // The first gap is the lead-in, unless a major event at time 0 needs time to be
+                // seen.
                 playback += if keyframes.len() == 1 && !after_major {
                     LEAD_IN_MS
                 } else {
@@ -62,10 +65,10 @@ impl Pacing {
     }
 }
 
-/// Returns the playback time for a gap of `millis` in simulated time. It grows logarithmically with
-/// the gap, and is longer after a major event.
+/// Returns the playback time for a gap of `millis` in simulated time. The result grows
+/// logarithmically with the gap, up to a limit, and is longer after a major event.
 fn playback_gap(millis: u64, after_major: bool) -> u64 {
-    let min_gap = if after_major { MIN_GAP_MS } else { MIN_DETAIL_GAP_MS };
+    let min_gap = if after_major { MIN_MAJOR_GAP_MS } else { MIN_DETAIL_GAP_MS };
     (min_gap + 300.0 * libm::log2(1.0 + millis as f64 / 5_000.0)).min(MAX_GAP_MS) as u64
 }
 

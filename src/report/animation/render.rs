@@ -1,10 +1,11 @@
 //! Renders the network map as SVG. A [`MapOverlay`] supplies the elements that depend on the state
-//! of the run.
+//! of the run. A card is the box for a server, and a chip is the smaller box for client PCs or
+//! remote fax machines.
 //!
 //! The short CSS classes are defined in `chart/svg.css`. `p` marks a plot's root element, `b` is
 //! bold text and `s` is small text. `l` strokes a shape and `f` fills it, in the colour that
-//! another class names: `ink`, `work` or `rest`. The class `trunk` marks the main line of a
-//! network, not a telephone trunk.
+//! another class names: `ink` (the text colour), `work` (blue) or `rest` (grey). `lane` is the
+//! background of a bar. The class `trunk` marks the main line of a network, not a telephone trunk.
 
 use std::fmt::Write as _;
 
@@ -43,11 +44,13 @@ pub(in crate::report) trait MapOverlay {
     /// the bridges.
     fn link_status(&self, index: usize) -> String;
 
-    /// Returns the child elements that mark the drawn segment of `lan` as congested.
+    /// Returns the child elements that mark the drawn segment of `lan` while it is congested. The
+    /// result is empty if no such elements are needed.
     fn congestion_elements(&self, lan: usize) -> String;
 }
 
-/// An overlay of empty elements that the player script fills in.
+/// An overlay of empty elements, which the player script of the HTML page (`animation.js`) fills
+/// in.
 struct ScriptPlaceholders;
 
 impl MapOverlay for ScriptPlaceholders {
@@ -101,9 +104,9 @@ pub(in crate::report) fn render_map(
         );
     }
     write_link_labels(&mut svg, network, map, overlay);
-    for Chip { at: [x, y], content: node } in &map.chips {
+    for Chip { at: [x, y], content } in &map.chips {
         // A chip shows either one node (`Ok`) or a group of nodes (`Err`).
-        let name = match node {
+        let name = match content {
             Ok(index) => network.node_names().nth(*index).unwrap_or_default(),
             Err(group_label) => group_label,
         };
@@ -197,8 +200,8 @@ fn write_server_card(
              <rect class=\"{class}\" x=\"{left}\" y=\"{top}\" width=\"{bar_width}\" height=\"{bar_height}\" \
              data-full=\"{full_width}\">{animation}</rect>"
         );
-        // Ticks mark the low-space threshold on the disk bar, and separate up to 12 lines on the
-        // other.
+        // On the disk bar, a tick marks the low-space threshold. On the bar for lines, ticks
+        // separate the individual lines if there are at most 12.
         let ticks: Vec<i32> = match (is_storage, server.lines) {
             (true, _) => vec![threshold_offset as i32],
             (false, lines @ 2..=12) => {

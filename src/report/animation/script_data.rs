@@ -1,7 +1,7 @@
-//! Serializes a recording for the player script, `animation.js`.
+//! Serializes a recorded run for the player script, `animation.js`.
 //!
-//! To keep the page small, tables are flat lists of integers, each row starts with the time since
-//! the previous row, and strings are interned. Times in tables are in milliseconds.
+//! To keep the page small, each table is a flat list of integers with its rows one after another,
+//! and strings are interned. A row's time is given as the milliseconds since the previous row.
 
 use std::collections::BTreeMap;
 
@@ -28,16 +28,17 @@ struct ScriptData<'a> {
     until: u64,
     /// The names of all nodes, by node index.
     names: Vec<&'a str>,
-    /// Each server's number of lines and disk capacity.
+    /// Each server's number of lines and disk capacity in octets.
     servers: Vec<(u32, u64)>,
     /// The string table.
     #[serde(rename = "words")]
     strings: Vec<String>,
-    /// The pacing keyframes. Columns: simulated time, playback time.
+    /// The keyframes that map simulated time to playback time. Columns: simulated time, playback
+    /// time. Both are relative to the previous row.
     #[serde(rename = "beats")]
     keyframes: Vec<u64>,
-    /// The transfers. Columns: time, duration, sender, receiver, label (0 for a document), job (0
-    /// for none), whether via the PSTN.
+    /// The transfers. Columns: time, duration, sender, receiver, label (0 for a fax rather than a
+    /// message), job number (0 for none), whether via the PSTN.
     #[serde(rename = "moves")]
     transfers: Vec<u64>,
     /// A table for each server. Columns: time, busy lines, waiting documents, octets stored,
@@ -49,7 +50,8 @@ struct ScriptData<'a> {
     /// The captions. Columns: time, text, job, kind.
     #[serde(rename = "lines")]
     captions: Vec<u64>,
-    /// For each map, every node's path to the LAN backbone and to the PSTN backbone.
+    /// For each of the `MAP_WIDTHS`, every node's path to the LAN backbone (`[0]`) and to the PSTN
+    /// backbone (`[1]`).
     #[serde(rename = "maps")]
     backbone_paths: Vec<[Vec<Vec<Point>>; 2]>,
 }
@@ -97,7 +99,7 @@ fn serialize_recording(recording: &Recording<'_>, maps: Vec<MapLayout>) -> Strin
     for transfer in &recording.transfers {
         let label = transfer.label.as_ref().map_or(0, |text| strings.intern(text));
         let job = transfer.job.unwrap_or(0).into();
-        let [from, to] = transfer.endpoints.map(|end| end as u64);
+        let [from, to] = transfer.endpoints.map(|node| node as u64);
         let delta = advance_to(&mut last_time, transfer.start);
         transfers.extend([
             delta,
@@ -145,9 +147,9 @@ fn serialize_recording(recording: &Recording<'_>, maps: Vec<MapLayout>) -> Strin
         snapshots.iter().flat_map(row).collect()
     });
     let server_states = server_states.collect();
-    let link_states = recording.link_states.iter().map(|link_states| {
+    let link_states = recording.link_states.iter().map(|changes| {
         let mut last_time = 0;
-        link_states
+        changes
             .iter()
             .flat_map(|(at, state)| [advance_to(&mut last_time, *at), strings.intern(state)])
             .collect()

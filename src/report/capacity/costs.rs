@@ -1,11 +1,12 @@
-//! Describes the costs of lines or channels and of lost faxes: the cheapest capacity, and a table
-//! of nearby capacities.
+//! Describes the costs of lines or channels and of lost faxes: the cheapest capacity (number of
+//! lines or channels), and a table of nearby capacities.
 
 use super::target::spell_out_span;
 use super::{format_approx, format_capacity, format_money};
 use crate::record::capacity::{CapacityPlan, CostAnalysis, CostEstimate};
 
-/// Returns a sentence that names the cheapest number of lines or channels.
+/// Returns a sentence that names the number of lines or channels with the lowest total cost. If the
+/// runs are inconclusive, it names a range, or says that the number is unknown.
 pub(super) fn describe_cheapest(plan: &CapacityPlan, costs: &CostAnalysis) -> String {
     let Some(cheapest) = costs.cheapest else {
         let max_tried = costs
@@ -43,9 +44,9 @@ pub(crate) fn columns(plan: &CapacityPlan) -> [String; 5] {
 /// Returns the table row for one capacity.
 pub(crate) fn row(costs: &CostAnalysis, estimate: &CostEstimate) -> [String; 5] {
     let CostEstimate { capacity, capacity_cost, lost_faxes, loss_cost } = *estimate;
-    let highest_cost =
+    let highest_capacity_cost =
         costs.by_capacity.iter().map(|other| other.capacity_cost).fold(0.0, f64::max);
-    let money = |amount| format_money(amount, highest_cost);
+    let money = |amount| format_money(amount, highest_capacity_cost);
     [
         capacity.to_string(),
         money(capacity_cost),

@@ -1,9 +1,10 @@
-//! Phrases the supporting details of a capacity report: outages, waits, headroom, peak hours and
-//! the comparison with a formula.
+//! Phrases the supporting details of a capacity report: outages, waits, headroom (how far an input
+//! can change before the verdict does), peak hours and the comparison with a formula.
 //!
 //! A situation is a condition under which the targets must hold, such as normal load or an outage.
-//! Its verdict says whether the current capacity meets them. Figures for a situation describe its
-//! worst case at the current capacity.
+//! The first one is the baseline, the scenario as written. A situation's verdict says whether the
+//! current capacity meets the targets. Figures for a situation describe its worst case at the
+//! current capacity.
 
 use super::{RunClock, TargetLabels, format_approx, rate_period, spell_out_span};
 use crate::record::capacity::{
@@ -60,10 +61,10 @@ pub(crate) fn outage_notes(
     kind: &SituationKind,
     assessment: &Assessment,
 ) -> Vec<String> {
-    let Assessment { failed_part: failed, busy_hours, counts, .. } = assessment;
+    let Assessment { failed_part, busy_hours, counts, .. } = assessment;
     let mut sentences = Vec::new();
     if let (Some(part), Some(OutageSubject::EachServer | OutageSubject::EachTrunk)) =
-        (failed, kind.outage().map(|it| &it.part))
+        (failed_part, kind.outage().map(|it| &it.part))
     {
         sentences.push(format!("Worst case: {} fails.", component_name(part)));
     }
@@ -158,8 +159,8 @@ fn sampling_error_note(result: &TargetResult, runs: u32) -> Option<String> {
     ))
 }
 
-/// Returns a label for an input, and a phrase for how far the input can change before the verdict
-/// does.
+/// Returns a label for an input, such as "fax length (3.0 pages)", and a phrase for how far the
+/// input can change before the verdict does.
 pub(crate) fn describe_headroom(plan: &CapacityPlan, headroom: &Headroom) -> [String; 2] {
     let (periods_per_run, suffix) = rate_period(plan);
     let format_scaled = |factor: f64| match headroom.input {
@@ -228,8 +229,8 @@ pub(crate) const fn wait_cause(kind: Counter) -> &'static str {
 /// Describes the most frequent wait of outgoing faxes. Returns `None` if there are no outgoing
 /// faxes.
 pub(crate) fn describe_main_wait(situation: &SituationResult) -> Option<String> {
-    let Assessment { counts, main_wait, failed_part: failed, .. } = &situation.at_current_capacity;
-    (counts.get(Counter::OutboundOffered) > 0.0).then(|| match (main_wait, failed) {
+    let Assessment { counts, main_wait, failed_part, .. } = &situation.at_current_capacity;
+    (counts.get(Counter::OutboundOffered) > 0.0).then(|| match (main_wait, failed_part) {
         (None, _) => "Outgoing faxes rarely have to wait".to_owned(),
         (Some(Counter::WaitedForOutage), Some(part)) => {
             format!("Outgoing faxes mostly wait because {} is down", component_name(part))
@@ -259,6 +260,7 @@ pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
     let agrees = (low..=high).contains(&required);
     let comparison = match required.abs_diff(high) {
         _ if agrees => "agrees",
+        // The difference is at most 10 %.
         difference if difference * 10 <= high => "nearly agrees",
         _ if required < high => "gives a lower number",
         _ => "gives a higher number",
@@ -271,6 +273,7 @@ pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
         groups => format!(" in total, split between {groups} groups of lines"),
     };
     let noun = if required == 1 { noun.trim_end_matches('s') } else { noun };
+    // One erlang for an hour is one hour of calls, so this is also the total call time in hours.
     let call_hours = format_approx(formula.erlangs());
     let text = match formula.bulk_deadline {
         Some(deadline) => format!(

@@ -1,15 +1,15 @@
-//! Phrases the results of `faxsim plan` as sentences, for both the terminal and the HTML pages. The
+//! Phrases the results of `faxsim plan` as sentences, for both the console and the HTML pages. The
 //! results themselves are computed elsewhere.
 //!
-//! Capacity is a number of lines or channels. It is assessed in several situations: the baseline
-//! (the scenario as written, always first), and variants with a different load, an outage or
-//! overridden values.
+//! Capacity is a number of lines or channels, and a target is a bound that a metric must satisfy.
+//! Capacity is assessed in several situations: the baseline (the scenario as written, always
+//! first), and variants with a different load, an outage or overridden values.
 //!
 //! - `verdict`: whether the capacity is enough, how much is needed, and what to change if more
 //!   capacity does not help.
 //! - `details`: the figures that support a verdict, such as lost faxes, waits and headroom.
 //! - `target` and `costs`: labels for targets and prices.
-//! - `terminal`: the plain-text layout.
+//! - `terminal`: the plain-text layout for the console.
 
 pub(crate) mod costs;
 pub(crate) mod details;
@@ -51,8 +51,9 @@ fn with_commas(number: f64) -> String {
     text
 }
 
-/// Formats one of several amounts of money, of which `highest` is the largest. Decimals are shown
-/// only if `highest` is below 100 and either it or `amount` is not a whole number.
+/// Formats an amount of money. `highest` is a large amount shown alongside it, which sets the
+/// precision: decimals appear only if `highest` is below 100 and either it or `amount` is not a
+/// whole number.
 fn format_money(amount: f64, highest: f64) -> String {
     if highest >= 100.0 || highest.fract() == 0.0 && amount.fract() == 0.0 {
         with_commas(amount)
@@ -113,7 +114,8 @@ impl RunClock {
     }
 }
 
-/// Returns the name and the details of a situation, for a table row.
+/// Returns the name and the details of a situation as separate texts, for a table row. The details
+/// may be empty.
 pub(crate) fn situation_label(plan: &CapacityPlan, situation: &SituationResult) -> [String; 2] {
     match &situation.kind {
         SituationKind::Baseline => ["Baseline".to_owned(), String::new()],
@@ -135,7 +137,7 @@ pub(crate) fn situation_label(plan: &CapacityPlan, situation: &SituationResult) 
     }
 }
 
-/// Returns the name and the details of a situation on one line.
+/// Returns both texts of `situation_label` on one line.
 pub(crate) fn situation_name(plan: &CapacityPlan, situation: &SituationResult) -> String {
     let [name, details] = situation_label(plan, situation);
     if details.is_empty() { name } else { format!("{name}, {details}") }
@@ -247,6 +249,7 @@ mod tests {
         };
         let format_value =
             |value| TargetLabels::new(&blocking_target).format_value(&blocking_target, value);
+        // The values are fractions of blocked calls, but are shown as the percentage not blocked.
         let percentages = [0.000_001, 0.0, 0.01, 0.010_01].map(format_value);
         assert_eq!(percentages, ["99.99 %", "100 %", "99.00 %", "98.99 %"]);
         assert_eq!(

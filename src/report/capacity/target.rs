@@ -17,19 +17,23 @@ pub(crate) struct TargetLabels {
     pub(crate) short_label: String,
     /// The required level, such as "99 %".
     pub(crate) threshold: String,
-    /// The title of the chart that plots the metric against capacity: the rate of failures where
-    /// there is one, otherwise the measured quantity.
+    /// The title of the chart that plots the metric against capacity. For a fraction of calls or
+    /// faxes, the chart shows the ones that fail, such as "Incoming calls not answered". Otherwise
+    /// it shows the measured quantity.
     pub(crate) curve_title: String,
     /// The target as a question, such as "Are 99 % of incoming calls answered?".
     pub(crate) question: String,
     /// Whether values are shown as the complement of the metric: calls that get through rather than
     /// calls that are blocked.
     is_value_inverted: bool,
-    /// Whether the curve plots the complement of the metric.
+    /// Whether the chart plots the complement of the metric: for example, calls that are not
+    /// answered rather than calls that are.
     is_curve_inverted: bool,
 }
 
 impl TargetLabels {
+    /// Chooses the wording by the kind of target: answered calls, busy signals, delivery within a
+    /// time limit, blocked faxes, or any other metric.
     pub(crate) fn new(target: &ServiceTarget) -> Self {
         let limit = target.limit;
         let busy_hour_suffix =
@@ -116,6 +120,7 @@ impl TargetLabels {
     /// Returns the target in short form, such as "99 % of calls answered".
     pub(super) fn requirement(&self) -> String {
         let Self { threshold, short_label, .. } = self;
+        // A target without special wording keeps the user's comparison, such as "<= 5 min".
         if threshold.starts_with(['<', '>']) {
             format!("{short_label} {threshold}")
         } else {
@@ -123,8 +128,9 @@ impl TargetLabels {
         }
     }
 
-    /// Formats `value` to match the heading. Percentages are rounded towards the worse side, so
-    /// that a missed target never appears to be met.
+    /// Formats the metric's `value` as the quantity that `heading` names, which may be its
+    /// complement. Percentages are rounded towards the worse side, so that a missed target never
+    /// appears to be met.
     pub(crate) fn format_value(&self, target: &ServiceTarget, value: f64) -> String {
         if target.unit != "1" || metrics::is_count(&target.metric) {
             return match target.unit {
@@ -153,7 +159,7 @@ impl TargetLabels {
         format!("{:.2} percentage points", (distance * 10_000.0).ceil() / 100.0)
     }
 
-    /// Formats the confidence interval of `mean` to match the heading.
+    /// Formats the confidence interval of `mean`, with each bound as in `format_value`.
     pub(crate) fn format_interval(
         &self,
         target: &ServiceTarget,
@@ -174,7 +180,7 @@ impl TargetLabels {
         Some(if low == high { low } else { format!("{} to {high}", low.trim_end_matches(" %")) })
     }
 
-    /// Converts `value` to the quantity that the curve plots.
+    /// Converts the metric's `value` to the quantity that the chart plots.
     pub(crate) fn curve_value(&self, value: f64) -> f64 {
         if self.is_curve_inverted { 1.0 - value } else { value }
     }

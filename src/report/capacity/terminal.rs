@@ -1,4 +1,6 @@
-//! Lays out the results of `faxsim plan` as text for the console.
+//! Lays out the results of `faxsim plan` as text for the console. A situation is a condition under
+//! which the targets must hold: the baseline (the scenario as written, always first), or a variant
+//! such as an outage.
 
 use std::fmt::Write as _;
 
@@ -44,8 +46,7 @@ pub(crate) fn render_text(plan: &CapacityPlan) -> String {
     text
 }
 
-/// Renders one row per situation (the baseline or a variant of it): the capacity needed and the
-/// result of each target.
+/// Renders one row per situation: the capacity needed and the result of each target.
 fn situation_table(plan: &CapacityPlan) -> String {
     let targets = plan.situations[0].at_current_capacity.targets.iter();
     let headings: Vec<_> =
@@ -63,7 +64,8 @@ fn situation_table(plan: &CapacityPlan) -> String {
         };
         let mut values: Vec<_> =
             situation.at_current_capacity.targets.iter().map(format_cell).collect();
-        // The column headings name the baseline's targets, so other targets all go into one cell.
+        // The column headings name the baseline's targets. If this situation has different targets,
+        // their results all go into one cell.
         if !same_targets {
             values = vec![values.join("; ")];
             values.resize(headings.len(), String::new());
@@ -73,11 +75,13 @@ fn situation_table(plan: &CapacityPlan) -> String {
         [situation_name(plan, situation), needed].into_iter().chain(values).collect()
     });
     let columns = ["", plan.resource].into_iter().chain(headings.iter().map(String::as_str));
+    // The closure selects the columns to align to the right.
     render_table(columns, |column| column > 1, rows, None)
 }
 
-/// Returns the notes on a situation. Only the baseline gets notes on the busy hour, the headroom
-/// and the analytical estimate.
+/// Returns the notes on a situation. Only the baseline gets notes on the busy hour and the
+/// analytical estimate. Its headroom is added here, whereas `details::notes` covers the headroom
+/// during an outage. The main wait is omitted if it is the same as the baseline's.
 fn situation_notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<String> {
     let mut notes = details::notes(plan, situation);
     let is_baseline = situation.kind == SituationKind::Baseline;

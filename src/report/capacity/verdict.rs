@@ -1,6 +1,7 @@
-//! Phrases the verdict for each situation (the baseline or a variant of it, such as an outage):
-//! whether the capacity is enough, how much is needed, and what to change if more capacity does not
-//! help.
+//! Phrases the verdict for each situation: whether the capacity (the number of lines or channels)
+//! is enough, how much is needed, and what to change if more capacity does not help. The first
+//! situation is the baseline, the scenario as written. The others are variants of it, such as an
+//! outage.
 
 use super::{
     RunClock, TargetLabels, costs, describe_condition, format_capacity, format_volume, is_or_are,
@@ -58,8 +59,8 @@ pub(crate) fn headline(plan: &CapacityPlan) -> Vec<String> {
     sentences
 }
 
-/// Returns the verdict for the single situation of the what-if page. The verdict is provisional
-/// unless `is_complete` is set.
+/// Returns the verdict for the interactive what-if page, which has a single situation. Unless
+/// `is_complete` is set, more runs are still to come, and the wording is provisional.
 pub(crate) fn what_if_verdict(plan: &CapacityPlan, is_complete: bool) -> String {
     let situation = &plan.situations[0];
     let is_beyond_limit = |result: &TargetResult| {
@@ -94,20 +95,21 @@ fn qualify_statement(plan: &CapacityPlan, situation: &SituationResult, statement
         .then(|| describe_condition(clock, &situation.kind));
     // If the deciding target was evaluated during an outage that the scenario itself contains, name
     // that outage.
-    let scripted_outage =
+    let deciding_window =
         deciding_target(&situation.at_current_capacity).and_then(|result| result.window);
-    let scripted_outage = scripted_outage.filter(|_| {
+    let scripted_outage_window = deciding_window.filter(|_| {
         situation.kind.outage().is_none()
             && situation.at_current_capacity.verdict != TargetVerdict::Yes
     });
-    let scripted_outage = scripted_outage
+    let outage_clause = scripted_outage_window
         .map(|it| format!("during the scenario\u{2019}s outage, {}", clock.format_window(it)));
     let clauses: Vec<_> =
-        condition.into_iter().chain(scripted_outage).chain([statement.to_owned()]).collect();
+        condition.into_iter().chain(outage_clause).chain([statement.to_owned()]).collect();
     capitalise(&clauses.join(", ")) + "."
 }
 
-/// Returns the first applicable target whose verdict equals the overall verdict.
+/// Returns the first target whose verdict equals the overall verdict, ignoring targets without any
+/// traffic.
 fn deciding_target(assessment: &Assessment) -> Option<&TargetResult> {
     assessment.targets.iter().find(|result| result.applies && result.verdict == assessment.verdict)
 }
@@ -157,9 +159,9 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
         (_, range) => {
             let comparison = deciding_target(assessment).and_then(compare_with_target);
             let comparison = comparison.map_or_else(String::new, |it| format!(" ({it})"));
-            let known_sufficient = range.map(|[_, high]| high).filter(|high| *high > capacity);
+            let larger_sufficient = range.map(|[_, high]| high).filter(|high| *high > capacity);
             let remark =
-                known_sufficient.map_or_else(String::new, |high| format!("; {high} are enough"));
+                larger_sufficient.map_or_else(String::new, |high| format!("; {high} are enough"));
             format!("it is inconclusive whether {subject_and_verb} enough{comparison}{remark}")
         }
     }
@@ -307,36 +309,35 @@ pub(crate) fn blind_spot_warnings(
     kind: &SituationKind,
     assessment: &Assessment,
 ) -> Vec<String> {
-    let sentence =
-        |BlindSpot { metric, fraction: share, window, failed_part: failed }: &BlindSpot| {
-            let context = match (kind, failed, window) {
-                (SituationKind::Outage(_), Some(part), Some(window)) => {
-                    format!("with {} down {}", component_name(part), clock.format_window(*window))
-                }
-                (_, _, Some(window)) => {
-                    format!(
-                        "{}, during the scenario\u{2019}s outage {}",
-                        describe_condition(clock, kind),
-                        clock.format_window(*window)
-                    )
-                }
-                (_, _, None) => describe_condition(clock, kind),
-            };
-            let (uncounted, predicate) = match metrics::span(metric) {
-                Some(span) => (
-                    "faxes delayed by an outage",
-                    format!(
-                        "of outgoing faxes are not delivered within {}",
-                        super::spell_out_span(span)
-                    ),
-                ),
-                None => ("unanswered calls", "of incoming calls are not answered".to_owned()),
-            };
-            let percentage = format::short_percentage(*share);
-            format!(
-                "Warning: your targets do not count {uncounted}. {}, {percentage} {predicate} (`{metric}`).",
-                capitalise(&context)
-            )
+    let sentence = |BlindSpot { metric, fraction, window, failed_part }: &BlindSpot| {
+        let context = match (kind, failed_part, window) {
+            (SituationKind::Outage(_), Some(part), Some(window)) => {
+                format!("with {} down {}", component_name(part), clock.format_window(*window))
+            }
+            (_, _, Some(window)) => {
+                format!(
+                    "{}, during the scenario\u{2019}s outage {}",
+                    describe_condition(clock, kind),
+                    clock.format_window(*window)
+                )
+            }
+            (_, _, None) => describe_condition(clock, kind),
         };
+        let (uncounted, predicate) = match metrics::span(metric) {
+            Some(span) => (
+                "faxes delayed by an outage",
+                format!(
+                    "of outgoing faxes are not delivered within {}",
+                    super::spell_out_span(span)
+                ),
+            ),
+            None => ("unanswered calls", "of incoming calls are not answered".to_owned()),
+        };
+        let percentage = format::short_percentage(*fraction);
+        format!(
+            "Warning: your targets do not count {uncounted}. {}, {percentage} {predicate} (`{metric}`).",
+            capitalise(&context)
+        )
+    };
     assessment.blind_spots.iter().map(sentence).collect()
 }

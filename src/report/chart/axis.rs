@@ -44,9 +44,13 @@ pub(in crate::report) struct ValueAxis {
 }
 
 impl ValueAxis {
-    /// The axis is logarithmic if all means are positive, the values span a factor of ten, and at
-    /// least half of the means would lie in the lowest fifth of a linear axis. A linear axis starts
-    /// at 0, unless a mean is negative, or `may_zoom` is set and all values are far from 0.
+    /// Creates an axis for `points`, each a mean with its confidence interval as
+    /// `[mean, low, high]`.
+    ///
+    /// The axis is logarithmic if all means are positive, the values span at least a factor of ten,
+    /// and a linear axis would be crowded: at least half of the means, and at least two, would lie
+    /// in its lowest fifth. A linear axis starts at 0, unless a mean is negative, or `may_zoom` is
+    /// set and all values are far from 0.
     pub(in crate::report) fn new(points: &[[f64; 3]], may_zoom: bool) -> Self {
         let means = || points.iter().map(|[mean, ..]| *mean);
         let min_mean = means().fold(f64::INFINITY, f64::min);
@@ -119,12 +123,12 @@ fn format_number(value: f64) -> String {
     text.to_owned()
 }
 
-/// Returns the ticks of a logarithmic axis: 1, 2 and 5 times each power of ten, or only the powers
-/// of ten if that would give more than `target_count` ticks.
+/// Returns the ticks of a logarithmic axis: 1, 2 and 5 times each power of ten. If there would be
+/// more than `target_count` of these, returns only the powers of ten.
 pub(in crate::report) fn logarithmic_ticks(low: f64, high: f64, target_count: u32) -> Vec<f64> {
     let ticks_with = |factors: &[f64]| {
         let [first, last] = [low, high].map(|bound| libm::floor(libm::log10(bound)) as i32);
-        let powers = (first..=last).map(|power| libm::pow(10.0, f64::from(power)));
+        let powers = (first..=last).map(|exponent| libm::pow(10.0, f64::from(exponent)));
         let candidates = powers.flat_map(|power| factors.iter().map(move |factor| factor * power));
         candidates.filter(|tick| (low * 0.999..=high * 1.001).contains(tick)).collect::<Vec<_>>()
     };
@@ -177,6 +181,7 @@ mod tests {
         fn axis_has_three_ticks_and_covers_all_means(
             exponents in proptest::collection::vec(-3.0..5.0_f64, 1..12), spread in 0.0..1.5_f64, target_count in 3_u32..7,
         ) {
+            // A point is `[mean, low, high]`, with a mean of 10 to the power of `exponent`.
             let point = |exponent: &f64| {
                 [1.0, 1.0 - spread, 1.0 + spread].map(|it| it * libm::pow(10.0, *exponent))
             };

@@ -1,8 +1,8 @@
-//! Building blocks shared by pages, figures, sequence charts and animations.
+//! Building blocks shared by HTML pages, standalone figures, sequence charts and animations.
 //!
 //! - `palette` defines the colours.
 //! - `svg` writes responsive SVG with the `maud` crate; `plotting` wraps the `plotters` crate.
-//! - `axis` chooses ranges, ticks and labels; `size` converts paper sizes.
+//! - `axis` chooses ranges, ticks and labels; `size` defines figure sizes for screen and print.
 //! - `series` prepares the means of a study for plotting.
 
 pub(super) mod axis;

@@ -31,7 +31,7 @@ pub(super) const INK: Colour = Colour::new("ink", 0x1a_1d_21, Some(0xe8_ec_f0), 
 pub(super) const PALE: Colour = Colour::new("pale", 0x5c_65_6f, Some(0x9d_a8_b3), Some(0x44_44_44));
 /// Grid lines and borders.
 pub(super) const GRID: Colour = Colour::new("line", 0xd9_dd_e1, Some(0x33_3c_46), Some(0xcc_cc_cc));
-/// The background of lanes and panels.
+/// The background of panels and of the rows in a chart.
 const PANEL: Colour = Colour::new("face", 0xec_ef_f2, Some(0x22_2a_33), Some(0xe8_eb_ee));
 /// Hyperlinks.
 const LINK: Colour = Colour::new("link", 0x00_5a_9c, Some(0x8a_c6_f2), Some(0x00_00_00));
@@ -56,7 +56,7 @@ const ALL: [Colour; 13] = [
     LIGHT_GREY,
 ];
 
-/// The colours of a study's policies, in this order: the baseline, five other policies, and the
+/// The colours of a study's policies, in this order: the baseline policy, five others, and the
 /// idealised reference policy `ideal-pool`.
 pub(in crate::report) const SERIES: [Colour; 7] =
     [DARK_GREY, ORANGE, BLUE, PURPLE, VERMILION, LIGHT_GREY, GREEN];

@@ -1,8 +1,8 @@
 //! Utilities for the figures drawn with the `plotters` crate: colours, text and line styles, and
 //! the enclosing SVG document.
 //!
-//! Lengths are in the drawing units of a [`Size`] unless they are said to be in canvas units, which
-//! are `SCALE` times finer.
+//! Lengths are in the drawing units of a [`Size`] (pixels, on a screen) unless they are said to be
+//! in canvas units, which are `SCALE` times finer.
 
 use std::fmt::Write as _;
 
@@ -31,8 +31,8 @@ pub(in crate::report) const PALE: RGBColor = rgb(palette::PALE.light);
 /// The colour of grid lines.
 pub(in crate::report) const GRID: RGBColor = rgb(palette::GRID.light);
 
-/// The colours of [`SERIES`] on a light background.
-pub(in crate::report) const COLOURS: [RGBColor; SERIES.len()] = {
+/// The colours of the data series ([`SERIES`]) on a light background.
+pub(in crate::report) const SERIES_COLOURS: [RGBColor; SERIES.len()] = {
     let mut colours = [INK; SERIES.len()];
     let mut index = 0;
     while index < SERIES.len() {
@@ -65,7 +65,8 @@ pub(in crate::report) fn render_svg(
         draw(&area);
         area.present().expect(DRAWING_CANNOT_FAIL);
     }
-    // Replace the opening tag: plotters supports neither text alternatives nor style sheets.
+    // Drop the opening tag that plotters wrote. The one written below adds a text alternative and a
+    // style sheet, neither of which plotters supports.
     let body = svg.split_once('>').map_or("", |(_, body)| body);
     // Plotters writes literal colours, so the dark theme selects elements by their light colour.
     let mut dark_css = String::new();
@@ -104,16 +105,18 @@ pub(in crate::report) const fn scaled(length: i32) -> i32 {
     length * SCALE as i32
 }
 
-/// Returns a text style with the font size `size`. `x` and `y` give its horizontal and vertical
-/// alignment.
+/// Returns a text style with the font size `size` and the given alignment.
 pub(in crate::report) fn text_style<'a>(
     size: u32,
     colour: RGBColor,
-    x: HPos,
-    y: VPos,
+    horizontal: HPos,
+    vertical: VPos,
 ) -> TextStyle<'a> {
     // Plotters divides font sizes by 1.24, so compensate.
-    ("sans-serif", f64::from(size * SCALE) * 1.24).into_font().color(&colour).pos(Pos::new(x, y))
+    ("sans-serif", f64::from(size * SCALE) * 1.24)
+        .into_font()
+        .color(&colour)
+        .pos(Pos::new(horizontal, vertical))
 }
 
 /// Returns a stroke style of the given `colour` and `width`.
@@ -126,7 +129,8 @@ pub(in crate::report) fn fill_style(colour: RGBColor, opacity: f64) -> ShapeStyl
     colour.mix(opacity).filled()
 }
 
-/// Estimates an upper bound on the width of `label` at font size `size`.
+/// Estimates an upper bound on the width of `label` at font size `size`, allowing 0.6 times the
+/// font size per character.
 pub(in crate::report) fn text_width(label: &str, size: u32) -> i32 {
     (label.chars().count() as u32 * size * 6 / 10) as i32
 }
@@ -161,10 +165,12 @@ mod tests {
     fn svg_has_alt_text_size_and_dark_theme_colours() {
         let size = Size { units: [100, 50], mm_per_unit: None };
         let svg = render_svg("a < b", size, |area| {
-            area.draw(&Rectangle::new([(0, 0), (10, 10)], fill_style(COLOURS[2], 0.5))).unwrap();
+            area.draw(&Rectangle::new([(0, 0), (10, 10)], fill_style(SERIES_COLOURS[2], 0.5)))
+                .unwrap();
         });
         assert!(svg.contains("<title>a &lt; b</title>"), "{svg}");
         assert!(svg.contains("viewBox=\"0 0 1000 500\" width=\"100\""), "{svg}");
+        // The series colour is blue: #0072B2 in the light theme, and #56B4E9 in the dark one.
         assert!(svg.contains("fill=\"#0072B2\"") && svg.contains("{fill:#56B4E9}"), "{svg}");
     }
 }

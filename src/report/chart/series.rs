@@ -1,12 +1,13 @@
-//! Data preparation shared by the charts of a study's means, in pages and in figures.
+//! Data preparation for charts of a study's means, shared by HTML pages and standalone figures.
 
 use super::axis::ValueAxis;
 use crate::record::conclusion::IDEAL_POLICY;
 use crate::record::study::{StudyPlan, SweepAxis};
 use crate::statistics::interval::Interval;
 
-/// Returns the index of the colour and marker for `policy`. The baseline gets 0, the idealised
-/// reference policy gets 6, and the other policies cycle through 1 to 5.
+/// Returns the index of the colour and marker for the policy with index `policy` in the plan. The
+/// baseline gets 0, the idealised reference policy gets 6, and the other policies cycle through 1
+/// to 5.
 pub(in crate::report) fn style_index(plan: &StudyPlan, policy: usize) -> usize {
     if policy == plan.baseline {
         return 0;

@@ -1,6 +1,6 @@
 //! Figure sizes, for the screen or for print with a chosen font size.
 
-/// The font size in drawing units, the coordinates in which figures are laid out.
+/// The font size in drawing units. Figures are laid out in these units, and then scaled for print.
 const FONT_SIZE: f64 = 12.0;
 
 /// Millimetres in a typographic point.
@@ -22,7 +22,11 @@ impl Size {
     pub const SCREEN: Self = Self { units: [760, 320], mm_per_unit: None };
 
     /// Returns the size of a printed figure of `width` by `height` millimetres, with text of
-    /// `font_size` points. Fails with an error message if the figure is too small for that text.
+    /// `font_size` points.
+    ///
+    /// # Errors
+    ///
+    /// Returns a message if the figure is too small for that text.
     pub fn on_paper([width, height]: [f64; 2], font_size: f64) -> Result<Self, String> {
         let mm_per_unit = font_size * MM_PER_POINT / FONT_SIZE;
         let units = [width, height].map(|length| libm::round(length / mm_per_unit));

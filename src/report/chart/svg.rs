@@ -76,7 +76,7 @@ impl LegendEntry {
         Self::centred(&PreEscaped(CROSS), label)
     }
 
-    /// Tick marks, which stand for instantaneous events.
+    /// Short vertical marks, which stand for instantaneous events.
     pub(crate) fn ticks(label: &str) -> Self {
         Self::new(html! { path.l.bad d="M3 1v8M7 3v6M11 0v9" {} }, label)
     }
@@ -171,7 +171,8 @@ pub(crate) fn inline_svg(document: &str) -> PreEscaped<&str> {
     )
 }
 
-/// Renders links to a chart's data and to its SVG and PNG versions.
+/// Renders links to a chart's data and to its SVG and PNG versions. The PNG link also points to the
+/// SVG file, which the page's script converts.
 pub(crate) fn download_links(name: &str, data_file: &str) -> Markup {
     let file = format!("{name}.svg");
     html! { div.get { a href=(data_file) { "data" } a href=(file) { "SVG" } a.png href=(file) { "PNG" } } }
@@ -186,8 +187,8 @@ pub(crate) fn text_width(label: &str, size: f64) -> f64 {
 /// centred on its position if `is_centred` is set, and starts there otherwise. A label that would
 /// overflow the chart starts or ends at its position instead.
 ///
-/// Labels never overlap at any chart width: one that does not fit is omitted, or shown only in wide
-/// charts.
+/// Labels never overlap at any supported chart width. A label that would overlap only in a narrow
+/// chart is shown only in wide ones, and one that would overlap even there is omitted.
 pub(crate) fn label_row<'a>(
     y: i32,
     is_centred: bool,
@@ -200,7 +201,7 @@ pub(crate) fn label_row<'a>(
         let width = text_width(label, 11.0);
         let [narrow, wide] = BREAKPOINTS;
         let fits = |left: f64, chart_width: f64| left >= 0.0 && left + width <= chart_width;
-        // The fraction of the label's width that lies left of its position.
+        // Returns the anchor: the fraction of the label's width that lies left of its position.
         let anchor_for = |chart_width: f64| match is_centred {
             true if fits(at * chart_width - width / 2.0, chart_width) => 0.5,
             _ if fits(at * chart_width, chart_width) => 0.0,

@@ -16,8 +16,8 @@ pub struct Bar<'a> {
     pub count: Option<u64>,
 }
 
-/// Draws `bars` as SVG. `unit` names the things counted; `placeholder` is shown instead of a bar
-/// whose count is zero or unknown.
+/// Draws `bars` as SVG. `unit` names the things counted. If a count is zero or unknown, the text
+/// `placeholder` is shown instead of the bar.
 pub fn draw(title: &str, unit: &str, placeholder: &str, bars: &[Bar<'_>]) -> String {
     draw_counts(title, [unit, unit], placeholder, bars)
 }
@@ -29,6 +29,7 @@ pub(crate) fn draw_counts(
     placeholder: &str,
     bars: &[Bar<'_>],
 ) -> String {
+    // The scale reaches at least 9, so that a small count does not fill the whole width.
     let max_count = bars.iter().filter_map(|bar| bar.count).max().unwrap_or(0).max(9) as f64;
     let bar_width = |count: u64| css_percent(libm::log1p(count as f64) / libm::log1p(max_count));
     // The CSS classes are explained in `chart::svg`.

@@ -7,7 +7,7 @@ use super::Size;
 use crate::record::conclusion::IDEAL_POLICY;
 use crate::report::chart::axis::{linear_ticks, logarithmic_ticks, tick_labels};
 use crate::report::chart::plotting::{
-    COLOURS, Canvas, DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, draw_text_lines,
+    Canvas, DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, SERIES_COLOURS, draw_text_lines,
     fill_style, line_style, render_svg, scaled, text_style, text_width, wrap_to_width,
 };
 use crate::report::chart::series::value_axis;
@@ -39,7 +39,8 @@ pub struct Axes<'a> {
     pub up: String,
 }
 
-/// The width of the marker before a name in the legend, in drawing units.
+/// The width of the marker before a name in the legend. Like all lengths here, it is in drawing
+/// units (pixels, on a screen) until `scaled` converts it to the finer units of the canvas.
 const MARKER_WIDTH: i32 = 26;
 /// The minimum height of the plot area. The figure grows if its text would leave less.
 const MIN_PLOT_HEIGHT: i32 = 70;
@@ -114,31 +115,35 @@ pub fn draw_sized(
         .map(|title| wrap_to_width(&title, width - 16, 12));
     let top = 16 + y_and_x_titles[0].len() as i32 * LINE_HEIGHT;
     let x_axis_height = 32 + y_and_x_titles[1].len() as i32 * LINE_HEIGHT;
-    let [left_margin, legend_width, legend_height] =
+    // The space that the legend takes from the plot: height if the legend is below, width if it is
+    // beside.
+    let [left_margin, legend_column_width, legend_rows_height] =
         if size.is_narrow() { [52, 0, legend.height] } else { [78, legend.width + 8, 0] };
-    let height =
-        height.max(top + MIN_PLOT_HEIGHT + x_axis_height + legend_height).max(top + legend.height);
+    let height = height
+        .max(top + MIN_PLOT_HEIGHT + x_axis_height + legend_rows_height)
+        .max(top + legend.height);
     let legend_origin = if size.is_narrow() {
-        [8, height - legend_height + 5]
+        [8, height - legend_rows_height + 5]
     } else {
-        [width - legend_width, top + 8]
+        [width - legend_column_width, top + 8]
     };
     let legend_entry = |index: usize| {
         let (lines, [x, y]) = &legend.entries[index];
         (lines, scaled(legend_origin[0] + x), scaled(legend_origin[1] + y))
     };
     let (first, last) = (axes.values[0], axes.values[axes.values.len() - 1]);
-    let (left, right) = (scaled(left_margin), scaled(width - legend_width - 14));
-    let (plot_top, plot_bottom) = (scaled(top), scaled(height - x_axis_height - legend_height));
+    let (left, right) = (scaled(left_margin), scaled(width - legend_column_width - 14));
+    let (plot_top, plot_bottom) =
+        (scaled(top), scaled(height - x_axis_height - legend_rows_height));
     let tick_count_for = |length: i32, spacing: i32| (length / scaled(spacing)).max(3) as u32;
     let is_logarithmic = needs_logarithmic_axis(axes.values);
     let distance_from_first =
         |value: f64| if is_logarithmic { libm::log10(value / first) } else { value - first };
-    let x = |value: f64| {
+    let to_x = |value: f64| {
         left + (distance_from_first(value) / distance_from_first(last) * f64::from(right - left))
             as i32
     };
-    let y = |value: f64| {
+    let to_y = |value: f64| {
         plot_bottom - (y_axis.position(value) * f64::from(plot_bottom - plot_top)) as i32
     };
     render_svg(title, size.with_height(height as u32), |area| {
@@ -149,20 +154,20 @@ pub fn draw_sized(
             area.draw(&Text::new(label, at, style)).expect(DRAWING_CANNOT_FAIL);
         };
         for (tick, label) in y_axis.ticks(tick_count_for(plot_bottom - plot_top, 48)) {
-            stroke(vec![(left, y(tick)), (right, y(tick))], line_style(GRID, 1.0));
+            stroke(vec![(left, to_y(tick)), (right, to_y(tick))], line_style(GRID, 1.0));
             let style = text_style(12, PALE, HPos::Right, VPos::Center);
-            draw_text(&label, (left - scaled(8), y(tick)), style);
+            draw_text(&label, (left - scaled(8), to_y(tick)), style);
         }
         let choose_ticks: fn(f64, f64, u32) -> Vec<f64> =
             if is_logarithmic { logarithmic_ticks } else { linear_ticks };
         let x_ticks = choose_ticks(first, last, tick_count_for(right - left, 59));
         for (&tick, label) in x_ticks.iter().zip(tick_labels(&x_ticks)) {
             stroke(
-                vec![(x(tick), plot_bottom), (x(tick), plot_bottom + scaled(5))],
+                vec![(to_x(tick), plot_bottom), (to_x(tick), plot_bottom + scaled(5))],
                 line_style(PALE, 1.0),
             );
             let style = text_style(12, PALE, HPos::Center, VPos::Top);
-            draw_text(&label, (x(tick), plot_bottom + scaled(8)), style);
+            draw_text(&label, (to_x(tick), plot_bottom + scaled(8)), style);
         }
         stroke(vec![(left, plot_bottom), (right, plot_bottom)], line_style(PALE, 1.0));
         let title_style = text_style(12, PALE, HPos::Left, VPos::Top);
@@ -176,16 +181,17 @@ pub fn draw_sized(
         );
         let legend_style = text_style(12, INK, HPos::Left, VPos::Center);
         for (index, curve) in curves.iter().enumerate() {
-            // The idealised reference policy always gets the last colour and marker.
+            // There are seven styles. The last is reserved for the idealised reference policy.
             let style_index = if curve.name == IDEAL_POLICY { 6 } else { index % 6 };
-            let colour = COLOURS[style_index];
+            let colour = SERIES_COLOURS[style_index];
             let points = axes.values.iter().zip(&curve.points);
             let points: Vec<_> = points.filter_map(|(at, point)| Some((*at, (*point)?))).collect();
-            let upper = points.iter().map(|&(at, [_, _, high])| (x(at), y(high)));
-            let lower = points.iter().rev().map(|&(at, [_, low, _])| (x(at), y(low)));
+            let upper = points.iter().map(|&(at, [_, _, high])| (to_x(at), to_y(high)));
+            let lower = points.iter().rev().map(|&(at, [_, low, _])| (to_x(at), to_y(low)));
             let band: Vec<_> = upper.chain(lower).collect();
             area.draw(&Polygon::new(band, fill_style(colour, 0.18))).expect(DRAWING_CANNOT_FAIL);
-            let means: Vec<_> = points.iter().map(|&(at, [mean, ..])| (x(at), y(mean))).collect();
+            let means: Vec<_> =
+                points.iter().map(|&(at, [mean, ..])| (to_x(at), to_y(mean))).collect();
             stroke(means.clone(), line_style(colour, 2.0));
             for point in means {
                 draw_marker(area, style_index, point);
@@ -198,7 +204,7 @@ pub fn draw_sized(
         if let Some(exact) = exact {
             let points = axes.values.iter().zip(exact.points);
             for (at, value) in points.filter_map(|(at, point)| Some((*at, (*point)?))) {
-                draw_cross(area, (x(at), y(value)));
+                draw_cross(area, (to_x(at), to_y(value)));
             }
             let (name_lines, x, y) = legend_entry(curves.len());
             draw_cross(area, (x + scaled(10), y));
@@ -207,8 +213,8 @@ pub fn draw_sized(
     })
 }
 
-/// Returns whether most of the ascending `values` would crowd at the low end of a linear axis, as
-/// 1, 10 and 100 do.
+/// Returns whether the ascending `values` are all positive, and most of them would crowd into the
+/// lowest tenth of a linear axis, as with 1, 10 and 100.
 fn needs_logarithmic_axis(values: &[f64]) -> bool {
     let (first, last) = (values[0], values[values.len() - 1]);
     let crowded_count =
@@ -218,8 +224,8 @@ fn needs_logarithmic_axis(values: &[f64]) -> bool {
 
 /// Draws the marker of an exact value.
 fn draw_cross(area: &Canvas<'_>, (x, y): (i32, i32)) {
-    let r = scaled(6);
-    for ends in [[(x - r, y), (x + r, y)], [(x, y - r), (x, y + r)]] {
+    let radius = scaled(6);
+    for ends in [[(x - radius, y), (x + radius, y)], [(x, y - radius), (x, y + radius)]] {
         area.draw(&PathElement::new(ends.to_vec(), line_style(INK, 1.5)))
             .expect(DRAWING_CANNOT_FAIL);
     }
@@ -228,20 +234,21 @@ fn draw_cross(area: &Canvas<'_>, (x, y): (i32, i32)) {
 /// Draws the marker for `style_index`. Each style has a different shape, so that curves can be told
 /// apart without colour.
 fn draw_marker(area: &Canvas<'_>, style_index: usize, (x, y): (i32, i32)) {
-    let (r, long, short) = (scaled(4), scaled(5), scaled(2));
+    let (radius, long, short) = (scaled(4), scaled(5), scaled(2));
     // In order: circle, square, upward and downward triangle, wide and tall bar, diamond.
     let corners: &[(i32, i32)] = match style_index {
         0 => {
-            let dot = Circle::new((x, y), r, COLOURS[0].filled());
+            let dot = Circle::new((x, y), radius, SERIES_COLOURS[0].filled());
             return area.draw(&dot).expect(DRAWING_CANNOT_FAIL);
         }
-        1 => &[(-r, -r), (r, -r), (r, r), (-r, r)],
-        2 => &[(0, -long), (long, r), (-long, r)],
-        3 => &[(0, long), (long, -r), (-long, -r)],
+        1 => &[(-radius, -radius), (radius, -radius), (radius, radius), (-radius, radius)],
+        2 => &[(0, -long), (long, radius), (-long, radius)],
+        3 => &[(0, long), (long, -radius), (-long, -radius)],
         4 => &[(-long, -short), (long, -short), (long, short), (-long, short)],
         5 => &[(-short, -long), (short, -long), (short, long), (-short, long)],
         _ => &[(0, -long), (long, 0), (0, long), (-long, 0)],
     };
     let corners: Vec<_> = corners.iter().map(|(dx, dy)| (x + dx, y + dy)).collect();
-    area.draw(&Polygon::new(corners, COLOURS[style_index].filled())).expect(DRAWING_CANNOT_FAIL);
+    area.draw(&Polygon::new(corners, SERIES_COLOURS[style_index].filled()))
+        .expect(DRAWING_CANNOT_FAIL);
 }

@@ -1,5 +1,5 @@
-//! A plot of how far simulated means deviate from exact values, relative to their confidence
-//! intervals and sorted by deviation.
+//! A scatter plot of how far simulated means deviate from the exact values of theory. The
+//! deviations are sorted, and measured relative to each mean's confidence interval.
 
 use maud::html;
 
@@ -15,19 +15,21 @@ pub fn draw(title: &str, x_title: &str, deviations: &[f64]) -> String {
     let mut sorted = deviations.to_vec();
     sorted.stable_sort_by(f64::total_cmp);
     let y_limit = sorted.iter().fold(1.3, |limit: f64, it| limit.max(it.abs() * 1.08));
-    let y = |deviation: f64| libm::round(10.0 * HALF_HEIGHT * (1.0 - deviation / y_limit)) / 10.0;
+    // The y coordinate in pixels, rounded to one decimal.
+    let to_y =
+        |deviation: f64| libm::round(10.0 * HALF_HEIGHT * (1.0 - deviation / y_limit)) / 10.0;
     let count = sorted.len().max(1) as f64;
     let levels =
         [(1.0, "upper confidence limit"), (0.0, "exact value"), (-1.0, "lower confidence limit")];
     // The CSS classes are explained in `chart::svg`.
     let body = html! {
-        rect.lane y=(y(1.0)) width="100%" height=(y(-1.0) - y(1.0)) {}
+        rect.lane y=(to_y(1.0)) width="100%" height=(to_y(-1.0) - to_y(1.0)) {}
         line.l.ink x2="100%" y1=(HALF_HEIGHT) y2=(HALF_HEIGHT) {}
         @for (index, deviation) in sorted.iter().enumerate() {
-            circle.f.(if deviation.abs() > 1.0 { "bad" } else { "work" }) r="3" cx=(css_percent((index as f64 + 0.5) / count)) cy=(y(*deviation)) {}
+            circle.f.(if deviation.abs() > 1.0 { "bad" } else { "work" }) r="3" cx=(css_percent((index as f64 + 0.5) / count)) cy=(to_y(*deviation)) {}
         }
         @for (level, label) in levels {
-            @if level > 0.0 { text.s y=(y(level) + 12.0) { (label) } } @else { text.s.e x="100%" y=(y(level) - 4.0) { (label) } }
+            @if level > 0.0 { text.s y=(to_y(level) + 12.0) { (label) } } @else { text.s.e x="100%" y=(to_y(level) - 4.0) { (label) } }
         }
         text.s.m x="50%" y=(HALF_HEIGHT * 2.0 + 14.0) { (x_title) }
     };

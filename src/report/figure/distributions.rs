@@ -16,10 +16,10 @@ pub(in crate::report) const TIME_TICKS: [f64; 19] = [
     18_000.0, 43_200.0, 86_400.0, 604_800.0, 3.1536e7,
 ];
 
-/// The height of the plot including its axis, in pixels.
+/// The height of the chart, including its axis labels, in pixels.
 pub(in crate::report) const HEIGHT: i32 = 209;
 
-/// Draws `distributions` as SVG.
+/// Draws `distributions` as SVG, with one curve for each direction of traffic.
 pub fn draw(title: &str, distributions: &[DeliveryTimeCdf]) -> String {
     let curves: Vec<_> = distributions.iter().map(|it| (it.direction, &*it.points)).collect();
     let (body, legend) = render_cdfs(&curves);
@@ -34,7 +34,7 @@ pub(in crate::report) fn render_cdfs(
     let durations =
         || curves.iter().flat_map(|(_, points)| points.iter().map(|(seconds, _)| *seconds));
     let (low, high) = (durations().fold(f64::INFINITY, f64::min), durations().fold(0.0, f64::max));
-    // Extend the range to the nearest tick at each end.
+    // Widen the range to the next tick below and the next tick above.
     let low = TIME_TICKS.iter().copied().filter(|tick| *tick <= low).fold(TIME_TICKS[0], f64::max);
     let high = TIME_TICKS
         .iter()
@@ -42,12 +42,13 @@ pub(in crate::report) fn render_cdfs(
         .copied()
         .filter(|tick| *tick >= high)
         .fold(TIME_TICKS[18], f64::min);
+    // Maps a duration to its position along the logarithmic axis, from 0 to 1.
     let position = |seconds: f64| {
         (libm::log(seconds.max(low) / low) / libm::log(high / low).max(0.1)).min(1.0)
     };
     let ticks = TIME_TICKS.into_iter().filter(|tick| (low..=high).contains(tick));
     let ticks: Vec<_> = ticks.map(|tick| (position(tick), format::short_span(tick))).collect();
-    let line = |colour: &str, dashes: &str, path: &str| {
+    let stroked_path = |colour: &str, dashes: &str, path: &str| {
         html! { path.l.n.(colour) stroke-width="2.2" stroke-dasharray=(dashes) d=(path) {} }
     };
     // Paths are drawn in a box 1,000 wide and 168 high, which is then stretched to the chart's
@@ -66,7 +67,8 @@ pub(in crate::report) fn render_cdfs(
             });
         path + "H1000"
     };
-    // Each style is a colour class and a dash pattern. The classes are explained in `chart::svg`.
+    // Each style is a colour class and a dash pattern. The abbreviated CSS classes in this function
+    // are explained in `chart::svg`.
     let styles = [("work", "none"), ("ink", "5 3"), ("slow", "1 3")].into_iter().cycle();
     let curves = curves.iter().zip(styles).filter(|((_, points), _)| !points.is_empty());
     let curves: Vec<_> = curves
@@ -77,13 +79,13 @@ pub(in crate::report) fn render_cdfs(
         @for (at, _) in &ticks { line.g x1=(css_percent(*at)) x2=(css_percent(*at)) y1="8" y2="176" {} }
         (label_row(190, true, ticks.iter().map(|(at, label)| (*at, label.as_str()))))
         @for (_, path, colour, dashes) in &curves {
-            (stretch_to_width(8, 168, 1_000, &line(colour, dashes, path)))
+            (stretch_to_width(8, 168, 1_000, &stroked_path(colour, dashes, path)))
         }
         text.s y="20" { "100 % of faxes" } text.s y="104" { "50 %" } text.s y="172" { "0 %" }
         text.s.m x="50%" y="205" { "Completed within (log scale)" }
     };
-    let legend = curves
-        .iter()
-        .map(|(name, _, colour, dashes)| LegendEntry::new(line(colour, dashes, "M0 5h14"), name));
+    let legend = curves.iter().map(|(name, _, colour, dashes)| {
+        LegendEntry::new(stroked_path(colour, dashes, "M0 5h14"), name)
+    });
     (body, legend.collect())
 }

@@ -6,7 +6,7 @@ use plotters::style::text_anchor::{HPos, VPos};
 use super::Size;
 use crate::report::chart::axis::{linear_ticks, tick_labels};
 use crate::report::chart::plotting::{
-    COLOURS, DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, draw_text_lines, line_style,
+    DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, SERIES_COLOURS, draw_text_lines, line_style,
     render_svg, scaled, text_style, text_width, wrap_to_width,
 };
 
@@ -19,7 +19,7 @@ pub use crate::compat::report_figure_intervals::*;
 pub struct Dot<'a> {
     /// The row's label.
     pub name: &'a str,
-    /// The colour index, which wraps around at the end of the palette.
+    /// The index of the dot's colour in the palette. It wraps around at the end of the palette.
     #[doc(alias = "colour_index")]
     pub place: usize,
     /// The value and its confidence interval as `[value, low, high]`, or `None` if there is no
@@ -40,8 +40,9 @@ const HEADING_HEIGHT: i32 = 28;
 const TOP_MARGIN: i32 = 10;
 const BOTTOM_MARGIN: i32 = 32;
 
-/// Draws `groups` as SVG at screen size. Each group gets a heading if there is more than one. If
-/// `has_zero_line` is set, the axis includes 0 and a vertical line marks it.
+/// Draws `groups`, each a name and its rows, as SVG at screen size. If there are several groups,
+/// their names are shown as headings. If `has_zero_line` is set, the axis includes 0 and a vertical
+/// line marks it.
 pub fn draw(
     title: &str,
     x_title: &str,
@@ -72,16 +73,18 @@ pub fn draw_sized(
     has_zero_line: bool,
     groups: &[(&str, Vec<Dot<'_>>)],
 ) -> String {
+    // `units` is `[width, height]` in drawing units, which `scaled` converts to canvas units. The
+    // recurring argument 12 is the font size.
     let width = size.units[0] as i32;
     let has_headings = groups.len() > 1;
     let dots = || groups.iter().flat_map(|(_, dots)| dots);
     let name_width = dots().map(|dot| text_width(dot.name, 12)).max().unwrap_or(0);
-    let left_edge = (name_width + 24).clamp(84, 240).min(width * 3 / 10);
+    let left_margin = (name_width + 24).clamp(84, 240).min(width * 3 / 10);
     // Long headings and names wrap onto several lines.
     let heading_lines = |group_name: &str| {
         if has_headings { wrap_to_width(group_name, width - 16, 12) } else { Vec::new() }
     };
-    let name_lines = |dot: &Dot<'_>| wrap_to_width(dot.name, left_edge - 20, 12);
+    let name_lines = |dot: &Dot<'_>| wrap_to_width(dot.name, left_margin - 20, 12);
     let height_of = |lines: &[String], first_line_height: i32| {
         if lines.is_empty() {
             0
@@ -93,17 +96,18 @@ pub fn draw_sized(
         groups.iter().map(|(group_name, _)| height_of(&heading_lines(group_name), HEADING_HEIGHT));
     let rows_height: i32 =
         heading_heights.chain(dots().map(|dot| height_of(&name_lines(dot), ROW_HEIGHT))).sum();
-    let x_title = wrap_to_width(x_title, width - 16, 12);
+    let x_title_lines = wrap_to_width(x_title, width - 16, 12);
     let values: Vec<_> = dots().filter_map(|dot| dot.value).flatten().collect();
     let [x_min, x_max] = axis_range(&values, has_zero_line);
     let has_no_annotations = dots().all(|dot| dot.said.is_empty());
     let right_margin = if has_no_annotations && size.is_narrow() { 14 } else { RIGHT_MARGIN };
-    let (left, right) = (scaled(left_edge), scaled(width - right_margin));
+    let (left, right) = (scaled(left_margin), scaled(width - right_margin));
     let x =
         |value: f64| left + ((value - x_min) / (x_max - x_min) * f64::from(right - left)) as i32;
     let plot_bottom = scaled(TOP_MARGIN + rows_height);
     let size = size.with_height(
-        (TOP_MARGIN + rows_height + BOTTOM_MARGIN + x_title.len() as i32 * LINE_HEIGHT) as u32,
+        (TOP_MARGIN + rows_height + BOTTOM_MARGIN + x_title_lines.len() as i32 * LINE_HEIGHT)
+            as u32,
     );
     render_svg(title, size, |area| {
         let stroke = |points: Vec<(i32, i32)>, style: ShapeStyle| {
@@ -135,7 +139,12 @@ pub fn draw_sized(
         }
         stroke(vec![(left, plot_bottom), (right, plot_bottom)], line_style(PALE, 1.0));
         let style = text_style(12, PALE, HPos::Center, VPos::Top);
-        draw_text_lines(area, &x_title, (scaled(width / 2), plot_bottom + scaled(25)), &style);
+        draw_text_lines(
+            area,
+            &x_title_lines,
+            (scaled(width / 2), plot_bottom + scaled(25)),
+            &style,
+        );
         let mut y = TOP_MARGIN;
         for (group_name, dots) in groups {
             let heading = heading_lines(group_name);
@@ -147,17 +156,17 @@ pub fn draw_sized(
             );
             y += height_of(&heading, HEADING_HEIGHT);
             for dot in dots {
-                let name = name_lines(dot);
-                let height = height_of(&name, ROW_HEIGHT);
+                let label_lines = name_lines(dot);
+                let height = height_of(&label_lines, ROW_HEIGHT);
                 let middle = scaled(y + height / 2);
                 draw_text_lines(
                     area,
-                    &name,
+                    &label_lines,
                     (left - scaled(10), scaled(y + ROW_HEIGHT / 2)),
                     &text_style(12, PALE, HPos::Right, VPos::Center),
                 );
                 if let Some([value, low, high]) = dot.value {
-                    let colour = COLOURS[dot.place % COLOURS.len()];
+                    let colour = SERIES_COLOURS[dot.place % SERIES_COLOURS.len()];
                     stroke(vec![(x(low), middle), (x(high), middle)], line_style(colour, 2.0));
                     let style = if dot.full { colour.filled() } else { line_style(colour, 2.0) };
                     area.draw(&Circle::new((x(value), middle), scaled(5), style))

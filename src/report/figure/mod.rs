@@ -1,5 +1,5 @@
-//! SVG figures. Their labels are text rather than outlines. They support light and dark themes, are
-//! readable without colour, and have a text alternative for screen readers.
+//! SVG figures. They support light and dark themes, are readable without colour, and have a text
+//! alternative for screen readers. Their labels are SVG text elements rather than glyph outlines.
 //!
 //! The figures of studies, which are also meant for print, are drawn with the `plotters` crate.
 

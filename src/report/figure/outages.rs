@@ -1,4 +1,5 @@
-//! A timeline of outages and takeovers, with one row per network component.
+//! A timeline of outages and takeovers, with one row per network component. In a takeover, a server
+//! handles a fax on behalf of a peer.
 
 use super::over_time::{self, Panel, TimeAxis};
 use crate::report::format;
@@ -8,8 +9,8 @@ use crate::report::format;
 pub struct Row<'a> {
     /// The component's name.
     pub name: String,
-    /// The component's outages: the part that failed, and the start and end in seconds since the
-    /// start of the run.
+    /// The component's outages as `(failed part, start, end)`. Times are in seconds since the start
+    /// of the run.
     #[doc(alias = "outages")]
     pub broken: Vec<(&'static str, f64, f64)>,
     /// The number of documents handed over to peers in each time interval. Empty unless the
@@ -19,9 +20,9 @@ pub struct Row<'a> {
     pub helped: &'a [u32],
 }
 
-/// Draws one panel per row as SVG, showing the documents taken over from peers and the outages over
-/// time. The number of documents handed over appears in the panel's title.
-pub fn draw(title: &str, times: TimeAxis, rows: &[Row<'_>]) -> String {
+/// Draws one panel per row as SVG. A panel plots the documents taken over from peers over time, and
+/// hatches the outages. Its title gives the total number of documents handed over to peers.
+pub fn draw(title: &str, time_axis: TimeAxis, rows: &[Row<'_>]) -> String {
     let takeovers =
         |row: &Row<'_>| row.helped.iter().map(|&count| count.into()).collect::<Vec<f64>>();
     let series: Vec<_> = rows.iter().map(takeovers).collect();
@@ -37,5 +38,5 @@ pub fn draw(title: &str, times: TimeAxis, rows: &[Row<'_>]) -> String {
             broken: row.broken.iter().map(|(_, from, until)| (*from, *until)).collect(),
         }
     });
-    over_time::draw(title, times, &panels.collect::<Vec<_>>())
+    over_time::draw(title, time_axis, &panels.collect::<Vec<_>>())
 }

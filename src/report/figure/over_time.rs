@@ -26,7 +26,7 @@ pub struct Panel<'a> {
     pub most: Option<f64>,
     /// The upper limit of the y axis. Use the same limit for panels that are meant to be compared.
     pub top: f64,
-    /// Formats a value with its unit.
+    /// A function that formats a value with its unit.
     #[doc(alias = "format")]
     pub words: fn(f64) -> String,
     /// The start and end of each outage that affects this series, in seconds since the start of the
@@ -68,33 +68,35 @@ fn position(axis: TimeAxis, at: f64) -> f64 {
     ((at - axis.from) / (axis.until - axis.from).max(f64::MIN_POSITIVE)).clamp(0.0, 1.0)
 }
 
-/// Renders `panel` with its upper edge at `top`, in pixels. The CSS classes are explained in
+/// Renders `panel` with its upper edge at `panel_y`, in pixels. The CSS classes are explained in
 /// `chart::svg`.
-fn render_panel(axis: TimeAxis, panel: &Panel<'_>, top: i32) -> Markup {
+fn render_panel(axis: TimeAxis, panel: &Panel<'_>, panel_y: i32) -> Markup {
     let height = f64::from(PANEL_HEIGHT);
     let y = |value: f64| height * (1.0 - (value / panel.top.max(f64::MIN_POSITIVE)).min(1.0));
-    let steps = panel.values.iter().enumerate().fold(String::new(), |mut path, (index, value)| {
-        let _ = write!(path, "H{index}V{:.1}", y(*value));
-        path
-    });
-    let area_path = html! { path.f.work d={ "M0 " (PANEL_HEIGHT) (steps) "H" (panel.values.len()) "V" (PANEL_HEIGHT) "z" } {} };
+    let step_path =
+        panel.values.iter().enumerate().fold(String::new(), |mut path, (index, value)| {
+            let _ = write!(path, "H{index}V{:.1}", y(*value));
+            path
+        });
+    let area_path = html! { path.f.work d={ "M0 " (PANEL_HEIGHT) (step_path) "H" (panel.values.len()) "V" (PANEL_HEIGHT) "z" } {} };
     // Each outage is a start and a width, as fractions of the axis. A minimum width keeps short
     // ones visible.
     let outages = panel.broken.iter().map(|(from, until)| {
         let [from, until] = [*from, *until].map(|at| position(axis, at));
         (from.min(0.998), (until - from).max(0.002))
     });
+    // `most` is the capacity, and `top` is the upper limit of the y axis.
     let capacity_y = panel.most.filter(|capacity| *capacity <= panel.top).map(&y);
     html! {
-        text.b y=(top + 12) { (format::abbreviate(&panel.title, 34)) }
-        text.s.e x="100%" y=(top + 12) { "scale 0 to " ((panel.words)(panel.top)) }
-        rect.lane y=(top + 18) width="100%" height=(PANEL_HEIGHT) {}
-        (stretch_to_width(top + 18, PANEL_HEIGHT, panel.values.len(), &area_path))
+        text.b y=(panel_y + 12) { (format::abbreviate(&panel.title, 34)) }
+        text.s.e x="100%" y=(panel_y + 12) { "scale 0 to " ((panel.words)(panel.top)) }
+        rect.lane y=(panel_y + 18) width="100%" height=(PANEL_HEIGHT) {}
+        (stretch_to_width(panel_y + 18, PANEL_HEIGHT, panel.values.len(), &area_path))
         @for (from, width) in outages {
-            rect.out x=(css_percent(from)) y=(top + 18) width=(css_percent(width)) height=(PANEL_HEIGHT) {}
+            rect.out x=(css_percent(from)) y=(panel_y + 18) width=(css_percent(width)) height=(PANEL_HEIGHT) {}
         }
         @if let Some(capacity_y) = capacity_y {
-            line.l.ink x2="100%" y1=(f64::from(top + 18) + capacity_y) y2=(f64::from(top + 18) + capacity_y) stroke-dasharray="6 4" {}
+            line.l.ink x2="100%" y1=(f64::from(panel_y + 18) + capacity_y) y2=(f64::from(panel_y + 18) + capacity_y) stroke-dasharray="6 4" {}
         }
     }
 }
@@ -127,7 +129,7 @@ fn wall_clock_ticks(axis: TimeAxis, max_intervals: f64) -> Option<Vec<(f64, Stri
 /// and elapsed times otherwise.
 pub(in crate::report) fn time_ticks(axis: TimeAxis, max_intervals: f64) -> Vec<(f64, String)> {
     let elapsed_ticks = || {
-        // The extra step is a year.
+        // Elapsed times also allow a step of one year.
         let steps = TICK_STEPS.into_iter().map(f64::from).chain([31_557_600.0]);
         let step = steps.into_iter().find(|step| (axis.until - axis.from) / step <= max_intervals);
         let step = step.unwrap_or(axis.until);

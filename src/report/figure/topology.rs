@@ -26,15 +26,18 @@ pub fn draw(title: &str, record: &Record, network: &NetworkLayout) -> String {
         storage: server.storage.get(),
         low_water: 0,
     });
+    // Each LAN's terminals (client PCs) are drawn as one label that gives their number,
+    // `lan_entry.2`.
     let terminals = network.lans.iter().enumerate();
-    let terminals = terminals.filter_map(|(lan, it)| Some((count_label(it.2, "client")?, lan)));
+    let terminals = terminals
+        .filter_map(|(index, lan_entry)| Some((count_label(lan_entry.2, "client")?, index)));
     let terminals: Vec<_> = terminals.collect();
-    let facsimiles = count_label(network.facsimiles, "fax machine");
+    let fax_machines_label = count_label(network.facsimiles, "fax machine");
     let bridges = network.bridges.iter();
     let topology = animation::Topology {
         servers: servers.collect(),
         terminals: terminals.iter().map(|(label, lan)| (label.as_str(), *lan)).collect(),
-        facsimiles: facsimiles.iter().map(String::as_str).collect(),
+        facsimiles: fax_machines_label.iter().map(String::as_str).collect(),
         lans: network.lans.iter().map(|(name, ..)| name.as_str()).collect(),
         bridges: bridges
             .map(|(name, joined_lans)| {
@@ -47,7 +50,8 @@ pub fn draw(title: &str, record: &Record, network: &NetworkLayout) -> String {
     standalone_svg(title, title, &[], map.size, true, &body)
 }
 
-/// A map overlay that shows the mean utilisation of lines, disks and LANs.
+/// A map overlay that shows the mean utilisation of lines, disks and LANs. It leaves out server
+/// status and congestion, which vary over time.
 struct MeanUtilisation<'a>(&'a Record);
 
 impl MapOverlay for MeanUtilisation<'_> {

@@ -1,4 +1,5 @@
-//! Renders findings as JSON for scripts. `docs/reports.md` describes the fields.
+//! Renders the results of the `run`, `compare` and `plan` commands as JSON for scripts.
+//! `docs/reports.md` describes the fields.
 
 pub(crate) mod plan;
 pub(crate) mod run;
@@ -25,8 +26,9 @@ pub(super) fn interval_json(interval: Option<Interval>) -> Json {
     interval.map_or(Json::Null, |it| json!([round_portably(it.low), round_portably(it.high)]))
 }
 
-/// Returns the name of a verdict in CSV and JSON. If the metric has a preferred direction
-/// (`better`), a significant difference is "better" or "worse" rather than "more" or "less".
+/// Returns the name that CSV and JSON use for the verdict of a comparison. If the metric has a
+/// preferred direction (`better`), a significant difference is "better" or "worse" rather than
+/// "more" or "less". Identical values and insignificant differences are both "not told apart".
 pub fn verdict_name(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
     match (verdict, better) {
         (PairedVerdict::NotToldApart | PairedVerdict::Same, _) => "not told apart",

@@ -12,26 +12,27 @@ use crate::record::revision::REVISION;
 use crate::record::sizing::{Sizing, SizingTrial, TargetVerdict};
 use crate::record::window::Window;
 
-/// Renders the capacity assessment of a scenario's lines or channels in each situation (the
-/// baseline or a variant of it, such as an outage).
+/// Renders the capacity assessment of a scenario's lines or channels in each situation. A situation
+/// is the scenario as written (the baseline) or a variant of it, such as one with an outage.
 pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
-    let full_situation_json = |situation: &SituationResult| {
+    let situation_with_capacity_json = |situation: &SituationResult| {
         let mut object = situation_json(
             &situation.kind,
             &situation.at_current_capacity,
             situation.remedy.as_ref().map(|it| &it.bottleneck),
         );
-        object["needed"] = needed_json(&situation.needed);
+        object["needed"] = required_capacity_json(&situation.needed);
         object["headroom"] = situation.headroom.iter().map(headroom_json).collect();
+        // A remedy is the change that is needed when more lines or channels do not help.
         if let Some(Remedy {
-            current_and_required: Some((capacity, required)),
-            next_bottleneck: next,
+            current_and_required: Some((current, required)),
+            next_bottleneck,
             ..
         }) = &situation.remedy
         {
-            object["remedy"]["capacity"] = json!(capacity);
-            object["remedy"]["needed"] = needed_json(required);
-            object["remedy"]["next"] = next.as_ref().map_or(Json::Null, bottleneck_json);
+            object["remedy"]["capacity"] = json!(current);
+            object["remedy"]["needed"] = required_capacity_json(required);
+            object["remedy"]["next"] = next_bottleneck.as_ref().map_or(Json::Null, bottleneck_json);
         }
         object
     };
@@ -41,7 +42,7 @@ pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
         "resource": plan.resource,
         "capacity": plan.current,
         "servers": plan.servers,
-        "situations": plan.situations.iter().map(full_situation_json).collect::<Json>(),
+        "situations": plan.situations.iter().map(situation_with_capacity_json).collect::<Json>(),
         "formula": formula.map(|it| json!({ "name": it.name, "erlangs": round_portably(it.erlangs()), "needed": it.required })),
         "costs": plan.costs.as_ref().map(costs_json),
     }))
@@ -53,7 +54,7 @@ pub(crate) fn render_search(
     sizing: &Sizing,
     situations: &[(SituationKind, Assessment, Option<Bottleneck>)],
 ) -> String {
-    let trial_json = |trial: &SizingTrial| {
+    let tried_value_json = |trial: &SizingTrial| {
         json!({
             "value": trial.value,
             "target": trial.target,
@@ -75,19 +76,21 @@ pub(crate) fn render_search(
             "enough": sizing.answer,
             "inconclusive": sizing.undecided,
             "too_few": sizing.misses,
-            "tried": sizing.tried.iter().map(trial_json).collect::<Json>(),
+            "tried": sizing.tried.iter().map(tried_value_json).collect::<Json>(),
         },
     }))
 }
 
-const fn verdict_name(met: TargetVerdict) -> &'static str {
-    match met {
+/// Returns the JSON name of the verdict on whether a target is met.
+const fn verdict_name(verdict: TargetVerdict) -> &'static str {
+    match verdict {
         TargetVerdict::Yes => "met",
         TargetVerdict::No => "missed",
         TargetVerdict::Undecided => "inconclusive",
     }
 }
 
+/// Returns the fields of a situation that the outputs of `render_plan` and `render_search` share.
 fn situation_json(
     kind: &SituationKind,
     assessment: &Assessment,
@@ -126,6 +129,7 @@ fn situation_json(
     })
 }
 
+/// Returns a time window as `[start, end]`, in seconds since the start of the run.
 fn window_json(Window { from, until }: Window) -> Json {
     json!([from.as_secs_f64(), until.as_secs_f64()])
 }
@@ -143,10 +147,12 @@ fn target_json(result: &TargetResult) -> Json {
     })
 }
 
+/// Renders a blind spot: poor service that none of the user's targets measures.
 fn blind_spot_json(spot: &BlindSpot) -> Json {
     json!({
         "metric": spot.metric,
-        // The metric counts successes, whereas `fraction` counts failures.
+        // `spot.fraction` is the fraction of calls or faxes that were served poorly. The metric
+        // measures the successful ones, so it is the complement.
         "mean": round_portably(1.0 - spot.fraction),
         "window_s": spot.window.map(window_json),
         "failed_part": spot.failed_part.as_ref().map(Component::path),
@@ -154,7 +160,7 @@ fn blind_spot_json(spot: &BlindSpot) -> Json {
 }
 
 fn bottleneck_json(bottleneck: &Bottleneck) -> Json {
-    let (name, part) = match bottleneck {
+    let (limit_kind, part) = match bottleneck {
         Bottleneck::SinglePoint(part) => ("single_point", Some(part.path())),
         Bottleneck::Outage(part) => ("outage", Some(part.path())),
         Bottleneck::NoFailover => ("failover", None),
@@ -167,11 +173,11 @@ fn bottleneck_json(bottleneck: &Bottleneck) -> Json {
             return json!({ "limit": "delay", "part": null, "cause": cause.name() });
         }
     };
-    json!({ "limit": name, "part": part })
+    json!({ "limit": limit_kind, "part": part })
 }
 
-fn needed_json(needed: &RequiredCapacity) -> Json {
-    json!({ "enough": needed.min_sufficient, "inconclusive": needed.undecided, "too_few": needed.max_insufficient })
+fn required_capacity_json(required: &RequiredCapacity) -> Json {
+    json!({ "enough": required.min_sufficient, "inconclusive": required.undecided, "too_few": required.max_insufficient })
 }
 
 fn headroom_json(headroom: &Headroom) -> Json {
@@ -188,9 +194,9 @@ fn headroom_json(headroom: &Headroom) -> Json {
 
 fn costs_json(costs: &CostAnalysis) -> Json {
     let tried = costs.by_capacity.iter().map(|cost| {
-        let [capacity_cost, lost_faxes, lost_cost] =
+        let [capacity_cost, lost_faxes, cost_of_lost_faxes] =
             [cost.capacity_cost, cost.lost_faxes, cost.loss_cost].map(round_portably);
-        json!({ "capacity": cost.capacity, "capacity_cost": capacity_cost, "lost_faxes": lost_faxes, "lost_cost": lost_cost })
+        json!({ "capacity": cost.capacity, "capacity_cost": capacity_cost, "lost_faxes": lost_faxes, "lost_cost": cost_of_lost_faxes })
     });
     json!({ "cheapest": costs.cheapest, "inconclusive": costs.undecided, "tried": tried.collect::<Json>() })
 }

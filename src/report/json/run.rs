@@ -9,7 +9,7 @@ use crate::record::events::Direction;
 use crate::record::findings::{Component, Harm, OutageFinding, PartState, TimeBreakdown};
 use crate::record::revision::REVISION;
 
-/// Renders the findings of a run (fax counts, outages, and the causes of losses and delays), and
+/// Renders the analysis of a run (fax counts, outages, and the causes of losses and delays), and
 /// every metric keyed by name.
 pub(crate) fn render(results: &Results) -> String {
     let (record, findings) = (&results.record, &results.run.findings);
@@ -41,6 +41,7 @@ pub(crate) fn render(results: &Results) -> String {
     }))
 }
 
+/// Renders a group of faxes that were lost, duplicated, failed or late for the same reason.
 fn harm_json(harm: &Harm) -> Json {
     json!({
         "kind": harm.kind.name(),

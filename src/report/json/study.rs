@@ -1,4 +1,7 @@
 //! Renders the results of `faxsim compare` as JSON.
+//!
+//! A finding is the result for one metric in one variation under one policy. The policies are
+//! listed in `plan.rules`.
 
 use serde_json::{Value as Json, json};
 
@@ -8,19 +11,20 @@ use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::statistics::significance::Difference;
 
-/// Renders every mean and difference. `revision` is the model revision that produced the runs.
+/// Renders every mean and every difference from the baseline policy. `revision` is the model
+/// revision that produced the runs.
 pub(crate) fn render(revision: u32, plan: &StudyPlan, findings: &[Finding]) -> String {
     pretty_print(&build_document(revision, plan, findings))
 }
 
-/// Like [`render`], but adds the study's conclusion.
+/// Like [`render`], but adds the study's conclusion under the key `findings`.
 pub(crate) fn render_with_conclusion(
     revision: u32,
     plan: &StudyPlan,
     findings: &[Finding],
 ) -> String {
     let table = FindingsTable { plan, findings };
-    let Conclusion { worst_findings: worst, near_worst, worst_variation: variation, comparison } =
+    let Conclusion { worst_findings, near_worst, worst_variation, comparison } =
         Conclusion::new(table);
     let finding_json = |&at @ [variation, policy, metric]: &FindingIndex| {
         json!({
@@ -45,14 +49,15 @@ pub(crate) fn render_with_conclusion(
     let variation_name = |variation: &usize| &plan.variations[*variation].name;
     let mut object = build_document(revision, plan, findings);
     object["findings"] = json!({
-        "worst_variation": variation_name(&variation),
+        "worst_variation": variation_name(&worst_variation),
         "near_worst": near_worst.iter().map(variation_name).collect::<Vec<_>>(),
-        "worst": findings_to_json(&worst),
+        "worst": findings_to_json(&worst_findings),
         "comparison": comparison,
     });
     pretty_print(&object)
 }
 
+/// Builds the JSON object without the conclusion. The key `found` holds one row per finding.
 fn build_document(revision: u32, plan: &StudyPlan, findings: &[Finding]) -> Json {
     let rows: Vec<_> = findings
         .iter()

@@ -25,15 +25,17 @@ pub(crate) fn html(recording: &Recording<'_>) -> String {
     let title = if recording.title.is_empty() { "Simulation run" } else { recording.title };
     let (maps, data) = render_player_data(recording);
     let style = html! { style { (PreEscaped(STYLE)) } };
-    let context = html! { span { "policy " (format::policy_name(recording.policy)) } a href=(super::FILE) { "Back to the report" } };
+    let context_line = html! { span { "policy " (format::policy_name(recording.policy)) } a href=(super::FILE) { "Back to the report" } };
     let truncation_note = if recording.is_truncated {
         " It ends before the run does, because the number of messages is limited."
     } else {
         ""
     };
-    // `SCRIPT` finds the elements by their ids, and fills in the empty ones.
+    // `SCRIPT` finds the elements by their ids, and fills in the empty ones. `stage` holds the
+    // maps, `at` is the time slider and `marks` its markers, and `whom` describes the selected fax
+    // or server. The class `n` marks a numeric cell.
     let body = html! {
-        (page_header(&context, title, &format!("An animation of the run. Idle periods are fast-forwarded.{truncation_note}"), &[]))
+        (page_header(&context_line, title, &format!("An animation of the run. Idle periods are fast-forwarded.{truncation_note}"), &[]))
         (svg::render_legend(&map_legend()))
         noscript { p { "The animation needs JavaScript. " a href=(super::FILE) { "The report" } " does not." } }
         div #stage {

@@ -30,7 +30,7 @@ pub struct Campaign<'a> {
     pub runs: u64,
     /// Whether a time limit or the user stopped the campaign early.
     pub stopped: bool,
-    /// The number of runs that were repeated to check determinism.
+    /// The number of runs that were executed a second time to check determinism.
     #[doc(alias = "repeated")]
     pub twice: u64,
     /// The number of runs that violated an invariant.
@@ -41,7 +41,7 @@ pub struct Campaign<'a> {
     pub marks: Vec<(&'static str, u32)>,
 }
 
-/// Writes the number of runs that reached each coverage point as CSV.
+/// Writes a CSV table with each coverage point and the number of runs that reached it.
 pub fn write_coverage_csv(campaign: &Campaign<'_>, out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["mark", "runs"])?;
@@ -51,7 +51,7 @@ pub fn write_coverage_csv(campaign: &Campaign<'_>, out: impl Write) -> csv::Resu
     Ok(out.flush()?)
 }
 
-/// Returns the coverage figure.
+/// Returns a list with one figure, a bar chart of the coverage.
 pub fn figures(campaign: &Campaign<'_>) -> Vec<Figure> {
     let bar = |&(name, runs): &(&'static str, u32)| bars::Bar {
         name: invariants::coverage_point_name(name),
@@ -79,10 +79,18 @@ pub fn html(
     figures: &[Figure],
     (command, files): (&Command, &[&str]),
 ) -> String {
-    let Campaign { title, seed, runs, stopped, twice, broken, marks } = campaign;
+    let Campaign {
+        title,
+        seed: first_seed,
+        runs,
+        stopped,
+        twice: repeated_runs,
+        broken: violating_runs,
+        marks: coverage,
+    } = campaign;
     let title = if title.is_empty() { "A network" } else { title };
     let run_or_runs = |runs: u64| if runs == 1 { "run" } else { "runs" };
-    let reached_count = marks.iter().filter(|(_, runs)| *runs > 0).count();
+    let reached_count = coverage.iter().filter(|(_, runs)| *runs > 0).count();
     let no_violation_text = match runs {
         0 => "No run finished.".to_owned(),
         _ => {
@@ -93,24 +101,27 @@ pub fn html(
         }
     };
     let [headline, lead] = violation::summarise(violations, &no_violation_text);
-    let context = html! {
+    let context_line = html! {
         b { (title) }
-        span { "random runs, seeds " (seed) " to " (seed + runs.saturating_sub(1)) }
+        span { "random runs, seeds " (first_seed) " to " (first_seed + runs.saturating_sub(1)) }
     };
     let key_figures = [
         (
             html! { (format_thousands(*runs)) },
             format!("{} with random faxes, settings and faults", run_or_runs(*runs)),
         ),
-        (html! { (broken) " " (status_icon(*broken == 0)) }, "violated an invariant".to_owned()),
-        (html! { (reached_count) " of " (marks.len()) }, "coverage marks reached".to_owned()),
         (
-            html! { (format_thousands(*twice)) },
-            format!("{} repeated to check determinism", run_or_runs(*twice)),
+            html! { (violating_runs) " " (status_icon(*violating_runs == 0)) },
+            "violated an invariant".to_owned(),
+        ),
+        (html! { (reached_count) " of " (coverage.len()) }, "coverage marks reached".to_owned()),
+        (
+            html! { (format_thousands(*repeated_runs)) },
+            format!("{} repeated to check determinism", run_or_runs(*repeated_runs)),
         ),
     ];
     let body = html! {
-        (page_header(&context, &headline, &lead, &key_figures))
+        (page_header(&context_line, &headline, &lead, &key_figures))
         (violation::render_violations(violations))
         section {
             @for figure in figures {

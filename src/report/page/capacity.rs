@@ -1,6 +1,15 @@
-//! The capacity planning page, which answers whether a site has enough lines or channels. For each
-//! situation (the baseline or a variant of it, such as an outage), it shows the verdict and the
-//! required and available capacity. It fits on one printed sheet and has no script.
+//! The capacity planning page, which answers whether a site has enough lines or channels. It shows
+//! the verdict and the required and available capacity for each situation. A situation is the
+//! scenario as written (the baseline) or a variant of it, such as one with an outage. The page fits
+//! on one printed sheet and has no script.
+//!
+//! The less obvious CSS classes are:
+//!
+//! - `asked`: the question at the top. `said`: text for screen readers only.
+//! - `need`, `spare`, `miss`: capacity that is needed, spare or missing.
+//! - `you`: the line that marks the current capacity. `top`: an hourly peak.
+//! - `m`, `e`: text anchored at its middle or its end. `s`: text in the strong colour.
+//! - `n`: a numeric table cell.
 
 use std::fmt::Write as _;
 
@@ -37,7 +46,7 @@ pub(crate) struct ScenarioSource<'s> {
     pub(crate) text: &'s str,
 }
 
-/// Renders the page.
+/// Renders the page. `files` are the names of the files written beside it.
 pub(crate) fn html(
     plan: &CapacityPlan,
     source: &ScenarioSource<'_>,
@@ -45,13 +54,13 @@ pub(crate) fn html(
     files: &[&str],
 ) -> String {
     let baseline = &plan.situations[0];
-    let noun = plan.resource;
+    let resource = plan.resource;
     let title = if source.title.is_empty() { source.name } else { source.title };
     let body = html! {
         header {
             p.asked { (title) ": " (format_volume(plan, baseline)) ". " (format_questions(plan)) }
-            @let verdicts = headline(plan);
-            h1.long[verdicts.concat().len() > LONG_HEADLINE_BYTES] { @for sentence in verdicts { span { (sentence) } " " } }
+            @let headline_sentences = headline(plan);
+            h1.long[headline_sentences.concat().len() > LONG_HEADLINE_BYTES] { @for sentence in headline_sentences { span { (sentence) } " " } }
         }
         @for warning in warnings(plan) { p.note { b { (warning) } } }
         (situations_table(plan))
@@ -84,7 +93,7 @@ pub(crate) fn html(
     let current = plan.current;
     let per_server = if plan.servers > 1 { " per server" } else { "" };
     render_page_with_head(
-        &format!("Are {current} {noun}{per_server} enough? {title}"),
+        &format!("Are {current} {resource}{per_server} enough? {title}"),
         &head,
         &body,
     )
@@ -106,7 +115,7 @@ pub(super) fn data_url(text: &str) -> String {
 /// Renders the main table: for each situation, the required capacity and the result for each
 /// target.
 fn situations_table(plan: &CapacityPlan) -> Markup {
-    let noun = plan.resource;
+    let resource = plan.resource;
     let conclusive = plan
         .situations
         .iter()
@@ -119,7 +128,7 @@ fn situations_table(plan: &CapacityPlan) -> Markup {
             thead { tr {
                 td {}
                 th scope="col" {
-                    (capitalise(noun)) " needed " (legend_swatch("need")) " and to spare " (legend_swatch("spare"))
+                    (capitalise(resource)) " needed " (legend_swatch("need")) " and to spare " (legend_swatch("spare"))
                     @if max_needed > plan.current { ", too few " (legend_swatch("miss")) }
                 }
                 @for result in targets {
@@ -129,13 +138,16 @@ fn situations_table(plan: &CapacityPlan) -> Markup {
             } }
             tbody { @for situation in &plan.situations {
                 @let [name, detail] = situation_label(plan, situation);
-                @let [needed, spare] = describe_needed(plan, situation);
+                @let [needed_text, spare_text] = describe_needed(plan, situation);
                 tr {
                     th scope="row" { (name) @if !detail.is_empty() { " " small { (detail) } } }
                     td {
-                        (capacity_boxes(plan.current, situation, max_capacity)) (needed)
-                        @if !spare.is_empty() { ", " b { (spare) } }
+                        (capacity_boxes(plan.current, situation, max_capacity)) (needed_text)
+                        @if !spare_text.is_empty() { ", " b { (spare_text) } }
                     }
+                    // A situation whose targets differ from the baseline's does not fit the column
+                    // headings, so its
+                    // results share one cell and carry their own labels.
                     @if has_baseline_targets(plan, situation) {
                         @for result in &situation.at_current_capacity.targets { td { (render_target_result(result)) } }
                     } @else {
@@ -157,8 +169,8 @@ fn headroom_table(plan: &CapacityPlan) -> Markup {
         table.list {
             thead { tr { th { "Assumption" } th { "Headroom with " (plan.current) " " (plan.resource) } } }
             @for entry in &plan.situations[0].headroom {
-                @let [assumption, limit] = details::describe_headroom(plan, entry);
-                tr { td { (capitalise(&assumption)) } td { (limit) } }
+                @let [assumption, headroom_text] = details::describe_headroom(plan, entry);
+                tr { td { (capitalise(&assumption)) } td { (headroom_text) } }
             }
         }
     }
@@ -204,26 +216,30 @@ fn capacity_boxes(current: u32, situation: &SituationResult, max_capacity: u32) 
         ("spare", needed.min(current)..current),
         ("miss", current..needed.max(current)),
     ];
-    // `left` maps a box's index to its x coordinate. `box_width` is `None` for a continuous bar.
-    let (left, box_width) = if max_capacity > MAX_BOXES {
+    // `box_x` maps a box's index to its x coordinate. `box_width` is `None` for a continuous bar.
+    let (box_x, box_width) = if max_capacity > MAX_BOXES {
         (
-            Box::new(|at: u32| f64::from(at) * 429.0 / f64::from(max_capacity))
+            Box::new(|index: u32| f64::from(index) * 429.0 / f64::from(max_capacity))
                 as Box<dyn Fn(u32) -> f64>,
             None,
         )
     } else {
-        (Box::new(|at: u32| f64::from(at * 14 + at / 10 * 5)) as Box<dyn Fn(u32) -> f64>, Some(11))
+        (
+            Box::new(|index: u32| f64::from(index * 14 + index / 10 * 5))
+                as Box<dyn Fn(u32) -> f64>,
+            Some(11),
+        )
     };
     let total_width =
-        if box_width.is_some() { left(max_capacity.max(30) - 1) + 14.0 } else { 431.0 };
+        if box_width.is_some() { box_x(max_capacity.max(30) - 1) + 14.0 } else { 431.0 };
     let outline = |range: std::ops::Range<u32>| match box_width {
         _ if range.is_empty() => String::new(),
         None => {
-            format!("M{:.1} 1H{:.1}V25H{0:.1}z", left(range.start) + 1.0, left(range.end) + 1.0)
+            format!("M{:.1} 1H{:.1}V25H{0:.1}z", box_x(range.start) + 1.0, box_x(range.end) + 1.0)
         }
-        Some(box_width) => {
-            concat_paths(range, |at| format!("M{} 1h{box_width}v24h-{box_width}z", left(at) + 1.0))
-        }
+        Some(box_width) => concat_paths(range, |index| {
+            format!("M{} 1h{box_width}v24h-{box_width}z", box_x(index) + 1.0)
+        }),
     };
     html! {
         svg.cells viewBox=(format!("0 0 {total_width} 26")) aria-hidden="true" {
@@ -232,14 +248,15 @@ fn capacity_boxes(current: u32, situation: &SituationResult, max_capacity: u32) 
     }
 }
 
-/// The edges of the plot area, in a chart of 400 by 190 units.
+/// The left edge of the plot area, in a chart of 400 by 190 units. The next three constants are its
+/// other edges.
 const LEFT: f64 = 48.0;
 const RIGHT: f64 = 392.0;
 const TOP: f64 = 14.0;
 const BOTTOM: f64 = 156.0;
 
 /// Returns the smallest of 1, 2, 5, 10, 20, ... times `unit` that is at least `value`.
-fn round_up(value: f64, mut unit: f64) -> f64 {
+fn round_up_to_1_2_5(value: f64, mut unit: f64) -> f64 {
     loop {
         for factor in [1.0, 2.0, 5.0] {
             if factor * unit >= value {
@@ -253,22 +270,23 @@ fn round_up(value: f64, mut unit: f64) -> f64 {
 /// More curves than this are hard to tell apart.
 const MAX_CURVES: usize = 4;
 
-/// Renders the metric of the baseline's limiting target (the one that rules out a smaller capacity)
-/// against the number of lines or channels. Other situations that the same target limits get a
-/// curve too.
+/// Renders a chart of one metric against the number of lines or channels. The metric is that of the
+/// baseline's limiting target, which is the target that rules out a smaller capacity. Other
+/// situations with the same limiting target get a curve too.
 pub(super) fn target_chart(plan: &CapacityPlan) -> Markup {
     let baseline = &plan.situations[0];
     let result = &baseline.at_current_capacity.targets[baseline.limiting_target];
     let labels = TargetLabels::new(&result.target);
-    let noun = plan.resource;
+    let resource = plan.resource;
+    // The unit "1" means dimensionless.
     let is_fraction = result.target.unit == "1" && result.target.limit <= 1.0;
     let limit = labels.curve_value(result.target.limit);
     let comparable = plan
         .situations
         .iter()
         .filter(|it| it.at_current_capacity.targets[it.limiting_target].target == result.target);
-    // Skip situations in which no capacity reaches the limit: their curves would lie outside the
-    // chart.
+    // Skip situations that have no curve, or in which no capacity meets the target. The curves of
+    // the latter would lie outside the chart. The baseline is always drawn.
     let comparable = comparable.filter(|it| {
         std::ptr::eq(*it, baseline) || !it.needed.is_out_of_reach() && !it.curve.is_empty()
     });
@@ -280,7 +298,7 @@ pub(super) fn target_chart(plan: &CapacityPlan) -> Markup {
         baseline.curve.iter().map(|(_, value)| labels.curve_value(*value)).fold(highest, f64::min);
     // Zoom in on the region around the limit, even if that clips the highest values.
     let visible_max = highest.min((limit * 10.0).max(lowest * 2.0)).max(limit * 1.5);
-    let y_max = round_up(visible_max, if is_fraction { 1e-4 } else { 1e-3 });
+    let y_max = round_up_to_1_2_5(visible_max, if is_fraction { 1e-4 } else { 1e-3 });
     let min_capacity = points().map(|(capacity, _)| *capacity).min().unwrap_or(0);
     let max_capacity =
         points().map(|(capacity, _)| *capacity).max().unwrap_or(1).max(min_capacity + 1);
@@ -289,17 +307,17 @@ pub(super) fn target_chart(plan: &CapacityPlan) -> Markup {
             / f64::from(max_capacity - min_capacity)
     };
     let y = |value: f64| BOTTOM - (BOTTOM - TOP) * value / y_max;
-    let unit = if is_fraction { " %" } else { "" };
-    let ticks = [0.0, y_max / 2.0, y_max];
+    let tick_suffix = if is_fraction { " %" } else { "" };
+    let y_ticks = [0.0, y_max / 2.0, y_max];
     let y_title = match result.target.unit {
         "1" if is_fraction => "Percentage".to_owned(),
         "1" => "Mean".to_owned(),
         unit => format!("Mean ({unit})"),
     };
     let x_title = if plan.servers > 1 {
-        format!("{} per server", capitalise(noun))
+        format!("{} per server", capitalise(resource))
     } else {
-        capitalise(noun)
+        capitalise(resource)
     };
     let format_tick = |value: f64| {
         if is_fraction {
@@ -308,8 +326,10 @@ pub(super) fn target_chart(plan: &CapacityPlan) -> Markup {
             format!("{}", round_to_thousandths(value))
         }
     };
-    let step = (round_up(f64::from(max_capacity - min_capacity) / 6.0, 1.0) as u32).max(1);
-    let x_ticks = (min_capacity..=max_capacity).filter(|capacity| capacity.is_multiple_of(step));
+    let x_tick_step =
+        (round_up_to_1_2_5(f64::from(max_capacity - min_capacity) / 6.0, 1.0) as u32).max(1);
+    let x_ticks =
+        (min_capacity..=max_capacity).filter(|capacity| capacity.is_multiple_of(x_tick_step));
     html! {
         h2 { (labels.curve_title) }
         p.pale {
@@ -321,11 +341,11 @@ pub(super) fn target_chart(plan: &CapacityPlan) -> Markup {
             (line_legend("limit", &if is_fraction { format!("limit: {} %", format_tick(limit)) } else { "limit".into() }))
         }
         svg.plot viewBox="0 -10 400 200" role="img" {
-            title { (labels.curve_title) " by number of " (noun) }
+            title { (labels.curve_title) " by number of " (resource) }
             clipPath id="c" { path d=(format!("M{LEFT} 14H400V190H{LEFT}z")) {} }
-            @for tick in ticks {
+            @for tick in y_ticks {
                 path.grid d=(format!("M{LEFT} {:.1}H{RIGHT}", y(tick))) {}
-                text.e x=(LEFT - 6.0) y=(format!("{:.1}", y(tick) + 4.0)) { (format_tick(tick)) (unit) }
+                text.e x=(LEFT - 6.0) y=(format!("{:.1}", y(tick) + 4.0)) { (format_tick(tick)) (tick_suffix) }
             }
             @for capacity in x_ticks { text.m x=(format!("{:.1}", x(capacity))) y="172" { (capacity) } }
             text.e x="392" y="187" { (x_title) }
@@ -381,7 +401,7 @@ fn polyline(points: impl Iterator<Item = (f64, f64)>) -> String {
 }
 
 /// Renders the mean and peak number of lines or channels in use in each hour of the baseline.
-/// Returns `None` if they are in use over fewer than three hours.
+/// Returns `None` if the period from the first to the last hour of use is shorter than three hours.
 pub(super) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
     const SECS_PER_HOUR: f64 = 3_600.0;
     let baseline = &plan.situations[0].at_current_capacity;
@@ -392,10 +412,10 @@ pub(super) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
     if end_hour - first_hour < 3 {
         return None;
     }
-    let noun = plan.resource;
+    let resource = plan.resource;
     let total_capacity = f64::from(plan.current * plan.servers);
     let y_max = baseline.in_use.iter().map(|hour| hour[1]).fold(total_capacity, f64::max);
-    let tick_step = round_up(y_max / 3.0, 1.0);
+    let tick_step = round_up_to_1_2_5(y_max / 3.0, 1.0);
     let x = |hour: f64| {
         LEFT + (RIGHT - LEFT) * (hour - first_hour as f64) / (end_hour - first_hour) as f64
     };
@@ -403,14 +423,14 @@ pub(super) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
     let ticks = (0..)
         .map(|tick| f64::from(tick) * tick_step)
         .take_while(|tick| *tick < total_capacity - tick_step / 4.0);
-    let clock_offset =
+    let clock_offset_hours =
         (plan.start.as_secs_f64() + plan.shown_day_start.as_secs_f64()) / SECS_PER_HOUR;
-    let step = if end_hour - first_hour > 12 { 3 } else { 2 };
-    let labelled_hours =
-        (first_hour..=end_hour).filter(|hour| (*hour + clock_offset as usize).is_multiple_of(step));
+    let hours_per_label = if end_hour - first_hour > 12 { 3 } else { 2 };
+    let labelled_hours = (first_hour..=end_hour)
+        .filter(|hour| (*hour + clock_offset_hours as usize).is_multiple_of(hours_per_label));
     let heading =
-        describe_peak_hours(plan).unwrap_or_else(|| format!("{} in use", capitalise(noun)));
-    let [mean, peak] = baseline.peak_use();
+        describe_peak_hours(plan).unwrap_or_else(|| format!("{} in use", capitalise(resource)));
+    let [highest_mean, highest_peak] = baseline.peak_use();
     let bar_edges = |hour: usize| [x(hour as f64) + 1.5, x(hour as f64 + 1.0) - 1.5];
     let bars = concat_paths(first_hour..end_hour, |hour| {
         let [left, right] = bar_edges(hour);
@@ -423,13 +443,13 @@ pub(super) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
     Some(html! {
         h2 { (heading) }
         p.pale {
-            (situation_label(plan, &plan.situations[0])[0]) ": " (legend_swatch("need")) " hourly mean, up to " (format_approx(mean)) "; "
+            (situation_label(plan, &plan.situations[0])[0]) ": " (legend_swatch("need")) " hourly mean, up to " (format_approx(highest_mean)) "; "
             svg.key viewBox="0 0 11 18" aria-hidden="true" { path.top d="M0 9h11" {} }
-            " hourly peak, up to " (format_approx(peak))
+            " hourly peak, up to " (format_approx(highest_peak))
         }
         svg.plot viewBox="0 -10 400 200" role="img" {
-            title { (capitalise(noun)) " in use over the day" }
-            text x="0" y="2" { (capitalise(noun)) " in use" }
+            title { (capitalise(resource)) " in use over the day" }
+            text x="0" y="2" { (capitalise(resource)) " in use" }
             text.e x="392" y="187" { "Time of day" }
             @for tick in ticks {
                 path.grid d=(format!("M{LEFT} {:.1}H{RIGHT}", y(tick))) {}
@@ -441,8 +461,8 @@ pub(super) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
             text.e.s x=(LEFT - 6.0) y=(format!("{:.1}", y(total_capacity) + 4.0)) { (total_capacity) }
             text.e.s x="392" y=(format!("{:.1}", y(total_capacity) - 5.0)) { "you have " (total_capacity) }
             @for hour in labelled_hours {
-                @let (class, at) = if hour == end_hour { ("e", RIGHT + 6.0) } else { ("m", x(hour as f64)) };
-                text class=(class) x=(format!("{at:.1}")) y="172" { ((hour + clock_offset as usize) % 24) ":00" }
+                @let (class, label_x) = if hour == end_hour { ("e", RIGHT + 6.0) } else { ("m", x(hour as f64)) };
+                text class=(class) x=(format!("{label_x:.1}")) y="172" { ((hour + clock_offset_hours as usize) % 24) ":00" }
             }
         }
     })
@@ -457,7 +477,7 @@ fn costs_table(plan: &CapacityPlan, costs: &CostAnalysis) -> Markup {
         table.list {
             thead { tr { @for heading in costs::columns(plan) { th.n { (heading) } } } }
             @for cost in &costs.by_capacity {
-                tr.chosen[may_be_cheapest(cost.capacity)] { @for it in costs::row(costs, cost) { td.n { (it) } } }
+                tr.chosen[may_be_cheapest(cost.capacity)] { @for cell in costs::row(costs, cost) { td.n { (cell) } } }
             }
         }
         @if let Some(note) = costs::redial_note(costs) { p.pale { (note) } }
@@ -470,20 +490,19 @@ pub(super) fn waits_table(plan: &CapacityPlan) -> Option<Markup> {
     let baseline = &plan.situations[0];
     let heading = describe_main_wait(baseline)?;
     let heading = if plan.situations.len() > 1 { "What outgoing faxes wait for" } else { &heading };
-    // `Counter::OutboundOffered` counts all outgoing faxes offered, whether or not they were
-    // delivered.
+    // The fraction of all outgoing faxes, delivered or not, that had this kind of wait.
     let fraction = |situation: &SituationResult, kind| {
         situation.at_current_capacity.counts.get(kind)
             / situation.at_current_capacity.counts.get(Counter::OutboundOffered)
     };
-    let with_outgoing = || {
+    let situations_with_outgoing = || {
         plan.situations.iter().filter(|situation| {
             situation.at_current_capacity.counts.get(Counter::OutboundOffered) > 0.0
         })
     };
     let is_shown = |kind: &Counter| {
         *kind == Counter::WaitedForLine
-            || with_outgoing().any(|situation| fraction(situation, *kind) > 0.0)
+            || situations_with_outgoing().any(|situation| fraction(situation, *kind) > 0.0)
     };
     let kinds: Vec<_> = Counter::WAITS.into_iter().filter(is_shown).collect();
     Some(html! {
@@ -491,7 +510,7 @@ pub(super) fn waits_table(plan: &CapacityPlan) -> Option<Markup> {
         p.pale { "Outgoing faxes delayed by " (spell_out_span(MIN_NOTICEABLE_DELAY)) " or more" }
         table.list {
             thead { tr { th {} @for kind in &kinds { th.n { (details::wait_cause(*kind)) } } } }
-            @for situation in with_outgoing() {
+            @for situation in situations_with_outgoing() {
                 tr {
                     td { (situation_name(plan, situation)) }
                     @for kind in &kinds { td.n { (format::short_percentage(fraction(situation, *kind))) } }

@@ -25,7 +25,8 @@ pub const CHECKS_FILE: &str = "checks.csv";
 pub const EXACT_VALUES_FILE: &str = "exact-values.csv";
 
 /// A sequence chart that explains a failed check. It shows either a run that differs from its
-/// golden record, or a fax that violates an expectation (an assertion in the scenario file).
+/// golden record (the stored result of an earlier run), or a fax that violates an expectation (an
+/// assertion in the scenario file).
 #[derive(Clone, Debug)]
 pub struct FailureChart {
     /// The full name of the first check that the run did not pass.
@@ -64,8 +65,9 @@ pub fn write_exact_values_csv(checks: &[CheckRecord], out: impl Write) -> csv::R
     Ok(out.flush()?)
 }
 
-/// Returns the figure of deviations from exact values, or an empty list if no check has such a
-/// deviation.
+/// Returns a figure of how far the simulated means deviate from their exact values, measured in
+/// half-widths of the confidence interval. The list is empty if no check has both an exact value
+/// and an interval of non-zero width.
 pub fn figures(checks: &[CheckRecord]) -> Vec<Figure> {
     let deviations: Vec<_> = with_exact(checks).filter_map(|(_, it)| it.distance()).collect();
     if deviations.is_empty() {
@@ -88,7 +90,7 @@ pub fn figures(checks: &[CheckRecord]) -> Vec<Figure> {
     }]
 }
 
-/// The maximum number of checks that did not pass to show in full. Any others are collapsed.
+/// How many of the checks that did not pass are shown in full. The rest are collapsed.
 const MAX_EXPANDED: usize = 3;
 
 /// Renders the page. `summary` is a line of totals, and `files` are the names of the files written
@@ -102,16 +104,16 @@ pub fn html(
     let by_file: Vec<_> = checks.chunk_by(|a, b| a.file == b.file).collect();
     let mut not_passed: Vec<_> =
         checks.iter().filter(|check| check.verdict != CheckVerdict::Passed).collect();
-    // List failures before inconclusive checks.
+    // List the most severe verdicts first, so that failures precede inconclusive checks.
     not_passed.stable_sort_by_key(|check| std::cmp::Reverse(check.verdict));
     let [headline, lead] = summarise(checks.len(), &not_passed);
-    let scenarios = pluralise(by_file.len() as u64, "scenario", "scenarios");
-    let context = html! { b { "Checks" } span { (scenarios) } span { (summary) } };
+    let scenario_count_text = pluralise(by_file.len() as u64, "scenario", "scenarios");
+    let context_line = html! { b { "Checks" } span { (scenario_count_text) } span { (summary) } };
     let chart_of =
         |check: &CheckRecord| charts.iter().find(|chart| chart.check == check.full_name());
     let (expanded, collapsed) = not_passed.split_at(not_passed.len().min(MAX_EXPANDED));
     let body = html! {
-        (page_header(&context, &headline, &lead, &[]))
+        (page_header(&context_line, &headline, &lead, &[]))
         @for check in expanded { section { (render_failure(check, chart_of(check))) } }
         section {
             @for check in collapsed {
@@ -141,7 +143,8 @@ fn summarise(total: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
         };
         return [headline, String::new()];
     };
-    // Verdicts are ordered by severity, so this also counts checks whose file is invalid.
+    // Verdicts are ordered by severity. The only one above `Failed` is for a check whose file is
+    // invalid, so such checks count as failed too.
     let failed = not_passed.iter().filter(|it| it.verdict >= CheckVerdict::Failed).count();
     let noun = if total == 1 { "check" } else { "checks" };
     let headline = match (failed, not_passed.len()) {
@@ -156,8 +159,8 @@ fn summarise(total: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
 
 /// Renders the details of a check that did not pass, with its sequence chart if there is one.
 fn render_failure(check: &CheckRecord, chart: Option<&FailureChart>) -> Markup {
-    let line = check.line.map_or_else(String::new, |line| format!(":{line}"));
-    let caption = format!("{}{line}. Observed: {}.", check.file, check.seen);
+    let line_suffix = check.line.map_or_else(String::new, |line| format!(":{line}"));
+    let caption = format!("{}{line_suffix}. Observed: {}.", check.file, check.seen);
     let heading = format!("{} {}", check.verdict.word(), check.name);
     html! {
         @match chart {

@@ -1,5 +1,5 @@
-//! Two charts of a run's delivery times: their distribution, and their breakdown by cause. Each
-//! `latency` parameter holds the histograms `[outgoing, incoming]`.
+//! Two charts of a run's delivery times: their distribution, and their breakdown by cause. In every
+//! function, `histograms` holds the delivery times as `[outgoing, incoming]`.
 
 use maud::{PreEscaped, html};
 
@@ -15,8 +15,8 @@ use crate::report::headline;
 /// The name of the CSV file with the distribution of delivery times.
 pub(crate) const DELIVERY_CDF_FILE: &str = "arrivals.csv";
 
-/// The segments of the breakdown: the CSS class (a colour, or `out` for hatching), the label and
-/// the causes that each covers.
+/// The segments of a breakdown bar, as `(CSS class, label, causes covered)`. The class is a colour,
+/// or `out` for hatching.
 const CAUSE_GROUPS: [(&str, &str, &[Cause]); 5] = [
     ("work", "in calls", &[Cause::Call]),
     ("bad", "waiting for a line", &[Cause::Line, Cause::Channel]),
@@ -41,10 +41,11 @@ fn sum_by_group(seconds: &dyn Fn(Cause) -> f64) -> [f64; 5] {
     CAUSE_GROUPS.map(|(.., causes)| causes.iter().map(|&cause| seconds(cause)).sum())
 }
 
-/// Returns the chart of delivery time by cause, and a heading that names the main delay.
+/// Returns the chart of delivery time by cause, and a heading that names the main delay. Returns
+/// `None` if there is no delivery time to show.
 pub(super) fn breakdown_chart(
     findings: &RunFindings,
-    latency: &[LatencyHistogram; 2],
+    histograms: &[LatencyHistogram; 2],
 ) -> Option<(SvgChart, String)> {
     let mut body = String::new();
     // Each bar is a label, the overall mean (`None` for a bar of the slowest faxes), and the
@@ -57,12 +58,14 @@ pub(super) fn breakdown_chart(
             Direction::Internal => "Internal, until stored",
         };
         bars.push((name, Some(breakdown.mean), sum_by_group(&|cause| breakdown.seconds(cause))));
-        // The slowest twentieth is the slowest 5 %.
-        let slowest =
-            latency.get(breakdown.direction as usize).and_then(|latency| latency.slowest_mean(20));
-        bars.extend(
-            slowest.map(|it| ("slowest 5 %", None, sum_by_group(&|cause| it[cause as usize]))),
-        );
+        // The mean time by cause for the slowest 1 in 20 faxes. Internal faxes have no histogram,
+        // so they get no such bar.
+        let slowest = histograms
+            .get(breakdown.direction as usize)
+            .and_then(|histogram| histogram.slowest_mean(20));
+        bars.extend(slowest.map(|seconds_by_cause| {
+            ("slowest 5 %", None, sum_by_group(&|cause| seconds_by_cause[cause as usize]))
+        }));
     }
     let longest = bars.iter().map(|(.., groups)| groups.iter().sum::<f64>()).fold(0.0, f64::max);
     if longest <= 0.0 {
@@ -77,16 +80,16 @@ pub(super) fn breakdown_chart(
             text.e x="100%" y=(y + 11) { (span(mean.unwrap_or_else(|| groups.iter().sum()))) }
         }
         .0;
-        let mut from = 0.0;
+        let mut segment_x = 0.0;
         for (seconds, (colour, ..)) in groups.iter().zip(CAUSE_GROUPS) {
             let width = seconds / longest;
             let class = if colour == "out" { "out" } else { &format!("f {colour}") };
             if width > 0.002 {
                 body += &html! {
-                    rect.(class) x=(css_percent(from)) y=(y + 17) width=(css_percent(width)) height="16" stroke="var(--bg)" {}
+                    rect.(class) x=(css_percent(segment_x)) y=(y + 17) width=(css_percent(width)) height="16" stroke="var(--bg)" {}
                 }.0;
             }
-            from += width;
+            segment_x += width;
         }
         y += 40;
     }
@@ -109,9 +112,10 @@ pub(super) fn breakdown_chart(
     Some((chart, headline::main_delay_heading(findings)))
 }
 
-/// Returns the chart of the delivery time distribution, and a heading that summarises it.
-pub(super) fn distribution_chart(latency: &[LatencyHistogram; 2]) -> Option<(SvgChart, String)> {
-    let points = latency.each_ref().map(LatencyHistogram::cdf);
+/// Returns the chart of the delivery time distribution, and a heading that summarises it. Returns
+/// `None` if there is nothing to plot.
+pub(super) fn distribution_chart(histograms: &[LatencyHistogram; 2]) -> Option<(SvgChart, String)> {
+    let points = histograms.each_ref().map(LatencyHistogram::cdf);
     if points.iter().all(Vec::is_empty) {
         return None;
     }
@@ -126,21 +130,22 @@ pub(super) fn distribution_chart(latency: &[LatencyHistogram; 2]) -> Option<(Svg
         body,
         data_file: DELIVERY_CDF_FILE,
     };
-    Some((chart, distribution_heading(latency)))
+    Some((chart, distribution_heading(histograms)))
 }
 
-/// Formats a heading such as "93 % delivered within 5 min". It uses the first round duration that
-/// covers 90 % of the faxes, or failing that 50 %.
-fn distribution_heading(latency: &[LatencyHistogram; 2]) -> String {
-    let total: u64 = latency.iter().map(|latency| latency.delivered_count() + latency.failed).sum();
+/// Formats a heading such as "93 % delivered within 5 min". The duration is the shortest round one
+/// within which at least 90 % of the faxes were delivered. If there is none, the threshold is 50 %.
+fn distribution_heading(histograms: &[LatencyHistogram; 2]) -> String {
+    let total: u64 =
+        histograms.iter().map(|histogram| histogram.delivered_count() + histogram.failed).sum();
     let fraction_within = |limit: f64| {
-        let delivered = |latency: &LatencyHistogram| {
+        let delivered_within_limit = |histogram: &LatencyHistogram| {
             let last_point =
-                latency.cdf().into_iter().take_while(|(seconds, _)| *seconds <= limit).last();
+                histogram.cdf().into_iter().take_while(|(seconds, _)| *seconds <= limit).last();
             last_point.map_or(0.0, |(_, fraction)| fraction)
-                * (latency.delivered_count() + latency.failed) as f64
+                * (histogram.delivered_count() + histogram.failed) as f64
         };
-        latency.iter().map(delivered).sum::<f64>() / total.max(1) as f64
+        histograms.iter().map(delivered_within_limit).sum::<f64>() / total.max(1) as f64
     };
     let limits = || {
         TIME_TICKS

@@ -1,8 +1,9 @@
 //! Responsive charts for the study page: means with confidence intervals by variation, and the
-//! values of individual runs. A policy's marker is filled if it differs significantly from the
-//! baseline policy, and hollow otherwise. The baseline's own marker is always filled.
+//! values of individual runs. A policy's marker is filled if its mean differs significantly from
+//! that of the baseline policy, and hollow otherwise. The baseline's own marker is always filled.
 //!
-//! The abbreviated CSS classes are explained in `chart::svg`.
+//! The parameters `policy`, `variation` and `metric` are indices into the study's plan, whose field
+//! `rules` lists the policies. The abbreviated CSS classes are explained in `chart::svg`.
 
 use std::fmt::Write as _;
 
@@ -97,8 +98,8 @@ fn value_title(summary: &StudySummary<'_>, metric: usize, quantity: &str) -> Str
     }
 }
 
-/// Renders `text` in wrapped lines starting at `y`, centred in the chart if `class` includes `m`.
-/// Also returns the y coordinate of the next line.
+/// Renders `text` in wrapped lines starting at `y`. The lines are centred in the chart if `class`
+/// includes the CSS class `m` (middle). Also returns the y coordinate of the next line.
 fn wrapped_text(text: &str, class: &str, y: i32) -> (Markup, i32) {
     let lines = wrap(text, WRAP_COLUMNS);
     let x = class.contains('m').then_some("50%");
@@ -133,7 +134,8 @@ struct MeansPlot<'a> {
 }
 
 impl MeansPlot<'_> {
-    /// Returns a mean and its confidence interval as `[mean, low, high]`.
+    /// Returns a mean and its confidence interval as `[mean, low, high]`, in the display unit. A
+    /// negative lower bound is raised to zero.
     fn point(&self, variation: usize, policy: usize) -> Option<[f64; 3]> {
         let mean = self.summary.finding(variation, policy, self.metric).mean?;
         let interval = mean.interval.map(|it| Interval { low: it.low.max(0.0), ..it });
@@ -148,13 +150,13 @@ impl MeansPlot<'_> {
         )
     }
 
+    /// Returns a value axis for the means, confidence intervals and exact values to be drawn.
     fn axis(&self) -> ValueAxis {
         let policies = 0..self.summary.plan.rules.len();
-        let means = self
-            .variations
-            .iter()
-            .flat_map(|&it| policies.clone().filter_map(move |policy| self.point(it, policy)));
-        let exact = self.variations.iter().filter_map(|&it| self.exact(it));
+        let means = self.variations.iter().flat_map(|&variation| {
+            policies.clone().filter_map(move |policy| self.point(variation, policy))
+        });
+        let exact = self.variations.iter().filter_map(|&variation| self.exact(variation));
         value_axis(means, exact, true)
     }
 
@@ -176,10 +178,10 @@ impl MeansPlot<'_> {
                 .iter()
                 .filter_map(move |&variation| Some((variation, self.point(variation, policy)?)))
         };
-        // `component` selects the mean (0), the lower bound (1) or the upper bound (2).
-        let path = |points: &mut dyn Iterator<Item = (usize, [f64; 3])>, component: usize| {
+        // `value_index` selects the mean (0), the lower bound (1) or the upper bound (2).
+        let path = |points: &mut dyn Iterator<Item = (usize, [f64; 3])>, value_index: usize| {
             let points = points.map(|(variation, values)| {
-                format!("{:.0} {}", x(variation) * 1_000.0, y(values[component]))
+                format!("{:.0} {}", x(variation) * 1_000.0, y(values[value_index]))
             });
             points.collect::<Vec<_>>().join("L")
         };
@@ -194,6 +196,7 @@ impl MeansPlot<'_> {
         };
         let ticks = axis.ticks(4);
         let bottom = PLOT_HEIGHT as i32 + 34;
+        // In a sweep, variations are named `parameter=value`.
         let x_labels = plan
             .variations
             .iter()
@@ -216,8 +219,9 @@ impl MeansPlot<'_> {
         (body, next_y - LINE_HEIGHT + 4)
     }
 
-    /// Renders a row for each policy in each variation, under the variation's full name (or the
-    /// policy's, if there is only one variation). Also returns the chart's height.
+    /// Renders a row for each policy in each variation. Each variation's rows appear under its
+    /// name. If there is only one variation, each row appears under its policy's name instead. Also
+    /// returns the chart's height.
     fn render_rows(&self) -> (Markup, i32) {
         let (plan, axis) = (self.summary.plan, self.axis());
         let x = |value: f64| css_percent(axis.position(value));
@@ -251,8 +255,9 @@ impl MeansPlot<'_> {
     }
 }
 
-/// Returns the chart of the means of `metric`, with `name` as its file name. It has curves if the
-/// study sweeps one numeric parameter, and rows otherwise.
+/// Returns the chart of the means of `metric`, with `name` as its file name. The chart has curves
+/// if the study sweeps one numeric parameter. Otherwise it has rows, for at most the
+/// [`MAX_VARIATIONS`] worst variations.
 pub(super) fn means_chart(summary: &StudySummary<'_>, metric: usize, name: String) -> SvgChart {
     let (plan, sweep) = (summary.plan, summary.plan.scale());
     let mut variations: Vec<_> = (0..plan.variations.len()).collect();
@@ -289,8 +294,8 @@ fn round_to_tenth(value: f64) -> f64 {
     libm::round(value * 10.0) / 10.0
 }
 
-/// Returns a strip plot of `metric` in the individual runs of the worst variation. `values` holds
-/// each policy's results.
+/// Returns a strip plot of `metric` in the individual runs of the study's worst variation, with
+/// `name` as its file name. `values` holds, for each policy, the metric's value in each run.
 pub(super) fn runs_chart(
     summary: &StudySummary<'_>,
     metric: usize,
@@ -298,22 +303,23 @@ pub(super) fn runs_chart(
     values: &[Vec<f64>],
 ) -> SvgChart {
     let (plan, unit) = (summary.plan, summary.display_unit(metric));
+    // The axis expects `[value, low, high]`, but a single run has no interval.
     let points: Vec<_> = values.iter().flatten().map(|value| [value / unit.size; 3]).collect();
     let axis = ValueAxis::new(&points, true);
     let (mut rows, mut y) = (Vec::new(), 11);
-    for (policy, values) in values.iter().enumerate() {
-        let mut sorted = values.clone();
+    for (policy, policy_values) in values.iter().enumerate() {
+        let mut sorted = policy_values.clone();
         sorted.stable_sort_by(f64::total_cmp);
         let path = sorted.iter().fold(String::new(), |mut path, value| {
             let _ = write!(path, "M{:.0} 0v13", axis.position(value / unit.size) * 1_000.0);
             path
         });
         let strip = html! { path.l.n.(policy_style(summary, policy).0) stroke-width="2" opacity=".75" d=(path) {} };
-        let median = sorted
+        let median_suffix = sorted
             .get(sorted.len() / 2)
             .map(|it| format!(", median {}{}", unit.format_value(*it, None), unit.suffix()));
         let (label, next_y) = wrapped_text(
-            &(summary.policy_name(policy).into_owned() + &median.unwrap_or_default()),
+            &(summary.policy_name(policy).into_owned() + &median_suffix.unwrap_or_default()),
             "",
             y,
         );

@@ -4,8 +4,8 @@
 //! adapts to narrow screens. Only the animation and the what-if page (where readers try other input
 //! values) need JavaScript.
 //!
-//! The abbreviated CSS classes of charts are explained in `chart::svg`. In tables, `n` marks a
-//! numeric cell; `get` marks a row of download links.
+//! The abbreviated CSS classes of charts are explained in `chart::svg`. Outside charts, `n` marks a
+//! numeric table cell, and `get` marks a `<div>` of download links.
 
 pub(crate) mod animation;
 pub mod campaign;
@@ -48,7 +48,7 @@ const STYLE: &str = include_str!("page.css");
 /// Lets readers save charts as PNG.
 const PNG_EXPORT_SCRIPT: &str = include_str!("png.js");
 
-/// Wraps `body` in an HTML document, adding the PNG export script if it is needed.
+/// Wraps `body` in an HTML document, adding the PNG export script if `body` has a PNG link.
 fn render_page(title: &str, body: &Markup) -> String {
     let body = html! {
         (body)
@@ -73,7 +73,7 @@ fn render_page_with_head(title: &str, head: &Markup, body: &Markup) -> String {
                 (head)
             }
             body {
-                // Include the hatching pattern only if a chart shows an outage.
+                // Include the hatching pattern only if a chart shows an outage (CSS class `out`).
                 @if body.0.contains("class=\"out\"") {
                     svg width="0" height="0" style="position:absolute" aria-hidden="true" { (PreEscaped(svg::HATCHING)) }
                 }
@@ -84,17 +84,18 @@ fn render_page_with_head(title: &str, head: &Markup, body: &Markup) -> String {
     format::sanitise_xml(&page.0) + "\n"
 }
 
-/// Renders a page's header: the `context` line, the `headline`, the `lead` paragraph below it, and
-/// up to four key figures, each a value and a label.
+/// Renders a page's header. From top to bottom, it shows `context_line` (what the page is about,
+/// such as the scenario's title and the policy), the `headline`, the `lead` paragraph, and up to
+/// four key figures. Each key figure is a value and a label.
 fn page_header(
-    context: &Markup,
+    context_line: &Markup,
     headline: &str,
     lead: &str,
     key_figures: &[(Markup, String)],
 ) -> Markup {
     html! {
         header {
-            div.top { (context) }
+            div.top { (context_line) }
             h1 { (bind_numbers_to_units(headline)) }
             @if !lead.is_empty() { p.lead { (lead) } }
             @if !key_figures.is_empty() { dl.key {
@@ -123,7 +124,7 @@ fn status_icon(is_good: bool) -> Markup {
     html! { span.sign.(colour) role="img" aria-label=(label) { (symbol) } }
 }
 
-/// Renders `chart` with its `heading`, `caption` and `legend`, each of which may be empty.
+/// Renders `chart` with a `heading`, `caption` and `legend`. Any of these three may be empty.
 fn captioned_chart(
     chart: &SvgChart,
     heading: &str,
@@ -201,8 +202,8 @@ fn numeric_table(headings: &[&str], rows: impl IntoIterator<Item = Vec<String>>)
     }
 }
 
-/// Renders how a page was produced: the command line, the version, any further `notes`, and links
-/// to `files`.
+/// Renders a description of how a page was produced: the command line, the version, the input's
+/// hash, any further `notes`, and links to `files`.
 fn provenance(command: &Command, files: &[&str], notes: &Markup) -> Markup {
     html! {
         pre { (command.line()) " --report DIR" }

@@ -20,7 +20,7 @@ pub use crate::compat::report_page_mutants::*;
 /// The name of the CSV file with the results for all mutants.
 pub const MUTANTS_FILE: &str = "mutants.csv";
 
-/// The result of testing one mutant by exhaustive search and by random runs.
+/// The result of testing one mutant by exhaustive search (model checking) and by random runs.
 #[derive(Clone, Copy, Debug)]
 pub struct MutantResult {
     /// The mutant's name.
@@ -64,8 +64,9 @@ pub fn figures(results: &[MutantResult]) -> Vec<Figure> {
     let bars = |count: fn(&MutantResult) -> Option<u64>| -> Vec<_> {
         results.iter().map(|it| bars::Bar { name: it.mutant, count: count(it) }).collect()
     };
-    let states = bars(|it| it.law.map(|_| it.states.into()));
-    let runs = bars(|it| it.runs);
+    // `law` is the violated invariant. If it is `None`, the search did not detect the mutant.
+    let state_bars = bars(|it| it.law.map(|_| it.states.into()));
+    let run_bars = bars(|it| it.runs);
     vec![
         Figure {
             name: "states".to_owned(),
@@ -75,7 +76,7 @@ pub fn figures(results: &[MutantResult]) -> Vec<Figure> {
                 "States until each mutant was detected",
                 ["state", "states"],
                 "not detected",
-                &states,
+                &state_bars,
             ),
             values: MUTANTS_FILE,
         },
@@ -87,7 +88,7 @@ pub fn figures(results: &[MutantResult]) -> Vec<Figure> {
                 "Runs until each mutant was detected",
                 ["run", "runs"],
                 "not detected",
-                &runs,
+                &run_bars,
             ),
             values: MUTANTS_FILE,
         },
@@ -101,48 +102,50 @@ pub fn html(
     (command, files): (&Command, &[&str]),
 ) -> String {
     let [headline, lead] = summarise(results);
-    let detected_count = |is_detected: fn(&MutantResult) -> bool| {
+    let render_detected_count = |is_detected: fn(&MutantResult) -> bool| {
         let count = results.iter().filter(|it| is_detected(it)).count();
         html! { (count) " " (status_icon(count == results.len())) }
     };
+    // `law` is set if the exhaustive search found a violated invariant.
     let key_figures = [
-        (detected_count(|it| it.law.is_some()), "detected by exhaustive search".to_owned()),
-        (detected_count(|it| it.runs.is_some()), "detected by random runs".to_owned()),
+        (render_detected_count(|it| it.law.is_some()), "detected by exhaustive search".to_owned()),
+        (render_detected_count(|it| it.runs.is_some()), "detected by random runs".to_owned()),
     ];
-    let context = html! {
+    let context_line = html! {
         b { "Mutation testing" } span { "small bugs injected into the hardened policy, one at a time" }
     };
-    let max_count = |count: fn(&MutantResult) -> u64| {
+    let axis_max = |count: fn(&MutantResult) -> u64| {
         results.iter().map(count).max().unwrap_or(0).max(9) as f64
     };
     let (max_states, max_runs) =
-        (max_count(|it| it.states.into()), max_count(|it| it.runs.unwrap_or(0)));
-    let bar_cell = |count: Option<u64>, max_count: f64| {
+        (axis_max(|it| it.states.into()), axis_max(|it| it.runs.unwrap_or(0)));
+    let bar_cell = |count: Option<u64>, axis_max: f64| {
         let Some(count) = count else {
             return html! { td { b { "not detected " (status_icon(false)) } } };
         };
         // The CSS variable `--v` sets the bar's length, on a logarithmic scale.
-        let width =
-            format!("--v:{}", css_percent(libm::log1p(count as f64) / libm::log1p(max_count)));
-        html! { td { (format_thousands(count)) i.bar.work style=(width) {} } }
+        let bar_style =
+            format!("--v:{}", css_percent(libm::log1p(count as f64) / libm::log1p(axis_max)));
+        html! { td { (format_thousands(count)) i.bar.work style=(bar_style) {} } }
     };
-    // List undetected mutants first, then the others from hardest to easiest.
+    // List the mutants that either method missed first. Within each group, those that took the most
+    // random runs come first.
     let mut sorted: Vec<_> = results.iter().collect();
     sorted.stable_sort_by_key(|it| (it.is_found(), std::cmp::Reverse(it.runs)));
     let body = html! {
-        (page_header(&context, &headline, &lead, &key_figures))
+        (page_header(&context_line, &headline, &lead, &key_figures))
         section { div.wide { table.full {
             thead { tr {
                 th { "bug" } th { "violated invariant, steps" } th { "states until detected" } th { "random runs until detected" }
             } }
-            tbody { @for it in sorted { tr {
-                th scope="row" { (it.mutant) span.pale { (it.fault) } }
-                td { @if let (Some(invariant), Some(steps)) = (it.law, it.steps) { (invariants::display_name(invariant)) ", " (steps) } @else { "-" } }
-                (bar_cell(it.law.map(|_| it.states.into()), max_states)) (bar_cell(it.runs, max_runs))
+            tbody { @for result in sorted { tr {
+                th scope="row" { (result.mutant) span.pale { (result.fault) } }
+                td { @if let (Some(invariant), Some(steps)) = (result.law, result.steps) { (invariants::display_name(invariant)) ", " (steps) } @else { "-" } }
+                (bar_cell(result.law.map(|_| result.states.into()), max_states)) (bar_cell(result.runs, max_runs))
             } } }
         } } }
         section {
-            @for it in figures { (collapsible(&it.title, "chart", &render_figure(it))) }
+            @for figure in figures { (collapsible(&figure.title, "chart", &render_figure(figure))) }
             (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {})))
         }
     };

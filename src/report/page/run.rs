@@ -1,5 +1,5 @@
-//! The report of a single run: its results, charts over time, takeovers between servers, and
-//! notable jobs (faxes that were slow or not delivered).
+//! The report of a single run: its results, charts over time, takeovers (faxes that a server
+//! handled for a peer), and notable jobs (faxes that were slow or not delivered).
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -52,7 +52,8 @@ pub struct ExpectationResult {
     pub verdict: CheckVerdict,
 }
 
-/// Returns the figures of `run`: the network map, disk usage, and queues and LANs.
+/// Returns the three figures of `run`: the network map, the disk usage over time, and the queue
+/// lengths and LAN utilisation over time.
 pub fn figures(run: RunData<'_>) -> Vec<Figure> {
     let RunData { record, course: series } = run;
     let mut figures = vec![Figure {
@@ -71,7 +72,7 @@ pub fn figures(run: RunData<'_>) -> Vec<Figure> {
         let (name, title) = (name.to_owned(), title.to_owned());
         figures.push(Figure { name, title, reading: caption, svg, values: TIME_SERIES_FILE });
     };
-    let fullest_servers = busiest_servers(run, |server| {
+    let fullest_servers = top_servers_by(run, |server| {
         sum(&series.servers[server].stored) / record.servers[server].storage.get() as f64
     });
     let disk_panels: Vec<_> =
@@ -106,7 +107,7 @@ fn max_value(values: &[f64]) -> f64 {
 }
 
 /// Returns the indices of up to [`MAX_PANELS`] servers with the largest `score`, in scenario order.
-fn busiest_servers(run: RunData<'_>, score: impl Fn(usize) -> f64) -> Vec<usize> {
+fn top_servers_by(run: RunData<'_>, score: impl Fn(usize) -> f64) -> Vec<usize> {
     let mut servers: Vec<_> = (0..run.course.servers.len()).collect();
     servers.stable_sort_by(|&a, &b| score(b).total_cmp(&score(a)).then(a.cmp(&b)));
     servers.truncate(MAX_PANELS);
@@ -122,6 +123,7 @@ fn outage_intervals(series: &TimeSeries, component: &str, kinds: &[&str]) -> Vec
     outages.map(|outage| (outage.from, outage.until.unwrap_or(until))).collect()
 }
 
+/// Returns the panel of one server's disk usage.
 fn storage_panel(run: RunData<'_>, server: usize) -> over_time::Panel<'_> {
     let server_series = &run.course.servers[server];
     over_time::Panel {
@@ -134,13 +136,13 @@ fn storage_panel(run: RunData<'_>, server: usize) -> over_time::Panel<'_> {
     }
 }
 
-/// Returns the y-axis limit shared by the storage panels. This is the largest disk capacity that
-/// lies between the peak usage and five times the peak usage, or the peak usage itself if there is
-/// none.
+/// Returns the y-axis limit shared by the storage panels. It is normally the peak usage. If any
+/// disk's capacity lies between the peak and five times the peak, the limit is raised to the
+/// largest such capacity, so that the panels can show it.
 fn storage_axis_max(run: RunData<'_>) -> f64 {
     let peak = run.course.servers.iter().map(|it| max_value(&it.stored)).fold(0.0, f64::max);
-    let sizes = run.record.servers.iter().map(|server| server.storage.get() as f64);
-    sizes.filter(|size| *size < peak * 5.0).fold(peak, f64::max)
+    let capacities = run.record.servers.iter().map(|server| server.storage.get() as f64);
+    capacities.filter(|size| *size < peak * 5.0).fold(peak, f64::max)
 }
 
 /// Returns the number of documents waiting for a line in each time interval, summed over all
@@ -151,6 +153,8 @@ fn total_waiting(series: &TimeSeries) -> Vec<f64> {
     (0..series.interval_count()).map(total).collect()
 }
 
+/// Returns the panels for the faxes in the system, the faxes `waiting` for a line, and the
+/// utilisation of up to [`MAX_PANELS`] LANs.
 fn load_panels<'a>(run: RunData<'a>, waiting: &'a [f64]) -> Vec<over_time::Panel<'a>> {
     let count_panel = |title: &str, values: &'a [f64]| over_time::Panel {
         title: title.to_owned(),
@@ -174,7 +178,10 @@ fn load_panels<'a>(run: RunData<'a>, waiting: &'a [f64]) -> Vec<over_time::Panel
 }
 
 /// Renders the page of `run` with its `figures`. `files` are the names of the files written beside
-/// it.
+/// the page.
+///
+/// The page omits the timeline, the delivery time charts and the causes of problems, because `run`
+/// does not have the data for them.
 pub fn html(
     run: RunData<'_>,
     figures: &[Figure],
@@ -257,24 +264,24 @@ impl RunReport<'_> {
         let title = if record.title.is_empty() { "Simulation run" } else { &record.title };
         let Headline { result, cause } = headline::for_run(results);
         let causes = headline::describe_causes(results, [MAX_LIST_ROWS; 2]);
-        let (wide, small): (Vec<_>, Vec<_>) =
+        let (full_width, in_grid): (Vec<_>, Vec<_>) =
             charts.iter().partition(|(_, heading, _)| heading.is_empty());
         let has_undelivered = series.remarkable.iter().any(|job| job.outcome != "delivered");
         let notable_heading =
             if has_undelivered { "Undelivered and slowest faxes" } else { "Slowest faxes" };
         let body = html! {
             (page_header(&run_context(record, files), &result, &cause, &self.key_figures()))
-            @for it in expectations.iter().filter(|it| it.verdict != CheckVerdict::Passed) {
-                p.harm { b { (it.verdict.word()) } " The scenario expects " (it.claim) ". Observed: " (it.seen) "." }
+            @for expectation in expectations.iter().filter(|it| it.verdict != CheckVerdict::Passed) {
+                p.harm { b { (expectation.verdict.word()) } " The scenario expects " (expectation.claim) ". Observed: " (expectation.seen) "." }
             }
-            @for (chart, heading, caption) in wide { (captioned_chart(chart, heading, caption, &chart.legend)) }
+            @for (chart, heading, caption) in full_width { (captioned_chart(chart, heading, caption, &chart.legend)) }
             div.grid {
-                @for (chart, heading, caption) in small { (captioned_chart(chart, heading, caption, &chart.legend)) }
+                @for (chart, heading, caption) in in_grid { (captioned_chart(chart, heading, caption, &chart.legend)) }
                 (utilisation_table(record))
             }
             section {
                 @if !causes.is_empty() {
-                    (collapsible("Problems and outages", "with their causes", &html! { ul { @for it in &causes { li { (it) } } } }))
+                    (collapsible("Problems and outages", "with their causes", &html! { ul { @for sentence in &causes { li { (sentence) } } } }))
                 }
                 @if !expectations.is_empty() {
                     (collapsible("Expectations", "checked against this run", &expectations_table(expectations)))
@@ -286,7 +293,7 @@ impl RunReport<'_> {
                     (collapsible("Takeovers", "by server and reason", &takeover_tables(&record.takeovers)))
                 }
                 (collapsible("Disks, queues and LANs", "over time", &html! {
-                    @for it in figures { (render_figure(it)) }
+                    @for figure in figures { (render_figure(figure)) }
                     @if series.servers.len() > MAX_PANELS {
                         p.pale { "The charts over time show the " (MAX_PANELS) " busiest of " (series.servers.len())
                             " servers; the data files cover all of them." }
@@ -298,7 +305,7 @@ impl RunReport<'_> {
                 }))
                 (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {
                     " Random seed " (record.seed) ", " (record.events) " events, digest "
-                    (record.digest.map(|word| format!("{word:016x}")).join(" ")) "."
+                    (record.digest.map(|hash| format!("{hash:016x}")).join(" ")) "."
                 })))
             }
         };
@@ -308,11 +315,13 @@ impl RunReport<'_> {
     /// Returns up to four key figures for the page's header, each a value and a label.
     fn key_figures(&self) -> Vec<(Markup, String)> {
         let record = self.run.record;
+        // `within` counts the faxes delivered within each of several time limits. Use the 5-minute
+        // one.
         let on_time = record.within.iter().find(|it| it.limit.as_secs_f64() == SLOW_AFTER_SECS);
         let on_time = on_time.map(|it| {
             [(it.outgoing, "outgoing faxes delivered"), (it.incoming, "incoming faxes received")]
         });
-        let on_time = on_time.into_iter().flatten().filter(|(it, _)| it.offered > 0);
+        let on_time = on_time.into_iter().flatten().filter(|(counts, _)| counts.offered > 0);
         let mut key_figures: Vec<_> = on_time
             .map(|(OnTimeCounts { offered, delivered }, label)| {
                 let fraction = format::short_percentage(delivered as f64 / offered as f64);
@@ -360,22 +369,24 @@ fn expectations_table(expectations: &[ExpectationResult]) -> Markup {
     numeric_table(&["expected", "observed", ""], expectations.iter().map(row))
 }
 
-/// Renders the utilisation of each server's lines, disk and image processing.
+/// Renders a table with a row for each server that has lines: how often all its lines were busy,
+/// its peak disk use, and the utilisation of its image processing. If there are too many servers,
+/// only the busiest are shown.
 fn utilisation_table(record: &Record) -> Markup {
-    let all_lines_busy = |it: &ServerRecord| it.lines_all_busy;
+    let all_busy_fraction = |it: &ServerRecord| it.lines_all_busy;
     let peak_disk_use =
         |it: &ServerRecord| it.storage_max.get() as f64 / (it.storage.get() as f64).max(1.0);
     let mut servers: Vec<_> = record.servers.iter().filter(|it| it.lines > 0).collect();
-    let total = servers.len();
-    if total > MAX_UTILISATION_ROWS {
-        let utilisation = |it: &ServerRecord| all_lines_busy(it) + peak_disk_use(it);
-        servers.stable_sort_by(|a, b| utilisation(b).total_cmp(&utilisation(a)));
+    let server_count = servers.len();
+    if server_count > MAX_UTILISATION_ROWS {
+        let load_score = |it: &ServerRecord| all_busy_fraction(it) + peak_disk_use(it);
+        servers.stable_sort_by(|a, b| load_score(b).total_cmp(&load_score(a)));
         servers.truncate(MAX_UTILISATION_ROWS - 1);
     }
     let cell = |fraction: f64, colour: &str| {
         // The CSS variable `--v` sets the bar's length.
-        let width = format!("--v:{}", svg::css_percent(fraction.min(1.0)));
-        html! { td { (format::short_percentage(fraction)) i.bar.(colour) style=(width) {} } }
+        let bar_style = format!("--v:{}", svg::css_percent(fraction.min(1.0)));
+        html! { td { (format::short_percentage(fraction)) i.bar.(colour) style=(bar_style) {} } }
     };
     html! {
         figure {
@@ -385,10 +396,10 @@ fn utilisation_table(record: &Record) -> Markup {
                 thead { tr { th { } th { "all lines busy" } th { "peak disk use" } th { "rendering" } } }
                 tbody { @for server in &servers { tr {
                     th scope="row" { (format::abbreviate(&server.name, 24)) }
-                    (cell(all_lines_busy(server), "work")) (cell(peak_disk_use(server), "rest")) (cell(server.imaging_busy, "rest"))
+                    (cell(all_busy_fraction(server), "work")) (cell(peak_disk_use(server), "rest")) (cell(server.imaging_busy, "rest"))
                 } } }
             } }
-            @if total > servers.len() { p.pale { "and " (total - servers.len()) " less busy servers" } }
+            @if server_count > servers.len() { p.pale { "and " (server_count - servers.len()) " less busy servers" } }
             div.get { a href=(SERVERS_FILE) { "data" } }
         }
     }
@@ -399,8 +410,9 @@ const MAX_UTILISATION_ROWS: usize = 6;
 /// The maximum number of rows in a collapsible list or table.
 const MAX_LIST_ROWS: usize = 40;
 
-/// Renders a matrix of takeovers, followed by a table by reason and medium. The rows of the matrix
-/// are the requesters, which handed faxes over. Its columns are the helpers, which took them over.
+/// Renders a matrix of takeovers, followed by a table by reason and medium (LAN or PSTN). The rows
+/// of the matrix are the requesters, which handed faxes over. Its columns are the helpers, which
+/// took them over.
 fn takeover_tables(takeovers: &[TakeoverCount]) -> Markup {
     let mut by_requester_and_helper: BTreeMap<(&str, &str), u64> = BTreeMap::new();
     let mut by_cause_and_medium: BTreeMap<(&str, &str), u64> = BTreeMap::new();
@@ -417,6 +429,7 @@ fn takeover_tables(takeovers: &[TakeoverCount]) -> Markup {
     let max_count = by_requester_and_helper.values().copied().max().unwrap_or(1) as f64;
     let (row_count, column_count) =
         (requesters.len().min(MAX_LIST_ROWS), helpers.len().min(MAX_HELPER_COLUMNS));
+    // The CSS variable `--share` sets the strength of a cell's background colour.
     let shade = |count: u64| format!("--share:{:.0}%", count as f64 / max_count * 55.0);
     html! {
             p.pale { "Faxes handed over by the server in each row to the server in each column. "
@@ -446,8 +459,9 @@ fn takeover_tables(takeovers: &[TakeoverCount]) -> Markup {
 /// The maximum number of columns in the takeover matrix.
 const MAX_HELPER_COLUMNS: usize = 12;
 
-/// Returns a row `[reason, LAN count, PSTN count]` for each cause. `counts` is keyed by cause and
-/// medium.
+/// Returns a row `[reason, LAN count, PSTN count]` for each cause of takeovers. A cause is the
+/// resource that the requester lacked, and the reason is its display name. `counts` is keyed by
+/// cause and medium.
 fn rows_by_cause(counts: &BTreeMap<(&str, &str), u64>) -> Vec<Vec<String>> {
     let mut causes: Vec<_> = counts.keys().map(|(cause, _)| *cause).collect();
     causes.dedup();
@@ -460,7 +474,7 @@ fn rows_by_cause(counts: &BTreeMap<(&str, &str), u64>) -> Vec<Vec<String>> {
     };
     causes
         .into_iter()
-        .map(|it| vec![reason(it).to_owned(), count(it, "lan"), count(it, "pstn")])
+        .map(|cause| vec![reason(cause).to_owned(), count(cause, "lan"), count(cause, "pstn")])
         .collect()
 }
 

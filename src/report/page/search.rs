@@ -1,4 +1,4 @@
-//! The model checking report: the violated invariants and the extent of the search.
+//! The model checking report: the violated invariants and the extent of the state-space search.
 
 use std::io::Write;
 
@@ -17,7 +17,7 @@ pub use crate::compat::report_page_search::*;
 /// The name of the CSV file with the number of states by depth.
 pub const DEPTHS_FILE: &str = "depths.csv";
 
-/// The statistics of an exhaustive search.
+/// The statistics of a model checker's search through the state space.
 #[derive(Clone, Debug)]
 pub struct SearchSummary<'a> {
     /// A description of the policy and the modelled system.
@@ -54,6 +54,7 @@ pub fn figures(depths: &[u32]) -> Vec<Figure> {
         return Vec::new();
     }
     let step_counts: Vec<_> = (0..depths.len()).map(|depth| depth as f64).collect();
+    // A point is `[value, low, high]`. The counts are exact, so all three are equal.
     let points = depths.iter().map(|&states| Some([f64::from(states); 3])).collect();
     let axes =
         curves::Axes { across: "steps".to_owned(), values: &step_counts, up: "states".to_owned() };
@@ -75,32 +76,40 @@ pub fn html(
     figures: &[Figure],
     (command, files): (&Command, &[&str]),
 ) -> String {
-    let SearchSummary { system, states, transitions, depth, octets, is_exhausted, never } = search;
+    let SearchSummary {
+        system,
+        states,
+        transitions,
+        depth,
+        octets: memory_octets,
+        is_exhausted: is_complete,
+        never: never_occurred,
+    } = search;
     let no_violation_text =
-        if *is_exhausted { "No violation in this small system." } else { "Inconclusive." };
+        if *is_complete { "No violation in this small system." } else { "Inconclusive." };
     let [headline, other_violations] = violation::summarise(violations, no_violation_text);
     let lead = match violations {
-        [] if *is_exhausted => {
+        [] if *is_complete => {
             "Every reachable state was checked. Larger systems may behave differently."
         }
         [] => "No invariant is violated so far, but the search is incomplete. Raise --max-states.",
         _ => &other_violations,
     };
-    let context = html! { b { "Model check" } span { "policy " (system) } };
+    let context_line = html! { b { "Model check" } span { "policy " (system) } };
     let states_label =
-        if *is_exhausted { "states (search complete)" } else { "states (search incomplete)" };
+        if *is_complete { "states (search complete)" } else { "states (search incomplete)" };
     let key_figures = [
         (html! { (format_thousands((*states).into())) }, states_label.to_owned()),
         (html! { (format_thousands(*transitions)) }, "transitions".to_owned()),
         (html! { (depth) }, "steps to the deepest state".to_owned()),
-        (html! { (octets / (*states).max(1) as usize) }, "bytes per state".to_owned()),
+        (html! { (memory_octets / (*states).max(1) as usize) }, "bytes per state".to_owned()),
     ];
     let body = html! {
-        (page_header(&context, &headline, lead, &key_figures))
+        (page_header(&context_line, &headline, lead, &key_figures))
         (violation::render_violations(violations))
         section {
-            @if !never.is_empty() {
-                (collapsible("Not covered", "messages, timers and faults that never occurred", &html! { ul { @for kind in never { li { (kind) } } } }))
+            @if !never_occurred.is_empty() {
+                (collapsible("Not covered", "messages, timers and faults that never occurred", &html! { ul { @for kind in never_occurred { li { (kind) } } } }))
             }
             @for figure in figures { (collapsible(&figure.title, "", &render_figure(figure))) }
             (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {})))

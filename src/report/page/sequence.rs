@@ -1,5 +1,5 @@
-//! The report of a run's messages: the sequence chart, the expected sequence beside it if there is
-//! one, and the event log.
+//! The report of a run's messages: the sequence chart and the event log. If the user supplied an
+//! expected sequence, its chart is shown beside the run's.
 
 use maud::html;
 
@@ -44,8 +44,8 @@ pub struct ExpectedChart {
     pub chart: String,
     /// The name of the file that defines the sequence.
     pub file: String,
-    /// Whether the run's messages match the expected ones. They are compared by the letters that
-    /// identify their types.
+    /// Whether the run's messages match the expected ones. Messages are compared by their
+    /// one-letter type codes.
     pub same: bool,
 }
 
@@ -59,7 +59,7 @@ pub fn html(report: &SequenceReport<'_>, origin: (&Command, &[&str])) -> String 
     )
 }
 
-/// Like [`html()`], with the run's result as the headline.
+/// Like [`html()`], but with the run's result and its cause in place of the generic headline.
 pub(crate) fn html_with_headline(
     report: &SequenceReport<'_>,
     Headline { result, cause }: &Headline,
@@ -67,7 +67,7 @@ pub(crate) fn html_with_headline(
 ) -> String {
     let SequenceReport { title, rules: policy, job, chart, described: expected, story } = *report;
     let title = if title.is_empty() { "Simulation run" } else { title };
-    let context = html! {
+    let context_line = html! {
         b { (title) }
         span { "policy " (format::policy_name(policy)) @if let Some(job) = job { ", job " (job) " only" } }
         (animation::link(files))
@@ -75,7 +75,7 @@ pub(crate) fn html_with_headline(
     let caption =
         "Times are from the start of the run. Each arrow is drawn at the time its message is sent.";
     let body = html! {
-        (page_header(&context, result, cause, &[]))
+        (page_header(&context_line, result, cause, &[]))
         div.beside[expected.is_some()] {
             (super::sequence_chart(chart, "Message sequence", caption, &[MESSAGES_FILE, CHART_FILE]))
             @if let Some(ExpectedChart { chart, file, same: is_match }) = expected {

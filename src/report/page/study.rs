@@ -1,5 +1,5 @@
-//! The report of a study: for each metric, which policies are better than the baseline, and by how
-//! much.
+//! The report of a study: for each metric, which policies are better than the baseline policy, and
+//! by how much. The plan's field `rules` lists the policies.
 //!
 //! A finding is the result for one metric in one variation under one policy. Its field `at` holds
 //! the indices `[variation, policy, metric]`.
@@ -75,6 +75,7 @@ fn display_factor(metric: &StudyMetric) -> f64 {
     if is_fraction(&metric.name) { 100.0 } else { 1.0 }
 }
 
+/// Returns the metric's name and unit for display. The unit `1` means dimensionless and is omitted.
 fn name_with_unit(metric: &StudyMetric) -> String {
     match metric.unit {
         _ if is_fraction(&metric.name) => format!("{} in %", metric.name),
@@ -126,11 +127,12 @@ fn means_figure(
     let names: Vec<_> = plan.rules.iter().map(|name| policy_name(name)).collect();
     let (svg, caption) = if let Some(sweep) = plan.scale() {
         let curve = |policy_index: usize| {
-            let points = (0..plan.variations.len())
-                .map(|it| scaled_mean(find_finding(findings, it, policy_index), metric));
+            let points = (0..plan.variations.len()).map(|variation| {
+                scaled_mean(find_finding(findings, variation, policy_index), metric)
+            });
             curves::Curve { name: &names[policy_index], points: points.collect() }
         };
-        // Put the baseline first, as on the page.
+        // Put the baseline first, as in the charts on the HTML page.
         let mut order: Vec<_> = (0..plan.rules.len()).collect();
         order.stable_sort_by_key(|&policy_index| style_index(plan, policy_index));
         let curves: Vec<_> = order.into_iter().map(curve).collect();
@@ -149,16 +151,17 @@ fn means_figure(
             .map(|it| curves::ExactValues { name: &it.formula, points: &exact_values });
         (curves::draw_sized(size, &alt_text, &axes, &curves, exact.as_ref()), caption)
     } else {
-        let groups: Vec<_> = plan.variations.iter().take(MAX_VARIATIONS).enumerate().collect();
-        let groups = groups.iter().map(|(variation, it)| {
+        let shown_variations: Vec<_> =
+            plan.variations.iter().take(MAX_VARIATIONS).enumerate().collect();
+        let groups = shown_variations.iter().map(|(variation_index, variation)| {
             let dots = names.iter().enumerate().map(|(policy_index, name)| intervals::Dot {
                 name,
                 place: style_index(plan, policy_index),
-                value: scaled_mean(find_finding(findings, *variation, policy_index), metric),
+                value: scaled_mean(find_finding(findings, *variation_index, policy_index), metric),
                 said: "",
                 full: true,
             });
-            (it.name.as_str(), dots.collect())
+            (variation.name.as_str(), dots.collect())
         });
         let caption = "Dots are means over all replications; lines are individual 95\u{a0}% confidence intervals. A \
                        difference can be significant even where they overlap, because all policies use the same \
@@ -197,25 +200,27 @@ fn differences_figure(
     }
     let names: Vec<_> = plan.rules.iter().map(|name| policy_name(name)).collect();
     let baseline = &names[plan.baseline];
-    let groups = plan.variations.iter().take(MAX_VARIATIONS).enumerate().map(|(variation, it)| {
-        let others =
-            names.iter().enumerate().filter(|(policy_index, _)| *policy_index != plan.baseline);
-        let dots = others.map(|(policy_index, name)| {
-            let difference = find_finding(findings, variation, policy_index).difference;
-            intervals::Dot {
-                name,
-                place: style_index(plan, policy_index),
-                value: difference.map(|it| {
-                    with_bounds(it.value, it.interval).map(|it| it * display_factor(metric))
-                }),
-                said: difference.map_or("", |it| verdict_label(it.verdict, metric.better)),
-                full: difference.is_some_and(|it| {
-                    matches!(it.verdict, PairedVerdict::More | PairedVerdict::Less)
-                }),
-            }
-        });
-        (it.name.as_str(), dots.collect())
-    });
+    let groups = plan.variations.iter().take(MAX_VARIATIONS).enumerate().map(
+        |(variation_index, variation)| {
+            let others =
+                names.iter().enumerate().filter(|(policy_index, _)| *policy_index != plan.baseline);
+            let dots = others.map(|(policy_index, name)| {
+                let difference = find_finding(findings, variation_index, policy_index).difference;
+                intervals::Dot {
+                    name,
+                    place: style_index(plan, policy_index),
+                    value: difference.map(|it| {
+                        with_bounds(it.value, it.interval).map(|it| it * display_factor(metric))
+                    }),
+                    said: difference.map_or("", |it| verdict_label(it.verdict, metric.better)),
+                    full: difference.is_some_and(|it| {
+                        matches!(it.verdict, PairedVerdict::More | PairedVerdict::Less)
+                    }),
+                }
+            });
+            (variation.name.as_str(), dots.collect())
+        },
+    );
     let x_title = format!("{}, difference from {baseline}", name_with_unit(metric));
     let alt_text = format!("Differences in {} from {baseline}.", metric.name);
     Some(Figure {
@@ -244,8 +249,8 @@ pub fn html(
 }
 
 /// Returns charts of individual runs, each with its heading: one for the metric in which the best
-/// policy wins, and one for the 95th percentile of delivery time. A chart is omitted unless
-/// `replications` has several runs for it.
+/// policy wins, and one for the 95th percentile of delivery time. `replications` holds the results
+/// of the worst variation. A chart is omitted unless some policy has at least two values to plot.
 pub(crate) fn run_charts(
     summary: &StudySummary<'_>,
     replications: &[ReplicationValues],
@@ -256,14 +261,17 @@ pub(crate) fn run_charts(
         plan.metrics.iter().position(|metric| metric.name.ends_with("delivery_time.p95"));
     let mut metrics: Vec<_> = winning_metric.into_iter().chain(delivery_time).collect();
     metrics.dedup();
-    let values = |metric: usize, policy_index: usize| -> Vec<f64> {
+    let values_for_policy = |metric: usize, policy_index: usize| -> Vec<f64> {
+        // A replication consists of batches, and each batch has one row of metric values per
+        // policy.
         let batches =
             replications.iter().flat_map(|replication| replication.chunks(plan.rules.len()));
         batches.filter_map(|batch| batch[policy_index][metric]).collect()
     };
     let chart = |metric: usize| {
-        let values: Vec<_> =
-            (0..plan.rules.len()).map(|policy_index| values(metric, policy_index)).collect();
+        let values: Vec<_> = (0..plan.rules.len())
+            .map(|policy_index| values_for_policy(metric, policy_index))
+            .collect();
         let name = file_name(metric, &plan.metrics[metric].name, "runs");
         let has_several_runs = values.iter().any(|values| values.len() > 1);
         has_several_runs.then(|| {
@@ -275,11 +283,11 @@ pub(crate) fn run_charts(
     metrics.into_iter().filter_map(chart).collect()
 }
 
-/// Like [`html()`], but also shows the charts of individual `runs`.
+/// Like [`html()`], but also shows `individual_run_charts`, each a heading and a chart.
 pub(crate) fn html_with_runs(
     summary: &StudySummary<'_>,
     figures: &[Figure],
-    runs: &[(String, SvgChart)],
+    individual_run_charts: &[(String, SvgChart)],
     provenance: &StudyProvenance,
 ) -> String {
     let plan = summary.plan;
@@ -296,22 +304,22 @@ pub(crate) fn html_with_runs(
         1 => String::new(),
         _ => format!(" with {}", plan.variations[summary.conclusion.worst_variation].name),
     };
-    let context = html! {
+    let context_line = html! {
         b { (title) }
         span { (count_with_noun(plan.rules.len(), "policy", "policies")) }
         span { (count_with_noun(plan.variations.len(), "variation", "variations")) ", " (provenance.made) " each" }
     };
     let body = html! {
-        (page_header(&context, &headline, &lead, &[]))
+        (page_header(&context_line, &headline, &lead, &[]))
         section { @if plan.rules.len() == 1 { (single_policy_table(summary, &varying_metrics)) } @else { (comparison_table(summary, &varying_metrics)) } (constant_metrics(plan, summary.table.findings)) }
         section {
             (svg::render_legend(&legend))
             div.grid {
-                @for it in &charts { (captioned_chart(it, &it.title, "", &[])) }
+                @for chart in &charts { (captioned_chart(chart, &chart.title, "", &[])) }
             }
         }
         div.grid style="--min:25rem" {
-            @for (heading, it) in runs { (captioned_chart(it, heading, &format!("{}. Each mark is one run{variation_note}.", it.title), &[])) }
+            @for (heading, chart) in individual_run_charts { (captioned_chart(chart, heading, &format!("{}. Each mark is one run{variation_note}.", chart.title), &[])) }
         }
         section {
             @if plan.rules.len() > 1 {
@@ -341,9 +349,9 @@ pub(crate) fn html_with_runs(
 /// The maximum number of variations for which the table shows one verdict symbol per variation.
 const MAX_VERDICT_SYMBOLS: usize = 12;
 
-/// Renders each policy's means in the worst variation, with symbols that show whether the policy
-/// differs significantly from the baseline. There is one symbol per variation, or only one for the
-/// worst variation if there are too many.
+/// Renders each policy's means in the study's worst variation, with symbols that show whether the
+/// policy differs significantly from the baseline. There is one symbol per variation. If there are
+/// too many variations, only the symbol of the worst one is shown.
 fn comparison_table(summary: &StudySummary<'_>, metrics: &[usize]) -> Markup {
     let plan = summary.plan;
     let has_symbol_per_variation =
@@ -368,7 +376,7 @@ fn comparison_table(summary: &StudySummary<'_>, metrics: &[usize]) -> Markup {
         html! { td {
             (mean_cell(summary, [summary.conclusion.worst_variation, policy_index, metric]))
             @if policy_index != plan.baseline { div {
-                @if has_symbol_per_variation { @for it in 0..plan.variations.len() { (symbol(it, policy_index, metric)) } }
+                @if has_symbol_per_variation { @for variation in 0..plan.variations.len() { (symbol(variation, policy_index, metric)) } }
                 @else { (symbol(summary.conclusion.worst_variation, policy_index, metric)) }
             } }
         } }
@@ -376,6 +384,7 @@ fn comparison_table(summary: &StudySummary<'_>, metrics: &[usize]) -> Markup {
     let symbols_note =
         if has_symbol_per_variation { "One symbol per variation, in order: " } else { "" };
     html! {
+        // On narrow screens, the class `told` lays each row out as a grid with `--n` columns.
         div.wide { table.full.told[plan.rules.len() <= 4] style=(format!("--n:{}", plan.rules.len())) {
             thead { tr {
                 th { @if plan.variations.len() > 1 { "Worst variation: " (plan.variations[summary.conclusion.worst_variation].name) } }
@@ -405,7 +414,8 @@ fn comparison_table(summary: &StudySummary<'_>, metrics: &[usize]) -> Markup {
     }
 }
 
-/// Renders a mean with its confidence interval.
+/// Renders a mean with its confidence interval. A mean of zero without any spread is shown as
+/// "none".
 fn mean_cell(summary: &StudySummary<'_>, at: FindingIndex) -> Markup {
     let Some(mean) = summary.table.get(at).mean else { return html! { "-" } };
     let interval = mean.interval.filter(|it| it.low < it.high);
@@ -423,8 +433,11 @@ fn single_policy_table(summary: &StudySummary<'_>, metrics: &[usize]) -> Markup 
     let plan = summary.plan;
     let mut variations: Vec<_> = (0..plan.variations.len()).collect();
     if let Some(&[.., metric]) = summary.conclusion.worst_findings.first() {
-        let badness = |it: &usize| {
-            summary.table.badness(summary.finding(*it, 0, metric)).unwrap_or(f64::NEG_INFINITY)
+        let badness = |variation: &usize| {
+            summary
+                .table
+                .badness(summary.finding(*variation, 0, metric))
+                .unwrap_or(f64::NEG_INFINITY)
         };
         variations.stable_sort_by(|a, b| badness(b).total_cmp(&badness(a)));
     }

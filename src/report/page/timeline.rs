@@ -31,13 +31,15 @@ use crate::units::{Span, Time};
 const MAX_ROWS: usize = 8;
 /// The maximum number of lines for which a server's calls are drawn individually.
 const MAX_INDIVIDUAL_LINES: u32 = 4;
-/// The maximum number of faxes in a column for which each is drawn as a separate block.
+/// If no column of the "Faxes offered" chart has more faxes than this, each fax is drawn as a
+/// separate block.
 const MAX_BLOCKS: u32 = 45;
 /// The maximum height of the columns of faxes, in pixels.
 const MAX_COLUMN_HEIGHT: i32 = 110;
 /// The height of an area chart of busy lines, in pixels.
 const AREA_HEIGHT: i32 = 30;
-/// The number of horizontal units in which calls are drawn.
+/// The width of the coordinate system in which calls are drawn, before it is stretched to the
+/// chart's width.
 const CALL_RESOLUTION: usize = 3_600;
 
 /// Builds the chart row by row, from top to bottom.
@@ -46,7 +48,7 @@ struct TimelineBuilder<'a> {
     /// The start of the run as an offset from Monday 00:00, if known.
     start: Option<Span>,
     /// The servers whose only outages were pauses, in which a server freezes and later resumes.
-    paused: &'a [&'a str],
+    paused_servers: &'a [&'a str],
     /// The vertical position of the next row, in pixels.
     y: i32,
     /// The SVG markup drawn so far.
@@ -62,13 +64,14 @@ const LEGEND_OUTAGE: usize = 3;
 const LEGEND_PEAK: usize = 4;
 const LEGEND_SLOW: usize = 5;
 
-/// Draws the timeline. `paused` names the servers whose only outages were pauses.
-pub(super) fn draw(run: RunData<'_>, timeline: &RunTimeline, paused: &[&str]) -> SvgChart {
+/// Draws the timeline. `paused_servers` names the servers whose only outages were pauses, in which
+/// a server freezes and later resumes.
+pub(super) fn draw(run: RunData<'_>, timeline: &RunTimeline, paused_servers: &[&str]) -> SvgChart {
     let RunData { record, course: time_series } = run;
     let mut builder = TimelineBuilder {
         series: time_series,
         start: record.start,
-        paused,
+        paused_servers,
         y: 12,
         body: String::new(),
         legend_needed: [false; 6],
@@ -82,14 +85,15 @@ pub(super) fn draw(run: RunData<'_>, timeline: &RunTimeline, paused: &[&str]) ->
     for trunk in time_series.trunks.iter().take(MAX_ROWS) {
         let blocked = trunk.turned_away.iter().sum::<u32>();
         let notes = count_if_nonzero(blocked.into(), "blocked call", "blocked calls");
-        let channels = pluralise(trunk.channels.into(), "channel", "channels");
-        builder.draw_title(&trunk.name, &notes.into_iter().chain([channels]).collect::<Vec<_>>());
+        let channels_note = pluralise(trunk.channels.into(), "channel", "channels");
+        builder
+            .draw_title(&trunk.name, &notes.into_iter().chain([channels_note]).collect::<Vec<_>>());
         let top = builder.y;
         builder.draw_busy_area(&trunk.channels_busy, &[], &[], trunk.channels.into());
         builder.draw_outages(&trunk.name, [top, AREA_HEIGHT], None);
         builder.draw_blocked_calls(&trunk.turned_away, blocked);
-        let has_label = time_series.outages.iter().any(|outage| outage.of == trunk.name);
-        builder.y += if has_label { 38 } else { 22 };
+        let has_outage_label = time_series.outages.iter().any(|outage| outage.of == trunk.name);
+        builder.y += if has_outage_label { 38 } else { 22 };
     }
     builder.draw_network_outages(run);
     builder.finish(run)
@@ -100,8 +104,8 @@ fn count_if_nonzero(count: u64, singular: &str, plural: &str) -> Option<String> 
     (count > 0).then(|| pluralise(count, singular, plural))
 }
 
-/// Returns the servers that get their own row, in scenario order. If there are too many, picks
-/// those with the most problems.
+/// Returns the servers that get their own row, in scenario order. Servers without lines are left
+/// out. If there are still too many, picks those with the most problems.
 fn select_servers(
     RunData { record, course: time_series }: RunData<'_>,
     timeline: &RunTimeline,
@@ -115,7 +119,9 @@ fn select_servers(
             let name = &record.servers[server].name;
             let outages = time_series.outages.iter().filter(|outage| outage.of == *name).count();
             let all_busy_fraction = record.servers[server].lines_all_busy;
-            // Compared in this order. The last element breaks ties in favour of earlier servers.
+            // Servers are compared by these values in order: callers who gave up, outages, blocked
+            // calls, and time with all lines busy. The last value breaks ties in favour of earlier
+            // servers.
             (
                 sum(gave_up),
                 outages,
@@ -173,14 +179,18 @@ impl TimelineBuilder<'_> {
     /// Draws the offered faxes as columns, each covering a few time intervals and stacked by
     /// outcome.
     fn draw_fax_columns(&mut self, timeline: &RunTimeline) {
-        // Prefer a column duration that divides an hour or is a whole number of hours.
-        let is_round = |intervals_per_column: &&usize| {
+        // Prefer a column duration that divides an hour or is a whole number of hours. `stretch` is
+        // the length of one time interval, in seconds.
+        let gives_round_duration = |intervals_per_column: &&usize| {
             let seconds = self.series.stretch * **intervals_per_column as f64;
             let ratios = [3_600.0 / seconds, seconds / 3_600.0];
             ratios.iter().any(|ratio| *ratio >= 0.999 && (ratio - libm::round(*ratio)).abs() < 1e-6)
         };
-        let intervals_per_column = *[6, 5, 4, 9, 3, 10].iter().find(is_round).unwrap_or(&6);
-        // Each column holds its fax counts, indexed by `DeliveryClass`.
+        // The candidates are in order of preference.
+        let intervals_per_column =
+            *[6, 5, 4, 9, 3, 10].iter().find(gives_round_duration).unwrap_or(&6);
+        // Each column holds its fax counts, indexed by `DeliveryClass`: fast, slow, failed and in
+        // flight.
         let columns = timeline.faxes.chunks(intervals_per_column).map(|intervals| {
             intervals.iter().fold([0; 4], |sum: [u32; 4], counts| {
                 std::array::from_fn(|it| sum[it] + counts[it])
@@ -189,11 +199,11 @@ impl TimelineBuilder<'_> {
         let columns: Vec<_> = columns.collect();
         let max_count =
             columns.iter().map(|column| column.iter().sum::<u32>()).max().unwrap_or(0).max(1);
-        let duration = short_span(self.series.stretch * intervals_per_column as f64);
+        let column_duration = short_span(self.series.stretch * intervals_per_column as f64);
         let draws_block_per_fax = max_count <= MAX_BLOCKS;
         let block_note = if draws_block_per_fax { "one block per fax, " } else { "" };
         let notes = [
-            format!("{block_note}{duration} per column"),
+            format!("{block_note}{column_duration} per column"),
             format!("peak {}", format_thousands(max_count.into())),
         ];
         self.draw_title("Faxes offered", &notes);
@@ -203,7 +213,7 @@ impl TimelineBuilder<'_> {
         let mut paths = [const { String::new() }; 4];
         let mut crosses = String::new();
         let mut tooltips = String::new();
-        let width = 1.0 / columns.len() as f64;
+        let column_width = 1.0 / columns.len() as f64;
         for (index, column) in columns.iter().enumerate() {
             let mut y = f64::from(plot_height);
             for (delivery_class, &count) in
@@ -216,25 +226,26 @@ impl TimelineBuilder<'_> {
                 );
                 y -= fax_height * f64::from(count);
             }
-            let column_left = index as f64 * width;
+            let column_left = index as f64 * column_width;
             self.legend_needed[LEGEND_SLOW] |= column[DeliveryClass::Slow as usize] > 0;
             let failed = column[DeliveryClass::Failed as usize];
             if failed > 0 {
                 self.legend_needed[LEGEND_UNDELIVERED] = true;
-                crosses += &cross_at(column_left + width / 2.0, top + y as i32 - 6).0;
+                crosses += &cross_at(column_left + column_width / 2.0, top + y as i32 - 6).0;
             }
             let from =
                 self.series.from + self.series.stretch * (index * intervals_per_column) as f64;
-            let total = pluralise(column.iter().sum::<u32>().into(), "fax", "faxes");
+            let total_text = pluralise(column.iter().sum::<u32>().into(), "fax", "faxes");
             // One suffix for each delivery class except the first, `Fast`.
             let suffixes = [" took over 5 minutes", " not delivered", " still in progress"];
             let details = column[1..].iter().zip(suffixes).filter(|(count, _)| **count > 0);
             tooltips += &html! {
-                rect.hit x=(css_percent(column_left)) y=(top) width=(css_percent(width)) height=(plot_height) {
-                    title { "from " (self.format_time(from)) ": " (total) @for (count, suffix) in details { ", " (count) (suffix) } }
+                rect.hit x=(css_percent(column_left)) y=(top) width=(css_percent(column_width)) height=(plot_height) {
+                    title { "from " (self.format_time(from)) ": " (total_text) @for (count, suffix) in details { ", " (count) (suffix) } }
                 }
             }.0;
         }
+        // One colour for each delivery class. Faxes in flight are drawn translucent.
         let colours = ["rest", "slow", "bad", "rest"];
         // A dash pattern creates the gaps between blocks.
         let dashes = draws_block_per_fax
@@ -303,31 +314,33 @@ impl TimelineBuilder<'_> {
         self.y += 38;
     }
 
-    /// Draws a lane for each of a server's `lines`, with each call as a bar on its lane. Lanes are
-    /// 9 pixels high and repeat every 11 pixels.
-    fn draw_calls(&mut self, calls: &[&LineOccupancy], lines: usize) {
+    /// Draws a lane for each of a server's `line_count` lines, with each call as a bar on its lane.
+    /// Lanes are 9 pixels high and repeat every 11 pixels.
+    fn draw_calls(&mut self, calls: &[&LineOccupancy], line_count: usize) {
         // One path for the server's own calls, and one for calls on behalf of peers.
         let mut paths = [const { String::new() }; 2];
-        for call in calls.iter().filter(|call| call.line < lines) {
+        for call in calls.iter().filter(|call| call.line < line_count) {
             let [from, until] = call.times.map(|at| self.position(at) * CALL_RESOLUTION as f64);
             let y = call.line as f64 * 11.0 + 4.5;
             let path = &mut paths[usize::from(call.for_peer)];
             let _ = write!(path, "M{from:.0} {y}h{:.1}", (until - from).max(1.5));
         }
         self.legend_needed[LEGEND_PEER_CALLS] |= !paths[1].is_empty();
-        (0..lines as i32).for_each(|line| self.draw_lane(self.y + line * 11, 9));
+        (0..line_count as i32).for_each(|line| self.draw_lane(self.y + line * 11, 9));
         let [own_calls, peer_calls] = paths;
         let markup = html! { g stroke-width="9" { path.l.work d=(own_calls) {} path.l.help d=(peer_calls) {} } };
-        let height = lines as i32 * 11 - 2;
+        let height = line_count as i32 * 11 - 2;
         self.append(stretch_to_width(self.y, height, CALL_RESOLUTION, &markup));
         self.y += height;
     }
 
-    /// Draws an area chart of busy lines out of a total of `lines`. For each time interval, `busy`
-    /// is the mean, `for_peers` the part of it used for peers, and `peaks` the maximum.
-    fn draw_busy_area(&mut self, busy: &[f64], for_peers: &[f64], peaks: &[u32], lines: f64) {
+    /// Draws an area chart of the busy lines, or a trunk's busy channels, out of a total of
+    /// `capacity`. For each time interval, `busy` is the mean number in use, `for_peers` is the
+    /// mean number in use for peers' faxes, and `peaks` is the maximum. The last two may be empty.
+    fn draw_busy_area(&mut self, busy: &[f64], for_peers: &[f64], peaks: &[u32], capacity: f64) {
         self.draw_lane(self.y, AREA_HEIGHT);
-        let to_y = |value: f64| f64::from(AREA_HEIGHT) * (1.0 - (value / lines.max(1.0)).min(1.0));
+        let to_y =
+            |value: f64| f64::from(AREA_HEIGHT) * (1.0 - (value / capacity.max(1.0)).min(1.0));
         let step_path = |values: &mut dyn Iterator<Item = f64>| {
             let mut path = String::new();
             let mut previous_y = String::new();
@@ -355,7 +368,7 @@ impl TimelineBuilder<'_> {
         self.y += AREA_HEIGHT;
     }
 
-    /// Draws one combined row for the servers that are not in `shown`.
+    /// Draws one combined row for the servers that have lines but are not in `shown`.
     fn draw_other_servers(
         &mut self,
         RunData { record, course: time_series }: RunData<'_>,
@@ -396,8 +409,11 @@ impl TimelineBuilder<'_> {
     }
 
     /// Hatches and labels the outages of the component `name`, whose row is at `top` with the given
-    /// `height`. If `calls` is given, a line outage covers a single lane: the first that has no
-    /// call during the outage, or else the top lane.
+    /// `height`.
+    ///
+    /// Pass `calls` if the row has a lane for each line. An outage does not record which line
+    /// failed, so a line outage is drawn on the first lane that has no call during it, or else on
+    /// the top lane.
     fn draw_outages(
         &mut self,
         name: &str,
@@ -406,10 +422,10 @@ impl TimelineBuilder<'_> {
     ) {
         let outages: Vec<&OutagePeriod> =
             self.series.outages.iter().filter(|outage| outage.of == name).collect();
-        let is_paused = self.paused.contains(&name);
+        let is_paused = self.paused_servers.contains(&name);
         let label = |outage: &OutagePeriod| match outage.what {
             "server" if is_paused => "server paused",
-            part => outage_label(part),
+            kind => outage_label(kind),
         };
         for outage in &outages {
             let [from, until] = [outage.from, outage.until.unwrap_or(self.series.until())];
@@ -419,6 +435,7 @@ impl TimelineBuilder<'_> {
                     let mut on_line = calls.iter().filter(|call| call.line as i32 == *line);
                     !on_line.any(|call| call.times[0] < until && from < call.times[1])
                 };
+                // As in `draw_calls`, lanes are 9 pixels high and repeat every 11 pixels.
                 y += (0..=height / 11).find(is_idle).unwrap_or(0) * 11;
                 hatch_height = 9;
             }
@@ -517,9 +534,10 @@ impl TimelineBuilder<'_> {
     }
 }
 
-/// Returns the label for an outage of `part` of a server or trunk.
-fn outage_label(part: &'static str) -> &'static str {
-    match part {
+/// Returns the label for an outage of a server or trunk. `kind` is the part that failed, or `drain`
+/// or `slow imaging`.
+fn outage_label(kind: &'static str) -> &'static str {
+    match kind {
         "server" => "server down",
         "trunk" => "trunk down",
         "unit" => "modem down",

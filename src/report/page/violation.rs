@@ -1,5 +1,5 @@
-//! The page section for invariant violations: the consequence, the counterexample and links to its
-//! files.
+//! The page section for invariant violations: what each violation means for users, the
+//! counterexample that demonstrates it, and links to the counterexample's files.
 
 use maud::{Markup, html};
 
@@ -58,7 +58,7 @@ fn consequence(invariant: &str) -> (usize, String) {
                 format!("an invariant can be violated: {}", invariants::display_name(invariant)),
             )
         },
-        |it| (it, CONSEQUENCES[it].1.to_owned()),
+        |rank| (rank, CONSEQUENCES[rank].1.to_owned()),
     )
 }
 
@@ -96,6 +96,7 @@ pub(super) fn render_violations(violations: &[ViolationReport]) -> Markup {
     html! {
         @if let [first, ..] = sorted[..] { section { (render_counterexample(first)) } }
         @if sorted.len() > 1 { section { @for violation in &sorted[1..] {
+            // The hint beside the heading is the first note on the counterexample.
             (collapsible(&capitalise(&consequence(violation.law).1), violation.told.first().map_or("", String::as_str), &render_counterexample(violation)))
         } } }
     }
@@ -146,11 +147,14 @@ mod tests {
         for (invariant, expected) in CONSEQUENCES {
             assert_eq!(summary(&[invariant]), capitalise(expected) + ". ");
         }
-        let both = "A fax can get lost. Also, a fax can get stuck.";
-        assert_eq!(summary(&[CONSEQUENCES[2].0, CONSEQUENCES[0].0]), both);
-        let three =
+        let expected_for_two = "A fax can get lost. Also, a fax can get stuck.";
+        assert_eq!(summary(&[CONSEQUENCES[2].0, CONSEQUENCES[0].0]), expected_for_two);
+        let expected_for_three =
             "A fax can get lost. Also, a fax can be delivered twice, and a fax can get stuck.";
-        assert_eq!(summary(&[CONSEQUENCES[2].0, CONSEQUENCES[1].0, CONSEQUENCES[0].0]), three);
+        assert_eq!(
+            summary(&[CONSEQUENCES[2].0, CONSEQUENCES[1].0, CONSEQUENCES[0].0]),
+            expected_for_three
+        );
         assert_eq!(summary(&["mine"]), "An invariant can be violated: mine. ");
     }
 }

@@ -1,5 +1,5 @@
-//! Draws the vertical elements of a chart: name boxes, lifelines (dashed where time is skipped) and
-//! state bars.
+//! Draws the vertical elements of a sequence chart: name boxes, lifelines (dashed where time is
+//! skipped) and state bars, which show when a participant is in a call or has an outage.
 
 use std::fmt::Write;
 
@@ -33,11 +33,11 @@ pub(super) fn draw(svg: &mut String, chart: &SequenceChart<'_>, layout: &Layout)
             escape_xml(name),
         );
     }
-    for &StateBar { on, state, from, to } in chart.bars {
+    for &StateBar { on: lifeline, state, from, to } in chart.bars {
         let [top, bottom] = [from, to]
             .map(|row_position| layout.row_y(row_position).min(layout.lifeline_bottom as f64));
         let padding = (MIN_BAR_HEIGHT - (bottom - top)).max(0.0) / 2.0;
-        draw_bar(svg, state, layout.lifeline_x(on), top - padding, bottom + padding);
+        draw_bar(svg, state, layout.lifeline_x(lifeline), top - padding, bottom + padding);
     }
 }
 
@@ -57,6 +57,7 @@ fn draw_lifeline(svg: &mut String, x: usize, bottom_y: usize, gaps: &[(usize, us
 
 /// Draws a state bar for the lifeline at `x`.
 fn draw_bar(svg: &mut String, state: BarState, x: usize, top: f64, bottom: f64) {
+    // The CSS class `out` is the hatching for outages.
     let (class, left) = match state {
         BarState::Call => ("call", x - BAR_WIDTH / 2),
         BarState::Broken => ("out", x - OUTAGE_BAR_OFFSET),

@@ -1,7 +1,7 @@
 //! Renders sequence charts as standalone SVG, with selectable text and support for light and dark
 //! themes.
 //!
-//! - `axis`: name boxes, lifelines and state bars.
+//! - `axis`: name boxes, lifelines and state bars (the periods of calls and outages).
 //! - `rows`: messages and other events.
 
 mod axis;
@@ -35,7 +35,8 @@ pub struct SequenceChart<'a> {
 pub enum Row {
     /// A message is sent.
     Arrow(Arrow),
-    /// A message from an earlier row arrives or is lost here, as its [`Arrow::end`] specifies.
+    /// A message from an earlier row arrives or is lost at this time. That message's [`Arrow::end`]
+    /// holds the index of this row.
     End(Timestamp),
     /// An event other than a message.
     Mark {
@@ -77,6 +78,7 @@ pub struct Arrow {
 impl Arrow {
     /// Returns the estimated width of the label, including padding at both ends.
     fn label_width(&self) -> usize {
+        // The three extra characters are the message's letter and the two spaces after it.
         (self.words.chars().count() + 3) * LABEL_CHAR_WIDTH + 16
     }
 }
@@ -91,7 +93,7 @@ pub enum ArrowEnd {
     Arrives(usize),
     /// The message is lost in the row with this index.
     Lost(usize),
-    /// The message is still in transit at the last row.
+    /// The message is still in transit when the chart ends.
     Open,
 }
 
@@ -225,8 +227,8 @@ pub fn draw(chart: &SequenceChart<'_>) -> String {
     standalone_svg(&alt_text, chart.title, &legend(&svg), size, true, &PreEscaped(svg))
 }
 
-/// Returns legend entries for the symbols that occur in the SVG markup `charts`.
-pub(crate) fn legend(charts: &str) -> Vec<svg::LegendEntry> {
+/// Returns legend entries for the symbols that occur in `markup`, the SVG of one or more charts.
+pub(crate) fn legend(markup: &str) -> Vec<svg::LegendEntry> {
     use svg::LegendEntry;
     let line_sample = |class: &str| html! { path.(class) d="M0 4.5h14" {} };
     let timer = html! { circle.timer r="4" {} };
@@ -238,7 +240,7 @@ pub(crate) fn legend(charts: &str) -> Vec<svg::LegendEntry> {
         ("out", LegendEntry::hatched("down or partly failed")),
         ("timer", LegendEntry::centred(&timer, "timeout")),
     ];
-    let is_used = |class: &str| charts.contains(&format!("class=\"{class}\""));
+    let is_used = |class: &str| markup.contains(&format!("class=\"{class}\""));
     entries.into_iter().filter(|(class, _)| is_used(class)).map(|(_, entry)| entry).collect()
 }
 
@@ -279,6 +281,7 @@ mod tests {
             &[arrow(0, 1, false, ArrowEnd::Level), arrow(1, 0, true, ArrowEnd::Level)],
             &[],
         );
+        // `said` is a message label. `lanhead` and `pstnhead` are arrowheads.
         assert_eq!(svg.matches("class=\"said\"").count(), 2);
         assert_eq!(svg.matches("class=\"lanhead\"").count(), 1);
         assert_eq!(svg.matches("class=\"pstnhead\"").count(), 1);
@@ -315,6 +318,7 @@ mod tests {
             mark(2, None, MarkKind::News, "lan11 fails."),
         ];
         let svg = render("Two", &rows, &[]);
+        // 328 is the x coordinate of the second lifeline.
         assert_eq!(attribute_values(&svg, "timer", "cx"), ["328"]);
         assert_eq!(svg.matches("class=\"mark\"").count(), 0);
         assert!(svg.contains(">lan11 fails.<") && svg.contains(">timeout<"), "{svg}");
@@ -327,11 +331,12 @@ mod tests {
         assert_eq!(without_gap.matches("class=\"gap\"").count(), 0);
         let svg = render("Two", &[row(), Row::Gap("1 min 32 s".to_owned()), row()], &[]);
         assert!(svg.contains(">1 min 32 s</text>"), "{svg}");
+        // The lifelines are at x = 160 and x = 328, and the gap runs from y = 92 to y = 116.
         assert_eq!(attribute_values(&svg, "gap", "d"), ["M160,92 V116", "M328,92 V116"]);
         assert_eq!(attribute_values(&svg, "life", "d")[0], "M160,30 V92 M160,116 V152");
-        let arrow_ys =
+        let second_arrow_ys =
             [without_gap, svg].map(|svg| attribute_values(&svg, "lan", "y1")[1].parse::<usize>());
-        assert_eq!(arrow_ys, [Ok(109), Ok(133)], "the gap takes a short row");
+        assert_eq!(second_arrow_ys, [Ok(109), Ok(133)], "the gap takes a short row");
     }
 
     #[test]
@@ -343,15 +348,16 @@ mod tests {
             StateBar { on: 1, state: BarState::Call, from: 1.0, to: 1.0 },
         ];
         let svg = render("Two", &[row(), row()], &bars);
-        let calls =
+        // The x, y and height of the two call bars.
+        let call_bar_geometry =
             ["x", "y", "height"].map(|it| attribute_values(&svg, "call", it)[..2].join(" "));
         assert_eq!(
-            calls,
+            call_bar_geometry,
             ["156 324", "75.0 106.0", "34.0 6.0"],
             "short bars get the minimum height"
         );
-        let broken = "<rect class=\"out\" x=\"314\" y=\"58.0\" width=\"8\" height=\"34.0\"/>";
-        assert!(svg.contains(broken), "{svg}");
+        let outage_bar = "<rect class=\"out\" x=\"314\" y=\"58.0\" width=\"8\" height=\"34.0\"/>";
+        assert!(svg.contains(outage_bar), "{svg}");
         assert!(svg.contains(">in a call<") && svg.contains(">down or partly failed<"));
         let without_bars = render("Two", &[row()], &[]);
         assert!(!without_bars.contains(">in a call<"));
@@ -363,22 +369,26 @@ mod tests {
         let Row::Arrow(timed) = arrow(0, 1, false, ArrowEnd::Level) else { return };
         let svg = render("Two", &[Row::Arrow(Arrow { at: None, ..timed })], &[]);
         assert_eq!(svg.matches("class=\"at\"").count(), 0);
+        // With the timestamp column, the first lifeline would be at x = 160.
         assert_eq!(attribute_values(&svg, "lan", "x1")[0], "84");
     }
 
     #[test]
     fn image_is_wide_enough_for_its_text() {
         let text = "word ".repeat(40);
-        let length = text.len() * MAX_CHAR_WIDTH;
-        let width = |row: Row| {
+        let text_width = text.len() * MAX_CHAR_WIDTH;
+        let image_width = |row: Row| {
             let svg = render("Two", &[row], &[]);
-            let width = svg.split("width=\"").nth(1).and_then(|rest| rest.split('"').next());
-            width
-                .and_then(|width| width.parse::<usize>().ok())
+            let image_width = svg.split("width=\"").nth(1).and_then(|rest| rest.split('"').next());
+            image_width
+                .and_then(|image_width| image_width.parse::<usize>().ok())
                 .expect("the SVG has a numeric width")
         };
-        assert!(width(Row::Closing(text.clone())) > PADDING + length);
-        assert!(width(mark(1, Some(1), MarkKind::News, &text)) > 328 + TEXT_OFFSET + length);
+        assert!(image_width(Row::Closing(text.clone())) > PADDING + text_width);
+        // 328 is the x coordinate of the second lifeline.
+        assert!(
+            image_width(mark(1, Some(1), MarkKind::News, &text)) > 328 + TEXT_OFFSET + text_width
+        );
     }
 
     #[test]

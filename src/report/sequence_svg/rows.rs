@@ -1,4 +1,4 @@
-//! Draws the rows of a chart: messages and other events.
+//! Draws the rows of a sequence chart: messages and other events.
 //!
 //! Among the CSS classes, `at` is a timestamp, `said` a message label, `news` the text of an event,
 //! and `b` bold text.
@@ -30,9 +30,9 @@ pub(super) fn draw(svg: &mut String, rows: &[Row], layout: &Layout) {
             }
             Row::End(at) => draw_timestamp(svg, &at.to_string(), y, layout),
             Row::Gap(text) => draw_timestamp(svg, text, y, layout),
-            Row::Mark { at, on, sign, words: text } => {
+            Row::Mark { at, on: lifeline, sign: kind, words: text } => {
                 draw_timestamp(svg, &at.to_string(), y, layout);
-                draw_mark(svg, *on, *sign, text, y, layout);
+                draw_mark(svg, *lifeline, *kind, text, y, layout);
             }
             Row::Closing(text) => {
                 let (text, y) = (escape_xml(text), y + 10);
@@ -93,6 +93,8 @@ fn draw_arrowhead(svg: &mut String, class: &str, from: (usize, usize), tip: (usi
     let (dx, dy) = (x - from.0 as f64, y - from.1 as f64);
     let length = (dx * dx + dy * dy).sqrt();
     let (dx, dy) = (dx / length, dy / length);
+    // The point that lies `along` pixels behind the tip and `across` pixels to the side of the
+    // line.
     let point = |along: f64, across: f64| {
         format!("{:.1},{:.1}", x - along * dx - across * dy, y - along * dy + across * dx)
     };
@@ -111,7 +113,7 @@ fn draw_timestamp(svg: &mut String, text: &str, y: usize, layout: &Layout) {
     let _ = writeln!(svg, "<text class=\"at\" x=\"{x}\" y=\"{y}\">{text}</text>");
 }
 
-/// Draws the label of a message, and its arrow if that is horizontal.
+/// Draws the label of a message. Also draws the arrow if it is horizontal.
 fn draw_message(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
     let (from, to) = (layout.lifeline_x(arrow.from), layout.lifeline_x(arrow.to));
     let class = medium_class(arrow);

@@ -1,6 +1,7 @@
-//! Tracks the state needed to phrase later events of a story (the event log in sentences): which
-//! servers are draining, where each document comes from, and the purpose of each handover, in which
-//! one server passes a job to another.
+//! Tracks the state needed to phrase later events of a story (the event log in sentences). This
+//! includes which servers are draining, where each incoming fax comes from, which calls a trunk
+//! blocked, and the purpose of each handover. In a handover, one server (the sender) passes a job
+//! to another (the receiver).
 
 use std::collections::{HashMap, HashSet};
 
@@ -19,14 +20,15 @@ pub(crate) struct StoryContext<'s> {
     handovers: HashMap<HandoverKey, HandoverKind>,
     /// Unsettled jobs that come from facsimiles (remote fax machines).
     incoming: HashSet<JobId>,
-    /// Jobs whose latest call was blocked because no trunk could carry it. The value is whether
-    /// that call's [`TraceEvent::CallBegins`] has been seen.
+    /// Jobs whose latest call was blocked because no trunk could carry it. The value is `true` once
+    /// the [`TraceEvent::CallBegins`] of the blocked call has been seen.
     blocked_by_trunk: HashMap<JobId, bool>,
-    /// Handovers whose sender has requested their status.
+    /// Handovers whose sender has asked the receiver for their status.
     status_requested: HashSet<HandoverKey>,
 }
 
 /// Identifies a handover by its sender, its receiver, the job and the ID that the sender assigned.
+/// Messages carry that ID in their field `round`.
 pub(super) type HandoverKey = (Node, Node, JobId, HandoverId);
 
 #[derive(Clone, Copy)]
@@ -67,8 +69,9 @@ impl<'s> StoryContext<'s> {
                 self.blocked_by_trunk.insert(job, false);
             }
             TraceEvent::CallBegins(CallParties { job, .. }) => {
-                // A blocked outgoing call also emits `CallBegins`, so its entry must survive that
-                // event. Any other `CallBegins` is a new call, which clears the entry.
+                // A blocked outgoing call emits `CallBegins` after `TurnedAway`, so its entry must
+                // survive that first `CallBegins`. Any other `CallBegins` is a new call, which
+                // clears the entry.
                 let is_blocked_call =
                     self.blocked_by_trunk.remove(&job) == Some(false) && !self.is_incoming(job);
                 if is_blocked_call {
@@ -88,15 +91,17 @@ impl<'s> StoryContext<'s> {
         self.blocked_by_trunk.contains_key(&job)
     }
 
-    /// Returns whether `job` is received from a facsimile.
+    /// Returns whether `job` comes from a remote fax machine and is not yet settled.
     pub(super) fn is_incoming(&self, job: JobId) -> bool {
         self.incoming.contains(&job)
     }
 
+    /// Records the caller of an incoming fax, or what a message between servers says about a
+    /// handover.
     fn observe_message(&mut self, departure: &Departure) {
         let Departure { from, to, ref message, .. } = *departure;
-        if let (Node::Facsimile(sender), Message::Image { job, .. }) = (from, message) {
-            self.calling_facsimiles.insert(*job, sender);
+        if let (Node::Facsimile(caller), Message::Image { job, .. }) = (from, message) {
+            self.calling_facsimiles.insert(*job, caller);
         }
         let (Node::Server(_), Node::Server(_)) = (from, to) else { return };
         match *message {
@@ -131,12 +136,13 @@ impl<'s> StoryContext<'s> {
     /// Annex A).
     pub(super) fn has_error_correction(&self, server: ServerId, job: JobId) -> bool {
         let Scenario { servers, facsimiles, .. } = self.scenario;
-        let supports_ecm = |sender: &FacsimileId| facsimiles[sender.index()].spec.ecm;
+        let supports_ecm = |caller: &FacsimileId| facsimiles[caller.index()].spec.ecm;
         servers[server.index()].spec.ecm
             && self.calling_facsimiles.get(&job).is_some_and(supports_ecm)
     }
 
-    /// Returns the purpose for which a document was handed over, or `Help` if it is unknown.
+    /// Returns the purpose for which a document was handed over. If it is unknown, assumes `Help`:
+    /// the receiver is to work on the job.
     pub(super) fn handover_purpose(&self, key: HandoverKey) -> HandoverPurpose {
         match self.handovers.get(&key) {
             Some(HandoverKind::Document(purpose)) => *purpose,
@@ -144,7 +150,8 @@ impl<'s> StoryContext<'s> {
         }
     }
 
-    /// Returns why `side` asks the other side to continue a handover.
+    /// Returns why `side` asks the other side to continue a handover. `Giver` is the handover's
+    /// sender, and `Taker` its receiver.
     pub(super) fn continue_reason(&self, key: HandoverKey, side: HandoverSide) -> ContinueReason {
         match (side, self.handovers.get(&key)) {
             (HandoverSide::Giver, Some(HandoverKind::Document(HandoverPurpose::Mirror))) => {
@@ -155,7 +162,8 @@ impl<'s> StoryContext<'s> {
         }
     }
 
-    /// Returns why `side` cancels a handover or denies that it exists.
+    /// Returns why `side` cancels a handover or denies that it exists. A `Mirror` handover gives
+    /// the receiver a second copy to keep.
     pub(super) fn cancel_reason(&self, key: HandoverKey, side: HandoverSide) -> CancelReason {
         match (side, self.handovers.get(&key)) {
             (HandoverSide::Giver, Some(HandoverKind::Document(HandoverPurpose::Mirror))) => {
@@ -167,6 +175,7 @@ impl<'s> StoryContext<'s> {
             (HandoverSide::Taker, Some(HandoverKind::Document(HandoverPurpose::Mirror))) => {
                 CancelReason::NoCopy
             }
+            // If nobody asked for the status, the receiver is reacting to the handover itself.
             (HandoverSide::Taker, Some(_)) if !self.status_requested.contains(&key) => {
                 CancelReason::Refused
             }

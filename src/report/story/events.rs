@@ -1,5 +1,5 @@
-//! Converts trace events to [`Sentence`] values, resolving IDs to names. The wording is left to the
-//! `message` and `news` modules.
+//! Converts trace events to the [`Sentence`] values of a story (the event log in sentences),
+//! resolving IDs to names. The wording is left to the `message` and `news` modules.
 
 use super::context::{StoryContext, handover_key};
 use super::{
@@ -20,35 +20,40 @@ pub(crate) fn sentence_for_event<'s>(
 ) -> Option<Sentence<'s>> {
     let scenario = context.scenario;
     let name = |id: ServerId| scenario.name_of(Node::Server(id));
-    let network = |story_event| Some(Sentence::Network(story_event));
-    let (job, story_event) = match *event {
+    let network_sentence = |story_event| Some(Sentence::Network(story_event));
+    let (job, job_event) = match *event {
         TraceEvent::Departure(ref departure) => return sentence_for_message(context, departure),
         TraceEvent::FaultBegins { part, line } => {
-            return network(NetworkEvent::Fails(to_component(scenario, part, line)));
+            return network_sentence(NetworkEvent::Fails(to_component(scenario, part, line)));
         }
         TraceEvent::Repaired { part, line } => {
-            return network(NetworkEvent::Works(to_component(scenario, part, line)));
+            return network_sentence(NetworkEvent::Works(to_component(scenario, part, line)));
         }
         TraceEvent::GoesSlow(id) => {
-            return network(NetworkEvent::GoesSlow(name(id)));
+            return network_sentence(NetworkEvent::GoesSlow(name(id)));
         }
         TraceEvent::SlowNoMore(id) => {
-            return network(NetworkEvent::SlowNoMore(name(id)));
+            return network_sentence(NetworkEvent::SlowNoMore(name(id)));
         }
         TraceEvent::DrainBegins(id) => {
-            return network(NetworkEvent::DrainBegins(name(id)));
+            return network_sentence(NetworkEvent::DrainBegins(name(id)));
         }
         TraceEvent::DrainEnds(id) => {
-            return network(NetworkEvent::DrainEnds(name(id)));
+            return network_sentence(NetworkEvent::DrainEnds(name(id)));
         }
-        TraceEvent::Drained(id) => return network(NetworkEvent::Drained(name(id))),
+        TraceEvent::Drained(id) => return network_sentence(NetworkEvent::Drained(name(id))),
         TraceEvent::Reach { server: id, peer, way: medium, .. } => {
-            return network(NetworkEvent::Reach(name(id), name(peer), to_reachability(medium)));
+            return network_sentence(NetworkEvent::Reach(
+                name(id),
+                name(peer),
+                to_reachability(medium),
+            ));
         }
         TraceEvent::Heartbeat { from, to, way: Medium::Pstn } => {
-            return network(NetworkEvent::Calls(name(from), name(to)));
+            return network_sentence(NetworkEvent::Calls(name(from), name(to)));
         }
-        TraceEvent::WarmUpOver => return network(NetworkEvent::WarmUpOver),
+        TraceEvent::WarmUpOver => return network_sentence(NetworkEvent::WarmUpOver),
+        // The trunk blocked this call, which the sentence for `TurnedAway` has already reported.
         TraceEvent::NotAnswered { job, .. } if context.was_blocked_by_trunk(job) => return None,
         TraceEvent::NotAnswered { server: id, job } => (job, JobEvent::NotAnswered(name(id))),
         TraceEvent::TurnedAway { trunk, server: id, job, is_down, waits } => {
@@ -85,6 +90,7 @@ pub(crate) fn sentence_for_event<'s>(
             (job, JobEvent::Held(name(id), context.has_error_correction(id, job)))
         }
         TraceEvent::HeldNoMore { server: id, job } => (job, JobEvent::HeldNoMore(name(id))),
+        // As for `NotAnswered`, the blocked call has already been reported.
         TraceEvent::CallBroken { job, .. } if context.was_blocked_by_trunk(job) => return None,
         TraceEvent::CallBroken { server: id, job, end } => {
             (job, JobEvent::CallFailed(name(id), to_call_failure(end)?))
@@ -94,8 +100,8 @@ pub(crate) fn sentence_for_event<'s>(
         TraceEvent::Adopted { server: id, job } => (job, JobEvent::TakenOver(name(id))),
         TraceEvent::Doubled(job) => (job, JobEvent::Doubled),
         TraceEvent::Settled(ref settlement) => (settlement.job, settlement_event(now, settlement)),
-        // Messages or the job's settlement already cover these events, and LAN heartbeats would
-        // flood the story.
+        // The story omits these events. Messages or the job's final outcome already cover most of
+        // them, and LAN heartbeats would flood the story.
         TraceEvent::Offered { .. }
         | TraceEvent::Dialled(_)
         | TraceEvent::FirstDialled { .. }
@@ -117,10 +123,10 @@ pub(crate) fn sentence_for_event<'s>(
         | TraceEvent::GivenUp(_)
         | TraceEvent::Heartbeat { way: Medium::Lan, .. } => return None,
     };
-    Some(Sentence::Job(job.0, story_event))
+    Some(Sentence::Job(job.0, job_event))
 }
 
-/// Describes what a server is waiting for while `timer` runs.
+/// Returns the phrase that identifies `timer` in a sentence: "the timer ... for the next dial".
 pub(crate) const fn timer_description(timer: Timer) -> &'static str {
     match timer {
         Timer::Answers(_) => "the answers",
@@ -135,15 +141,16 @@ pub(crate) const fn timer_description(timer: Timer) -> &'static str {
     }
 }
 
+/// Returns the event for a job's final outcome, which it reaches at `now`.
 fn settlement_event(now: Time, settlement: &Settlement) -> JobEvent<'static> {
-    let end = match settlement.outcome {
+    let outcome = match settlement.outcome {
         Some(Outcome::Delivered) => JobEnd::Delivered,
         Some(Outcome::Refused) => JobEnd::Refused,
         Some(Outcome::Abandoned) => JobEnd::Abandoned,
         Some(Outcome::Lost) => JobEnd::Lost,
         None => JobEnd::InFlight,
     };
-    JobEvent::Settled(end, now.since(settlement.arrived).as_secs_f64())
+    JobEvent::Settled(outcome, now.since(settlement.arrived).as_secs_f64())
 }
 
 /// Converts a failed or repaired `part` to a component with a name. `line` is zero-based.
@@ -156,7 +163,9 @@ fn to_component(
     // Number lines from 1, so that 0 means no line.
     let line_number = line.map_or(0, |line| line + 1);
     match part {
-        // A server fault with a line number denotes a pause, which the story represents as line 0.
+        // A fault of a whole server has a line number only if it is a pause, in which the server
+        // freezes and later resumes. `NetworkComponent` has no variant for a pause, and encodes it
+        // as line 0.
         scenario::Part::Server(id) if line_number > 0 => NetworkComponent::Line(server_name(id), 0),
         scenario::Part::Server(id) => NetworkComponent::Server(server_name(id)),
         scenario::Part::Line(id) => NetworkComponent::Line(server_name(id), line_number),
@@ -173,7 +182,7 @@ fn to_component(
     }
 }
 
-/// Returns those of `parts` that can be reserved.
+/// Returns those of a server's `parts` (its resources) that can be reserved: disk space and lines.
 fn reservable_parts(parts: Parts) -> Vec<Part> {
     [Part::Storage, Part::Line].into_iter().filter(|&part| parts.has(part)).collect()
 }
@@ -186,6 +195,7 @@ const fn to_reachability(medium: Option<Medium>) -> Reachability {
     }
 }
 
+/// Returns why a call failed, or `None` if it was completed.
 const fn to_call_failure(end: CallEnd) -> Option<CallFailure> {
     match end {
         CallEnd::Complete => None,
@@ -236,6 +246,8 @@ fn sentence_for_message<'s>(
     Some(Sentence::Message(message, vec![receiver]))
 }
 
+/// Returns what `message` means when it is sent from `from` to `to`, or `None` if it concerns no
+/// particular job.
 fn message_kind<'s>(
     context: &StoryContext<'s>,
     from: Node,
@@ -244,6 +256,7 @@ fn message_kind<'s>(
 ) -> Option<MessageKind<'s>> {
     let name_of = |node| context.scenario.name_of(node);
     Some(match *message {
+        // An `Image` message carries a document. Its meaning depends on who sends it to whom.
         Message::Image { request, header, .. } => match (from, to, request) {
             (Node::Server(_), queue, _) if context.is_queue(queue) => MessageKind::IntoQueue,
             (queue, Node::Server(_), _) if context.is_queue(queue) => MessageKind::FromQueue,
@@ -310,8 +323,8 @@ fn message_kind<'s>(
     })
 }
 
-/// Returns the round number of a message, if a reader may need it. The number distinguishes the
-/// successive queries and handovers of one job.
+/// Returns the round number of a message, if the story shows one for its type. The number
+/// distinguishes the successive queries and handovers of one job.
 const fn displayed_round(message: &Message) -> Option<u32> {
     match *message {
         Message::Notice { round, .. }

@@ -1,9 +1,9 @@
 //! Phrases protocol messages as sentences that give the sender, the content, the receivers and the
 //! letter that abbreviates the message type in traces.
 //!
-//! A terminal is a client PC, and a facsimile is a remote fax machine. In a handover, one server
-//! passes a job to another. A second copy is a replica that a peer keeps in case the job's server
-//! fails.
+//! A job is one fax, a terminal is a client PC, and a facsimile is a remote fax machine. In a
+//! handover, one server passes a job to another. A second copy is a replica that a peer keeps in
+//! case the job's server fails.
 
 use crate::protocol::CallResult;
 pub use crate::protocol::{HandoverPurpose, Part};
@@ -65,12 +65,12 @@ pub enum MessageKind<'a> {
     /// A server lacks the given part (a resource such as a line or disk space) and asks its peers
     /// for help.
     Question(Part),
-    /// A draining server looks for a peer to take a job.
+    /// A draining server (one that is being taken out of service) looks for a peer to take a job.
     Leaving,
-    /// The sender offers the requested part: `(part, free disk space, idle lines)`. The number of
-    /// idle lines is 0 if it is not reported.
+    /// The sender offers the requested resource: `(resource, free disk space, idle lines)`. The
+    /// number of idle lines is 0 if it is not reported.
     Offer(Part, Octets, u32),
-    /// The sender cannot provide the requested part.
+    /// The sender cannot provide the requested resource.
     Refusal,
     /// A server asks for a peer's line, to hand a document over through the PSTN.
     LineWanted,
@@ -87,7 +87,7 @@ pub enum MessageKind<'a> {
     Request,
     /// A server forwards the named terminal's request for an image.
     PassedOn(&'a str),
-    /// The terminal has received the image that it requested.
+    /// The sender reports that the terminal has received the image that it requested.
     Shown,
     /// The result of sending a fax.
     Report(CallResult),
@@ -105,10 +105,10 @@ pub enum MessageKind<'a> {
     Claim(&'a str),
     /// The sender has permanently taken over one of the receiver's jobs.
     Adopted,
-    /// In a circulation, a document goes to each recipient in turn. A terminal notifies another
-    /// that the document has been read or sent.
+    /// A terminal notifies another that a circulated document has been read or sent. A circulated
+    /// document is one that goes to several recipients, one after another.
     Read,
-    /// A custom message that only its protocol can interpret.
+    /// A message defined by a custom protocol, whose meaning the story does not know.
     #[doc(alias = "Custom")]
     Own,
 }
@@ -125,9 +125,11 @@ pub struct StoryMessage<'a> {
     pub what: MessageKind<'a>,
     /// The single letter that abbreviates the message type in traces.
     pub letter: char,
-    /// The number that distinguishes the successive queries or handovers of a job, if needed.
+    /// The number that distinguishes the successive queries or handovers of a job, or `None` if the
+    /// sentence does not show it.
     pub round: Option<u32>,
-    /// Whether only the document's header is sent.
+    /// Whether only the job's metadata (its header) is sent, because the receiver already has the
+    /// pages.
     pub header_only: bool,
     /// Whether the message is sent over the PSTN rather than the LAN.
     #[doc(alias = "pstn")]
@@ -135,25 +137,25 @@ pub struct StoryMessage<'a> {
 }
 
 impl StoryMessage<'_> {
-    /// Returns whether the message is a query sent separately to each of several servers.
+    /// Returns whether the message is a query, which is sent separately to each of several servers.
     pub(super) const fn is_peer_query(&self) -> bool {
         matches!(self.what, MessageKind::Question(_) | MessageKind::Leaving | MessageKind::Claim(_))
     }
 
     /// Returns the full sentence. `to` is the formatted list of receivers.
     pub(super) fn sentence(&self, to: &str) -> String {
-        let via = if self.public_line { " by the public line" } else { "" };
-        let via = match self.what {
+        let pstn_note = if self.public_line { " by the public line" } else { "" };
+        let medium_note = match self.what {
             // For these kinds the medium is implied, or the clause already names it.
             MessageKind::HandOver(_)
             | MessageKind::IntoQueue
             | MessageKind::FromQueue
             | MessageKind::Reception(_)
             | MessageKind::Sending => "",
-            _ => via,
+            _ => pstn_note,
         };
         let round = self.round.map_or_else(String::new, |round| format!(", round {round}"));
-        format!("{} ({}{via}{round}).", self.clause(to), self.letter)
+        format!("{} ({}{medium_note}{round}).", self.clause(to), self.letter)
     }
 
     /// Returns the sentence without the letter, medium, round and full stop.
@@ -167,8 +169,8 @@ impl StoryMessage<'_> {
     fn predicate(&self, to: &str) -> String {
         let job = self.job;
         match self.what {
-            MessageKind::Submission(receiver) => {
-                format!("gives {to} job {job}, a document for {receiver}")
+            MessageKind::Submission(recipient) => {
+                format!("gives {to} job {job}, a document for {recipient}")
             }
             MessageKind::HandOver(purpose) => {
                 let medium = if self.public_line { "the public line" } else { "the LAN" };
@@ -280,6 +282,7 @@ fn describe_spare_capacity(part: Part, free_space: Octets, lines: u32) -> String
 }
 
 impl ContinueReason {
+    /// Returns the part of the sentence that follows the sender's name.
     fn predicate(self, to: &str, job: u32) -> String {
         match self {
             Self::Work => format!("tells {to} to go on with job {job}"),
@@ -290,6 +293,7 @@ impl ContinueReason {
 }
 
 impl CancelReason {
+    /// Returns the part of the sentence that follows the sender's name.
     fn predicate(self, to: &str, job: u32) -> String {
         match self {
             Self::CopyNotNeeded => {
@@ -327,6 +331,7 @@ fn describe_call_result(result: CallResult, job: u32) -> String {
 mod tests {
     use super::*;
 
+    /// Returns a message from server14 about job 7. Its letter is arbitrary.
     fn message(kind: MessageKind<'_>) -> StoryMessage<'_> {
         let letter = 'y';
         let (round, header_only, public_line) = (None, false, false);

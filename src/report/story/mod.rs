@@ -3,7 +3,8 @@
 //!
 //! - `events`: converts trace events to sentences.
 //! - `context`: state gathered from earlier events, needed to phrase later ones.
-//! - `message`: sentences for messages between servers, terminals and facsimiles.
+//! - `message`: sentences for messages between servers, terminals (client PCs) and facsimiles
+//!   (remote fax machines).
 //! - `news`: sentences for job and network events other than messages.
 
 mod context;
@@ -52,8 +53,9 @@ impl<'a> Sentence<'a> {
         }
     }
 
-    /// Returns whether the sentence applies to all jobs alike, and would clutter the story of a
-    /// single job.
+    /// Returns whether the sentence is a routine message about jobs in general: a server's capacity
+    /// for the shared queue, or a terminal's poll for received faxes. Such sentences would clutter
+    /// the story of a single job.
     pub const fn concerns_all_jobs(&self) -> bool {
         matches!(
             self,
@@ -64,8 +66,10 @@ impl<'a> Sentence<'a> {
     }
 
     /// Merges the later sentence `other` into `self` if both are the same message to different
-    /// receivers. The messages must have been sent at the same instant, unless they are queries,
-    /// which go to one peer after another. Returns whether the sentences were merged.
+    /// receivers. Returns whether the sentences were merged.
+    ///
+    /// `same_instant` says whether both were sent at the same time, which is normally required.
+    /// Queries to peers are merged regardless, because they go to one peer after another.
     pub fn try_merge(&mut self, other: &Sentence<'a>, same_instant: bool) -> bool {
         match (self, other) {
             (Self::Message(message, receivers), Self::Message(other, new_receivers))
@@ -83,8 +87,9 @@ impl<'a> Sentence<'a> {
 }
 
 impl Sentence<'_> {
-    /// Returns the sentence without the parenthesis that gives a message's type letter, medium and
-    /// round. `reason`, if given, is appended to the sentence of a message.
+    /// Returns the sentence without the parenthetical note that gives a message's type letter,
+    /// medium and round number. `reason`, if given, is appended to the sentence of a message, and
+    /// ignored otherwise.
     pub(crate) fn to_plain_text(&self, reason: Option<&str>) -> String {
         match self {
             Self::Message(message, to) => {
@@ -94,8 +99,9 @@ impl Sentence<'_> {
         }
     }
 
-    /// Returns whether `earlier` says that a server makes a sending fax machine wait, and this
-    /// sentence ends that wait. If little time separates the two, neither is worth showing.
+    /// Returns whether this sentence ends a wait that `earlier` started, in which a server makes a
+    /// sending fax machine wait. If little time separates the two sentences, neither is worth
+    /// showing.
     pub fn undoes(&self, earlier: &Sentence<'_>) -> bool {
         match (earlier, self) {
             (
@@ -120,13 +126,14 @@ impl Sentence<'_> {
         matches!(self, Self::Network(event) if event.starts_abnormal_state())
     }
 
-    /// Returns whether the sentence ends the story, as an invariant violation does.
+    /// Returns whether the sentence reports an invariant violation, which ends the story.
     pub fn is_end(&self) -> bool {
         matches!(self, Self::Network(NetworkEvent::LawBroken(_)))
     }
 
-    /// Returns whether `other`, at the same instant, is a consequence of this sentence: confirming
-    /// the last page completes a job.
+    /// Returns whether `other`, at the same instant, is a consequence of this sentence. That is the
+    /// case if this sentence confirms a page, and `other` reports the same job's final outcome or
+    /// duplicate delivery.
     pub fn leads_to(&self, other: &Sentence<'_>) -> bool {
         match (self, other) {
             (
@@ -195,13 +202,13 @@ mod tests {
 
     #[test]
     fn line_starts_with_the_time_in_seconds() {
-        let line = |nanos| {
+        let line_at = |nanos| {
             let sentence = Sentence::Network(NetworkEvent::WarmUpOver);
             line(Timestamp::Instant(Time::from_nanos(nanos)), &sentence)
         };
-        assert_eq!(line(1_999_999), "     0.001 s  The warm-up is over.");
-        assert_eq!(line(86_400_000_000_000), " 86400.000 s  The warm-up is over.");
-        assert_eq!(line(1_234_567_000_000_000), "1234567.000 s  The warm-up is over.");
+        assert_eq!(line_at(1_999_999), "     0.001 s  The warm-up is over.");
+        assert_eq!(line_at(86_400_000_000_000), " 86400.000 s  The warm-up is over.");
+        assert_eq!(line_at(1_234_567_000_000_000), "1234567.000 s  The warm-up is over.");
     }
 
     #[test]
@@ -214,10 +221,10 @@ mod tests {
 
     #[test]
     fn confirmed_page_leads_to_settlement() {
-        let page = Sentence::Job(7, JobEvent::PageConfirmed("server14", 5));
+        let page_confirmed = Sentence::Job(7, JobEvent::PageConfirmed("server14", 5));
         let settled = |job| Sentence::Job(job, JobEvent::Settled(JobEnd::Delivered, 92.0));
-        assert!(page.leads_to(&settled(7)));
-        assert!(!page.leads_to(&settled(8)) && !settled(7).leads_to(&page));
+        assert!(page_confirmed.leads_to(&settled(7)));
+        assert!(!page_confirmed.leads_to(&settled(8)) && !settled(7).leads_to(&page_confirmed));
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Phrases job and network events other than messages as sentences. A job is one fax, and a
-//! facsimile is a remote fax machine. A `letter` abbreviates a message type, as in traces;
-//! sentences show it in parentheses.
+//! facsimile is a remote fax machine. A `letter` is the one-letter code of a message type, as in
+//! traces; sentences show it in parentheses.
 
 use std::fmt;
 
@@ -38,7 +38,7 @@ pub enum CallFailure {
     NotDialled,
 }
 
-/// The outcome of a call that a trunk cannot carry.
+/// The outcome of a call that a trunk cannot carry because it is full or down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum BlockedCallOutcome {
@@ -60,7 +60,8 @@ impl fmt::Display for MessageFault {
     }
 }
 
-/// Describes where a job spent its time and, if it was not delivered, the `reason`.
+/// Describes where a job spent its time and, if it was not delivered, the `reason`. `times` holds
+/// `(cause, seconds)`, largest first.
 fn describe_time_breakdown(job: u32, times: &[(&str, f64)], reason: Option<&str>) -> String {
     let format_cause =
         |&(cause, seconds): &(_, f64)| format!("{cause} ({})", format::span(seconds));
@@ -100,8 +101,8 @@ pub enum JobEvent<'a> {
     Moved(&'a str, &'a str),
     /// A page is confirmed in a call: `(server, page number)`.
     PageConfirmed(&'a str, u32),
-    /// The server makes the sending facsimile wait. The flag is whether the server signals RNR
-    /// (receiver not ready) rather than staying silent.
+    /// The server makes the sending facsimile wait: `(server, signals_rnr)`. It either signals RNR
+    /// (receiver not ready) or stays silent.
     Held(&'a str, bool),
     /// The server stops making the facsimile wait.
     HeldNoMore(&'a str),
@@ -125,13 +126,13 @@ pub enum JobEvent<'a> {
     /// A timer for the job expires: `(server, timer description)`.
     #[doc(alias = "TimerExpired")]
     TimerOver(&'a str, &'static str),
-    /// The job is delivered or reported a second time.
+    /// The fax is delivered a second time, or its result is reported a second time.
     #[doc(alias = "Duplicated")]
     Doubled,
     /// The job reaches its final outcome: `(outcome, seconds since the job was offered)`.
     Settled(JobEnd, f64),
-    /// The job's time breakdown as `(cause, seconds)`, largest first, and the reason if it was not
-    /// delivered.
+    /// The job's time breakdown: `(times, reason)`. `times` holds `(cause, seconds)`, largest
+    /// first. `reason` says why the job was not delivered, and is `None` if it was.
     #[doc(alias = "TimeBreakdown")]
     Reckoned(Vec<(&'static str, f64)>, Option<&'static str>),
 }
@@ -253,7 +254,8 @@ pub enum NetworkComponent<'a> {
     /// A whole server.
     Server(&'a str),
     /// A server's line, numbered from 1, that is out of order or occupied by an unrelated call. As
-    /// a special case, line 0 stands for a pause of the whole server.
+    /// a special case, line 0 stands for a pause, in which the whole server freezes and later
+    /// resumes.
     Line(&'a str, u32),
     /// A server's line, numbered from 1, that stays off-hook after its call.
     Hook(&'a str, u32),
@@ -298,7 +300,8 @@ pub enum Reachability {
     Dead,
 }
 
-/// An event that concerns the network rather than one job.
+/// An event that concerns the network rather than one job. Unless noted otherwise, a text field is
+/// the name of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NetworkEvent<'a> {
     /// A component fails.
@@ -309,7 +312,7 @@ pub enum NetworkEvent<'a> {
     GoesSlow(&'a str),
     /// The server's image processing returns to normal speed.
     SlowNoMore(&'a str),
-    /// The server starts draining.
+    /// The server starts draining: it gets no new jobs, so that it can be taken out of service.
     DrainBegins(&'a str),
     /// The server has finished draining.
     Drained(&'a str),
@@ -321,8 +324,9 @@ pub enum NetworkEvent<'a> {
     /// The shared queue has restarted and queries a server's capacity: `(queue, server)`.
     #[doc(alias = "CapacityQuery")]
     AsksWhat(&'a str, &'a str),
-    /// A query for the documents received for a terminal: `(from, to, terminal)`. `from` is the
-    /// terminal itself or a server that forwards its query; `to` is a server or the shared queue.
+    /// A poll for the documents received for a terminal (a client PC): `(from, to, terminal)`.
+    /// `from` is the terminal itself or a server that forwards its poll; `to` is a server or the
+    /// shared queue.
     Searches(&'a str, &'a str, &'a str),
     /// A server's view of a peer changes: `(server, peer, reachability)`.
     Reach(&'a str, &'a str, Reachability),
@@ -352,6 +356,8 @@ impl NetworkEvent<'_> {
     /// Returns whether this event supersedes the state that `earlier` reported, as a repair
     /// supersedes a failure.
     pub(super) fn supersedes(&self, earlier: &Self) -> bool {
+        // In each pattern, `old` and `new` are what the earlier and the later event concern: a
+        // component or a server.
         match (*earlier, *self) {
             (Self::Fails(old), Self::Works(new)) => old == new,
             (Self::GoesSlow(old), Self::SlowNoMore(new))

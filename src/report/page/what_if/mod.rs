@@ -1,8 +1,9 @@
 //! The interactive what-if page: sliders and drop-down lists change the parameters of a site (a
 //! scenario), and the page shows the effect.
 //!
-//! The page embeds the simulator as WebAssembly. The command-line program writes the static
-//! document (`page`); the embedded simulator renders the controls and results with this module.
+//! The page embeds the simulator as WebAssembly. The command-line program writes the static HTML
+//! with the submodule `page`. In the browser, the embedded simulator uses this module to render the
+//! controls and results.
 
 #[cfg(feature = "cli")]
 mod page;
@@ -56,7 +57,8 @@ pub(crate) struct WhatIfView<'s> {
     pub(crate) plan: &'s CapacityPlan,
     /// Whether the required number of lines or channels has been determined.
     pub(crate) is_complete: bool,
-    /// For each target, its metric as `(number of lines or channels, value)` points.
+    /// One curve for each service target: the points `(number of lines or channels, value of the
+    /// target's metric)`.
     pub(crate) curves: &'s [Vec<(u32, f64)>],
     /// The same curves for the unmodified site, if a parameter other than the number of lines or
     /// channels has been changed.
@@ -67,7 +69,8 @@ pub(crate) struct WhatIfView<'s> {
 }
 
 /// Renders `controls` as HTML. Control number N has the element ID `cN`, and the text that shows
-/// its value has `oN`. In attributes and styles, `now` marks the scenario's own value.
+/// its value has `oN`. In attributes and styles, `now` marks the scenario's own value. The class
+/// `ask` marks a label, `supply` the capacity slider, and `two` a two-column layout.
 pub(crate) fn render_controls(controls: &[Control]) -> String {
     let render_control = |index: usize, control: &Control| {
         let id = format!("c{index}");
@@ -86,8 +89,8 @@ pub(crate) fn render_controls(controls: &[Control]) -> String {
         }
         let ends = [control.values.first(), control.values.last()]
             .map(|end| end.and_then(|end| end.parse::<f64>().ok()));
-        // Offset the track so that the thumb sits below the right edge of the last box that it
-        // selects.
+        // The capacity slider starts at `low` rather than 0. Offset its track so that the thumb
+        // sits below the right edge of the box for the selected number.
         let track_offset = match (control.kind, ends) {
             (ControlKind::CapacitySlider, [Some(low), Some(high)]) => {
                 format!("--low:{:.5};", low / high)
@@ -119,14 +122,16 @@ pub(crate) fn render_controls(controls: &[Control]) -> String {
 /// Returns the display text of a drop-down option. The page's URL uses the raw `value`.
 fn option_label<'v>(control: &Control, value: &'v str) -> Cow<'v, str> {
     match (&*control.name, value) {
+        // The control `rules` selects the policy, and `down` selects the outage.
         ("rules", _) => format::policy_name(value),
         ("down", "nothing") => "none".into(),
         _ => value.into(),
     }
 }
 
-/// Renders the parts of the page that change with each setting and each run, keyed by element ID:
-/// `asked` is the question, `say` the verdict, and `more` the details.
+/// Renders the parts of the page that change with each setting and each run, keyed by element ID.
+/// `asked` is the question, `say` the verdict, `oN` the value of control number N, and `more` the
+/// details.
 pub(crate) fn render_outputs(view: &WhatIfView<'_>) -> BTreeMap<String, String> {
     let WhatIfView { plan, is_complete, .. } = *view;
     let mut outputs = BTreeMap::new();
@@ -145,29 +150,30 @@ pub(crate) fn render_outputs(view: &WhatIfView<'_>) -> BTreeMap<String, String> 
 /// Renders the selected value of `control` as text.
 fn render_setting(view: &WhatIfView<'_>, control: &Control, choice: usize) -> Markup {
     let WhatIfView { plan, is_complete, .. } = *view;
-    let result = &plan.situations[0];
+    let situation = &plan.situations[0];
     let value = control.values.get(choice).map_or("", String::as_str);
     match (control.kind, &*control.name) {
         (ControlKind::CapacitySlider, _) => {
-            let [needed, spare] = if is_complete {
-                verdict::describe_needed(plan, result)
+            let [needed_text, spare_text] = if is_complete {
+                verdict::describe_needed(plan, situation)
             } else {
                 Default::default()
             };
-            html! { (value) " " small { (needed) @if !spare.is_empty() { ", " b { (spare) } } } }
+            html! { (value) " " small { (needed_text) @if !spare_text.is_empty() { ", " b { (spare_text) } } } }
         }
         (ControlKind::Slider, "faxes") => {
             let (divisor, unit) = rate_period(plan);
+            // The slider's value is a percentage of the scenario's own fax volume.
             let change_percent = value.trim_end_matches('%').parse().unwrap_or(100_i32) - 100;
             let comparison = match change_percent {
                 0 => "current volume".to_owned(),
                 1.. => format!("{change_percent} % more than now"),
                 _ => format!("{} % fewer than now", -change_percent),
             };
-            html! { (format_approx(result.expected_faxes / divisor)) (unit) " " small { (comparison) } }
+            html! { (format_approx(situation.expected_faxes / divisor)) (unit) " " small { (comparison) } }
         }
         (ControlKind::DropDown, _) => {
-            let outage = result.kind.outage().filter(|_| control.name == "down");
+            let outage = situation.kind.outage().filter(|_| control.name == "down");
             html! { @if let Some(outage) = outage { small { (RunClock::for_plan(plan).format_window(outage.window)) } } }
         }
         (ControlKind::Slider, _) => html! { (value) },
@@ -177,12 +183,13 @@ fn render_setting(view: &WhatIfView<'_>, control: &Control, choice: usize) -> Ma
 /// Renders a box for each line or channel, coloured as needed, spare or missing.
 fn capacity_boxes(view: &WhatIfView<'_>) -> Markup {
     let WhatIfView { plan, is_complete, .. } = *view;
-    let (current, result) = (plan.current, &plan.situations[0]);
+    let (current, situation) = (plan.current, &plan.situations[0]);
     let slider_max = view.controls.first().and_then(|control| control.values.last()?.parse().ok());
     let box_count: u32 = slider_max.unwrap_or(current);
-    let needed = match result.needed.min_sufficient {
+    // Without a conclusive result, show no box as spare or missing.
+    let needed = match situation.needed.min_sufficient {
         Some(min_sufficient)
-            if is_complete && result.at_current_capacity.verdict != TargetVerdict::Undecided =>
+            if is_complete && situation.at_current_capacity.verdict != TargetVerdict::Undecided =>
         {
             min_sufficient
         }
@@ -211,12 +218,12 @@ fn capacity_boxes(view: &WhatIfView<'_>) -> Markup {
 /// Renders the measured value and verdict for each target.
 fn target_results(view: &WhatIfView<'_>) -> Markup {
     let current_assessment = &view.plan.situations[0].at_current_capacity;
-    html! { @for outcome in current_assessment.targets.iter().filter(|outcome| outcome.applies) {
-        @let target = TargetLabels::new(&outcome.target);
+    html! { @for result in current_assessment.targets.iter().filter(|result| result.applies) {
+        @let labels = TargetLabels::new(&result.target);
         p {
-            b { (render_target_result(outcome)) }
+            b { (render_target_result(result)) }
             span.range {
-                @match outcome.mean.as_ref().and_then(|mean| target.format_interval(&outcome.target, mean)) {
+                @match result.mean.as_ref().and_then(|mean| labels.format_interval(&result.target, mean)) {
                     Some(range) => { (range) " after " (current_assessment.runs) " runs" }
                     None => { "after one run" }
                 }
@@ -233,21 +240,25 @@ fn detail_sections(view: &WhatIfView<'_>) -> Markup {
         // `target_chart` plots the limiting target, so build a plan in which this target has that
         // role.
         let mut plan = plan.clone();
-        let result = &mut plan.situations[0];
-        if result.limiting_target != target_index {
+        let situation = &mut plan.situations[0];
+        if situation.limiting_target != target_index {
             // The required capacity was determined by another target, so do not mark it on this
             // curve.
-            (result.needed.max_insufficient, result.needed.min_sufficient) = (None, None);
+            (situation.needed.max_insufficient, situation.needed.min_sufficient) = (None, None);
         }
-        result.limiting_target = target_index;
-        result.curve.clone_from(points);
+        situation.limiting_target = target_index;
+        situation.curve.clone_from(points);
+        // Add the unmodified site as a second situation, so that its curve is drawn too. The kinds
+        // are
+        // set only to label the two curves.
         if let Some(baseline_curve) =
             view.baseline_curves.and_then(|curves| curves.get(target_index))
         {
-            let mut baseline = SituationResult { curve: baseline_curve.clone(), ..result.clone() };
+            let mut baseline =
+                SituationResult { curve: baseline_curve.clone(), ..situation.clone() };
             baseline.kind = SituationKind::Baseline;
             (baseline.needed.max_insufficient, baseline.needed.min_sufficient) = (None, None);
-            result.kind = SituationKind::Overrides(vec!["Your settings".to_owned()]);
+            situation.kind = SituationKind::Overrides(vec!["Your settings".to_owned()]);
             plan.situations.push(baseline);
         }
         target_chart(&plan)
@@ -259,7 +270,7 @@ fn detail_sections(view: &WhatIfView<'_>) -> Markup {
         div.more {
             @for chart in charts { section { (chart) } }
             @if let Some(waits) = waits_table(plan) { section { (waits) } }
-            @if let Some(hours) = hourly_usage_chart(plan) { section { (hours) } }
+            @if let Some(usage_chart) = hourly_usage_chart(plan) { section { (usage_chart) } }
         }
     }
 }

@@ -1,5 +1,5 @@
-//! The static what-if document, which embeds a site (a scenario) and the simulator. The parent
-//! module renders the parts that change.
+//! The static HTML of the what-if page, on which readers try other input values. It embeds a site
+//! (a scenario) and the simulator. The parent module renders the parts that change.
 
 use maud::{PreEscaped, html};
 
@@ -14,8 +14,8 @@ const WORKER: &str = include_str!("worker.js");
 const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob:; worker-src blob:; \
                       style-src 'unsafe-inline'; img-src data:; form-action 'none'; base-uri 'none'";
 
-/// Renders the page. `site_json` is the site, `logged_faxes` is the number of its faxes that come
-/// from call logs, and `wasm` is the simulator, gzipped and Base64-encoded.
+/// Renders the page. `site_json` is the site, and `logged_faxes` is the number of the site's faxes
+/// that come from call logs. `wasm` is the simulator, gzipped and Base64-encoded.
 pub(crate) fn page(site_json: &str, title: &str, logged_faxes: usize, wasm: &str) -> String {
     // `page.js` fills in the elements by ID: `asked` is the question, `say` the verdict, `more` the
     // details, `trouble` an error banner, and `problem` an error in the scenario text.

@@ -1,4 +1,6 @@
-//! Tests the wording of job and network events.
+//! Tests the wording of job and network events. A job is one fax, and a facsimile is a remote fax
+//! machine. A character such as `'d'` is the one-letter code of a message type, which the sentence
+//! shows in parentheses.
 use super::*;
 
 #[test]
@@ -12,12 +14,14 @@ fn job_events_have_the_expected_wording() {
         JobEvent::Disturbed("server14", "server15", 'd', MessageFault::Lost),
         JobEvent::Disturbed("server15", "pc52", 'm', MessageFault::Doubled),
         JobEvent::PageConfirmed("server15", 3),
+        // The flag is whether the server signals RNR (receiver not ready).
         JobEvent::Held("server14", true),
         JobEvent::Held("server14", false),
         JobEvent::HeldNoMore("server14"),
         JobEvent::CallFailed("server14", CallFailure::Busy),
         JobEvent::CallFailed("server14", CallFailure::UnitFailed),
         JobEvent::InDoubt("server14"),
+        // The number is the time in seconds since the job was offered.
         JobEvent::Settled(JobEnd::Delivered, 92.0),
         JobEvent::Settled(JobEnd::Lost, 92.0),
     ]
@@ -45,6 +49,7 @@ fn job_events_have_the_expected_wording() {
 
 #[test]
 fn model_checker_events_have_the_expected_wording() {
+    // The model checker names its servers `s0`, `s1`, ... and its client PCs `t0`, `t1`, ...
     let job_sentences = [
         JobEvent::MessageLost("s0", "t0", 'e'),
         JobEvent::MessageTwice("s0", "s1", 'b'),
@@ -88,7 +93,7 @@ fn model_checker_events_have_the_expected_wording() {
 }
 
 #[test]
-fn failures_and_recoveries_name_the_component() {
+fn network_events_have_the_expected_wording() {
     let sentences = [
         NetworkEvent::Fails(NetworkComponent::Server("server14")),
         NetworkEvent::Works(NetworkComponent::Server("server14")),
