@@ -1,5 +1,5 @@
-//! Records a run for animation: the messages sent, the load of each server after every event, and
-//! the story as captions.
+//! Records a run for an animated map of the network: the messages sent, the load of each server
+//! after every event, and the story (the event log in sentences) as captions.
 
 use std::borrow::Cow;
 use std::cell::RefCell;
@@ -19,7 +19,8 @@ use crate::scenario::{self, Scenario};
 use crate::simulation::{CallParties, Departure, Observer, ServerLoad, Simulation, TraceEvent};
 use crate::units::Time;
 
-/// The maximum number of message transfers recorded. Recording stops at this limit.
+/// The maximum number of transfers recorded, where a transfer is the sending of one message or
+/// document. Recording stops at this limit.
 const MAX_RECORDED_TRANSFERS: usize = 100_000;
 
 /// The maximum number of servers. With more, the map is unreadable.
@@ -87,13 +88,14 @@ fn record<'s>(
 /// Builds the animation data while a run is simulated.
 struct AnimationRecorder<'s> {
     scenario: &'s Scenario,
+    /// The selected job, or `None` to record all jobs.
     job: Option<JobId>,
     recording: Recording<'s>,
     /// Documents in transit and calls in progress.
     in_flight: Vec<InFlight>,
-    /// For each server, the labels of its active abnormal states.
-    server_states: Vec<Vec<&'static str>>,
-    /// For each server, the load and the number of abnormal states that were last recorded.
+    /// For each server, the status labels of its current abnormal states, such as `DOWN`.
+    active_labels: Vec<Vec<&'static str>>,
+    /// For each server, its load and its number of abnormal states when it was last sampled.
     last_samples: Vec<Option<(ServerLoad, usize)>>,
     lan_is_congested: Vec<bool>,
     now_ms: u64,
@@ -116,6 +118,7 @@ const fn ceil_millis(at: Time) -> u64 {
 
 impl<'s> AnimationRecorder<'s> {
     fn new(scenario: &'s Scenario, job: Option<JobId>) -> Self {
+        // The sites are the servers, plus the shared queue if there is one.
         let sites = scenario.sites();
         let server_count = sites.len();
         let servers = sites.into_iter().map(|site| MapServer {
@@ -153,13 +156,15 @@ impl<'s> AnimationRecorder<'s> {
             job,
             recording,
             in_flight: Vec::new(),
-            server_states: vec![Vec::new(); server_count],
+            active_labels: vec![Vec::new(); server_count],
             last_samples: vec![None; server_count],
             lan_is_congested: vec![false; scenario.lans.len()],
             now_ms: 0,
         }
     }
 
+    /// Returns the index of `node` on the map, which numbers servers, terminals and facsimiles
+    /// (remote fax machines) in one sequence.
     fn node_index(&self, node: Node) -> usize {
         match node {
             Node::Server(id) => id.index(),
@@ -200,6 +205,7 @@ impl<'s> AnimationRecorder<'s> {
             return;
         }
         let (transfer_index, via_pstn) = (self.recording.transfers.len(), medium == Medium::Pstn);
+        // If the receiver already has the image, only the job's metadata (its header) is sent.
         let is_document = message.is_document() && !header_only;
         let label = (!is_document).then(|| short_label(&message));
         self.recording.transfers.push(Transfer {
@@ -215,6 +221,7 @@ impl<'s> AnimationRecorder<'s> {
         }
     }
 
+    /// Ends the transfers that `call` carried.
     fn on_call_end(&mut self, call: CallParties) {
         let (now, server) = (self.now_ms, Node::Server(call.server));
         let transfers = &mut self.recording.transfers;
@@ -229,8 +236,9 @@ impl<'s> AnimationRecorder<'s> {
         });
     }
 
-    fn set_server_state(&mut self, server: ServerId, state: &'static str, active: bool) {
-        let states = &mut self.server_states[server.index()];
+    /// Adds the status label `state` to `server`, or removes one occurrence of it.
+    fn set_server_label(&mut self, server: ServerId, state: &'static str, active: bool) {
+        let states = &mut self.active_labels[server.index()];
         if active {
             states.push(state);
         } else if let Some(index) = states.iter().position(|it| *it == state) {
@@ -238,6 +246,8 @@ impl<'s> AnimationRecorder<'s> {
         }
     }
 
+    /// Updates the status labels after `part`, a component of a server or of the network, has
+    /// failed or been repaired.
     fn set_part_failed(&mut self, part: scenario::Part, failed: bool) {
         let state = match part {
             scenario::Part::Server(_) => DOWN,
@@ -260,7 +270,7 @@ impl<'s> AnimationRecorder<'s> {
                 for server in
                     servers.filter(|&it| self.scenario.trunks_of(it).any(|trunk| trunk == id))
                 {
-                    self.set_server_state(server, "▨ trunk down", failed);
+                    self.set_server_label(server, "▨ trunk down", failed);
                 }
                 return;
             }
@@ -268,7 +278,7 @@ impl<'s> AnimationRecorder<'s> {
             scenario::Part::Facsimile(_) => return,
         };
         if let Some(server) = part.server() {
-            self.set_server_state(server, state, failed);
+            self.set_server_label(server, state, failed);
         }
     }
 
@@ -278,8 +288,8 @@ impl<'s> AnimationRecorder<'s> {
         self.recording.link_states[link_index].push((self.now_ms, state));
     }
 
-    /// Records the state of the simulation after an event. Returns `false` once
-    /// `MAX_RECORDED_TRANSFERS` is reached.
+    /// Records the state of the simulation after an event, and ends the LAN transfers that are no
+    /// longer in progress. Returns `false` once `MAX_RECORDED_TRANSFERS` is reached.
     fn sample_network<O: Observer>(&mut self, simulation: &Simulation<'_, O>) -> bool {
         let now = ceil_millis(simulation.now());
         self.now_ms = now;
@@ -314,8 +324,9 @@ impl<'s> AnimationRecorder<'s> {
         below_limit
     }
 
+    /// Records a snapshot of `server` if its load or its number of abnormal states has changed.
     fn sample_server(&mut self, server: usize, load: ServerLoad) {
-        let states = &self.server_states[server];
+        let states = &self.active_labels[server];
         let sample = Some((load, states.len()));
         if self.last_samples[server] == sample {
             return;
@@ -323,6 +334,7 @@ impl<'s> AnimationRecorder<'s> {
         self.last_samples[server] = sample;
         let MapServer { lines, storage, low_water, .. } = self.recording.network.servers[server];
         let stored = load.stored.get();
+        // `DOWN` and `PAUSED` take precedence. Otherwise show the most recent state.
         let shown_state =
             states.iter().find(|state| [DOWN, PAUSED].contains(state)).or(states.last());
         let label: Cow<'static, str> = match shown_state {
@@ -362,24 +374,25 @@ impl<'s> TraceListener<'s> for &RefCell<AnimationRecorder<'s>> {
         match notification.event {
             TraceEvent::Departure(ref departure) => recorder.on_departure(departure),
             TraceEvent::CallEnds(call) => recorder.on_call_end(call),
-            // For a whole server, `line: Some(_)` encodes a pause instead of a crash.
+            // For a whole server, `line: Some(_)` does not name a line. It marks a pause (the
+            // server freezes and later resumes) as opposed to a crash.
             TraceEvent::FaultBegins { part: scenario::Part::Server(server), line: Some(_) } => {
-                recorder.set_server_state(server, PAUSED, true);
+                recorder.set_server_label(server, PAUSED, true);
             }
             TraceEvent::Repaired { part: scenario::Part::Server(server), line: Some(_) } => {
-                recorder.set_server_state(server, PAUSED, false);
+                recorder.set_server_label(server, PAUSED, false);
             }
             TraceEvent::FaultBegins { part, .. } => recorder.set_part_failed(part, true),
             TraceEvent::Repaired { part, .. } => recorder.set_part_failed(part, false),
             TraceEvent::GoesSlow(server) => {
-                recorder.set_server_state(server, "▲ slow rendering", true);
+                recorder.set_server_label(server, "▲ slow rendering", true);
             }
             TraceEvent::SlowNoMore(server) => {
-                recorder.set_server_state(server, "▲ slow rendering", false);
+                recorder.set_server_label(server, "▲ slow rendering", false);
             }
-            TraceEvent::DrainBegins(server) => recorder.set_server_state(server, DRAINING, true),
+            TraceEvent::DrainBegins(server) => recorder.set_server_label(server, DRAINING, true),
             TraceEvent::DrainEnds(server) | TraceEvent::Drained(server) => {
-                recorder.set_server_state(server, DRAINING, false);
+                recorder.set_server_label(server, DRAINING, false);
             }
             _ => {}
         }
@@ -390,6 +403,7 @@ impl<'s> TraceListener<'s> for &RefCell<AnimationRecorder<'s>> {
 fn caption_kind(sentence: &Sentence<'_>) -> CaptionKind {
     match sentence {
         Sentence::Message(message, _) => match message.what {
+            // A handover to a mirror only stores a second copy; nobody takes over the fax.
             MessageKind::HandOver(purpose) if purpose != HandoverPurpose::Mirror => {
                 CaptionKind::Takeover
             }
@@ -416,7 +430,7 @@ fn caption_kind(sentence: &Sentence<'_>) -> CaptionKind {
     }
 }
 
-/// Returns a label of one to three words for `message`.
+/// Returns a short label for `message`, or its full description if it has none.
 fn short_label(message: &Message) -> Cow<'static, str> {
     let label = match message {
         Message::Notice { trouble: Part::Storage, .. } => "disk space?",

@@ -1,4 +1,4 @@
-//! Renders the first rows of a sequence chart as an image.
+//! Renders a sequence chart as an image. A long chart is cut off after its first rows.
 
 use super::participants::Participants;
 use super::rows::ChartRow;
@@ -10,7 +10,7 @@ use crate::report::sequence_svg::{self, SequenceChart};
 /// The maximum number of rows in an image, counting messages and marks (other events).
 pub(crate) const MAX_IMAGE_ROWS: u64 = 1_000;
 
-/// Renders a chart, given the number of rows that were omitted.
+/// A function that renders a chart. Its second argument is the number of rows that were cut off.
 pub(crate) type RenderFn = fn(&SequenceChart<'_>, u64) -> String;
 
 /// A rendered sequence chart, truncated to `MAX_IMAGE_ROWS` rows.
@@ -59,6 +59,7 @@ pub(crate) fn draw_with<P: TraceSource>(
     let mut on_row = |now, row: &ChartRow| {
         total_rows += u64::from(!matches!(row, ChartRow::StateChange(_) | ChartRow::Closing(_)));
         if total_rows <= MAX_IMAGE_ROWS {
+            // Label widths matter only in text charts, so pass an empty label.
             add_participants(&mut participants, job, row, "");
             rows.push((P::position(now), row.clone()));
         }

@@ -16,7 +16,7 @@ use crate::simulation::{Observer, Simulation};
 use crate::units::Time;
 use crate::verify::fuzz::trial::TrialResult;
 
-/// A run that has been checked against invariants.
+/// A run that the fuzzer has checked against the invariants. It is simulated again for each trace.
 pub(crate) struct CheckedRun<'s> {
     scenario: &'s Scenario,
     /// The time at which the run ended.
@@ -38,7 +38,8 @@ impl<'s> CheckedRun<'s> {
             let mut simulation = Simulation::new(self.scenario, observer);
             while simulation.advance(self.end) && should_continue() {}
         });
-        // A run that panicked will panic again. The panic is already reported as the violation.
+        // A run that panicked in the fuzzer panics again here. Ignore that panic, because
+        // `self.violation` already describes it.
         let _ = catch_unwind(simulate);
     }
 }
@@ -60,6 +61,7 @@ impl TraceSource for CheckedRun<'_> {
         on_row: &mut dyn FnMut(Time, &ChartRow),
         should_continue: &dyn Fn() -> bool,
     ) -> Result<(), TraceError> {
+        // With `false`, rows are emitted even if the run has no messages.
         let mut row_builder = RowBuilder::new(self.scenario, job, false, on_row);
         self.run(&mut TraceObserver::new(self.scenario, &mut row_builder), should_continue);
         let last_row_time = row_builder.finish();
@@ -89,7 +91,7 @@ mod tests {
     use crate::scenario::{self, Overrides};
     use crate::simulation::TraceEvent;
 
-    /// Panics on the third event.
+    /// Counts events, and panics on the third.
     struct PanickingObserver(u32);
 
     impl Observer for PanickingObserver {

@@ -1,10 +1,10 @@
 //! Exports a run in Chrome's trace event format, which Perfetto opens. Each node (server, terminal
-//! or facsimile) is a process, with a track for outgoing messages, a track of calls for each line,
-//! and spans for failures.
+//! or remote fax machine) is a process with a track for outgoing messages. A server also has a
+//! track of calls for each telephone line, and spans for its failures.
 //!
-//! The format's key `ph` is the event type: `M` for metadata, `i` for an instant, `X` for a span
-//! with a duration, and `b` and `e` for the beginning and end of a span. `tid` is the track, and
-//! `ts` the time in microseconds.
+//! The format's key `ph` (phase) is the event type: `M` for metadata, `i` for an instant, `X` for a
+//! span with a duration, and `b` and `e` for the beginning and end of a span. `tid` is the track,
+//! `ts` the time in microseconds, and `"s": "t"` limits an instant to its track.
 
 use std::fmt::Write as _;
 use std::io::{self, Write};
@@ -42,6 +42,7 @@ pub(crate) fn write(
 /// Writes trace events as JSON, one per line.
 struct EventWriter<'r, W> {
     scenario: &'r Scenario,
+    /// The selected job, or `None` to write all jobs.
     job: Option<JobId>,
     out: W,
     /// The number of calls and messages written.
@@ -58,7 +59,7 @@ const fn process_id(node: Node) -> u32 {
     }
 }
 
-/// The process ID that represents LANs and bridges.
+/// The process ID for failures that belong to no server, such as those of LANs and bridges.
 const NETWORK_PID: u32 = 0;
 
 /// The track for messages; the tracks for lines follow it. Perfetto uses track 0 for the process
@@ -162,7 +163,8 @@ impl<W: Write> EventWriter<'_, W> {
     }
 
     /// Writes the start (`phase` is `b`) or end (`e`) of an abnormal `state` such as `failed`.
-    /// Parts that belong to no server appear under the network process.
+    /// `part` is the affected component, and `line` the index of the affected telephone line, if
+    /// any. Components that belong to no server appear under the network process.
     fn write_fault(
         &mut self,
         now: Time,

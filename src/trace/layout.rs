@@ -1,8 +1,9 @@
 //! Lays out a graphical sequence chart: the rows where messages start and end, gaps for idle time,
 //! and bars for server states. Rendering is left to `sequence_svg`.
 //!
-//! The rows of a simulated run have times. Those of a replayed model checker log have step numbers
-//! instead, and only there can an arrow end in a later row than it starts.
+//! The rows of a simulated run have times, and each arrow stays within one row. The rows of a
+//! replayed model checker log have step numbers instead, and an arrow can end in a later row than
+//! it starts.
 
 use std::collections::BTreeMap;
 
@@ -24,6 +25,7 @@ pub(super) fn lay_out(
     events: &[(Timestamp, ChartRow)],
 ) -> (Vec<sequence_svg::Row>, Vec<StateBar>) {
     let mut rows = RowLayout::default();
+    // Each state change, with its time and the number of rows that precede it.
     let mut changes = Vec::new();
     for (at, row) in events {
         if let ChartRow::StateChange(change) = row {
@@ -57,6 +59,8 @@ struct RowLayout {
 
 impl RowLayout {
     fn add(&mut self, participants: &Participants<'_>, at: Timestamp, row: &ChartRow) {
+        // First finish the arrows that end by this step; a closing remark comes after all of them.
+        // Rows with times have no pending arrows.
         let step = match (at, row) {
             (_, ChartRow::Closing(_)) => u32::MAX,
             (Timestamp::Step(step), _) => step,
@@ -77,10 +81,10 @@ impl RowLayout {
                 }
                 sequence_svg::Row::Arrow(to_arrow(participants, at, departure, *fate))
             }
-            ChartRow::Mark(EventMark { node, kind: sign, text, .. }) => sequence_svg::Row::Mark {
+            ChartRow::Mark(EventMark { node, kind, text, .. }) => sequence_svg::Row::Mark {
                 at,
                 on: node.map(|node| participants.column(node)),
-                sign: *sign,
+                sign: *kind,
                 words: text.clone(),
             },
             ChartRow::Closing(text) => sequence_svg::Row::Closing(text.clone()),
@@ -118,8 +122,9 @@ impl RowLayout {
         }
     }
 
-    /// Returns the fractional row position of an event at `at` that follows the first `rows_before`
-    /// rows, interpolating between its neighbours. The top edge of the chart is at -0.5.
+    /// Returns the fractional row position of an event at time `at` that comes after the first
+    /// `rows_before` rows. The position is interpolated by time between the neighbouring rows. Row
+    /// `n` is at position `n`, so the top edge of the chart is at -0.5.
     fn interpolate_row(&self, at: Timestamp, rows_before: usize) -> f64 {
         let (before, following) = self.entries.split_at(rows_before);
         let row_and_time = |(row, (at, _)): (usize, &(Option<Timestamp>, _))| {
@@ -130,12 +135,13 @@ impl RowLayout {
             before.iter().enumerate().rev().find_map(row_and_time),
             following.iter().enumerate().find_map(row_and_time),
         ) {
-            (Some((row, last)), _) if last >= now => row,
-            (Some((row, last)), Some((offset, next))) => {
+            (Some((row, previous_time)), _) if previous_time >= now => row,
+            (Some((row, previous_time)), Some((offset, next_time))) => {
                 let next_row = rows_before as f64 + offset;
-                row + (next_row - row) * ((now - last) / (next - last)).min(1.0)
+                row + (next_row - row)
+                    * ((now - previous_time) / (next_time - previous_time)).min(1.0)
             }
-            (None, Some((offset, next))) if next <= now => rows_before as f64 + offset,
+            (None, Some((offset, next_time))) if next_time <= now => rows_before as f64 + offset,
             (Some((row, _)), None) => row + 0.5,
             (None, _) => -0.5,
         }
@@ -150,15 +156,16 @@ fn axis_value(at: Timestamp) -> f64 {
     }
 }
 
-/// Returns one bar for each interval that a server spends in a state. Overlapping causes of the
-/// same state are merged. Each of `changes` comes with its time and the number of rows that precede
-/// it.
+/// Returns one bar for each interval that a server spends in a state. Overlapping intervals of the
+/// same state, such as two simultaneous calls, are merged. Each of `changes` comes with its time
+/// and the number of rows that precede it.
 fn state_bars(
     participants: &Participants<'_>,
     rows: &RowLayout,
     changes: &[(Timestamp, usize, StateChange)],
 ) -> Vec<StateBar> {
-    // For each lifeline and state: the number of active causes, and the row where the bar starts.
+    // For each lifeline and state: the number of overlapping intervals that are open, and the row
+    // position where the bar starts.
     let mut active: BTreeMap<(usize, BarState), (u32, f64)> = BTreeMap::new();
     let mut bars = Vec::new();
     for &(at, rows_before, StateChange { node, state, is_start, .. }) in changes {
@@ -191,6 +198,8 @@ fn state_bars(
     bars
 }
 
+/// Converts a message to an arrow. If the message's fate is tracked, the arrow stays open until
+/// `finish_arrows` sets its end.
 fn to_arrow(
     participants: &Participants<'_>,
     at: Timestamp,
@@ -220,29 +229,31 @@ mod tests {
     use crate::trace::rows::state_changes;
     use crate::units::{NANOS_PER_SECOND, Time};
 
-    const S0: ServerId = ServerId(0);
+    const SERVER: ServerId = ServerId(0);
 
     fn at_second(second: u64) -> Timestamp {
         Timestamp::Instant(Time::from_nanos(second * NANOS_PER_SECOND))
     }
 
+    /// Returns an arbitrary event that occupies one row.
     fn mark(second: u64) -> (Timestamp, ChartRow) {
         let sentence = Sentence::Network(NetworkEvent::WarmUpOver);
-        (at_second(second), ChartRow::mark(Some(Node::Server(S0)), &sentence))
+        (at_second(second), ChartRow::mark(Some(Node::Server(SERVER)), &sentence))
     }
 
     fn change(second: u64, event: &TraceEvent) -> (Timestamp, ChartRow) {
         (at_second(second), ChartRow::StateChange(state_changes(event)[0]))
     }
 
+    /// Returns the start or the end of a call. Like any state change, it occupies no row.
     fn call(second: u64, begins: bool) -> (Timestamp, ChartRow) {
-        let parties = CallParties { server: S0, peer: None, job: JobId(1) };
+        let parties = CallParties { server: SERVER, peer: None, job: JobId(1) };
         let make_event = if begins { TraceEvent::CallBegins } else { TraceEvent::CallEnds };
         change(second, &make_event(parties))
     }
 
     fn failure(second: u64) -> (Timestamp, ChartRow) {
-        change(second, &TraceEvent::FaultBegins { part: Part::Server(S0), line: None })
+        change(second, &TraceEvent::FaultBegins { part: Part::Server(SERVER), line: None })
     }
 
     /// Lays out `events`. Each bar is returned as its state and its start and end positions, in
@@ -254,7 +265,7 @@ mod tests {
         let loaded =
             scenario::parse("a.toml", text, &Overrides::default()).expect("the template is valid");
         let mut participants = Participants::new(&loaded.scenario, usize::MAX);
-        participants.add_node(Node::Server(S0));
+        participants.add_node(Node::Server(SERVER));
         let (rows, bars) = lay_out(&participants, events);
         (rows, bars.into_iter().map(|bar| (bar.state, bar.from, bar.to)).collect())
     }
@@ -271,6 +282,8 @@ mod tests {
 
     #[test]
     fn bar_ends_are_interpolated_between_rows() {
+        // The call starts halfway between rows 0 and 1. It ends a quarter of the way from row 1 to
+        // row 3; row 2 is a gap.
         let (rows, bars) =
             rows_and_bars(&[mark(100), call(102, true), mark(104), call(109, false), mark(124)]);
         assert_eq!(rows.len(), 4, "three marks and a gap");
@@ -286,6 +299,7 @@ mod tests {
 
     #[test]
     fn bars_extend_to_chart_edges() {
+        // The two rows are at positions 0 and 1, so the chart's edges are at -0.5 and 1.5.
         let events = [failure(1), mark(100), call(101, true), mark(104), call(105, false)];
         let (_, bars) = rows_and_bars(&events);
         assert_eq!(bars, [(BarState::Call, 0.25, 1.5), (BarState::Broken, -0.5, 1.5)]);

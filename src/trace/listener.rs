@@ -1,5 +1,6 @@
-//! Pairs each event of a run with its story sentence and passes both to a listener. Stories,
-//! charts, Perfetto traces and animations are all built by such listeners.
+//! Pairs each event of a run with the sentence that describes it in the story (the event log in
+//! sentences), and passes both to a listener. Stories, charts, Perfetto traces and animations are
+//! all built by such listeners.
 
 use std::collections::HashSet;
 
@@ -26,7 +27,7 @@ pub(crate) trait TraceListener<'s> {
     /// Handles the next event.
     fn on_event(&mut self, notification: &TraceNotification<'s>);
 
-    /// Handles the latency breakdown of a job that has settled.
+    /// Handles the latency breakdown of a job that has settled, that is, reached its final outcome.
     fn on_job_settled(&mut self, _at: Time, _job: JobId, _breakdown: &LatencyBreakdown) {}
 }
 
@@ -55,21 +56,21 @@ impl<'s, A: TraceListener<'s>, B: TraceListener<'s>> TraceListener<'s> for (A, B
 /// Adapts a [`TraceListener`] to the simulation's [`Observer`] interface.
 pub(crate) struct TraceObserver<'s, L> {
     story_context: StoryContext<'s>,
-    /// Jobs whose fax was already reported at the start of its call, so that it is not reported
-    /// again. `None` if early reporting is off; each fax is then reported when its first page is
-    /// sent.
+    /// The jobs whose fax was reported when its call began. The simulation reports that fax again
+    /// later, and the repeat gets no sentence. `None` if early reporting is off.
     reported_early: Option<HashSet<JobId>>,
     pub(crate) listener: L,
 }
 
 impl<'s, L> TraceObserver<'s, L> {
-    /// Creates an observer that reports each message when it is sent. The stories that tests
-    /// compare with stored files use this form.
+    /// Creates an observer that reports each message when the simulation does. Golden `.story`
+    /// files use this form.
     pub(crate) fn new(scenario: &'s Scenario, listener: L) -> Self {
         Self { story_context: StoryContext::new(scenario), reported_early: None, listener }
     }
 
-    /// Like `new`, but reports a fax with a fixed call duration when its call begins.
+    /// Like `new`, but reports the fax of a fixed-duration call when the call begins. The
+    /// simulation itself reports that fax only when the duration has passed.
     pub(crate) fn with_early_call_reports(scenario: &'s Scenario, listener: L) -> Self {
         Self { reported_early: Some(HashSet::new()), ..Self::new(scenario, listener) }
     }

@@ -53,8 +53,8 @@ impl From<RunError> for TraceError {
     }
 }
 
-/// Holds the first write error of an observer, which cannot return it. The run stops once it is
-/// set.
+/// Holds the first write error of an observer, because observer methods cannot return errors. The
+/// run stops once the slot is set.
 type WriteErrorSlot = RefCell<Option<io::Error>>;
 
 /// A deterministic source of trace events, which can be played any number of times.
@@ -74,7 +74,7 @@ pub(crate) trait TraceSource {
     }
 
     /// Passes each chart row to `on_row` while `should_continue` returns true. If `job` is given,
-    /// omits the rows of other jobs.
+    /// keeps only the rows of that job and the network events that give them context.
     fn for_each_row(
         &self,
         job: Option<JobId>,
@@ -90,8 +90,9 @@ pub(crate) trait TraceSource {
     ) -> Result<(), TraceError>;
 }
 
-/// Adds the nodes in `row` to `participants`, and reserves width for `label` if the row is a
-/// message. If `job` is given, an event that concerns no job does not add its node.
+/// Adds the nodes in `row` to `participants`, the nodes that get a lifeline. If the row is a
+/// message, also reserves width for `label`. In the chart of a single `job`, an event that concerns
+/// no job does not add its node.
 fn add_participants(
     participants: &mut Participants<'_>,
     job: Option<JobId>,
@@ -109,9 +110,9 @@ fn add_participants(
     }
 }
 
-/// Returns whether `row` is shown. State changes of nodes that are not participants are hidden. If
-/// `job` is given, so are the marks (events other than messages) on those nodes. Marks on a LAN or
-/// bridge are always shown.
+/// Returns whether `row` is shown. A state change is hidden if its node has no lifeline. In the
+/// chart of a single `job`, the same applies to a mark (an event other than a message). Marks on a
+/// LAN or bridge are always shown.
 fn is_visible(participants: &Participants<'_>, job: Option<JobId>, row: &ChartRow) -> bool {
     match row {
         ChartRow::Mark(EventMark { node: Some(node), .. }) => {

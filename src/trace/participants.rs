@@ -1,5 +1,6 @@
-//! Collects the participants of a sequence chart and checks whether the chart fits the available
-//! width.
+//! Collects the participants of a sequence chart, which are the servers, terminals (client PCs) and
+//! facsimiles (remote fax machines) that have a lifeline. Also checks whether the text form of the
+//! chart fits the available width.
 
 use std::collections::BTreeMap;
 
@@ -63,8 +64,9 @@ impl<'s> Participants<'s> {
         self.max_job_id.to_string().len()
     }
 
-    /// Returns a chart layout with all participants, or `None` if it would be too wide.
+    /// Returns the layout of a text chart with all participants, or `None` if it would be too wide.
     pub(super) fn chart(&self) -> Option<TextChart> {
+        // The note beside an arrow has the form "job 12  label".
         let note_width = "job ".len() + self.job_id_width() + "  ".len() + self.max_label_len;
         TextChart::fitting(&self.names(), note_width, self.max_width)
     }

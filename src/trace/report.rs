@@ -1,5 +1,5 @@
-//! Builds the contents of a trace report: the headline, the message table, and the chart of an
-//! expected sequence.
+//! Builds the contents of a trace report: the headline, the table of messages, and the chart of an
+//! expected message sequence.
 
 use super::participants::names_in_column_order;
 use super::rows::ChartRow;
@@ -35,8 +35,8 @@ pub(crate) fn headline(
 }
 
 /// Returns a headline for a run whose messages, `actual`, differ from the expected sequence in
-/// `file`. `segments` is that sequence, split at its `...` wildcards. The first mismatch is named
-/// only if there is no wildcard.
+/// `file`. `segments` is that sequence, split at its `...` wildcards. The headline describes the
+/// first mismatch only if there is a single segment.
 pub(crate) fn mismatch_headline(
     file: &str,
     segments: &[Vec<ExpectedMessage>],
@@ -90,12 +90,13 @@ pub(crate) fn csv_row<'s>(
 }
 
 /// Renders an expected sequence as an SVG chart without times. Each arrow is labelled with the
-/// comment of its message.
+/// message's one-letter code and with the comment that it has in the sequence file.
 pub(crate) fn expected_sequence_svg(scenario: &Scenario, messages: &[ExpectedMessage]) -> String {
     let endpoints = |message: &'_ ExpectedMessage| [message.from.clone(), message.to.clone()];
     let mentioned: Vec<String> = messages.iter().flat_map(endpoints).collect();
     let mut names: Vec<_> =
         names_in_column_order(scenario).filter(|name| mentioned.contains(name)).collect();
+    // Names that the scenario does not have get a lifeline too, on the right.
     for name in mentioned {
         if !names.contains(&name) {
             names.push(name);

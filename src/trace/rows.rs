@@ -22,7 +22,7 @@ pub(crate) enum ChartRow {
     Message(Departure, MessageFate),
     /// An event other than a message.
     Mark(EventMark),
-    /// A server enters or leaves a state. Drawn as the end of a bar rather than as a row.
+    /// A server enters or leaves a state. Drawn as the start or end of a bar rather than as a row.
     StateChange(StateChange),
     /// A closing remark below the chart.
     Closing(String),
@@ -46,7 +46,7 @@ pub(crate) enum MessageFate {
 /// An event other than a message, shown as a labelled symbol on a lifeline.
 #[derive(Clone, Debug)]
 pub(crate) struct EventMark {
-    /// The job concerned, or `None` for a network-level event.
+    /// The job concerned, or `None` for a network event such as a failure.
     job_id: Option<JobId>,
     /// The node concerned, or `None` for a LAN or bridge, which has no lifeline.
     pub(super) node: Option<Node>,
@@ -57,6 +57,7 @@ pub(crate) struct EventMark {
 /// A server entering or leaving a state.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct StateChange {
+    /// The job of the call, or `None` for a failure or slowdown.
     job_id: Option<JobId>,
     pub(super) node: Node,
     pub(super) state: BarState,
@@ -93,7 +94,8 @@ impl ChartRow {
         }
     }
 
-    /// Returns whether this row is neither a message nor specific to a job.
+    /// Returns whether this row is a network event, such as a failure: it is neither a message nor
+    /// specific to a job.
     pub(super) fn is_network_event(&self) -> bool {
         self.job_id().is_none() && !matches!(self, Self::Message(..))
     }
@@ -111,14 +113,15 @@ impl ChartRow {
     }
 }
 
-/// Converts events into rows, dropping those that are short-lived or irrelevant to the selected
-/// job.
+/// Converts events into rows. Drops pairs of marks that cancel each other within `DEBOUNCE`, and
+/// rows that are irrelevant to the selected job.
 pub(crate) struct RowBuilder<'r, 's> {
     scenario: &'s Scenario,
+    /// The selected job, or `None` to chart all jobs.
     job: Option<JobId>,
     on_row: &'r mut dyn FnMut(Time, &ChartRow),
     /// Rows that are held back for `DEBOUNCE`, because a later mark may cancel an earlier one. Each
-    /// has its time and, if it is a mark, its sentence.
+    /// has its time and, if it is a mark, the sentence that labels it.
     recent: VecDeque<(Time, ChartRow, Option<Sentence<'s>>)>,
     /// Whether rows may be emitted. If `new` was given `needs_message`, this is false until the
     /// first message.
@@ -169,9 +172,12 @@ impl<'r, 's> RowBuilder<'r, 's> {
     }
 
     fn emit_or_defer(&mut self, at: Time, row: ChartRow, sentence: Option<Sentence<'s>>) {
+        // A row that is not requested is a network event, which is only context for the selected
+        // job.
         let is_requested = self.job.is_none() || !row.is_network_event();
         self.may_emit |= matches!(row, ChartRow::Message(..));
         if !is_requested && self.submitted_at.is_none_or(|submitted_at| at < submitted_at) {
+            // The job has not been submitted yet, so keep only the conditions that still hold.
             if let Some(sentence) = &sentence {
                 let is_outdated = |earlier: &Option<Sentence<'_>>| {
                     earlier.as_ref().is_some_and(|earlier| sentence.outdates(earlier))
@@ -220,8 +226,8 @@ impl<'r, 's> RowBuilder<'r, 's> {
         }
     }
 
-    /// Returns the sentence that labels the mark for `notification`. Job timers get a label even
-    /// though the story omits them.
+    /// Returns the sentence that labels the mark for `notification`. An expired job timer has no
+    /// sentence in the story (the event log in sentences), so one is created here.
     fn mark_sentence(&self, notification: &TraceNotification<'s>) -> Option<Sentence<'s>> {
         match notification.event {
             TraceEvent::Elapsed { server, timer } => {
@@ -259,7 +265,9 @@ impl<'s> TraceListener<'s> for RowBuilder<'_, 's> {
 /// The location of an event in the chart.
 #[derive(Clone, Copy)]
 enum MarkLocation {
+    /// On a node's lifeline.
     Lifeline(Node),
+    /// On a LAN, a bridge or another component that belongs to no server.
     Network,
 }
 

@@ -15,10 +15,10 @@ use crate::units::{Span, Time};
 /// The number of events between progress callbacks.
 const PROGRESS_INTERVAL: u64 = 4_096;
 
-/// Reports the progress of runs, and may cancel them.
+/// Supplies simulation runs with progress reporting and cancellation.
 pub(crate) trait RunDriver {
-    /// Calls `run` once, with a progress callback that returns `false` to cancel the run of
-    /// `scenario`.
+    /// Calls `run` once, passing it a progress callback. The callback returns `false` to cancel the
+    /// run of `scenario`.
     fn drive(&self, scenario: &Scenario, run: &mut dyn FnMut(Progress)) -> Result<(), RunError>;
 }
 
@@ -31,7 +31,7 @@ pub(crate) enum RunError {
     Setup(String),
 }
 
-/// A run of a scenario.
+/// A run of a scenario, which is simulated again each time it is used.
 pub(crate) struct ScenarioRun<'s> {
     pub(super) scenario: &'s Scenario,
     driver: &'s dyn RunDriver,
@@ -44,7 +44,8 @@ impl<'s> ScenarioRun<'s> {
         Self { scenario, driver }
     }
 
-    /// Runs the scenario with `observer`. Stops and returns the error if `write_error` is set.
+    /// Runs the scenario with `observer`. If the observer stores an error in `write_error`, stops
+    /// and returns that error.
     pub(super) fn observe(
         &self,
         observer: &mut dyn Observer,
@@ -79,6 +80,7 @@ impl<'s> ScenarioRun<'s> {
             let mut steps = 0_u64;
             while inspect(&simulation) {
                 if !simulation.advance(end) {
+                    // No event is left before `end`; let the simulation finish the run.
                     simulation.run(progress);
                     return;
                 }
@@ -90,8 +92,8 @@ impl<'s> ScenarioRun<'s> {
         })
     }
 
-    /// Runs the scenario and returns the settlement of `job`, which records how the job ended, if
-    /// it has one.
+    /// Runs the scenario and returns the settlement of `job`, the record of how the job ended.
+    /// Returns `None` if the run reports none.
     pub(crate) fn settlement(&self, job: JobId) -> Result<Option<Settlement>, RunError> {
         let mut finder = SettlementFinder { job, settlement: None };
         self.observe_while(&mut finder, &|| true)?;
@@ -120,6 +122,7 @@ impl TraceSource for ScenarioRun<'_> {
         on_row: &mut dyn FnMut(Time, &ChartRow),
         should_continue: &dyn Fn() -> bool,
     ) -> Result<(), TraceError> {
+        // With `true`, a run without messages yields no rows.
         let mut row_builder = RowBuilder::new(self.scenario, job, true, on_row);
         self.observe_while(
             &mut TraceObserver::new(self.scenario, &mut row_builder),

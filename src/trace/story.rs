@@ -12,8 +12,9 @@ use crate::report::story::{self, JobEvent, Sentence};
 use crate::simulation::TraceEvent;
 use crate::units::{Span, Time};
 
-/// How long a sentence is buffered and may still change. If a server holds a fax call (T.30 RNR)
-/// for less than this, neither the start nor the end of the hold is reported.
+/// How long a sentence is buffered, during which a later one may merge with it or cancel it. For
+/// example, if a server keeps a sending fax machine waiting (T.30 RNR) for less than this, neither
+/// the start nor the end of the wait is reported.
 pub(super) const DEBOUNCE: Span = Span::from_secs(1);
 
 /// Writes the story to `out`, limited to `job` if given. Returns the number of sentences. With a
@@ -65,9 +66,9 @@ pub(crate) struct Narrator<'r, F> {
     recent: VecDeque<(Time, Sentence<'r>)>,
     /// The time at which the selected job was submitted.
     submitted_at: Option<Time>,
-    /// Network events that are emitted only if a sentence about the selected job follows. Those
-    /// from before the job's submission are kept only while the condition that they report
-    /// persists.
+    /// Network events, such as failures, that are emitted only if a sentence about the selected job
+    /// follows. An event from before the job's submission is dropped once the condition that it
+    /// reports has ended.
     deferred: Vec<(Time, Sentence<'r>)>,
     /// The number of sentences emitted, excluding network events that are only context for the
     /// selected job.
@@ -88,8 +89,8 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> TraceListener<'r> for Narrator<'r, F> {
     }
 
     fn on_job_settled(&mut self, at: Time, job: JobId, breakdown: &LatencyBreakdown) {
-        // Report the breakdown only for a selected job; in a full story it would be repeated for
-        // every job.
+        // Report the latency breakdown only for a selected job. In the story of a whole run, it
+        // would add a sentence to every job.
         if self.job == Some(job.0) && breakdown.spent.total() > Span::ZERO {
             let durations_by_cause = breakdown.spent.by_size().into_iter();
             let durations_by_cause = durations_by_cause
@@ -106,6 +107,8 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
     pub(crate) fn push(&mut self, now: Time, sentence: Sentence<'r>) {
         self.flush(Some(now));
         let sentence_job = sentence.job();
+        // A sentence without a job is context for the selected job, unless it applies to all jobs
+        // alike and would only add clutter.
         let is_relevant =
             sentence_job == self.job || sentence_job.is_none() && !sentence.concerns_all_jobs();
         if self.job.is_none() || is_relevant {
@@ -132,8 +135,9 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
         self.sentence_count
     }
 
-    /// Buffers `sentence`, unless it cancels a recent sentence or can be merged into one. It is
-    /// placed before any simultaneous sentence that is its consequence.
+    /// Buffers `sentence`. If it cancels a recent sentence, both are dropped, and if it can be
+    /// merged into one, it is. Otherwise it is inserted, ahead of any simultaneous sentence that
+    /// reports one of its consequences.
     fn buffer(&mut self, now: Time, sentence: Sentence<'r>) {
         let recent = &mut self.recent;
         if let Some(index) = recent.iter().position(|(_, earlier)| sentence.undoes(earlier)) {
@@ -151,8 +155,10 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
     fn flush(&mut self, now: Option<Time>) {
         let is_final = |at: Time| now.is_none_or(|now| now.since(at) >= DEBOUNCE);
         while let Some((at, sentence)) = self.recent.pop_front_if(|(at, _)| is_final(*at)) {
-            let is_requested = self.job.is_none() || sentence.job().is_some();
-            if !is_requested && self.submitted_at.is_none_or(|submitted_at| at < submitted_at) {
+            // With a selected job, sentences about no job are only context.
+            let is_main_sentence = self.job.is_none() || sentence.job().is_some();
+            if !is_main_sentence && self.submitted_at.is_none_or(|submitted_at| at < submitted_at) {
+                // The job has not been submitted yet, so keep only the conditions that still hold.
                 self.deferred.retain(|(_, earlier)| !sentence.outdates(earlier));
                 if sentence.lasts() {
                     self.deferred.push((at, sentence));
@@ -160,9 +166,11 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
                 continue;
             }
             self.submitted_at.get_or_insert(at);
+            // A closing sentence, such as an invariant violation, is emitted unless the story is
+            // empty.
             let ends_story = self.sentence_count > 0 && sentence.is_end();
             self.deferred.push((at, sentence));
-            if is_requested || ends_story {
+            if is_main_sentence || ends_story {
                 self.sentence_count += 1;
                 for (at, sentence) in self.deferred.drain(..) {
                     (self.on_sentence)(at, &sentence);

@@ -1,5 +1,5 @@
-//! Streams a trace as text: a sequence chart, a list of its rows, one-letter message codes, or JSON
-//! lines.
+//! Streams a trace as text: a sequence chart, a list of its rows, a list of messages by their
+//! one-letter codes, or JSON lines.
 
 use std::cell::RefCell;
 use std::io::{self, Write};
@@ -20,10 +20,13 @@ use crate::verify::letters;
 /// The number of chart rows after which the header is repeated.
 const ROWS_PER_HEADER: u64 = 40;
 
+/// One message in the JSON lines format.
 #[derive(Serialize)]
 struct JsonMessage<'a> {
+    /// The time of sending in seconds, in a simulated run.
     #[serde(skip_serializing_if = "Option::is_none")]
     at_s: Option<f64>,
+    /// The step in which the message is sent, in the replay of a model checker's log.
     #[serde(skip_serializing_if = "Option::is_none")]
     step: Option<u32>,
     job: Option<u32>,
@@ -42,8 +45,8 @@ struct JsonMessage<'a> {
     lost: Option<u32>,
 }
 
-/// Writes one line per message, with its sender, receiver, one-letter code and route. Returns the
-/// number of messages.
+/// Writes one line per message, with its sender, receiver, one-letter code and medium (LAN or
+/// PSTN). Returns the number of messages.
 pub(crate) fn write_letters<P: TraceSource>(
     source: &P,
     job: Option<JobId>,
@@ -108,6 +111,8 @@ pub(crate) fn write_chart<P: TraceSource>(
         };
         add_participants(&mut participants.borrow_mut(), job, row, &label);
     };
+    // Stop early once the chart is too wide, because the list will be written instead. With a
+    // selected job, the list needs all participants too, to decide which rows are visible.
     source.for_each_row(job, &mut on_row, &|| {
         job.is_some() || participants.borrow().chart().is_some()
     })?;
@@ -135,9 +140,9 @@ pub(crate) fn write_chart<P: TraceSource>(
                 );
                 writeln!(out, "{}", chart.row(from, to, &to_arrow(at, departure, *fate, &note)))
             }
-            ChartRow::Mark(EventMark { node, kind: sign, text: label, .. }) => {
-                let column = node.map(|column| participants.column(column));
-                writeln!(out, "{}", chart.mark(column, *sign, at, label))
+            ChartRow::Mark(EventMark { node, kind, text: label, .. }) => {
+                let column = node.map(|node| participants.column(node));
+                writeln!(out, "{}", chart.mark(column, *kind, at, label))
             }
             ChartRow::Closing(label) => writeln!(out, "{label}"),
             ChartRow::StateChange(_) => Ok(()),
@@ -163,9 +168,9 @@ fn write_list<P: TraceSource>(
                 let arrow = to_arrow(at, departure, *fate, &note);
                 writeln!(out, "{}", sequence::arrow_line(from, to, name_width, &arrow))
             }
-            ChartRow::Mark(EventMark { node, kind: sign, text: label, .. }) => {
+            ChartRow::Mark(EventMark { node, kind, text: label, .. }) => {
                 let node = node.map(|node| node_name(scenario, node));
-                writeln!(out, "{}", sequence::mark_line(node, *sign, name_width, at, label))
+                writeln!(out, "{}", sequence::mark_line(node, *kind, name_width, at, label))
             }
             ChartRow::Closing(label) => writeln!(out, "{label}"),
             ChartRow::StateChange(_) => Ok(()),
@@ -173,8 +178,8 @@ fn write_list<P: TraceSource>(
     })
 }
 
-/// Calls `write_row` for every row that is visible with `participants`. Returns the number of rows,
-/// not counting a closing remark.
+/// Calls `write_row` for every visible row, except state changes, which text output omits. Returns
+/// the number of rows, not counting a closing remark.
 fn write_rows<P: TraceSource>(
     source: &P,
     job: Option<JobId>,
@@ -234,8 +239,8 @@ fn to_arrow<'n>(
     Arrow { at, letter: departure.message.letter(), double, lost, note }
 }
 
-/// Returns a message's label, including its fate unless it arrives in the next step or is
-/// untracked.
+/// Returns a message's label. The label mentions the message's fate (when it arrives or is lost),
+/// unless the message arrives in the next step or its fate is not tracked.
 fn message_label(at: Timestamp, departure: &Departure, fate: MessageFate) -> String {
     let message = departure.message;
     match fate {

@@ -1,6 +1,9 @@
-//! Tracks the fate of each message in a replay: whether and when it arrives or is lost. The model
-//! may change the round number in a message while it is in transit. So messages are matched by
-//! sender, receiver, one-letter code and job, not by their full contents.
+//! Tracks the fate of each message in the replay of a model checker's log: whether and when it
+//! arrives or is lost. Each step of the replay applies one action to the `World`, the model's
+//! state.
+//!
+//! The model may change the round (handover number) in a message while it is in transit. So
+//! messages are matched by sender, receiver, one-letter code and job, not by their full contents.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +13,7 @@ use crate::simulation::Departure;
 use crate::trace::rows::MessageFate;
 use crate::verify::world::{ClientState, Envelope, Payload, Transfer, World};
 
-/// Identifies a message by sender, receiver, letter and job.
+/// Identifies a message by sender, receiver, one-letter code and job.
 type MessageKey = (Node, Node, char, Option<JobId>);
 
 /// A message in transit.
@@ -27,10 +30,12 @@ struct SentMessage {
 #[derive(Default)]
 pub(super) struct FateTracker {
     fates: Vec<MessageFate>,
-    /// In order of sending.
+    /// The messages whose fate is still open, in order of sending.
     in_transit: Vec<SentMessage>,
+    /// The number of the current action.
     step: u32,
-    /// The number of queued messages per key before the current action.
+    /// For each key, the number of messages in the world's queue of messages in flight before the
+    /// current action.
     counts_before: BTreeMap<MessageKey, usize>,
     /// The message that the current action delivers or loses.
     consumed: Option<MessageKey>,
@@ -118,8 +123,8 @@ impl FateTracker {
         true
     }
 
-    /// Marks as lost every message that is no longer in transit in `world` (the model's state after
-    /// the action) and has not arrived.
+    /// Marks as lost every unresolved message that is no longer in transit in `world`, the model's
+    /// state after the action.
     pub(super) fn on_action_end(&mut self, world: &World) {
         let counts_after = count_queued_messages(world);
         // For each key, the number of messages that would be queued if none had been removed.
@@ -134,12 +139,15 @@ impl FateTracker {
             let is_match = |it: &Departure| departure_key(it) == key;
             let (remaining, was_consumed) =
                 (counts_after.get(&key).copied().unwrap_or(0), self.consumed == Some(key));
+            // Messages that left the queue without being consumed by this action were lost.
             for _ in 0..expected_count.saturating_sub(remaining + usize::from(was_consumed)) {
                 self.resolve_first(lost, is_match);
             }
-            // Messages that the model merged with the consumed one arrive with it.
+            // The model merges identical messages. So if none with this key is left in the queue,
+            // the others arrived together with the consumed one.
             while was_consumed && remaining == 0 && self.resolve_first(arrived, is_match) {}
         }
+        // A document whose transfer has stopped without completing was lost.
         while self.resolve_first(lost, |it| is_bulk_transfer(it) && !is_transfer_active(world, it))
         {
         }
@@ -156,6 +164,7 @@ fn envelope_key(envelope: &Envelope) -> Option<MessageKey> {
         Payload::Message(message) => {
             Some((envelope.from, envelope.to, message.letter(), message.job()))
         }
+        // These are session-level acknowledgements, not protocol messages.
         Payload::Told(_) | Payload::Shown(_) => None,
     }
 }
@@ -174,6 +183,8 @@ fn is_bulk_transfer(departure: &Departure) -> bool {
     departure.message.is_document() && !matches!(departure.to, Node::Terminal(_))
 }
 
+/// Returns whether the document of `departure` is still being transferred in `world`: between
+/// servers, in a fax call, or as a client's upload.
 fn is_transfer_active(world: &World, departure: &Departure) -> bool {
     let Some(job) = departure.message.job() else { return false };
     match (departure.from, departure.to) {

@@ -1,6 +1,7 @@
 //! Observes the replay of a model checker's log and records its trace entries: messages with their
-//! fates (arrival or loss), and other events. This is the only module that translates from the
-//! model's state, a [`World`], to trace events.
+//! fates (arrival or loss), and other events. Each step of the replay applies one action to the
+//! model's state, a [`World`]. This module translates those actions and their effects to trace
+//! events.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +24,7 @@ use crate::verify::world::{
     Action, ClientState, Envelope, IncomingCall, JobProgress, PAUSE, Payload, World,
 };
 
-/// The model's only facsimile.
+/// The model's only remote fax machine.
 const FACSIMILE: Node = Node::Facsimile(FacsimileId(0));
 
 /// Records the trace entries of a replay.
@@ -35,23 +36,25 @@ pub(crate) struct ReplayRecorder<'s> {
     fates: FateTracker,
     /// The calls dialled during the current action.
     dialled: Vec<(ServerId, JobId)>,
-    /// The terminal of each job.
+    /// The terminal (client PC) of each job, in order of job ID.
     terminals: Vec<TerminalId>,
-    /// The step that scheduled a crash in the middle of the next action, and the server that will
-    /// crash.
+    /// A crash that is scheduled for the middle of the next action: the step that scheduled it, and
+    /// the server that will crash.
     pending_crash: Option<(u32, ServerId)>,
     /// The state before the current action.
     before: WorldSnapshot,
 }
 
-/// The data in a world whose changes can be detected only by comparing it before and after an
-/// action.
+/// The parts of a world whose changes no input or output reports. They are detected by comparing
+/// the world before and after an action.
 #[derive(Default)]
 struct WorldSnapshot {
-    /// For each job, a pair: the number of confirmed pages (0 for an outgoing job), and the number
-    /// of deliveries plus results reported to the client (0 for an incoming job).
+    /// For each job, two counters. The first is the number of confirmed pages of an incoming job.
+    /// The second, for an outgoing job, is the number of deliveries plus the number of results
+    /// reported to the client. The counter that does not apply is 0.
     jobs: Vec<(u32, usize)>,
-    /// For each reservation: the server that holds it, the peer that requested it, and the job.
+    /// For each reservation of disk space or lines: the server that made it, the peer that
+    /// requested it, and the job.
     reservations: BTreeSet<(ServerId, ServerId, JobId)>,
 }
 
@@ -132,6 +135,7 @@ impl<'s> ReplayRecorder<'s> {
         let server_node = |id| Node::Server(id);
         match *action {
             Action::Submit(job, to) => self.add_submission(world, job, to),
+            // A client's upload completes.
             Action::Arrive(id) => {
                 let terminal = Node::Terminal(world.job(id).terminal);
                 let to = world.job(id).sender().and_then(|client_state| match client_state {
@@ -238,9 +242,9 @@ impl<'s> ReplayRecorder<'s> {
         self.add_message(Node::Terminal(job.terminal), Node::Server(to), Medium::Lan, message);
     }
 
-    /// Records the loss or duplication of `envelope`, as a `job_event` if it concerns a job and
-    /// otherwise as a `network_event`. Both take the sender, the receiver and the message's
-    /// one-letter code.
+    /// Records the loss or duplication of `envelope`. The event is built with `job_event` if the
+    /// message concerns a job, and with `network_event` otherwise. Both constructors take the
+    /// sender, the receiver and the message's one-letter code.
     fn add_message_fault(
         &mut self,
         envelope: &Envelope,
@@ -260,7 +264,8 @@ impl<'s> ReplayRecorder<'s> {
                     );
                 }
             },
-            // The terminal sends this acknowledgement, so the server is the receiver.
+            // These payloads are a terminal's acknowledgement of a server's message. The event
+            // describes that original message, so `from` and `to` are swapped.
             Payload::Told(job) | Payload::Shown(job) => {
                 self.add_job_event(envelope.to, job, JobEvent::TakenUnheard(to, from));
             }
@@ -299,6 +304,7 @@ impl<'s> ReplayRecorder<'s> {
                 self.add_message(from, to, medium, message);
             }
             Output::Dial { job, .. } => self.dialled.push((server, job)),
+            // The server answers an incoming fax call.
             Output::Answer(job) => {
                 // Job IDs start at 1.
                 let Some(terminal) = self.terminals.get(job.index() - 1).copied() else { return };
@@ -341,7 +347,7 @@ impl<'s> ReplayRecorder<'s> {
     fn record_changes(&mut self, world: &World) {
         let before = std::mem::take(&mut self.before);
         for (index, job) in world.jobs().iter().enumerate() {
-            let (id, (confirmed_before, count_before)) =
+            let (id, (confirmed_before, deliveries_and_reports_before)) =
                 (JobId::from(index + 1), before.jobs[index]);
             match &job.journey {
                 JobProgress::Incoming { confirmed, call, .. } if *confirmed > confirmed_before => {
@@ -352,8 +358,12 @@ impl<'s> ReplayRecorder<'s> {
                     );
                 }
                 JobProgress::Outgoing { deliveries, reports, .. } => {
-                    let count_after = *deliveries as usize + reports.len();
-                    if count_after > count_before && (*deliveries > 1 || reports.len() > 1) {
+                    let deliveries_and_reports = *deliveries as usize + reports.len();
+                    // Report a duplicate if this action delivered the fax or reported its result,
+                    // and either has now happened more than once.
+                    if deliveries_and_reports > deliveries_and_reports_before
+                        && (*deliveries > 1 || reports.len() > 1)
+                    {
                         let terminal = Node::Terminal(job.terminal);
                         self.add_job_event(terminal, id, JobEvent::Doubled);
                     }
@@ -396,8 +406,8 @@ impl<'s> ReplayRecorder<'s> {
         }
     }
 
-    /// Sets the medium of this step's server-to-server documents to the one actually used: the PSTN
-    /// is used only if both servers have a line.
+    /// Corrects the medium of the documents that servers sent to each other in this step. A server
+    /// may ask for the PSTN, but the transfer uses it only if both servers have a line.
     fn correct_transfer_media(&mut self, world: &World) {
         for transfer in world.transfers() {
             let (from, to) = (Node::Server(transfer.tie.from), Node::Server(transfer.tie.to));
@@ -424,6 +434,7 @@ impl ReplayObserver for ReplayRecorder<'_> {
         self.record_action(world, action);
     }
 
+    // Called each time a server handles an input.
     fn steps(&mut self, server: ServerId, input: &Input, outputs: &[Output]) {
         match *input {
             Input::CallEnded { job, end } if end != CallEnd::Complete => {
@@ -463,6 +474,8 @@ impl ReplayObserver for ReplayRecorder<'_> {
     }
 }
 
+/// Converts a component of `server` from the protocol's type to the scenario's, which includes the
+/// server.
 fn to_scenario_part(server: ServerId, part: Part) -> scenario::Part {
     match part {
         Part::Storage => scenario::Part::Storage(server),

@@ -1,5 +1,5 @@
 //! A trace source for the recorded replay of a model checker's log. Nodes (servers, terminals and
-//! the facsimile) are named as in the log, and positions are step numbers instead of times.
+//! the remote fax machine) are named as in the log, and events have step numbers instead of times.
 
 use std::fmt::Write as _;
 
@@ -27,9 +27,10 @@ pub(crate) struct ReplayEntry<'s> {
 pub(super) enum EntryKind<'s> {
     /// A message is sent.
     Message(Departure, MessageFate),
-    /// An event that simulated runs have too, and the node at which it occurs.
+    /// An event that also occurs in simulated runs, with the node at which it occurs.
     TraceEvent(Node, TraceEvent),
-    /// An event that only the model has: the node at which it occurs, and its story sentence.
+    /// An event that occurs only in the model checker: the node at which it occurs, and the
+    /// sentence that describes it.
     ModelEvent(Node, Sentence<'s>),
 }
 
@@ -42,7 +43,7 @@ pub(crate) struct RecordedReplay<'s> {
 }
 
 /// Builds a scenario whose only purpose is to name the model's nodes: `servers` servers with one
-/// terminal each, a facsimile, and the shared queue if the protocol has one.
+/// terminal each, a remote fax machine, and the shared queue if the protocol has one.
 pub(crate) fn naming_scenario(
     title: &str,
     &Setting { servers, ref rules, .. }: &Setting,
@@ -80,8 +81,8 @@ impl<'s> RecordedReplay<'s> {
         self.entries.last().map_or(Time::ZERO, |entry| Self::step_time(entry.step))
     }
 
-    /// Maps each step to one second, so that the narrator flushes a step's sentences before the
-    /// next step.
+    /// Converts a step number to a time, at one second per step. The `Narrator` buffers sentences
+    /// for one second, so it flushes those of one step before the next step begins.
     fn step_time(step: u32) -> Time {
         Time::from_nanos(u64::from(step) * NANOS_PER_SECOND)
     }
@@ -107,6 +108,8 @@ impl TraceSource for RecordedReplay<'_> {
         let mut story_context = StoryContext::new(self.scenario);
         for ReplayEntry { step, kind } in &self.entries {
             let now = Self::step_time(*step);
+            // The equivalent simulation event, if any. A permanent failure counts as a crash, so
+            // that the chart draws a failure bar for it.
             let event = match *kind {
                 EntryKind::Message(departure, _) => Some(TraceEvent::Departure(departure)),
                 EntryKind::TraceEvent(_, event) => Some(event),
