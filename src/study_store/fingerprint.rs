@@ -1,5 +1,6 @@
-//! The fingerprint: a hash that identifies a scenario in study and run folders. The hashed bytes
-//! must stay the same across releases, or existing folders would no longer be recognised.
+//! The fingerprint: a hash that identifies a scenario in the output folders of studies and runs.
+//! The hashed bytes must stay the same across releases, or existing folders would no longer be
+//! recognised.
 
 use std::fmt::{self, Write as _};
 
@@ -7,8 +8,8 @@ use crate::ids::{FacsimileId, TerminalId};
 use crate::scenario::{self, Arrivals, Direction, LoadedScenario};
 use crate::units::{Span, Time};
 
-/// Returns the BLAKE3 hash of the scenario file, of `extra_input`, and of the rows of the
-/// scenario's call logs.
+/// Returns the BLAKE3 hash of the scenario file, of `extra_input` (any further text that affects
+/// the results, usually empty), and of the rows of the call logs that the scenario replays.
 pub(crate) fn fingerprint(loaded: &LoadedScenario, extra_input: &str) -> String {
     fingerprint_with_text(loaded.text(), loaded, extra_input)
 }
@@ -57,8 +58,8 @@ impl fmt::Debug for StableRows<'_> {
     }
 }
 
-/// A log row with the fields of the first release. Its `Debug` output is hashed, so its names must
-/// not change.
+/// A log row with the fields that it had in the first release of faxsim. Its `Debug` output is
+/// hashed, so the names of the type and its fields must not change.
 #[derive(Debug)]
 #[expect(dead_code, reason = "the fields are read only through Debug")]
 struct LogRow {

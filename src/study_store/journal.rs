@@ -1,12 +1,13 @@
-//! The journal of a study: one CSV line for each work unit, appended as soon as the unit finishes.
-//! A work unit is one replication of one variation under all policies, and its outcome is the
-//! metric values of those runs. Each shard (one of the processes that share the work) writes its
-//! own file and reads all of them. An incomplete last line, left by a killed process, is ignored.
+//! The journal of a study (a comparison of policies over many runs): one CSV line for each work
+//! unit, appended as soon as the unit finishes. A work unit is one replication of one variation (a
+//! set of scenario overrides) under all policies. Its outcome is the metric values of those runs.
+//! Each shard (one of the processes that share the work) writes its own file and reads all of them.
+//! An incomplete last line, left by a killed process, is ignored.
 //!
 //! The header line gives the revision of the simulation model and the names of the metrics. All
 //! metrics of a run are stored, so that a study can later report on other metrics without new runs.
-//! In files of revision 2, the header may list only the metrics. Files of revision 1 have no header
-//! and hold only the metrics that their study requested.
+//! In files from model revision 2, the header may list only the metrics. Files from model revision
+//! 1 have no header and hold only the metrics that their study requested.
 
 use std::collections::{BTreeMap, BTreeSet};
 #[cfg(not(windows))]
@@ -98,9 +99,10 @@ impl Journal {
         Ok(journal)
     }
 
-    /// Like [`Self::read`], but also opens the file of `shard` for appending; a `shard` of `None`
-    /// means all of the work. An incomplete last line of that file is removed. If the file is new,
-    /// it will store `metrics`, and its header is written with the first run.
+    /// Like [`Self::read`], but also opens the file of `shard` for appending. A `shard` of `None`
+    /// means that this process does all of the work. An incomplete last line of that file is
+    /// removed. If the file is new, it will store `metrics`, and its header is written with the
+    /// first run.
     pub(crate) fn open(
         folder: &Path,
         plan: &StudyPlan,
@@ -125,12 +127,14 @@ impl Journal {
         };
         let mut contents = Vec::new();
         file.read_to_end(&mut contents).map_err(write_error)?;
-        let length = contents.iter().rposition(|&octet| octet == b'\n').map_or(0, |last| last + 1);
-        let lines = contents[..length].split_inclusive(|&octet| octet == b'\n').count();
-        file.set_len(length as u64).map_err(write_error)?;
+        let complete_length =
+            contents.iter().rposition(|&octet| octet == b'\n').map_or(0, |last| last + 1);
+        let complete_lines =
+            contents[..complete_length].split_inclusive(|&octet| octet == b'\n').count();
+        file.set_len(complete_length as u64).map_err(write_error)?;
         file.seek(SeekFrom::End(0)).map_err(write_error)?;
         let mut journal = Self::read(folder, plan, default_metrics)?;
-        if length == 0 {
+        if complete_length == 0 {
             let header = JournalHeader {
                 revision: REVISION,
                 is_revision_explicit: true,
@@ -138,9 +142,15 @@ impl Journal {
             };
             journal.add_file(&path, plan, header)?;
         }
-        let (length, lines, last_sync) = (length as u64, lines as u64, Instant::now());
-        journal.writer =
-            Some(JournalWriter { path, file, byte_length: length, line_count: lines, last_sync });
+        let (complete_length, complete_lines, last_sync) =
+            (complete_length as u64, complete_lines as u64, Instant::now());
+        journal.writer = Some(JournalWriter {
+            path,
+            file,
+            byte_length: complete_length,
+            line_count: complete_lines,
+            last_sync,
+        });
         Ok(journal)
     }
 
@@ -247,9 +257,9 @@ impl Journal {
     fn read_line_at(&mut self, position: LinePosition) -> Result<String, StoreError> {
         let JournalFile { path, reader, .. } = &mut self.files[position.file];
         let mut text = String::new();
-        let read =
+        let read_result =
             reader.seek(SeekFrom::Start(position.offset)).and_then(|_| reader.read_line(&mut text));
-        read.map_err(|error| StoreError::reading(path, error)).map(|_| text)
+        read_result.map_err(|error| StoreError::reading(path, error)).map(|_| text)
     }
 
     fn file_changed_error(&self, position: LinePosition) -> StoreError {
@@ -273,13 +283,13 @@ impl Journal {
     /// Returns the index, name and header of each file that contains runs. A unit that appears in
     /// several files counts only for the first.
     pub(crate) fn files(&self) -> Vec<(usize, String, &JournalHeader)> {
-        let used: BTreeSet<_> =
+        let files_with_runs: BTreeSet<_> =
             self.units.values().map(|position| position.file).collect_by_insertion();
         let describe = |file: usize| {
             let JournalFile { path, header, .. } = &self.files[file];
             (file, path.file_name().unwrap_or_default().to_string_lossy().into_owned(), header)
         };
-        used.into_iter().map(describe).collect()
+        files_with_runs.into_iter().map(describe).collect()
     }
 
     /// Returns the units in `file`, sorted.
@@ -381,10 +391,11 @@ fn read_header(
     default_metrics: &[String],
 ) -> Result<Option<JournalHeader>, StoreError> {
     let mut first_line = String::new();
-    let read = File::open(path).and_then(|file| BufReader::new(file).read_line(&mut first_line));
-    read.map_err(|error| StoreError::reading(path, error))?;
+    let read_result =
+        File::open(path).and_then(|file| BufReader::new(file).read_line(&mut first_line));
+    read_result.map_err(|error| StoreError::reading(path, error))?;
     if !first_line.ends_with('\n') {
-        // Another shard has only just created the file.
+        // The file has no run yet, for example because another shard has only just created it.
         return Ok(None);
     }
     let revision_and_rest = first_line.strip_prefix(REVISION_PREFIX).and_then(|rest| {
@@ -399,13 +410,14 @@ fn read_header(
         || default_metrics.to_vec(),
         |names| names.split(',').map(str::to_owned).collect(),
     );
-    // Without a stated revision, a list of metrics implies revision 2, and no header revision 1.
+    // If the file does not state its revision, infer it: a header with only metric names implies
+    // revision 2, and no header at all implies revision 1.
     let inferred_revision = if names.is_some() { 2 } else { 1 };
     let revision = revision_and_rest.map_or(inferred_revision, |(revision, _)| revision);
     Ok(Some(JournalHeader { revision, is_revision_explicit: revision_and_rest.is_some(), metrics }))
 }
 
-/// Returns the headers of all non-empty journal files in `folder`.
+/// Returns the headers of the journal files in `folder` that have at least one complete line.
 pub(crate) fn read_headers(
     folder: &Path,
     default_metrics: &[String],
@@ -427,8 +439,8 @@ fn journal_paths(folder: &Path) -> Result<Vec<PathBuf>, StoreError> {
 }
 
 /// Rejects `shard` if the folder's journal files divide the work into a different number of shards,
-/// because it would repeat their work. This happens under Slurm, which reports a task count of 1
-/// when a single task of an array is rerun.
+/// because `shard` would then repeat work that those shards do. This happens under the Slurm job
+/// scheduler, which reports a task count of 1 when a single task of an array is rerun.
 fn check_shard_count(folder: &Path, shard: Shard) -> Result<(), StoreError> {
     let paths = journal_paths(folder)?;
     let shard_count_of =

@@ -1,6 +1,7 @@
-//! The manifest `study.json`, which identifies the study in a folder. It holds everything that
-//! determines the results or is needed to report them. It has no dates or paths, so it is the same
-//! on every machine. The results of the runs are in separate CSV files, the journals.
+//! The manifest `study.json`, which identifies the study (a comparison of policies over many runs)
+//! in a folder. It holds everything that determines the results or is needed to report them. It has
+//! no dates or paths, so it is the same on every machine. The results of the runs are in separate
+//! CSV files, the journals.
 
 use std::fs;
 use std::io::{ErrorKind, Write as _};
@@ -27,7 +28,7 @@ pub(crate) const TEMP_PREFIX: &str = ".faxsim-";
 
 pub(crate) const MANIFEST_FILE: &str = "study.json";
 
-/// The value of the field `program`.
+/// The value of the manifest's `program` field, which marks the file as written by faxsim.
 const PROGRAM: &str = "faxsim";
 
 /// The contents of `study.json`.
@@ -54,12 +55,12 @@ pub(crate) struct StudyManifest {
     variations: Vec<VariationEntry>,
     /// Replications of each variation, or the maximum if `precision` is set.
     pub(crate) replications: u32,
-    /// The value of `--precision`.
+    /// The value of `--precision`: the target width of the confidence intervals.
     pub(crate) precision: Option<String>,
     /// The number of batches into which each run is split.
     batches: u32,
-    /// Metric names to assume for journals that do not list their own, if they differ from
-    /// `metrics`.
+    /// Metric names to assume for journals that do not list their own. `None` if these names are
+    /// the same as in `metrics`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "measured")]
     headerless_metrics: Option<Vec<String>>,
@@ -131,9 +132,9 @@ impl StudyManifest {
         self.headerless_metrics.clone().unwrap_or_else(|| self.metric_names())
     }
 
-    /// Adapts this manifest to continue the `existing` study in `folder`. The outer error is a
-    /// failure to read the folder. The inner error names the difference that prevents reuse of the
-    /// existing runs.
+    /// Returns this manifest, adapted to continue the `existing` study in `folder`. The outer error
+    /// is a failure to read the folder. The inner error names the difference that prevents reuse of
+    /// the existing runs.
     pub(crate) fn resume_from(
         mut self,
         existing: &Self,
@@ -179,8 +180,8 @@ impl StudyManifest {
         fs::read_to_string(folder.join(&self.scenario)).ok()
     }
 
-    /// Returns the provenance shown in the report, given the replications `completed` for each
-    /// variation and the model `revision`.
+    /// Returns the provenance shown in the report. `completed` holds the number of finished
+    /// replications of each variation, and `revision` is the revision of the simulation model.
     pub(crate) fn provenance(
         &self,
         plan: &StudyPlan,
@@ -255,8 +256,9 @@ impl StudyManifest {
         })
     }
 
-    /// Reconstructs a runnable design from the scenario copy in `folder`. Returns `None` if the
-    /// copy cannot be loaded, or if it does not reproduce the manifest's fingerprint and `plan`.
+    /// Reconstructs the design (the plan plus the scenarios needed to run it) from the scenario
+    /// copy in `folder`. Returns `None` if the copy cannot be loaded, or if it does not reproduce
+    /// the manifest's fingerprint and `plan`.
     pub(crate) fn design(&self, folder: &Path, plan: &StudyPlan) -> Option<Design> {
         let path = folder.join(&self.scenario);
         let loaded = load(&path, &Overrides::default()).ok()?;

@@ -1,5 +1,5 @@
-//! Writes the result files of a finished study. The output is byte-identical however the runs were
-//! divided among processes.
+//! Writes the result files of a finished study (a comparison of policies over many runs). The
+//! output is byte-identical however the runs were divided among processes.
 
 use std::io::{self, Write as _};
 use std::path::Path;
@@ -27,7 +27,8 @@ pub(crate) enum WriteStatus {
     ReadOnly,
 }
 
-/// Writes the result tables. `replications` holds the number of replications of each variation.
+/// Writes the result tables. `journal` holds the values of the finished runs, `replications` the
+/// number of replications of each variation, and `findings` the statistical summary of those runs.
 pub(crate) fn write_tables(
     folder: &Path,
     plan: &StudyPlan,
@@ -63,7 +64,7 @@ pub(crate) fn write_tables(
     Ok(WriteStatus::Written)
 }
 
-/// Maximum number of individual runs that the report shows.
+/// The maximum number of replications whose individual values the report plots.
 const MAX_RUNS_SHOWN: u32 = 200;
 
 /// Writes the HTML report and its charts, unless the folder is read-only and already has a report.
@@ -87,6 +88,8 @@ pub(crate) fn write_report<E: From<StoreError>>(
         after_figure(&path, &figure.svg)?;
     }
     let summary = StudySummary::new(plan, findings);
+    // Individual runs are plotted for one variation only, the one that the conclusion names as the
+    // worst.
     let variation = summary.conclusion.worst_variation as u32;
     let shown_replications =
         1..=replications[summary.conclusion.worst_variation].min(MAX_RUNS_SHOWN);
@@ -101,7 +104,8 @@ pub(crate) fn write_report<E: From<StoreError>>(
     Ok(write_atomically(&folder.join(FILE), |out| out.write_all(html.as_bytes()))?)
 }
 
-/// Returns whether `name` is the name of a result table, the report or one of its charts.
+/// Returns whether `name` is the name of a result table, the report or one of its charts. Any image
+/// file whose name starts with a digit counts as a chart, because charts are numbered.
 pub(crate) fn is_result_file(name: &str) -> bool {
     let extension = Path::new(name).extension().and_then(|extension| extension.to_str());
     let is_chart = name.starts_with(|c: char| c.is_ascii_digit())

@@ -16,7 +16,8 @@ use crate::record::study::ReplicationValues;
 /// the last digits.
 const RELATIVE_TOLERANCE: f64 = 1e-6;
 
-/// A finished work unit, the names of its metrics, and their values in the journal.
+/// A finished work unit (one replication of one variation under all policies), the names of its
+/// metrics, and their values in the journal.
 pub(crate) type StoredRun = (WorkUnit, Vec<String>, ReplicationValues);
 
 /// Runs stored units again, and returns their new outcomes in the same order.
@@ -24,13 +25,16 @@ pub(crate) type Rerun<'a, E> = &'a dyn Fn(&[StoredRun]) -> Result<Vec<Replicatio
 
 /// Returns whether the files of `journal` have different revisions.
 pub(crate) fn has_mixed_revisions(journal: &Journal) -> bool {
+    // Each entry is (index, name, header).
     let files = journal.files();
     files.iter().any(|(.., header)| header.revision != files[0].2.revision)
 }
 
 /// Returns an error if the journal mixes revisions, or if `will_add_runs` is set and the journal's
-/// revision is not the current one. If `rerun` is given, a file that does not record its revision
-/// first gets the chance to count as current, by reproducing some of its runs.
+/// revision is not the current one.
+///
+/// If `rerun` is given, it is used before failing: a file that does not record its revision counts
+/// as current if running some of its units again gives the same results.
 pub(crate) fn ensure_single_revision<E: From<StoreError>>(
     journal: &mut Journal,
     folder: &Path,
@@ -47,9 +51,9 @@ pub(crate) fn ensure_single_revision<E: From<StoreError>>(
     }
     if let Some(rerun) = rerun {
         let files = journal.files().into_iter();
-        let unlabelled = files
+        let without_stated_revision = files
             .filter(|(.., header)| !header.is_revision_explicit && header.revision != REVISION);
-        for file in unlabelled.map(|(file, ..)| file).collect::<Vec<_>>() {
+        for file in without_stated_revision.map(|(file, ..)| file).collect::<Vec<_>>() {
             if is_reproducible(journal, file, rerun)? {
                 journal.accept_as_current(file);
             }

@@ -1,6 +1,6 @@
-//! A shard: the part of a study's work that one process does.
+//! A shard: the share of a study's work that one process does. A study is a set of simulation runs.
 
-/// One of `count` equal parts of the work. `number` counts from 0.
+/// One of `count` shards, numbered from 0. Work units are assigned to the shards round-robin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Shard {
     pub(crate) number: u32,
