@@ -1,6 +1,7 @@
-//! Lists the checks of a scenario file, without running them. Checks come from the file's
-//! expectations (`[[expect]]` tables), and from golden records stored next to it. An expectation
-//! has claims about metrics, such as `lost == 0`, and may have a sequence of expected messages.
+//! Lists the checks (test cases) of a scenario file, without running them. Checks come from the
+//! file's expectations (`[[expect]]` tables), and from golden records stored next to it. An
+//! expectation has claims about metrics, such as `lost == 0`, and may have a sequence of expected
+//! messages.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -48,9 +49,9 @@ pub(super) struct CheckSpec {
     pub(super) variant: Option<usize>,
     /// The number of replications; `None` for a single run with the scenario's own seed.
     pub(super) replications: Option<u32>,
-    /// Whether the confidence interval must also be narrow enough. This applies to comparisons with
-    /// exact values under `--full`.
-    pub(super) full: bool,
+    /// Whether the check also limits the width of the mean's confidence interval. This is set under
+    /// `--full` for claims that the mean agrees with an exact value from theory.
+    pub(super) limits_interval_width: bool,
 }
 
 /// One check of a scenario.
@@ -66,27 +67,32 @@ pub(super) struct TestCase {
 pub(super) enum CaseKind {
     /// The check cannot run because the scenario has this problem.
     Invalid(ScenarioError),
-    /// The scenario was given on the command line, but has no checks.
+    /// The scenario file was named on the command line, but has no checks.
     NoChecks,
     /// A claim about a metric holds.
     Claim(CheckSpec),
-    /// Some fax exchanges the expected messages.
+    /// In each run, the messages of some fax include the expected sequence.
     Messages(CheckSpec),
     /// The run matches the `.golden` file.
     Golden,
     /// The run's story (its event log in sentences) matches the `.story` file.
     Story,
-    /// The run's messages, identified by the patent's letters for them, match the `.letters` file.
+    /// The run's messages, each written as a one-letter code as in the patent, match the `.letters`
+    /// file.
     Letters,
 }
 
 impl TestSuite {
     /// Loads a scenario and lists its checks.
     ///
-    /// With `bless`, a scenario that was named explicitly gets a golden record even if it has none
-    /// yet. With `full`, expectations that are only for `--full` are included, and comparisons with
-    /// exact values use the scenario's longer `full` settings. If there are `overrides`, the golden
-    /// records do not apply and are skipped.
+    /// `bless` means that golden records will be written instead of compared. A scenario file that
+    /// the user named then gets a golden record even if it has none yet.
+    ///
+    /// With `full`, expectations that are only for `--full` are included, and comparisons with
+    /// exact values from theory use the run length and replications of the scenario's `[full]`
+    /// table.
+    ///
+    /// If there are `overrides`, the golden records do not apply and are skipped.
     pub(crate) fn new(
         host: &dyn Host,
         scenario_file: &ScenarioFile,
@@ -151,6 +157,8 @@ impl TestSuite {
         full: bool,
     ) {
         let scenario = &loaded.scenario;
+        // The expectation's `rules` key lists the policies to test. `None` stands for the
+        // scenario's own policy.
         let policies = expectation.rules.iter().flatten().map(|&policy| Some(policy));
         let policies: Vec<_> = policies.collect();
         for &policy in if policies.is_empty() { &[None] } else { &policies[..] } {
@@ -168,7 +176,7 @@ impl TestSuite {
                         claim,
                         variant,
                         replications,
-                        full,
+                        limits_interval_width: full,
                     })
                 };
                 let kind = self
@@ -180,6 +188,7 @@ impl TestSuite {
                 let name = format!("a fax with {messages}{runs_text}{overrides_text}{policy_text}");
                 self.add_case(&name, loaded.line_of_messages(index), kind);
             }
+            // `that` holds the claims, and `claim` is an index into it.
             for (claim, assertion) in expectation.that.iter().enumerate() {
                 let full = full && assertion.comparison == Comparison::Agrees;
                 let full_replications = scenario.full.replications.filter(|_| full);
@@ -194,7 +203,7 @@ impl TestSuite {
                             claim,
                             variant,
                             replications,
-                            full,
+                            limits_interval_width: full,
                         })
                     }
                     Err(problem) => CaseKind::Invalid(problem),
@@ -261,9 +270,10 @@ impl TestSuite {
     }
 }
 
-/// Keeps only the checks whose names contain `filter` and are in `failed`, the checks that failed
-/// last time. Either condition is skipped if it is `None`. Drops suites that have no checks left.
-/// Returns the names of all checks before filtering.
+/// Keeps only the checks that meet two conditions: the name contains `filter`, and it is in
+/// `failed`, the names of the checks that failed last time. A condition is skipped if its argument
+/// is `None`. Drops suites that have no checks left. Returns the names of all checks before
+/// filtering.
 pub(crate) fn filter_checks(
     suites: &mut Vec<TestSuite>,
     filter: Option<&str>,

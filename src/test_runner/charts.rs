@@ -14,9 +14,12 @@ use crate::trace::{ScenarioRun, chart_image};
 /// Maximum number of charts in a report.
 const MAX_CHARTS: usize = 20;
 
-/// Renders sequence charts for failed checks, up to [`MAX_CHARTS`]. If a single fax explains the
-/// failure, the chart shows that fax. If the run differs from a golden record, the chart shows the
-/// whole run, once per scenario file. Charts that would be too large are omitted.
+/// Renders sequence charts for failed checks, up to [`MAX_CHARTS`]. `culprits` has one entry per
+/// check: the fax that explains its failure, if any.
+///
+/// If there is such a fax, the chart shows it. If the run differs from a golden record, the chart
+/// shows the whole run, once per scenario file. Charts that would be empty or too large are
+/// omitted.
 pub(crate) fn failure_charts(
     host: &dyn Host,
     checks: &[CheckRecord],
@@ -27,6 +30,7 @@ pub(crate) fn failure_charts(
     let mut charted_files = BTreeSet::new();
     for (check, culprit) in checks.iter().zip(culprits) {
         let Some(suite) = suites.iter().find(|it| it.file == check.file) else { continue };
+        // A comparison with a stored file is named after that file's extension.
         let is_golden_check =
             [GOLDEN_EXTENSION, STORY_EXTENSION, LETTERS_EXTENSION].contains(&check.name.as_str());
         let svg = match *culprit {

@@ -29,8 +29,9 @@ impl FailedRun<'_> {
         Scenario { seed: self.seed.unwrap_or(scenario.seed), ..scenario }
     }
 
-    /// Returns the fax that best explains why the observed `value` violates `claim`, or `None` if
-    /// no single fax explains it.
+    /// Repeats the run and returns the fax that best explains why `claim`, an assertion about a
+    /// metric, fails. `value` is the metric's observed value. Returns `None` if no single fax
+    /// explains the failure.
     pub(super) fn find_culprit(
         &self,
         claim: &MetricClaim,
@@ -49,7 +50,7 @@ impl FailedRun<'_> {
         Ok(finder.finish(Time::ZERO + scenario.length))
     }
 
-    /// Renders the sequence chart of `job`; `None` if it would be too large.
+    /// Renders the sequence chart of `job` as SVG; `None` if it would be empty or too large.
     pub(super) fn chart(&self, job: JobId) -> Result<Option<String>, TestError> {
         Ok(chart_image::draw_svg(&ScenarioRun::new(&self.scenario(), self.host), Some(job))?
             .into_complete_text())
@@ -63,8 +64,8 @@ impl FailedRun<'_> {
             Some(job),
             scenario.known_start(),
         )?;
-        let options = self.suite.options(self.variant);
-        let arguments = run_arguments(&self.suite.file, self.seed, &options);
+        let set_options = self.suite.options(self.variant);
+        let arguments = run_arguments(&self.suite.file, self.seed, &set_options);
         let mut output = vec![format!(
             "fax       job {}, from faxsim trace {arguments} --job {} --format story",
             job.0, job.0

@@ -8,14 +8,16 @@ const CONTEXT_LINES: usize = 3;
 /// Maximum number of lines shown from the first difference on.
 const MAX_DIFF_LINES: usize = 10;
 
-/// A line that reappears within this many lines counts as shifted, not as removed or added.
+/// How many lines ahead to look for a differing line in the other text. If it is found there, the
+/// lines before it count as added or removed, and the line itself as unchanged.
 const LOOKAHEAD: usize = 50;
 
 /// Shown in place of a line when one text has ended.
 const END_MARKER: &str = "(the end)";
 
-/// Returns the length of the common prefix and a diff of the first difference, with `-` before
-/// lines of `expected` and `+` before lines of `actual`. Returns `None` if the texts are equal.
+/// Returns the number of leading lines that match, and a diff of the first difference, with `-`
+/// before lines of `expected` and `+` before lines of `actual`. Returns `None` if the texts are
+/// equal.
 pub(super) fn first_diff(expected: &[String], actual: &[String]) -> Option<(usize, Vec<String>)> {
     if expected == actual {
         return None;
@@ -37,17 +39,20 @@ pub(super) fn first_diff(expected: &[String], actual: &[String]) -> Option<(usiz
                 continue;
             }
             ([old, old_rest @ ..], [new, new_rest @ ..]) => {
-                let is_shifted = appears_soon(old, new_rest);
-                if !is_shifted {
+                // If `old` reappears soon, `new` was inserted. Otherwise `old` was removed. If
+                // `new` does not reappear either, it replaced `old`.
+                let is_insertion = appears_soon(old, new_rest);
+                if !is_insertion {
                     diff.push(format!("  - {old}"));
                     expected = old_rest;
                 }
-                if is_shifted || !appears_soon(new, old_rest) {
+                if is_insertion || !appears_soon(new, old_rest) {
                     diff.push(format!("  + {new}"));
                     actual = new_rest;
                 }
             }
             ([], []) => break,
+            // Exactly one of the texts has ended.
             (old_rest, new_rest) => {
                 let mark_all = |sign: char, lines: &[String]| {
                     let end = [END_MARKER.to_owned()];

@@ -1,5 +1,5 @@
-//! Executes the checks: performs the runs they need, evaluates them, and formats what was expected,
-//! what was observed, and how to reproduce it.
+//! Executes the checks: performs the simulation runs they need and evaluates the results. Each
+//! report says what was expected, what was observed, and how to reproduce it.
 
 use std::time::{Duration, Instant};
 
@@ -30,8 +30,8 @@ pub(super) struct CaseResult {
     pub(super) culprit: Option<CulpritFax>,
 }
 
-/// Identifies the fax that explains a failure: the scenario variant, the seed (`None` for the
-/// scenario's own) and the job.
+/// Identifies the fax that explains a failure: the index of the scenario variant (`None` for the
+/// unmodified scenario), the seed (`None` for the scenario's own) and the job.
 pub(crate) type CulpritFax = (Option<usize>, Option<u64>, JobId);
 
 /// For each check, the fax that explains its failure, if there is one.
@@ -50,8 +50,9 @@ impl CaseResult {
     /// Creates the result for a file that is missing or invalid.
     pub(super) fn invalid_file(report: impl Into<String>) -> Self {
         let report = report.into();
-        let first = report.lines().next().unwrap_or_default().to_owned();
-        Self::new(CheckVerdict::Wrong, first, report)
+        let first_line = report.lines().next().unwrap_or_default().to_owned();
+        // The verdict `Wrong` refers to the input file, not to the result of a run.
+        Self::new(CheckVerdict::Wrong, first_line, report)
     }
 }
 
@@ -79,9 +80,12 @@ pub(crate) fn run_checks(
                 CaseKind::Messages(spec) => check_messages(host, suite, spec, &|seed| {
                     runs.get(suite_index, spec.variant, seed)
                 })?,
-                CaseKind::Golden => {
-                    golden::check_record(host, suite, runs.get(suite_index, None, None), bless)?
-                }
+                CaseKind::Golden => golden::check_golden_file(
+                    host,
+                    suite,
+                    runs.get(suite_index, None, None),
+                    bless,
+                )?,
                 CaseKind::Letters => {
                     golden::check_letters(suite, runs.get(suite_index, None, None), bless)?
                 }
@@ -102,9 +106,9 @@ pub(crate) fn run_checks(
     Ok((checks, durations, culprits))
 }
 
-/// Corrects for multiple comparisons. An exact value from theory falls outside the 99 % confidence
-/// interval of the simulated mean about 1 % of the time by chance. Such misses pass if there are no
-/// more of them than sampling error explains.
+/// Corrects for multiple comparisons. By chance, an exact value from theory falls outside the 99 %
+/// confidence interval of the simulated mean about 1 % of the time. This is a *miss*. If there are
+/// no more misses than sampling error explains, their checks are changed to passed.
 fn tolerate_expected_misses(checks: &mut [CheckRecord], agreements: &[Option<Agreement>]) {
     let comparisons = agreements.iter().flatten().count();
     let missed = agreements.iter().filter(|it| **it == Some(Agreement::Missed)).count();
@@ -123,8 +127,8 @@ fn tolerate_expected_misses(checks: &mut [CheckRecord], agreements: &[Option<Agr
     }
 }
 
-/// Returns the result for a scenario that cannot be loaded. If the file does not exist, it was
-/// discovered through an orphaned golden record.
+/// Returns the result for a scenario that cannot be loaded. The file may not exist at all, because
+/// a golden record is enough for a scenario to be discovered.
 fn invalid_scenario_result(suite: &TestSuite, problem: &ScenarioError) -> CaseResult {
     if suite.path.exists() {
         return CaseResult::invalid_file(problem.to_string());
@@ -153,51 +157,53 @@ fn no_checks_result(suite: &TestSuite) -> CaseResult {
     CaseResult::new(CheckVerdict::Vacuous, "there is nothing to check".to_owned(), report)
 }
 
-/// Evaluates a claim about a metric, such as `lost == 0`. `run` returns the output of the run with
-/// a given seed.
+/// Evaluates a claim about a metric, such as `lost == 0`. `output_for_seed` returns the output of
+/// the run with a given seed.
 fn check_claim<'r>(
     host: &dyn Host,
     suite: &TestSuite,
     spec: CheckSpec,
-    run: &dyn Fn(Option<u64>) -> &'r RunOutput,
+    output_for_seed: &dyn Fn(Option<u64>) -> &'r RunOutput,
 ) -> Result<CaseResult, TestError> {
     let expectation = &suite.scenario(None).expect[spec.expectation];
     let claim = &expectation.that[spec.claim];
-    let runs: Vec<_> = seeds(spec).into_iter().map(run).collect();
+    let runs: Vec<_> = seeds(spec).into_iter().map(output_for_seed).collect();
     let values: Vec<_> = runs.iter().map(|output| (output.seed, output.value(spec))).collect();
     let is_mean_claim = spec.replications.is_some();
     let is_exact_comparison = claim.comparison == Comparison::Agrees;
     let max_half_width = expect::max_half_width(claim, expectation.within);
+    // The allowance is how far the exact value may lie outside the confidence interval.
     let relative_allowance = expectation.allowance.unwrap_or(0.0);
     let allowance = relative_allowance * claim.limit;
-    let judgement = if is_exact_comparison {
+    let evaluation = if is_exact_comparison {
         expect::evaluate_agreement(
             claim,
             relative_allowance,
-            spec.full.then_some(max_half_width),
+            spec.limits_interval_width.then_some(max_half_width),
             &values,
         )
     } else {
         expect::evaluate(claim, is_mean_claim, &values)
     };
-    let summary = match judgement.mean {
+    let summary = match evaluation.mean {
         Some(mean) if is_mean_claim => format_mean(claim, mean),
         Some(mean) => format_value(claim, mean.value),
         None if !runs.iter().any(|output| output.has_jobs) => "no faxes were submitted".to_owned(),
         None => format!("{} has no value", claim.measure),
     };
-    let busy_counts =
+    // For a claim about blocked faxes, the summary also counts the calls that got a busy signal.
+    let busy_signal_counts =
         runs.iter().filter_map(|output| output.busy_calls(spec)).reduce(|sum, next| sum + next);
     let names_and_counts =
         CallMetricNames::for_blocked_metric(&claim.measure, suite.scenario(spec.variant))
-            .zip(busy_counts);
+            .zip(busy_signal_counts);
     let summary = summary
-        + &names_and_counts.map_or_else(String::new, |(metric_names, busy_counts)| {
-            metric_names.claim_suffix(&busy_counts)
+        + &names_and_counts.map_or_else(String::new, |(metric_names, busy_signal_counts)| {
+            metric_names.claim_suffix(&busy_signal_counts)
         });
     let warning = claim.triviality_error().map(|reason| format!(" (warning: {reason})"));
     let summary = summary + &warning.unwrap_or_default();
-    let worst = judgement.worst.filter(|_| is_mean_claim);
+    let worst = evaluation.worst.filter(|_| is_mean_claim);
     let mean_text =
         spec.replications.map_or(String::new(), |count| format!(", the mean of {count} runs"));
     let options = suite.options(spec.variant);
@@ -209,7 +215,7 @@ fn check_claim<'r>(
     if let Some((seed, value)) = worst {
         lines.push(format!("worst     {}, with seed {seed}", format_value(claim, value)));
     }
-    if judgement.verdict == CheckVerdict::Undecided {
+    if evaluation.verdict == CheckVerdict::Undecided {
         lines.push(if is_exact_comparison {
             let max_half_width_text = format_precise(claim, max_half_width);
             format!(
@@ -224,7 +230,7 @@ fn check_claim<'r>(
     let mut report = lines.join("\n") + "\n";
     let mut culprit = None;
     if let (CheckVerdict::Failed, false, Some((_, value))) =
-        (judgement.verdict, is_exact_comparison, judgement.worst)
+        (evaluation.verdict, is_exact_comparison, evaluation.worst)
     {
         let failed_run = FailedRun { host, suite, variant: spec.variant, seed: worst_seed };
         if let Some(job) = failed_run.find_culprit(claim, value)? {
@@ -232,38 +238,38 @@ fn check_claim<'r>(
             culprit = Some((spec.variant, worst_seed, job));
         }
     }
-    let exact = judgement.mean.and_then(|MeanEstimate { value: mean, interval, .. }| {
+    let exact = evaluation.mean.and_then(|MeanEstimate { value: mean, interval, .. }| {
         let Interval { low, high } = interval?;
         Some(ExactComparison { value: claim.limit, mean, low, high, allowance })
     });
     Ok(CaseResult {
-        agreement: judgement.agreement.zip(exact),
+        agreement: evaluation.agreement.zip(exact),
         culprit,
-        ..CaseResult::new(judgement.verdict, summary, report)
+        ..CaseResult::new(evaluation.verdict, summary, report)
     })
 }
 
-/// Checks that every run has a fax with the expected messages.
+/// Checks that every run has a fax whose messages include the expected sequence.
 fn check_messages<'r>(
     host: &dyn Host,
     suite: &TestSuite,
     spec: CheckSpec,
-    run: &dyn Fn(Option<u64>) -> &'r RunOutput,
+    output_for_seed: &dyn Fn(Option<u64>) -> &'r RunOutput,
 ) -> Result<CaseResult, TestError> {
     let expected = &suite.scenario(None).expect[spec.expectation].messages;
     let seeds = seeds(spec);
     let lacks_full_match = |seed: &&Option<u64>| {
-        run(**seed)
+        output_for_seed(**seed)
             .longest_match(spec)
             .is_none_or(|(_, matched_count)| matched_count < expected.len())
     };
     let Some(&failing_seed) = seeds.iter().find(lacks_full_match) else {
-        let first = run(seeds[0]).longest_match(spec);
+        let first_run_match = output_for_seed(seeds[0]).longest_match(spec);
         return Ok(CaseResult::passed(
-            first.map_or_else(String::new, |(job, _)| format!("job {}", job.0)),
+            first_run_match.map_or_else(String::new, |(job, _)| format!("job {}", job.0)),
         ));
     };
-    let output = run(failing_seed);
+    let output = output_for_seed(failing_seed);
     let longest_match = output.longest_match(spec);
     let (verdict, summary) = match longest_match {
         _ if !output.has_jobs => (CheckVerdict::Vacuous, "no faxes were submitted".to_owned()),
@@ -308,7 +314,8 @@ fn format_mean(claim: &MetricClaim, MeanEstimate { value, interval, .. }: MeanEs
     )
 }
 
-/// Formats `value` with five significant digits and its unit.
+/// Formats `value` with its unit and five significant digits, or more if the integer part is
+/// longer.
 fn format_precise(claim: &MetricClaim, value: f64) -> String {
     let magnitude = if value == 0.0 { 0.0 } else { libm::floor(libm::log10(value.abs())) };
     let decimals = (4.0 - magnitude).clamp(0.0, 12.0) as usize;

@@ -10,12 +10,13 @@ use crate::ordering::StableSort as _;
 use crate::report::origin;
 use crate::study_store::manifest::MANIFEST_FILE;
 
-/// The file extension of golden records.
+/// The file extension of the main kind of golden record, which holds a run's messages, outcomes and
+/// metrics.
 pub(crate) const GOLDEN_EXTENSION: &str = "golden";
-/// The file extension of recorded stories (event logs in sentences).
+/// The file extension of golden records that hold a story (the event log in sentences).
 pub(crate) const STORY_EXTENSION: &str = "story";
-/// The file extension of recorded message sequences, which identify messages by the patent's
-/// letters for them.
+/// The file extension of golden records that hold a message sequence. Each message is written as a
+/// one-letter code, as in the patent.
 pub(crate) const LETTERS_EXTENSION: &str = "letters";
 
 /// A scenario file to test. It may be missing, if only its golden record was found.
@@ -34,6 +35,7 @@ pub(crate) fn find_scenarios(paths: &[PathBuf]) -> Result<Vec<ScenarioFile>, Tes
     let mut found: Vec<ScenarioFile> = Vec::new();
     for path in if paths.is_empty() { &current_folder } else { paths } {
         let path = path.strip_prefix(".").unwrap_or(path);
+        // `path` is for display and may now be empty; `location` is for file access.
         let location = if path.as_os_str().is_empty() { Path::new(".") } else { path };
         let metadata = fs::metadata(location).map_err(|error| read_error(location, error))?;
         let mut discovered = Vec::new();
@@ -58,8 +60,8 @@ fn read_error(path: &Path, error: io::Error) -> TestError {
 }
 
 /// Adds the scenarios in `folder` and its subfolders to `found`, with paths that start with
-/// `display_path`. Skips hidden entries, symbolic links to folders, and output folders of other
-/// commands.
+/// `display_path`. Skips hidden entries, symbolic links to folders, and folders that faxsim wrote
+/// as output.
 fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io::Result<()> {
     let mut entries = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
     entries.stable_sort_by_key(fs::DirEntry::file_name);

@@ -1,7 +1,9 @@
-//! Compares a run with the files next to its scenario, and reports the first differences. With
-//! `--bless`, writes those files instead. A `.golden` file records messages, outcomes and metrics;
-//! a `.story` file, the event log in sentences; and a `.letters` file, the messages by the patent's
-//! letters for them.
+//! Compares a run with the golden records stored next to its scenario, and reports the first
+//! differences. With `--bless`, writes those files instead. There are three kinds:
+//!
+//! - A `.golden` file holds the messages, job outcomes and metrics.
+//! - A `.story` file holds the story, which is the event log in sentences.
+//! - A `.letters` file holds the messages, each written as a one-letter code as in the patent.
 
 use std::fs;
 use std::path::Path;
@@ -32,8 +34,8 @@ const MAX_METRICS_SHOWN: usize = 10;
 /// Maximum number of missing messages to show.
 const MAX_MISSING_SHOWN: usize = 10;
 
-/// Compares a run with its golden record, or writes the record if `bless` is set.
-pub(super) fn check_record(
+/// Compares a run with the `.golden` file, or writes the file if `bless` is set.
+pub(super) fn check_golden_file(
     host: &dyn Host,
     suite: &TestSuite,
     output: &RunOutput,
@@ -45,8 +47,8 @@ pub(super) fn check_record(
     if bless {
         let name = suite.path.file_name().unwrap_or_default().to_string_lossy();
         return match expected {
-            // Another release may encode the same lines differently, so do not rewrite an
-            // equivalent record.
+            // Another release of faxsim may have encoded the same content differently. Leave such a
+            // file as it is.
             Ok(StoredRecord::Version2(expected))
                 if expected.has_same_text(&actual.transcript, &name) =>
             {
@@ -96,8 +98,9 @@ pub(super) fn check_record(
     Ok(CaseResult::new(CheckVerdict::Failed, summary, report))
 }
 
-/// Formats a diff of the first messages and outcomes that differ. If the record does not store
-/// those lines, shows the story of the run from the point of divergence instead.
+/// Formats a diff of the first messages and outcomes that differ. The record of a long run does not
+/// store every line. If the stored lines all match, the record's checkpoints (periodic hashes of
+/// the run) locate the divergence, and the run's story from that point is shown instead.
 fn format_line_diff(
     host: &dyn Host,
     suite: &TestSuite,
@@ -152,8 +155,9 @@ pub(super) fn check_story(
     };
     let expected: Vec<_> = expected.lines().map(str::to_owned).collect();
     if expected != actual {
-        // The file may be the output of `faxsim trace`, which shows times of day and lists timed
-        // calls at their start. Compare with whichever format matches for longer.
+        // The file may have been saved from `faxsim trace`, whose format differs: it shows times of
+        // day, and reports a call of fixed duration when it begins instead of when it ends. Use
+        // whichever format matches more leading lines of the file.
         let scenario = suite.scenario(None);
         let trace_lines =
             trace::story::lines(&ScenarioRun::new(scenario, host), None, scenario.known_start())?;
@@ -175,8 +179,8 @@ pub(super) fn check_story(
 }
 
 /// Compares a run's messages with the `.letters` file, or writes the file if `bless` is set. A file
-/// with comments or gaps (`...` lines, which match any messages) is never overwritten, because
-/// those would be lost.
+/// with comments or gaps (`...` lines, which match any messages) is always compared, because
+/// overwriting it would lose them.
 pub(super) fn check_letters(
     suite: &TestSuite,
     output: &RunOutput,
@@ -194,6 +198,7 @@ pub(super) fn check_letters(
         }
     };
     let result = match &segments[..] {
+        // A file without gaps has a single segment, which must match the whole run.
         [sequence] => {
             let line_number = |matching: usize| match (sequence.get(matching), sequence.last()) {
                 (Some(message), _) => message.line,
@@ -259,24 +264,25 @@ fn compare_lines(
     Some(CaseResult::new(CheckVerdict::Failed, summary, report))
 }
 
-/// Formats the range of lines in which a run diverges, with the story just before and from that
-/// point.
+/// Formats the range of golden record lines in which a run diverges, followed by the story lines
+/// just before that range and within it.
 fn format_divergence(difference: Divergence, story: &[(Time, String)]) -> String {
+    // The run still matches at the checkpoint after `matching` lines, at time `same_at`. `differs`
+    // is the line count and time of the next checkpoint, where it no longer does.
     let Divergence { same: matching, same_at, differs } = difference;
-    let Some((first_differing_line, differs_at)) = differs else {
+    let Some((checkpoint_line, differs_at)) = differs else {
         return format!("first     after line {matching}, the last checkpoint\n");
     };
     let instant = format::instant(differs_at);
-    let mut lines = vec![match first_differing_line - matching {
-        1 => format!(
-            "first     in line {first_differing_line}, at {instant} (> marks the current run)"
-        ),
+    let mut lines = vec![match checkpoint_line - matching {
+        1 => format!("first     in line {checkpoint_line}, at {instant} (> marks the current run)"),
         _ => format!(
-            "first     in lines {} to {first_differing_line}, until {instant} (> marks the current run)",
+            "first     in lines {} to {checkpoint_line}, until {instant} (> marks the current run)",
             matching + 1
         ),
     }];
-    // Story lines at the time of the last matching event may belong to the next event.
+    // The context is the story up to the last matching checkpoint. If both checkpoints have the
+    // same time, story lines at that time may already differ, so they are not context.
     let is_before = |at: Time| same_at.is_some_and(|same_at| at <= same_at && at < differs_at);
     let context_len = story.iter().take_while(|(at, _)| is_before(*at)).count();
     let (context, rest) = story.split_at(context_len);

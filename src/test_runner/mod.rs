@@ -1,8 +1,9 @@
-//! Checks scenarios against their expectations and golden records.
+//! Checks scenarios against their expectations (`[[expect]]` tables) and their golden records
+//! (stored outputs of earlier runs).
 //!
 //! [`find_scenarios`] finds the files, each [`TestSuite`] lists the checks of one file,
 //! [`filter_checks`] filters them, and [`run_checks`] executes them. The caller's [`Host`] loads
-//! scenarios and supplies threads, progress and cancellation.
+//! scenarios and supplies threads, progress reporting and cancellation.
 
 mod cases;
 mod charts;
@@ -44,7 +45,7 @@ pub(crate) trait Host: RunDriver {
 pub(crate) enum TestError {
     /// A run was cancelled or could not start.
     Run(RunError),
-    /// A story or chart could not be generated.
+    /// A story (the event log in sentences) or a sequence chart could not be generated.
     Trace(TraceError),
     /// A file or folder given by the user cannot be read.
     Read { path: PathBuf, error: io::Error },

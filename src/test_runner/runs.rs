@@ -19,8 +19,8 @@ use crate::verify::golden::{RecordedRun, TranscriptRecorder};
 use crate::verify::sequence::{BestMatch, SequenceMatcher};
 use crate::verify::{expect, letters};
 
-/// Identifies a run: the suite index, the variant (`None` for the unmodified scenario) and the seed
-/// (`None` for the scenario's own).
+/// Identifies a run: the suite index, the index of the scenario variant (`None` for the unmodified
+/// scenario) and the seed (`None` for the scenario's own).
 type RunKey = (usize, Option<usize>, Option<u64>);
 
 /// Identifies a claim, which is one assertion about a metric: the index of its expectation (an
@@ -30,6 +30,7 @@ type ClaimKey = (usize, usize);
 /// The outputs that a run must record.
 #[derive(Clone, Default)]
 struct RequiredOutputs {
+    /// The claims whose metric values are needed.
     claims: BTreeSet<ClaimKey>,
     /// The indices of the expectations that have a message sequence.
     sequence_expectations: BTreeSet<usize>,
@@ -51,7 +52,8 @@ pub(crate) struct RunOutput {
     values: BTreeMap<ClaimKey, Option<f64>>,
     /// Counts of calls that got a busy signal, for claims about blocked faxes.
     busy_calls: BTreeMap<ClaimKey, BusyCallCounts>,
-    /// For each expected message sequence, the fax that matched the longest prefix.
+    /// For each expected message sequence, keyed by the index of its expectation: the fax that
+    /// matched the longest prefix of the sequence.
     best_matches: BTreeMap<usize, BestMatch>,
     wall_time: Duration,
     /// The data for the golden record, if requested.
@@ -68,7 +70,7 @@ impl RunOutput {
         self.values[&(spec.expectation, spec.claim)]
     }
 
-    /// Returns the counts of calls that got a busy signal, if they are relevant to the claim.
+    /// Returns the counts of calls that got a busy signal, if the claim is about blocked faxes.
     pub(super) fn busy_calls(&self, spec: CheckSpec) -> Option<BusyCallCounts> {
         self.busy_calls.get(&(spec.expectation, spec.claim)).copied()
     }
@@ -140,8 +142,8 @@ impl RunOutputs {
         &self.0[&(suite_index, variant, seed)]
     }
 
-    /// Returns the wall time of the runs that a check needs. Each run is charged only to the first
-    /// check that uses it.
+    /// Returns the wall time of the runs that a check needs, and resets it to zero. A shared run is
+    /// thus charged only to the first check that uses it.
     pub(super) fn take_wall_time(&mut self, suite_index: usize, kind: &CaseKind) -> Duration {
         let (variant, seeds) = match kind {
             CaseKind::Invalid(_) | CaseKind::NoChecks => return Duration::ZERO,
@@ -156,7 +158,8 @@ impl RunOutputs {
     }
 }
 
-/// Returns the seeds of the runs that test a claim; `None` stands for the scenario's own seed.
+/// Returns the seeds of the runs that a check needs: 1 to `n` for `n` replications, or else a
+/// single `None`, which stands for the scenario's own seed.
 pub(super) fn seeds(spec: CheckSpec) -> Vec<Option<u64>> {
     spec.replications.map_or(vec![None], |count| (1..=u64::from(count)).map(Some).collect())
 }
@@ -193,9 +196,11 @@ fn execute_run(
     let results = finished.results(scenario);
     let (record, values) = (&results.record, results.values());
     let ((golden_recorder, message_recorder), (story_observer, sequence_matcher)) = observers;
+    // Finishing the narrator flushes its buffered sentences into `lines`.
     let has_story = story_observer.map(|observer| observer.listener.finish()).is_some();
     let golden = golden_recorder.map(|golden_recorder| golden_recorder.finish(&results));
     let claim_value = |&(expectation, claim): &ClaimKey| {
+        // `that` holds the expectation's claims.
         let assertion = &scenario.expect[expectation].that[claim];
         ((expectation, claim), expect::find_metric_value(assertion, &values))
     };
