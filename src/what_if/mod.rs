@@ -1,10 +1,12 @@
-//! The back end of the page `what-if.html`, on which a user changes the settings of a site (a fax
-//! installation, described by a scenario) and sees whether it still meets its service targets. It
-//! runs in a browser, so requests and responses are JSON strings, and it uses no clock, threads or
-//! files.
+//! The back end of the page `what-if.html`. On that page, a user changes the settings of a site (a
+//! fax installation, described by a scenario) and sees whether the site still meets its service
+//! targets. This code runs in a browser, so requests and responses are JSON strings, and it uses no
+//! clock, threads or files.
 //!
-//! - `site` holds the scenario and its controls. Each choice is a `--set` option or an extra fault.
-//! - `experiment::capacity::incremental` refines the answer with each run.
+//! - `site` holds the scenario and its controls. Each value of a control stands for `--set` options
+//!   or for an extra fault.
+//! - `experiment::capacity::incremental` estimates how many lines or channels are needed, and
+//!   refines that answer with each run.
 //! - `report::page::what_if` renders the HTML. The page's script only inserts it.
 
 mod site;
@@ -32,9 +34,9 @@ pub use crate::compat::what_if::*;
 enum Request {
     /// Loads a scenario and resets the controls to its values.
     Open(PageInput),
-    /// Changes the controls. `choices` holds the selected index of each control.
+    /// Changes the controls. `choices` holds, for each control, the index of its selected value.
     Set { choices: Vec<usize> },
-    /// Executes one more run.
+    /// Executes one more simulation run. The response's `more` says whether to request another.
     Run,
     /// Renders the results so far.
     Show,
@@ -46,13 +48,14 @@ enum Request {
 #[derive(Default)]
 pub struct WhatIfSession {
     site: Option<Site>,
-    /// The selected index of each control.
+    /// For each control, the index of its selected value.
     choices: Vec<usize>,
     /// The scenario with `choices` applied.
     loaded: Option<LoadedScenario>,
     /// The planner for `loaded`; `None` if the scenario has no targets.
     planner: Option<IncrementalPlanner>,
-    /// The runs for earlier choices, keyed by all choices except the number of lines or channels.
+    /// The runs for earlier choices. The key omits the number of lines or channels, because one
+    /// cache holds the runs for all such numbers.
     caches: BTreeMap<Vec<usize>, RunCache>,
 }
 
@@ -74,10 +77,11 @@ impl WhatIfSession {
 
     fn open(&mut self, input: &PageInput) -> Result<Json, String> {
         if cfg!(target_family = "wasm") {
-            // The patent's policy has two names, `seed` and `patent`. A browser has no command line
-            // to show which one the user prefers, so infer that from the scenario text.
-            let mentions_seed =
-                ["\"seed\"", "\"seed/", "'seed'", "'seed/"].map(|it| input.text.contains(it));
+            // The patent's policy has two names, `seed` and `patent`, and output uses the name that
+            // the user typed. A browser has no command line, so look for the name in the scenario
+            // text.
+            let mentions_seed = ["\"seed\"", "\"seed/", "'seed'", "'seed/"]
+                .map(|quoted_name| input.text.contains(quoted_name));
             format::set_use_patent_name(!mentions_seed.contains(&true));
         }
         let site = Site::new(input)?;
@@ -111,13 +115,16 @@ impl WhatIfSession {
         let Some(site) = &self.site else { return json!({}) };
         let Some(planner) = &self.planner else {
             let hint = "Edit the scenario below to see its results.";
-            // The keys name the page's output areas; `say` is the headline.
+            // The keys name the page's output areas: `asked` is the question, `say` the verdict,
+            // and `more` the details.
             return json!({ "html": { "asked": "", "say": hint, "results": "", "more": "" } });
         };
         let (answer, is_final) = planner.answer();
         let initial_choices: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
-        let baseline_cache = self.caches.get(&site.cache_key(&initial_choices));
-        let baseline_curves = baseline_cache.map(|cache| planner.curves_from(cache));
+        // The baseline, shown for comparison, is the scenario with every control at its initial
+        // value.
+        let initial_cache = self.caches.get(&site.cache_key(&initial_choices));
+        let baseline_curves = initial_cache.map(|cache| planner.curves_from(cache));
         let view = WhatIfView {
             plan: &answer,
             is_complete: is_final,
@@ -173,6 +180,7 @@ mod tests {
         assert_eq!(send(&mut session, r#"{"do":"run"}"#), json!({ "more": true }));
         let before = send(&mut session, r#"{"do":"show"}"#);
         let mut choices = session.choices.clone();
+        // The first control is the number of lines, which starts at 2.
         choices[0] += 2;
         let request = json!({ "do": "set", "choices": choices }).to_string();
         let text = send(&mut session, &request)["text"].as_str().unwrap().to_owned();

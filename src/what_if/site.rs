@@ -19,9 +19,9 @@ use crate::scenario::{
 use crate::systems;
 use crate::units::Time;
 
-/// Maximum runs for each capacity, as in `faxsim plan`.
+/// The maximum number of runs for each capacity (number of lines or channels), as in `faxsim plan`.
 const MAX_RUNS: u32 = 200;
-/// Approximate number of points on a curve.
+/// The approximate number of capacities that are plotted on each curve of results against capacity.
 const CURVE_POINTS: usize = 12;
 /// The selectable fax volumes, as percentages of the scenario's own volume.
 const LOAD_PERCENTS: [u32; 19] =
@@ -36,6 +36,7 @@ const OUTAGE_HOURS: u64 = 4;
 pub(crate) struct PageInput {
     /// The name of the scenario file.
     pub(crate) name: String,
+    /// The scenario's TOML text.
     pub(crate) text: String,
     /// The service targets. If empty, the default targets apply.
     #[serde(default)]
@@ -48,8 +49,8 @@ pub(crate) struct PageInput {
     pub(crate) vary: Vec<String>,
 }
 
-/// Returns the scenario's text with its call logs inlined, so that it needs no other file, and the
-/// number of log rows in it.
+/// Returns the scenario's text with its call logs inlined, so that it needs no other file. Also
+/// returns the number of inlined log rows.
 pub(crate) fn self_contained_text(loaded: &LoadedScenario) -> (String, usize) {
     let rows = loaded.scenario.traffic.iter().map(|traffic| match &traffic.arrivals {
         Arrivals::Log(replay) => replay.rows.len(),
@@ -75,9 +76,10 @@ pub(super) struct Site {
     input: PageInput,
     pub(super) title: String,
     pub(super) controls: Vec<Control>,
-    /// Indexed by control, then by choice.
+    /// The effect of each choice, indexed by control and then by choice.
     changes: Vec<Vec<ScenarioChange>>,
-    /// The resource to size; `None` if the scenario has no targets.
+    /// The lines or channels whose required number the page estimates; `None` if the scenario has
+    /// no targets.
     resource: Option<SizedResource>,
 }
 
@@ -126,8 +128,8 @@ impl Site {
         self.changes.push(changes);
     }
 
-    /// Adds the control for the number of lines or channels: those named by `--choose`, or else
-    /// those that limit the site.
+    /// Adds the slider for the number of lines or channels. It applies to the resource that
+    /// `--choose` names, or else to the resource that limits the site's capacity.
     fn add_capacity_control(&mut self, scenario: &Scenario) -> Result<(), String> {
         let source = Source { name: &self.input.name, text: &self.input.text };
         let axis = self.input.choose.as_deref().map(Axis::parse).transpose()?;
@@ -152,7 +154,7 @@ impl Site {
             let max_capacity = (2 * current).max(current + 6);
             let step = max_capacity.div_ceil(100);
             capacities = (resource.min_capacity(scenario)..=max_capacity)
-                .filter(|it| it.is_multiple_of(step))
+                .filter(|capacity| capacity.is_multiple_of(step))
                 .collect();
         }
         capacities.push(current);
@@ -188,9 +190,10 @@ impl Site {
         Ok(())
     }
 
+    /// Adds the slider for the fax volume, but only if all active traffic has Poisson arrivals.
     fn add_load_control(&mut self, scenario: &Scenario) {
-        let is_poisson = |it: &Traffic| matches!(it.arrivals, Arrivals::Poisson { .. });
-        if !scenario.traffic.iter().filter(|it| it.active).all(is_poisson) {
+        let is_poisson = |traffic: &Traffic| matches!(traffic.arrivals, Arrivals::Poisson { .. });
+        if !scenario.traffic.iter().filter(|traffic| traffic.active).all(is_poisson) {
             return;
         }
         let initial = LOAD_PERCENTS.iter().position(|percent| *percent == 100).unwrap_or(0);
@@ -249,13 +252,13 @@ impl Site {
         );
     }
 
-    /// Adds a control for each `--vary` option or, without any, for each axis of the scenario's
-    /// study that has no control yet.
+    /// Adds a control for each axis (a scenario key with a list of values) given by `--vary`.
+    /// Without `--vary`, uses the axes of the scenario's `[study]` table that have no control yet.
     fn add_axis_controls(&mut self, scenario: &Scenario) -> Result<(), String> {
         let requested = self.input.vary.iter().map(|axis| Axis::parse(axis));
         let requested = requested.collect::<Result<Vec<_>, _>>()?;
         let study_axes = scenario.study.vary.iter().filter(|axis| {
-            let sets_same_path = |change: &ScenarioChange| matches!(change, ScenarioChange::Set(options) if options.iter().any(|it| it.starts_with(&format!("{}=", axis.path))));
+            let sets_same_path = |change: &ScenarioChange| matches!(change, ScenarioChange::Set(options) if options.iter().any(|option| option.starts_with(&format!("{}=", axis.path))));
             !self.changes.iter().flatten().any(sets_same_path)
         });
         let study_axes: Vec<_> = study_axes.cloned().collect();
@@ -265,6 +268,7 @@ impl Site {
                 (unquote(value).to_owned(), ScenarioChange::Set(vec![option]))
             };
             let mut choices: Vec<_> = axis.values.iter().map(choice).collect();
+            // Preselect the first value that leaves the scenario unchanged.
             let mut initial = None;
             for (index, (_, change)) in choices.iter().enumerate() {
                 let ScenarioChange::Set(options) = change else { continue };
@@ -300,24 +304,25 @@ impl Site {
         parse_scenario(&self.input, &text, overrides)
     }
 
-    /// Returns a `[[faults]]` table that takes the server or trunk `component` down during the busy
-    /// hour.
+    /// Returns the text of a `[[faults]]` table that takes the server or trunk `component` down.
+    /// The outage starts in the busy hour and lasts `OUTAGE_HOURS`.
     fn fault_table(&self, component: &str) -> Result<String, String> {
         let scenario = parse_scenario(&self.input, &self.input.text, Vec::new())?.scenario;
         let at = default_failure_time(&scenario);
         let clock_time = scenario.start.after(at);
         let use_clock_time =
             scenario.start.is_explicit() && at.as_nanos().is_multiple_of(1_000_000_000);
-        let at =
+        let start_text =
             if use_clock_time { clock_time.to_string() } else { at.since(Time::ZERO).to_string() };
         let separator = if self.input.text.ends_with('\n') { "" } else { "\n" };
         Ok(format!(
-            "{separator}\n[[faults]]\nname = \"what-if\"\npart = \"{component}\"\nat = \"{at}\"\nrepair-after = \"{OUTAGE_HOURS} h\"\n"
+            "{separator}\n[[faults]]\nname = \"what-if\"\npart = \"{component}\"\nat = \"{start_text}\"\nrepair-after = \"{OUTAGE_HOURS} h\"\n"
         ))
     }
 
-    /// Returns whether `choices` describe normal operation or an outage. `scenario` must have the
-    /// choices applied, so that a selected outage is its last fault.
+    /// Returns the kind of situation that `choices` describe: normal operation (the baseline) or an
+    /// outage. `scenario` must have the choices applied, so that a selected outage is its last
+    /// fault.
     fn situation_kind(
         &self,
         scenario: &Scenario,
@@ -353,7 +358,8 @@ impl Site {
         targets.into_iter().map(|target| loaded.claim(target)).collect()
     }
 
-    /// Returns the capacity request for `loaded`; `None` if there is no resource to size.
+    /// Returns the request to find the capacity that `loaded` needs to meet its targets; `None` if
+    /// there is no resource to size.
     pub(super) fn capacity_request(
         &self,
         loaded: &LoadedScenario,
@@ -370,7 +376,9 @@ impl Site {
             .map(Some)
     }
 
-    /// Returns `choices` without the number of lines or channels, which is the first control.
+    /// Returns the key under which the runs for `choices` are cached. The key omits the first
+    /// choice, the number of lines or channels, because one cache holds the runs for all such
+    /// numbers.
     pub(super) fn cache_key(&self, choices: &[usize]) -> Vec<usize> {
         choices.iter().skip(usize::from(self.resource.is_some())).copied().collect()
     }
@@ -380,9 +388,9 @@ impl Site {
         let capacities = self.controls.first().map_or(&[][..], |control| &control.values);
         let capacities: Vec<_> =
             capacities.iter().filter_map(|capacity| capacity.parse().ok()).collect();
-        let (step, last) =
+        let (step, last_index) =
             (capacities.len().div_ceil(CURVE_POINTS).max(1), capacities.len().saturating_sub(1));
-        let is_plotted = |index: &usize| (last - index).is_multiple_of(step) || *index == 0;
+        let is_plotted = |index: &usize| (last_index - index).is_multiple_of(step) || *index == 0;
         (0..capacities.len()).filter(is_plotted).map(|index| capacities[index]).collect()
     }
 }

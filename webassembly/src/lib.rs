@@ -1,6 +1,7 @@
-//! The WebAssembly entry points for the page `what-if.html`. The page writes a request into the
-//! buffer allocated by [`room`] and calls [`ask`], which returns a length-prefixed response. Both
-//! are UTF-8 text, in the format defined by `faxsim::what_if`.
+//! The WebAssembly entry points for `what-if.html`, a page that reruns a scenario in the browser.
+//! The page calls [`room`] to allocate a buffer, writes a request into it, and calls [`ask`], which
+//! returns a length-prefixed response. Request and response are UTF-8 text, in the format defined
+//! by `faxsim::what_if`.
 
 use std::cell::RefCell;
 
