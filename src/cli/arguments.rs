@@ -28,8 +28,8 @@ impl ScenarioArguments {
         load(&self.file, &Overrides { seed: self.seed, set: self.set.clone() })
     }
 
-    /// Returns the command line that runs `subcommand` on this scenario, with the scenario's
-    /// fingerprint.
+    /// Returns the command line that runs `subcommand` on this scenario, together with a hash of
+    /// the scenario's content.
     pub(super) fn command_line(
         &self,
         subcommand: &str,
@@ -42,8 +42,8 @@ impl ScenarioArguments {
     }
 }
 
-/// Loads a scenario. If a policy has two names (`patent` is also called `seed`), later output uses
-/// the name that the scenario file does.
+/// Loads a scenario. One policy has two names, `patent` and `seed`. From here on, output uses
+/// whichever of them the scenario file uses.
 pub(super) fn load(path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError> {
     scenario::load(path, overrides).inspect(|loaded| spelling::adopt_from_scenario(loaded.text()))
 }

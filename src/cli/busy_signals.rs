@@ -30,9 +30,9 @@ impl BusySignalMetrics {
         self.0.iter().flat_map(|names| [&names.busy_fraction, &names.attempts])
     }
 
-    /// Sums each metric's call counts over the runs of a study, keyed by
-    /// `[variation index, policy index]`. The counts come from the study's journal, its file of
-    /// per-run results. Combinations without data are omitted, for example if an older release
+    /// For each metric, sums the call counts over the runs of a study. Each sum is keyed by
+    /// `[variation index, policy index]`. The counts come from the study's journal (the file of
+    /// per-run results). Combinations without data are omitted, for example if an older release
     /// wrote the journal.
     #[expect(clippy::type_complexity, reason = "the doc comment describes the tuple")]
     pub(super) fn totals(
@@ -54,8 +54,10 @@ impl BusySignalMetrics {
         let totals_by_metric = self.0.iter().map(|names| {
             let policy_count = plan.rules.len();
             let mut totals = vec![BusyCallCounts::default(); plan.variations.len() * policy_count];
-            for (work_unit, outcome) in read_journal(names).unwrap_or_default() {
-                for (row, values) in outcome.iter().enumerate() {
+            // A work unit is one replication of one variation. Its rows cycle through the policies,
+            // and each holds the busy fraction and the number of attempts.
+            for (work_unit, rows) in read_journal(names).unwrap_or_default() {
+                for (row, values) in rows.iter().enumerate() {
                     if let Some(run_counts) = BusyCallCounts::new([values[0], values[1]]) {
                         let sum = &mut totals
                             [work_unit.variation as usize * policy_count + row % policy_count];
@@ -77,18 +79,23 @@ impl BusySignalMetrics {
 
     /// Formats one line for each metric, giving the range of busy-signal rates in the study.
     pub(super) fn format_notes(&self, study_dir: &StudyDir, plan: &StudyPlan) -> String {
-        let line = |(names, totals): (&CallMetricNames, Vec<([usize; 2], BusyCallCounts)>)| {
+        let format_note = |(names, totals): (
+            &CallMetricNames,
+            Vec<([usize; 2], BusyCallCounts)>,
+        )| {
             let rates = totals.iter().map(|(_, counts)| counts.busy_fraction());
             let min = rates.clone().min_by(f64::total_cmp)?;
             let max = rates.max_by(f64::total_cmp)?;
-            let CallMetricNames { blocked_faxes: blocked_metric, busy_fraction: busy, .. } = names;
+            let CallMetricNames {
+                blocked_faxes: blocked_metric, busy_fraction: busy_metric, ..
+            } = names;
             let [min, max] = [min, max].map(format::percentage);
             let range = if min == max { max } else { format!("{min} to {max}") };
             Some(format!(
                 "Callers retry, so {blocked_metric} counts only those who give up; {range} of calls get a busy \
-                 signal (see --metric {busy})\n"
+                 signal (see --metric {busy_metric})\n"
             ))
         };
-        self.totals(study_dir, plan).into_iter().filter_map(line).collect()
+        self.totals(study_dir, plan).into_iter().filter_map(format_note).collect()
     }
 }

@@ -1,6 +1,6 @@
 //! Writes the calls of a run as a HylaFAX `xferfaxlog`. Each call is written when it ends, so
 //! memory use stays constant. Calls between servers are omitted, because a HylaFAX log lists only
-//! documents.
+//! faxes sent and received.
 
 use std::fs::File;
 use std::io::{BufWriter, Result, Write};
@@ -22,6 +22,7 @@ pub(super) struct CallLogWriter<'r, W: Write> {
     writer: LogWriter<W>,
     path: PathBuf,
     scenario: &'r Scenario,
+    /// Receives the first write error, which stops the run.
     error_slot: &'r ErrorSlot,
 }
 
@@ -55,7 +56,8 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
 
     fn write(&mut self, now: Time, call: &FinishedCall) -> Result<()> {
         let is_outgoing = call.direction == Direction::Outgoing;
-        // For the server, an incoming call starts when it is answered.
+        // For the server, an incoming call starts when it is answered. An unanswered one is not
+        // logged.
         let start = if is_outgoing { Some(call.dialled) } else { call.answered };
         let Some(start) = start else { return Ok(()) };
         let is_complete = call.end == CallEnd::Complete;
@@ -79,8 +81,8 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
 
 /// Returns HylaFAX's message for a failed call (from `ClassModem::callStatus` and the session
 /// errors of its Class 1 driver), or an empty string for a successful one.
-const fn failure_reason(end: CallEnd, is_outgoing: bool) -> &'static str {
-    match (end, is_outgoing) {
+const fn failure_reason(call_end: CallEnd, is_outgoing: bool) -> &'static str {
+    match (call_end, is_outgoing) {
         (CallEnd::Complete, _) => "",
         (CallEnd::Busy, _) => "Busy signal detected",
         (CallEnd::NoAnswer, _) => "No answer from remote",

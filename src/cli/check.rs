@@ -15,7 +15,7 @@ use super::exit::{Exit, Failure};
 use super::policy_names::{PolicyNameParser, resolve};
 use super::reporting::{ReportArguments, ReportWriter};
 use super::{
-    counterexample_files, examples, file_name, mutants, option_args, replay, runner, screen,
+    counterexample_files, file_name, help_footer, mutants, option_args, replay, runner, screen,
 };
 use crate::protocol::{Delivery, Mutant};
 use crate::report::headline::pluralise;
@@ -44,7 +44,7 @@ const EXAMPLES: &str = "  faxsim check
 /// Explores every ordering of messages, timers, faults, losses and random choices, breadth first. If an
 /// invariant is violated, prints the shortest counterexample.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Check {
     /// Number of servers, each with one line, one client and a disk. With several faxes, two lines are also
     /// tried [default: 2]
@@ -116,7 +116,7 @@ fn delivery_parser() -> impl TypedValueParser<Value = Delivery> {
 
 impl Check {
     /// Returns the selected policy, with the template scenario's settings and the `--set`
-    /// overrides.
+    /// overrides. All its durations are made equal, because the model checker has no clock.
     fn policy(&self) -> Result<Rules, Failure> {
         const DEFINE_HINT: &str =
             "name the scenario file that defines its selection strategy with --policies";
@@ -133,16 +133,18 @@ impl Check {
         policy.ok_or_else(|| Failure::new(Exit::Usage, message))
     }
 
-    /// Returns the system parameters that apply unless an option overrides them.
+    /// Returns the system parameters that apply unless an option overrides them. With a mutant (an
+    /// injected bug), they describe a system that exposes it.
     fn default_setup(&self) -> MutantSetup {
         self.mutant.map_or(MutantSetup::DEFAULT, MutantSetup::for_mutant)
     }
 
-    /// Returns the number of faxes: that of `--faxes`, or else the default.
+    /// Returns the number of faxes: the value of `--faxes`, or else the default.
     fn faxes(&self) -> u32 {
         self.faxes.unwrap_or(self.default_setup().faxes)
     }
 
+    /// Builds the system to check from the options.
     fn system(&self) -> Result<System, Failure> {
         let setup = self.default_setup();
         let policy = self.policy()?;
@@ -176,13 +178,13 @@ impl Check {
             return Err(Failure::new(Exit::Usage, message));
         }
         let faxes = self.faxes();
-        let default_pages = if self.mutant.is_some() { setup.disk_pages() } else { faxes + 1 };
+        let default_disk_pages = if self.mutant.is_some() { setup.disk_pages() } else { faxes + 1 };
         Ok(System {
             rules: policy,
             servers,
             faxes,
             services: self.services,
-            room: self.room.unwrap_or(default_pages),
+            room: self.room.unwrap_or(default_disk_pages),
             faults: self.faults.unwrap_or(setup.faults),
             losses: self.losses.unwrap_or(setup.losses),
             reductions: Reductions::ALL,
@@ -198,18 +200,19 @@ impl Check {
         let bar = ProgressBar::new_spinner();
         let limits = Limits { states: self.max_states, threads: runner::thread_count(self.jobs) };
         let mut should_continue = |progress: check::Progress| {
-            let check::Progress { states, depth, broken, .. } = progress;
-            let violation_note = if broken > 0 { ", violation found" } else { "" };
+            let check::Progress { states, depth, broken: violation_count, .. } = progress;
+            let violation_note = if violation_count > 0 { ", violation found" } else { "" };
             bar.set_message(format!("{states} states, depth {depth}{violation_note}"));
             bar.tick();
-            // With a mutant (an injected bug), one violation is enough.
-            !runner::is_interrupted() && (self.mutant.is_none() || broken == 0)
+            // With a mutant, one violation is enough.
+            !runner::is_interrupted() && (self.mutant.is_none() || violation_count == 0)
         };
         let extra_faults =
             ExtraFaults { stops_within_steps: self.stop_within_steps, pauses: self.pauses };
         let report = check::check_with(&system, extra_faults, &limits, &mut should_continue);
         bar.finish_and_clear();
         let elapsed = started.elapsed();
+        // `broken` holds the shortest counterexample for each violated invariant.
         if runner::is_interrupted() && report.broken.is_empty() {
             return Err(Failure::interrupted_with(describe_progress(&report)));
         }
@@ -248,7 +251,8 @@ impl Check {
     /// Returns the command line with the options that affect the result.
     fn command_line(&self) -> Command {
         let services = self.services.then(|| "--services".to_owned());
-        let stop_flag = self.stop_within_steps.then(|| "--stop-within-steps".to_owned());
+        let stop_within_steps_flag =
+            self.stop_within_steps.then(|| "--stop-within-steps".to_owned());
         let delivery = self.delivery.map(|delivery| match delivery {
             Delivery::AtLeastOnce => "at-least-once",
             Delivery::AtMostOnce => "at-most-once",
@@ -262,7 +266,7 @@ impl Check {
             .chain(services)
             .chain(option_args("--room", self.room))
             .chain(option_args("--faults", self.faults))
-            .chain(stop_flag)
+            .chain(stop_within_steps_flag)
             .chain(self.pauses.then(|| "--pauses".to_owned()))
             .chain(option_args("--losses", self.losses))
             .chain(option_args("--copies", self.copies))
@@ -288,7 +292,7 @@ impl Check {
     }
 
     /// Writes the HTML report and its files. Each counterexample gets a section with its sequence
-    /// chart and its story (its events in sentences).
+    /// chart and its story (its events told in sentences).
     fn write_report(
         &self,
         mut report_writer: ReportWriter<'_>,
@@ -357,7 +361,8 @@ fn describe_system(system: &System) -> String {
     phrases.join(", ")
 }
 
-/// Formats the jobs and steps of a counterexample, without its verdict.
+/// Formats the jobs and steps of a counterexample, without the closing description of the
+/// violation.
 fn format_steps(counterexample: &check::CounterexampleTrace) -> String {
     let text = counterexample.to_string();
     text.strip_suffix(&counterexample.violation.to_string()).unwrap_or(&text).to_owned()
@@ -406,6 +411,7 @@ fn format_report(report: &check::Report, log_paths: &[PathBuf], elapsed: Duratio
     text
 }
 
+/// Lists the kinds of messages, timers and faults that the search never encountered.
 fn format_coverage(report: &check::Report, policy: &Rules) -> String {
     let missing: Vec<_> = report.reached.missing(policy).collect();
     if missing.is_empty() {

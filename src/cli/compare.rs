@@ -16,7 +16,7 @@ use super::study::figure_options::FigureArguments;
 use super::study::{
     StudyArguments, StudyDir, StudyRunner, output, shard, to_failure, units_between,
 };
-use super::{examples, file_name, load, option_args, queue_warning, runner, screen};
+use super::{file_name, help_footer, load, option_args, queue_warning, runner, screen};
 use crate::experiment::Source;
 use crate::experiment::design::{Design, path_of, variations};
 use crate::experiment::stopping::{Precision, StoppingRule};
@@ -47,6 +47,8 @@ const EXAMPLES: &str = "  faxsim compare office.toml
 /// `seed` is the internal name of the `patent` policy, not a random seed.
 const DEFAULT_POLICIES: [&str; 4] = ["conventional", "seed", "hardened", "ideal-pool"];
 
+/// The metrics shown by default. `doubled` counts duplicated faxes, and `jain.carried` is Jain's
+/// fairness index of the traffic that the servers carry.
 const DEFAULT_METRICS: [&str; 8] = [
     "refused",
     "abandoned",
@@ -73,7 +75,7 @@ const DEFAULT_MAX_REPLICATIONS: u32 = 10_000;
 /// difference from the baseline, and whether that is significant. --out saves all values as CSV and JSON. Options that
 /// you leave out are taken from the scenario's `[study]` table.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 #[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 pub(super) struct Compare {
     /// The scenario file
@@ -150,7 +152,8 @@ pub(super) enum OutputFormat {
 }
 
 impl OutputFormat {
-    /// Formats the results of a study that ran with the given model `revision`.
+    /// Formats the results of a study. `revision` is the version of the simulation model that
+    /// produced them.
     pub(super) fn render(
         self,
         revision: u32,
@@ -185,6 +188,7 @@ impl Compare {
         let metrics = design.plan.metrics.iter().map(|it| &*it.name);
         let busy_signal_metrics = BusySignalMetrics::new(metrics, &loaded.scenario);
         design.request_extra_metrics(busy_signal_metrics.metrics());
+        // `stopping.most` is the maximum number of replications.
         let stopping = self.stopping_rule(study, &design.plan)?;
         if self.list {
             return screen::print(&self.format_plan(&design.plan, &stopping));
@@ -212,13 +216,14 @@ impl Compare {
                 format::path_argument(study_dir.path()),
             ));
         }
-        let (findings, replications) = runner.run_to_completion(&stopping)?;
+        let (accumulated_results, replications) = runner.run_to_completion(&stopping)?;
         let (plan, revision) = (&design.plan, runner.journal.revision());
-        let summaries: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
-        if summaries.iter().all(|finding| finding.mean.is_none()) {
+        let summaries: Vec<_> = accumulated_results.all(DEFAULT_CONFIDENCE).collect();
+        if summaries.iter().all(|summary| summary.mean.is_none()) {
             return Err(Failure::new(Exit::Vacuous, "these metrics have no value in any run"));
         }
         if let StudyDir::Persistent(folder, ..) = &study_dir {
+            // A manifest describes the study, and the journal holds the result of every run.
             study_dir.write_pending_manifest()?;
             output::write_tables(folder, plan, &mut runner.journal, &replications, &summaries)?;
         }
@@ -255,7 +260,7 @@ impl Compare {
             }
         }
         screen::print(&text)?;
-        if stopping.is_met(&findings, DEFAULT_CONFIDENCE) {
+        if stopping.is_met(&accumulated_results, DEFAULT_CONFIDENCE) {
             return Ok(());
         }
         let message = format_args!(
@@ -268,19 +273,19 @@ impl Compare {
     /// Returns the command line that defines the study, without the options for storage and output
     /// format.
     fn command_line(&self) -> Command {
-        let list = |name: &str, values: &[String]| {
+        let comma_list_args = |name: &str, values: &[String]| {
             let joined = (!values.is_empty()).then(|| values.join(","));
             option_args(name, joined).collect::<Vec<_>>()
         };
         let words = ["compare".to_owned(), file_name(&self.file)].into_iter();
         let words = words
             .chain(option_args("--set", &self.set))
-            .chain(list("--rules", &self.rules))
+            .chain(comma_list_args("--rules", &self.rules))
             .chain(option_args("--baseline", &self.baseline))
             .chain(option_args("--vary", &self.vary))
             .chain(self.lockstep.then(|| "--lockstep".to_owned()))
             .chain(option_args("--only", &self.only))
-            .chain(list("--metric", &self.metrics))
+            .chain(comma_list_args("--metric", &self.metrics))
             .chain(option_args("--warm-up", &self.warm_up))
             .chain(option_args("--replications", self.replications))
             .chain(option_args("--batches", self.batches))
@@ -288,8 +293,8 @@ impl Compare {
         Command::new(words, None)
     }
 
-    /// Builds the study's design. `warm_ups` holds one warm-up period for each variation, or is
-    /// empty.
+    /// Builds the study's design: its variations, policies and metrics. `warm_ups` holds one
+    /// warm-up period for each variation, or is empty.
     fn design(
         &self,
         loaded: &LoadedScenario,
@@ -335,9 +340,13 @@ impl Compare {
         } else {
             DEFAULT_METRICS.to_vec()
         };
-        if let Some(duplicate) = (1..metrics.len()).find(|&it| metrics[..it].contains(&metrics[it]))
+        if let Some(duplicate_index) =
+            (1..metrics.len()).find(|&it| metrics[..it].contains(&metrics[it]))
         {
-            return Err(usage(format!("the metric `{}` is listed twice", metrics[duplicate])));
+            return Err(usage(format!(
+                "the metric `{}` is listed twice",
+                metrics[duplicate_index]
+            )));
         }
         let mut variations = self.variations(study).map_err(usage)?;
         if self.set.iter().any(|option| path_of(option) == "rules") {
@@ -370,6 +379,8 @@ impl Compare {
         self.set.iter().cloned().chain(warm_up).collect()
     }
 
+    /// Returns the variations given by `--vary` or, without that option, by the scenario's
+    /// `[study]` table.
     fn variations(&self, study: &Study) -> Result<Vec<Variation>, String> {
         let parse_axis = |text: &String| {
             Axis::parse(text).map_err(|message| format!("--vary {text}: {message}"))
@@ -463,12 +474,13 @@ impl Compare {
     }
 }
 
-/// Selects the variations that `--list` loads to validate the study: each variation that uses an
-/// override that no earlier one has (up to a limit), plus the last. Loading an override once
-/// suffices, because an invalid value is invalid in every variation.
+/// Selects the variations that `--list` loads to validate the study. A variation is selected if it
+/// is the first to use some override, up to a limit. The last variation is always selected. Loading
+/// an override once suffices, because an invalid value is invalid in every variation.
 fn validation_sample(variations: &[Variation]) -> Vec<Variation> {
     const MAX_VARIATIONS: usize = 200;
     let mut seen_overrides = BTreeSet::new();
+    // Uses `count` rather than `any`, so that all overrides of a variation are marked as seen.
     let sample = variations
         .iter()
         .filter(|it| it.set.iter().filter(|setting| seen_overrides.insert(*setting)).count() > 0);
@@ -479,9 +491,9 @@ fn validation_sample(variations: &[Variation]) -> Vec<Variation> {
 
 /// Estimates the warm-up period of each variation from pilot runs.
 fn estimate_warm_ups(design: &Design, jobs: Option<NonZeroUsize>) -> Result<Vec<Span>, Failure> {
-    let variations: Vec<_> = (0..design.plan.variations.len()).collect();
+    let variation_indices: Vec<_> = (0..design.plan.variations.len()).collect();
     let estimates =
-        runner::run_parallel(&variations, jobs, "pilots", |&variation, should_continue| {
+        runner::run_parallel(&variation_indices, jobs, "pilots", |&variation, should_continue| {
             design.warm_up(variation, &mut || should_continue(()))
         })?;
     let warm_up_period = |(estimate, variation): (WarmUp, &Variation)| match estimate {

@@ -4,7 +4,7 @@ use clap::{Args, CommandFactory};
 use clap_complete::{Shell, generate};
 
 use super::exit::Failure;
-use super::{Cli, examples, screen};
+use super::{Cli, help_footer, screen};
 use crate::report::format;
 
 const EXAMPLES: &str =
@@ -14,7 +14,7 @@ const EXAMPLES: &str =
 
 /// Print a shell completion script
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Completions {
     /// Shell to generate the script for
     #[arg(value_enum)]

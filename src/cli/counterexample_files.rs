@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use super::exit::Failure;
 
 /// Writes related `files`, given as `(name, contents)`, into `folder` and returns their paths. If
-/// any of the names exists with different contents, all files get the same numeric suffix, as in
-/// `27-2.log`.
+/// any of the names exists with different contents, all files get the same numeric suffix: `27.log`
+/// and `27.toml` become `27-2.log` and `27-2.toml`.
 pub(super) fn write(folder: &Path, files: &[(String, String)]) -> Result<Vec<PathBuf>, Failure> {
     let numbered_paths = |number: u32| -> Vec<PathBuf> {
         files.iter().map(|(name, _)| folder.join(numbered_name(name, number))).collect()

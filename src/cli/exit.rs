@@ -102,8 +102,8 @@ impl Failure {
         Self { exit: Exit::Interrupted, message: "interrupted".to_owned() }
     }
 
-    /// Creates the failure for an interruption by the user, with a `message` that describes the
-    /// consequences.
+    /// Creates the failure for an interruption by the user, with a `message` that adds details,
+    /// such as how far the command got.
     pub fn interrupted_with(message: impl std::fmt::Display) -> Self {
         Self { exit: Exit::Interrupted, message: format!("interrupted; {message}") }
     }
@@ -116,8 +116,8 @@ impl Failure {
     /// Creates the failure for an `error` in writing to `path`.
     pub fn writing(path: &Path, error: impl std::error::Error) -> Self {
         let error = error.to_string();
-        // Windows cannot replace a file that is open in a spreadsheet: ERROR_ACCESS_DENIED,
-        // ERROR_SHARING_VIOLATION.
+        // Windows cannot replace a file that another program, such as a spreadsheet, has open.
+        // Error 5 is `ERROR_ACCESS_DENIED`, and 32 is `ERROR_SHARING_VIOLATION`.
         let is_in_use =
             ["(os error 5)", "(os error 32)"].iter().any(|suffix| error.ends_with(suffix));
         let hint = if cfg!(windows) && is_in_use {
@@ -141,6 +141,7 @@ impl Failure {
 
     /// Returns whether the only problem is that the reader of standard output closed the pipe.
     pub fn is_broken_pipe(&self) -> bool {
+        // Only a broken pipe produces a failure with the success status.
         self.exit == Exit::Fine
     }
 

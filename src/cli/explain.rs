@@ -4,7 +4,7 @@
 use clap::Args;
 
 use super::exit::{Exit, Failure};
-use super::{ScenarioArguments, examples, file_name, screen};
+use super::{ScenarioArguments, file_name, help_footer, screen};
 use crate::report::headline::pluralise;
 use crate::report::lists;
 use crate::scenario::estimate_calls;
@@ -21,7 +21,7 @@ const EXAMPLES: &str = "  faxsim explain office.toml
 /// For a black-and-white TIFF or PBM file, print the encoded size of its pages in bytes and the duration of a call that
 /// sends them.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Explain {
     #[command(flatten)]
     scenario: ScenarioArguments,
@@ -30,7 +30,8 @@ pub(super) struct Explain {
 impl Explain {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let ScenarioArguments { file, seed, set } = &self.scenario;
-        // Only an image file has call estimates. Any other file is taken to be a scenario.
+        // `estimate_calls` returns `None` unless the file is an image. Any other file is taken to
+        // be a scenario.
         let Some(call_estimates) = estimate_calls(file)? else {
             return screen::print(&self.scenario.load()?.explain());
         };

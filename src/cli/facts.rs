@@ -7,7 +7,7 @@ use clap::Args;
 
 use super::exit::Failure;
 use super::search_terms::SearchTerms;
-use super::{examples, screen};
+use super::{help_footer, screen};
 use crate::protocol::{POLICY_VARIABLES, PolicyVariable};
 use crate::report::lists;
 
@@ -22,7 +22,7 @@ const EXAMPLES: &str = "  faxsim facts
 /// `idle_lines * 1000 / lines`; the peer with the highest value gets the fax. Columns are tab-separated if the output
 /// is not a terminal.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Facts {
     #[command(flatten)]
     search: SearchTerms,

@@ -30,8 +30,8 @@ pub(super) struct StagedFolder<'c> {
 }
 
 impl<'c> StagedFolder<'c> {
-    /// Starts staging a folder for `destination`. Existing contents must be the output of the same
-    /// `command`, or of any faxsim command if `force` is set.
+    /// Starts staging a folder for `destination`. If the destination has contents, they must be the
+    /// output of the same `command`, or of any faxsim command if `force` is set.
     pub(super) fn new(
         destination: &Path,
         force: bool,
@@ -94,8 +94,8 @@ impl<'c> StagedFolder<'c> {
     }
 
     /// Replaces the files of an existing folder. While this is under way, a temporary origin file
-    /// with an empty command marks the folder as unfinished. It lists both the old and the new
-    /// files, so that a later command may overwrite them after a crash.
+    /// with an empty command marks the folder as unfinished. That file lists both the old and the
+    /// new files, so that a later command may overwrite them after a crash.
     fn replace_files(&self) -> Result<(), Failure> {
         let (staged_dir, destination) = (self.staged_path(), &self.destination);
         let staged_origin_path = staged_dir.join(origin::FILE);
@@ -129,8 +129,8 @@ impl<'c> StagedFolder<'c> {
     }
 }
 
-/// Returns the absolute form of `path`, canonicalized where possible. Windows is the exception: its
-/// canonical paths start with `\\?\`, which is unsuitable for display.
+/// Returns the absolute form of `path`, canonicalized where possible. On Windows it is never
+/// canonicalized, because canonical paths there start with `\\?\`, which is unsuitable for display.
 pub(super) fn absolute_path(path: &Path) -> io::Result<PathBuf> {
     let canonical = if cfg!(windows) { path::absolute(path) } else { fs::canonicalize(path) };
     canonical.or_else(|_| path::absolute(path))

@@ -11,7 +11,7 @@ use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::exit::{Exit, Failure};
 use super::reporting::{ReportArguments, ReportWriter};
-use super::{counterexample_files, examples, file_name, option_args, runner, screen};
+use super::{counterexample_files, file_name, help_footer, option_args, runner, screen};
 use crate::cli::load;
 use crate::ids::JobId;
 use crate::protocol::Mutant;
@@ -53,7 +53,7 @@ const MAX_SEEDS_LISTED: usize = 8;
 /// must complete. The first run that violates each invariant is shrunk to a minimal counterexample and saved as
 /// a log for `faxsim replay`, a scenario for `faxsim run` and a sequence chart.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Fuzz {
     /// Scenario file that defines the network; its traffic and faults are ignored
     #[arg(value_name = "FILE")]
@@ -114,19 +114,19 @@ impl Fuzz {
         };
         let command = self.command_line(&loaded);
         let report_writer = self.report.start(&command)?;
-        let (outcome, counterexamples) = runner::with_silent_panics(|| {
-            let outcome = self.run_campaign(&network, config)?;
-            let violations = outcome.by_invariant().into_iter();
+        let (campaign_result, counterexamples) = runner::with_silent_panics(|| {
+            let campaign_result = self.run_campaign(&network, config)?;
+            let violations = campaign_result.by_invariant().into_iter();
             let counterexamples = violations
                 .map(|(violation, seeds)| self.shrink_failure(&network, violation, &seeds));
             let counterexamples = counterexamples.collect::<Result<Vec<_>, _>>()?;
-            Ok::<_, Failure>((outcome, counterexamples))
+            Ok::<_, Failure>((campaign_result, counterexamples))
         })?;
         let written_paths: Result<Vec<_>, _> = match (report_writer, self.report.folder()) {
             (Some(report_writer), Some(folder)) => {
                 let title = &loaded.scenario.title;
                 let write_result =
-                    self.write_report(report_writer, title, &outcome, &counterexamples);
+                    self.write_report(report_writer, title, &campaign_result, &counterexamples);
                 let paths_of = |counterexample: &ViolationReport| {
                     counterexample
                         .files
@@ -141,14 +141,14 @@ impl Fuzz {
                 .map(|it| counterexample_files::write(&self.out, &it.files))
                 .collect(),
         };
-        let mut files = written_paths.iter().flatten();
+        let mut path_groups = written_paths.iter().flatten();
         let texts = counterexamples
             .iter()
-            .map(|counterexample| format_counterexample(counterexample, files.next()) + "\n");
-        screen::print(&(texts.collect::<String>() + &self.format_summary(&outcome)))?;
+            .map(|counterexample| format_counterexample(counterexample, path_groups.next()) + "\n");
+        screen::print(&(texts.collect::<String>() + &self.format_summary(&campaign_result)))?;
         written_paths?;
         self.report.open_if_requested()?;
-        self.verdict(&outcome)
+        self.verdict(&campaign_result)
     }
 
     fn command_line(&self, loaded: &LoadedScenario) -> Command {
@@ -173,6 +173,7 @@ impl Fuzz {
         mutant_overrides.into_iter().flatten().chain(self.set.clone()).collect()
     }
 
+    /// Runs the campaign (the whole series of random runs) with a progress bar.
     fn run_campaign(
         &self,
         network: &BaseNetwork,
@@ -189,8 +190,8 @@ impl Fuzz {
         if time_limit.is_none() {
             bar.set_length(config.runs);
         }
-        let outcome = campaign::run(network, config, &mut |outcome| {
-            let failed = match outcome.broken.len() {
+        let campaign_result = campaign::run(network, config, &mut |so_far| {
+            let failed = match so_far.broken.len() {
                 0 => String::new(),
                 count => format!(", {count} failed"),
             };
@@ -199,16 +200,16 @@ impl Fuzz {
             let remaining = remaining
                 .map_or(String::new(), |remaining| format!("{} left", HumanDuration(remaining)));
             bar.set_message(remaining + &failed);
-            bar.set_position(outcome.runs);
+            bar.set_position(so_far.runs);
             !runner::is_interrupted()
                 && time_limit.is_none_or(|time_limit| started.elapsed() < time_limit)
         });
         bar.finish_and_clear();
-        Ok(outcome?)
+        Ok(campaign_result?)
     }
 
-    /// Shrinks the first of the runs (`seeds`) that violated an invariant, and builds its
-    /// description and files.
+    /// Shrinks the first run that violated an invariant, and builds its description and files.
+    /// `seeds` are the random seeds of all runs that violated it.
     fn shrink_failure(
         &self,
         network: &BaseNetwork,
@@ -217,6 +218,8 @@ impl Fuzz {
     ) -> Result<ViolationReport, Failure> {
         let seed = seeds[0];
         let original = campaign::run_seed(network, seed)?;
+        // A run's `plan` lists its random actions, such as faxes and faults, and its `trial` is the
+        // result of simulating them.
         let original_action_count = original.plan.actions.len();
         // Nondeterminism cannot be reproduced reliably, so such a run is not shrunk.
         let shrunk = if violation.law == DETERMINISM {
@@ -235,11 +238,11 @@ impl Fuzz {
             }
         };
         let shrunk_action_count = shrunk.plan.actions.len();
-        let end = format::span(shrunk.trial.end.as_secs_f64());
+        let end_time = format::span(shrunk.trial.end.as_secs_f64());
         let mut details = vec![
             format!("seed     {seed}{other_seeds}"),
             format!(
-                "shrunk   from {} to {shrunk_action_count}; last event at {end}",
+                "shrunk   from {} to {shrunk_action_count}; last event at {end_time}",
                 pluralise(original_action_count as u64, "action", "actions")
             ),
         ];
@@ -247,7 +250,8 @@ impl Fuzz {
             details.push(format!("finish   {}", self.rerun_command(seed)));
         }
         let log = shrunk.plan.log(&network.name, &self.overrides_with_mutant());
-        // Use the invariant's name, because the full verdict is too long for a small chart.
+        // The title has only the invariant's name, because the violation's full description is too
+        // long for a small chart.
         let title = format!("Violated: {}", invariants::display_name(final_violation.law));
         let scenario = Scenario { title, ..network.apply_plan(&shrunk.plan)? };
         let run = CheckedRun::new(&scenario, &shrunk.trial);
@@ -287,15 +291,23 @@ impl Fuzz {
         &self,
         mut report_writer: ReportWriter<'_>,
         title: &str,
-        outcome: &CampaignResult,
+        campaign_result: &CampaignResult,
         counterexamples: &[ViolationReport],
     ) -> Result<(), Failure> {
-        let &CampaignResult { runs, twice, ref marks, ref broken } = outcome;
+        let &CampaignResult { runs, twice: repeated_runs, ref marks, broken: ref failures } =
+            campaign_result;
         let marks = marks.counts().collect();
         let stopped = self.time.is_some() || runner::is_interrupted();
-        let (seed, failed_runs) = (self.seed, broken.len());
-        let campaign =
-            page::Campaign { title, seed, runs, stopped, twice, broken: failed_runs, marks };
+        let (seed, failed_runs) = (self.seed, failures.len());
+        let campaign = page::Campaign {
+            title,
+            seed,
+            runs,
+            stopped,
+            twice: repeated_runs,
+            broken: failed_runs,
+            marks,
+        };
         report_writer.add(page::COVERAGE_FILE, &|out| page::write_coverage_csv(&campaign, out))?;
         for (name, text) in counterexamples.iter().flat_map(|counterexample| &counterexample.files)
         {
@@ -307,10 +319,10 @@ impl Fuzz {
         })
     }
 
-    fn format_summary(&self, outcome: &CampaignResult) -> String {
-        // `twice` counts the runs that were repeated, `marks` the runs that reached each coverage
-        // point, and `broken` lists the runs that failed.
-        let CampaignResult { runs, twice, marks, broken } = outcome;
+    fn format_summary(&self, campaign_result: &CampaignResult) -> String {
+        // `twice` counts the runs that were repeated to check determinism. `marks` counts, for each
+        // coverage point, the runs that reached it. `broken` lists the runs that failed.
+        let CampaignResult { runs, twice, marks, broken } = campaign_result;
         let last_seed = self.seed + runs.saturating_sub(1);
         let mut text = match *runs {
             0 => "no run finished\n".to_owned(),
@@ -337,17 +349,18 @@ impl Fuzz {
         text
     }
 
-    fn verdict(&self, outcome: &CampaignResult) -> Result<(), Failure> {
+    /// Returns the failure that determines the command's exit status, if any.
+    fn verdict(&self, campaign_result: &CampaignResult) -> Result<(), Failure> {
         if runner::is_interrupted() {
             return Err(Failure::interrupted());
         }
-        if outcome.broken.iter().any(|(_, violation)| violation.law == DETERMINISM) {
+        if campaign_result.broken.iter().any(|(_, violation)| violation.law == DETERMINISM) {
             return Err(Failure::new(
                 Exit::Nondeterminism,
                 "a run is not deterministic: the same seed gave two different results",
             ));
         }
-        match outcome.by_invariant().len() {
+        match campaign_result.by_invariant().len() {
             0 => {}
             count => {
                 return Err(Failure::new(
@@ -356,10 +369,10 @@ impl Fuzz {
                 ));
             }
         }
-        if outcome.runs == 0 {
+        if campaign_result.runs == 0 {
             return Err(Failure::new(Exit::Vacuous, "no run finished"));
         }
-        let missing = outcome.marks.counts().filter(|(_, runs)| *runs == 0).count();
+        let missing = campaign_result.marks.counts().filter(|(_, runs)| *runs == 0).count();
         if self.require_marks && missing > 0 {
             let message = format_args!(
                 "{} not reached; try more --runs, or a network with more servers",
@@ -372,10 +385,11 @@ impl Fuzz {
 }
 
 /// Formats a counterexample for the console. `files` are the paths of its log, scenario and chart,
-/// if they were written.
+/// in that order, if they were written.
 fn format_counterexample(counterexample: &ViolationReport, files: Option<&Vec<PathBuf>>) -> String {
     let mut text =
         format!("FAIL  {}\n", invariants::format_verdict(counterexample.law, &counterexample.what));
+    // `told` holds notes such as the seed.
     for line in &counterexample.told {
         let _ = writeln!(text, "  {line}");
     }
@@ -392,7 +406,7 @@ fn format_counterexample(counterexample: &ViolationReport, files: Option<&Vec<Pa
 }
 
 /// Returns an `[[expect]]` table that turns the scenario into a regression test, or an empty string
-/// if no metric reveals the violation.
+/// if no metric reveals the violation. The table expects that metric to be zero.
 fn regression_expectation(invariant: &str, scenario: &Scenario) -> String {
     let metric = match invariant {
         NO_JOB_LOST => "lost",

@@ -1,5 +1,5 @@
-//! The overview of `faxsim --help`, with the commands grouped by task. Clap itself lists them in
-//! one group.
+//! Customises clap's help and error messages. The overview in `faxsim --help` groups the commands
+//! by task, where clap would put them all in one list.
 
 use std::fmt::Write as _;
 
@@ -45,12 +45,12 @@ pub(super) fn with_grouped_help(program: Command) -> Command {
     program.help_template(template)
 }
 
-/// Adds a tip to `error` if it is about `--policy` being given to a command that takes the policy
-/// from its scenario.
+/// Adds a tip to `error` if it reports `--policy` or `--rules` as an unknown argument. The tip
+/// shows how to override the scenario's policy instead.
 pub(super) fn with_policy_tip(mut error: Error) -> Error {
-    let is_policy = |it: &ContextValue| ["--policy", "--rules"].contains(&&*it.to_string());
+    let is_policy_option = |it: &ContextValue| ["--policy", "--rules"].contains(&&*it.to_string());
     if error.kind() == ErrorKind::UnknownArgument
-        && error.get(ContextKind::InvalidArg).is_some_and(is_policy)
+        && error.get(ContextKind::InvalidArg).is_some_and(is_policy_option)
     {
         let tip = "to override the scenario's policy, use '--set rules=NAME'";
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
@@ -59,8 +59,8 @@ pub(super) fn with_policy_tip(mut error: Error) -> Error {
 }
 
 /// Formats the end of a command's help: examples, then the exit codes.
-pub(super) fn examples(examples: &str) -> String {
-    format!("Examples:\n{examples}\n\n{}", Exit::help())
+pub(super) fn help_footer(example_lines: &str) -> String {
+    format!("Examples:\n{example_lines}\n\n{}", Exit::help())
 }
 
 #[cfg(test)]

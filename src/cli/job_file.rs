@@ -20,6 +20,7 @@ pub(super) struct JobCsvWriter<'r> {
     writer: JobWriter<File>,
     path: PathBuf,
     scenario: &'r Scenario,
+    /// Receives the first write error, which stops the run.
     error_slot: &'r ErrorSlot,
 }
 
@@ -41,6 +42,8 @@ impl<'r> JobCsvWriter<'r> {
         self.writer.finish().map_err(|error| Failure::writing(&self.path, error))
     }
 
+    /// Writes a job's row. `settlement` is its final record, and `breakdown` splits its latency by
+    /// cause.
     fn write(
         &mut self,
         now: Time,

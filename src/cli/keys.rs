@@ -6,7 +6,7 @@ use clap::Args;
 
 use super::exit::Failure;
 use super::search_terms::SearchTerms;
-use super::{examples, screen};
+use super::{help_footer, screen};
 use crate::report::lists;
 use crate::scenario::{self, ScenarioKey};
 
@@ -20,7 +20,7 @@ const EXAMPLES: &str = "  faxsim keys
 /// NAME in a table's name stands for a name of your choice. When the output is not a terminal, columns are separated by
 /// tabs.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Keys {
     #[command(flatten)]
     search: SearchTerms,

@@ -16,7 +16,7 @@ use rand::rngs::SysRng;
 
 use super::exit::{Exit, Failure};
 use super::runner::{self, CountProgress, TimeProgress};
-use super::{ScenarioArguments, examples, screen};
+use super::{ScenarioArguments, help_footer, screen};
 use crate::ids::{JobId, ServerId};
 use crate::live::{
     self, InjectedBug, LiveStats, PageImages, ServerError, Supervisor, SupervisorOptions,
@@ -52,7 +52,7 @@ const RESTART_DELAY: &str = "30 s";
 /// with that of the simulated server and every page with the original, and checks the invariants of `faxsim
 /// fuzz`.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Live {
     #[command(flatten)]
     scenario: ScenarioArguments,
@@ -108,9 +108,13 @@ fn parse_kill_range(text: &str) -> Result<KillRange, String> {
     let usage_hint = "expected a server name and a number from 1, such as server1:25, or a range, such as server1:10-40";
     let (server, numbers) = text.rsplit_once(':').ok_or(usage_hint)?;
     let (first, last) = numbers.split_once('-').unwrap_or((numbers, numbers));
-    let number =
-        |text: &str| text.parse().ok().filter(|&number: &u32| number > 0).ok_or(usage_hint);
-    let (first, last) = (number(first)?, number(last)?);
+    let parse_output_number = |text: &str| {
+        text.parse()
+            .ok()
+            .filter(|&parse_output_number: &u32| parse_output_number > 0)
+            .ok_or(usage_hint)
+    };
+    let (first, last) = (parse_output_number(first)?, parse_output_number(last)?);
     if last < first || last - first >= 100_000 || server.is_empty() {
         return Err(usage_hint.to_owned());
     }
@@ -143,12 +147,12 @@ impl Live {
         let outcome = self.run_once(&text, &loaded.page_images()?, dir.path())?;
         screen::print(&outcome.to_string())?;
         let requested_kills: u32 = self.stop.iter().map(|range| range.last - range.first + 1).sum();
-        let kills = outcome.stats.mid_step_kills;
+        let actual_kills = outcome.stats.mid_step_kills;
         match outcome.failure {
             Some((exit, reason)) => Err(Failure::new(exit, reason)),
-            None if kills < requested_kills as usize => {
+            None if actual_kills < requested_kills as usize => {
                 let message = format_args!(
-                    "only {kills} of {} requested kills happened: the servers produced too few outputs",
+                    "only {actual_kills} of {} requested kills happened: the servers produced too few outputs",
                     format_thousands(requested_kills.into())
                 );
                 Err(Failure::new(Exit::Vacuous, message))
@@ -215,8 +219,9 @@ impl Live {
         })
     }
 
-    /// Advances the simulation to `end`. Returns the servers' maximum lag behind the wall clock,
-    /// which is zero without `--speed`.
+    /// Runs the simulation, which drives the server processes, until `end` or the first divergence.
+    /// Then checks that the processes store the same jobs as the simulated servers. Returns the
+    /// servers' maximum lag behind the wall clock, which is zero without `--speed`.
     fn simulate(
         &self,
         scenario: &Scenario,
@@ -260,6 +265,7 @@ impl Live {
         if runner::is_interrupted() {
             return Err(Failure::interrupted());
         }
+        // The `sites` of a scenario are its servers, plus the shared queue if there is one.
         let servers = (0..scenario.sites().len()).map(ServerId::from);
         let jobs: Vec<JobId> = run.jobs().map(|job| job.id).collect();
         let pairs = servers.flat_map(|server| jobs.iter().map(move |&job| (server, job)));
@@ -325,14 +331,14 @@ impl Live {
     }
 }
 
-/// Returns the time at which a live run ends, given a purely simulated run of the same scenario.
-/// This is when that run has no more work that can ever complete, but not before the end of the
-/// scenario.
+/// Returns the time at which a live run ends: when `simulated_run` (the same scenario without
+/// processes) ran out of work that could still complete, or at the end of the scenario if that is
+/// later.
 pub(super) fn end_time(scenario: &Scenario, simulated_run: &TrialResult) -> Time {
     simulated_run.end.max(Time::ZERO + scenario.length)
 }
 
-/// Counts the outputs of each server.
+/// Counts the outputs of each server, indexed by server. Heartbeats are not counted.
 struct OutputCounter(Vec<u32>);
 
 impl Observer for OutputCounter {
@@ -343,6 +349,7 @@ impl Observer for OutputCounter {
     }
 
     fn step(&mut self, _: Time, step: &Step<'_>) {
+        // `numbered` is the number of the step's outputs before which the server can be killed.
         self.0[step.server.index()] += step.numbered() as u32;
     }
 }
@@ -351,7 +358,8 @@ impl Observer for OutputCounter {
 struct LiveOutcome {
     servers: usize,
     stats: LiveStats,
-    /// The exit status and message of the first divergence or invariant violation.
+    /// The exit status and message of the first divergence (a process behaving unlike its simulated
+    /// counterpart) or, if there is none, of an invariant violation.
     failure: Option<(Exit, String)>,
     max_lag: Duration,
 }

@@ -3,14 +3,14 @@
 use clap::{Args, CommandFactory as _};
 
 use super::exit::{Exit, Failure};
-use super::{Cli, examples, screen};
+use super::{Cli, help_footer, screen};
 
 const EXAMPLES: &str = "  faxsim man > faxsim.1
   faxsim man run > faxsim-run.1";
 
 /// Print the man page for faxsim or one of its commands
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Man {
     /// Command to print the man page for
     #[arg(value_name = "COMMAND")]

@@ -9,7 +9,7 @@ use super::compare::OutputFormat;
 use super::exit::{Exit, Failure};
 use super::study::figure_options::FigureArguments;
 use super::study::{check_revisions, output, units_between};
-use super::{examples, screen, spelling};
+use super::{help_footer, screen, spelling};
 use crate::experiment::findings::Findings;
 use crate::report::comparison;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
@@ -28,7 +28,7 @@ const MAX_MISSING_LISTED: usize = 10;
 /// Writes runs.csv, summary.csv and summary.json into the folder, exactly as `faxsim compare` does on one machine. Missing
 /// runs are listed, and shards that contradict each other are rejected.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Merge {
     /// The study folder that the machines share
     #[arg(value_name = "DIR")]
@@ -60,14 +60,16 @@ impl Merge {
         let plan =
             manifest.plan().ok_or_else(|| refuse("holds a study of another version of faxsim"))?;
         let mut journal = Journal::read(folder, &plan, &manifest.default_journal_metrics())?;
-        // The design is needed only to repeat stored runs, which may establish their model
-        // revision.
+        // If the journal files (the per-run results) do not all record the same revision of the
+        // simulation model, some runs may have to be repeated to find out which revision wrote
+        // them. The study's design is needed only for that.
         let design = revisions::has_mixed_revisions(&journal)
             .then(|| manifest.design(folder, &plan))
             .flatten();
         check_revisions(&mut journal, folder, false, design.as_ref(), None)?;
         let revision = journal.revision();
         let replications = vec![manifest.replications; plan.variations.len()];
+        // A unit is one replication of one variation under all policies.
         let units = units_between(&vec![0; plan.variations.len()], &replications);
         let missing: Vec<_> = units.iter().filter(|unit| !journal.contains(**unit)).collect();
         if !missing.is_empty() {
@@ -85,11 +87,11 @@ impl Merge {
             );
             return Err(Failure::new(Exit::Undecided, message));
         }
-        let mut findings = Findings::new(plan.clone());
+        let mut accumulated_results = Findings::new(plan.clone());
         for unit in units {
-            findings.add(unit.variation as usize, &journal.outcome(unit)?);
+            accumulated_results.add(unit.variation as usize, &journal.outcome(unit)?);
         }
-        let summaries: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
+        let summaries: Vec<_> = accumulated_results.all(DEFAULT_CONFIDENCE).collect();
         output::write_tables(folder, &plan, &mut journal, &replications, &summaries)?;
         if self.report {
             output::write_report(

@@ -6,7 +6,7 @@ use clap::Args;
 
 use super::exit::Failure;
 use super::search_terms::SearchTerms;
-use super::{examples, screen};
+use super::{help_footer, screen};
 use crate::record::metrics::{Metric, all};
 use crate::report::tables;
 
@@ -19,7 +19,7 @@ const EXAMPLES: &str = "  faxsim metrics
 /// SERVER, LAN, BRIDGE, TRUNK and TRAFFIC stand for a component's name, and SPAN for a duration, as in `within(5 min)`.
 /// When the output is not a terminal, columns are separated by tabs.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Metrics {
     #[command(flatten)]
     search: SearchTerms,

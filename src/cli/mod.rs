@@ -50,7 +50,7 @@ use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use arguments::{ScenarioArguments, file_name, load, option_args};
 pub use exit::{Exit, Failure};
-use help::examples;
+use help::help_footer;
 
 use crate::record::revision::REVISION;
 use crate::report::format::set_program_name;
@@ -115,7 +115,7 @@ impl Command {
 }
 
 /// The text of `--version`: the package version, the commit it was built from (if known) and the
-/// model revision.
+/// revision of the simulation model.
 static VERSION: LazyLock<String> = LazyLock::new(|| {
     let commit = option_env!("FAXSIM_BUILT_FROM").map(|commit| format!("commit {commit}, "));
     let commit = commit.unwrap_or_default();
@@ -151,6 +151,7 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
             let _ = error.print();
             return Exit::Usage;
         }
+        // Clap returns the text of `--help` and `--version` as an error.
         Err(help) => screen::print(&help.render().ansi().to_string()),
     };
     result.map_or_else(Failure::report, |()| Exit::Fine)

@@ -10,7 +10,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 
 use super::exit::{Exit, Failure};
 use super::reporting::ReportArguments;
-use super::{examples, option_args, runner, screen};
+use super::{help_footer, option_args, runner, screen};
 use crate::protocol::Mutant;
 use crate::report::origin::Command;
 use crate::report::page::mutants::{self as page, MutantResult};
@@ -27,7 +27,7 @@ const EXAMPLES: &str = "  faxsim mutants
 /// Injects one bug (a mutant) at a time, and looks for it with the methods of `faxsim check` and `faxsim fuzz`.
 /// The output is tab-separated unless it goes to a terminal.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Mutants {
     /// Test only the mutants whose names contain this text
     #[arg(long, value_name = "TEXT")]
@@ -55,10 +55,11 @@ impl Mutants {
         let words =
             std::iter::once("mutants".to_owned()).chain(option_args("--filter", &self.filter));
         let command = Command::new(words, None);
-        let report = self.report.start(&command)?;
+        let report_writer = self.report.start(&command)?;
         let results = runner::with_silent_panics(|| {
-            // Test one mutant at a time. A few mutants take most of the time, and the test of one
-            // mutant already uses all processors.
+            // Test one mutant at a time. Running several in parallel would gain little: a few
+            // mutants take most of the time, and the test of one mutant already uses all
+            // processors.
             let threads = Some(NonZeroUsize::MIN);
             runner::run_parallel(&selected, threads, "mutants", |&mutant, should_continue| {
                 test_mutant(mutant, || should_continue(()))
@@ -74,10 +75,11 @@ impl Mutants {
             screen::print(&lines.collect::<String>())?;
         }
         let results: Vec<_> = results.into_iter().map(|(result, _)| result).collect();
-        if let Some(mut report) = report {
-            report.add(page::MUTANTS_FILE, &|out| page::csv(&results, out))?;
+        if let Some(mut report_writer) = report_writer {
+            report_writer.add(page::MUTANTS_FILE, &|out| page::csv(&results, out))?;
             let figures = page::figures(&results);
-            report.finish(&figures, |provenance| page::html(&results, &figures, provenance))?;
+            report_writer
+                .finish(&figures, |provenance| page::html(&results, &figures, provenance))?;
             self.report.open_if_requested()?;
         }
         match results.iter().filter(|result| !result.is_found()).count() {
@@ -91,8 +93,8 @@ impl Mutants {
     }
 }
 
-/// Searches for a mutant with the model checker and the fuzzer. Returns the result and the elapsed
-/// time, or `None` if interrupted.
+/// Tries to detect a mutant (an injected bug) with the model checker and with the fuzzer. Returns
+/// the result and the elapsed time, or `None` if interrupted.
 fn test_mutant(
     mutant: Mutant,
     mut should_continue: impl FnMut() -> bool,
@@ -104,6 +106,8 @@ fn test_mutant(
     if runner::is_interrupted() {
         return None;
     }
+    // `broken` lists the violations found: counterexamples for the model checker, failed runs for
+    // the fuzzer.
     let counterexample = check_report.broken.first();
     let result = MutantResult {
         mutant: mutant.name(),
@@ -124,14 +128,14 @@ fn table_row(result: &MutantResult, elapsed: Duration, is_terminal: bool) -> Vec
     } else {
         result.law.unwrap_or("none: it is not found")
     };
-    let count = |count: Option<u64>| count.map_or("-".to_owned(), |count| count.to_string());
+    let format_count = |count: Option<u64>| count.map_or("-".to_owned(), |count| count.to_string());
     vec![
         result.mutant.to_owned(),
         result.fault.to_owned(),
         invariant.to_owned(),
-        count(result.steps.map(|steps| steps as u64)),
+        format_count(result.steps.map(|steps| steps as u64)),
         result.states.to_string(),
-        count(result.runs),
+        format_count(result.runs),
         format!("{:.1} s", elapsed.as_secs_f64()),
     ]
 }

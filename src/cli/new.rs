@@ -1,4 +1,5 @@
-//! `faxsim new`: creates a starter scenario or a crate for a custom protocol.
+//! `faxsim new`: creates a starter scenario, a crate for a custom protocol, or a web page that runs
+//! the simulator (the playground).
 
 mod example;
 mod file;
@@ -17,7 +18,7 @@ use self::from_log::{FittedScenario, FromLogArguments};
 use self::protocol::ProtocolArguments;
 use self::site::SiteParameters;
 use super::exit::{Exit, Failure};
-use super::{examples, screen, what_if};
+use super::{help_footer, screen, what_if};
 use crate::report::format;
 use crate::scenario::template;
 
@@ -49,7 +50,7 @@ const EXAMPLE_CONFLICTS: [&str; 9] = [
 /// Without options it writes a commented template. --example writes one of the shipped scenarios. --protocol writes a Rust
 /// crate: a faxsim in which every command accepts your own protocol.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct New {
     /// The file to create; without it, the scenario is printed
     #[arg(value_name = "FILE")]
@@ -83,7 +84,7 @@ impl New {
             let page = what_if::playground().map_err(|reason| Failure::new(Exit::Usage, reason))?;
             return write_new(file, &page);
         }
-        if let Some(next_steps) = self.protocol.write(self.file.as_deref())? {
+        if let Some(next_steps) = self.protocol.create_crate(self.file.as_deref())? {
             return screen::print(&next_steps);
         }
         if let Some(fitted) = self.from_log.fit()? {
@@ -99,7 +100,9 @@ impl New {
         }
     }
 
-    /// Writes the fitted scenario, then prints a summary of the log and the quality of the fit.
+    /// Writes the scenario that was fitted to a call log, then prints a summary of the log and the
+    /// quality of the fit. Without a file, the scenario goes to standard output and the summary to
+    /// standard error.
     fn write_fitted_scenario(&self, fitted: &FittedScenario) -> Result<(), Failure> {
         let Some(path) = &self.file else {
             screen::print(&fitted.text)?;

@@ -10,9 +10,12 @@ use super::exit::{Exit, Failure};
 use crate::report::format;
 use crate::scenario::{self, Scenario, hint, quoted_list};
 
-/// Looks up the policy `name`, given for `option`, in `scenario`. A name may have the form
-/// `protocol/strategy`. `define_hint` explains how to define a selection strategy, and may be shown
-/// if only the strategy is unknown.
+/// Returns the canonical name of the policy `name`, which the user gave for the command-line
+/// `option`. Fails if `scenario` has no such policy.
+///
+/// A name may have the form `protocol/strategy`. `define_hint` explains how to define a selection
+/// strategy. The error may include it if the protocol is `seed` or `hardened`, where only the
+/// strategy can be at fault.
 pub(super) fn resolve(
     option: &str,
     name: &str,
@@ -37,8 +40,8 @@ pub(super) fn resolve(
     })
 }
 
-/// Accepts any name. Help and shell completion list the registered policies that can be verified,
-/// which excludes `ideal-pool`.
+/// A clap parser that accepts any policy name. Help and shell completion list the registered
+/// policies that can be verified, which are all except `ideal-pool`.
 #[derive(Clone, Debug)]
 pub(super) struct PolicyNameParser;
 

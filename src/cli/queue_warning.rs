@@ -1,5 +1,6 @@
-//! Warns about selection strategies that compare queue lengths although faxes cannot queue at
-//! another server.
+//! Warns about selection strategies that compare queue lengths to no effect. If faxes cannot queue
+//! at another server, a strategy chooses only among servers with an idle line, and their queues are
+//! all empty.
 
 use crate::protocol::SelectionStrategy;
 use crate::report::format;
@@ -14,6 +15,7 @@ pub(super) fn for_policies<'r>(
     let is_ineffective = |name: &&str| {
         let Some(policy) = scenario.rules_of(name) else { return false };
         let settings = policy.settings();
+        // With `waits-at = "home"`, a fax that finds no idle line waits at its own server.
         let can_queue_at_peer = settings.get("waits-at").is_none_or(|it| it != "home")
             || settings.get("waiting-threshold").is_some_and(|it| it != 0);
         !can_queue_at_peer

@@ -50,7 +50,8 @@ impl ReportArguments {
     }
 }
 
-/// Collects the files of a report and publishes them together.
+/// Collects the files of a report in a staging folder, so that they appear at their final path
+/// together.
 pub(super) struct ReportWriter<'c> {
     folder: StagedFolder<'c>,
     command: &'c Command,
@@ -83,8 +84,9 @@ impl ReportWriter<'_> {
         self.add(name, &|out| Ok(out.write_all(text.as_bytes())?))
     }
 
-    /// Adds the charts, the HTML page and `origin.json`, then publishes the folder. `render_html`
-    /// renders the page from the command and the names of the other files.
+    /// Adds the charts, the HTML page and `origin.json` (which records the command), then publishes
+    /// the folder by moving it from its staging location to its final path. `render_html` renders
+    /// the page from the command and the names of the other files.
     pub(super) fn finish(
         mut self,
         figures: &[Figure],
@@ -97,8 +99,8 @@ impl ReportWriter<'_> {
         let html = render_html((self.command, &file_names));
         self.add_text(page::FILE, &html)?;
         let Self { folder, command, files } = self;
-        let origin = Origin::new(command.clone(), None, files).to_json();
-        folder.write(origin::FILE, &|mut out| Ok(out.write_all(origin.as_bytes())?))?;
+        let origin_json = Origin::new(command.clone(), None, files).to_json();
+        folder.write(origin::FILE, &|mut out| Ok(out.write_all(origin_json.as_bytes())?))?;
         folder.publish()
     }
 }

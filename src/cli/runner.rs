@@ -83,7 +83,8 @@ impl From<RunError> for Failure {
 }
 
 /// Calls `run` with a progress callback that updates a progress bar. The callback cancels the run
-/// on Ctrl-C, which is an error, or once `should_continue` returns false, which is not.
+/// on Ctrl-C, or once `should_continue` returns false. Only cancellation by Ctrl-C is returned as
+/// an error.
 fn drive<T>(
     scenario: &Scenario,
     should_continue: &dyn Fn() -> bool,
@@ -106,7 +107,9 @@ pub(super) fn thread_count(threads: Option<NonZeroUsize>) -> NonZeroUsize {
 
 /// Applies `work` to all `items` in parallel and returns the results in the order of `items`.
 /// `threads` defaults to the number of processors, and `label` names the items on the progress bar.
-/// `work` receives a progress callback and should stop early if the callback returns false.
+///
+/// `work` receives a progress callback, whose argument of type `A` is ignored. If the callback
+/// returns false, `work` should stop early and return `None`.
 pub(super) fn run_parallel<T: Sync, A, R: Send>(
     items: &[T],
     threads: Option<NonZeroUsize>,
@@ -210,7 +213,7 @@ fn install_interrupt_handler() -> Result<(), RunError> {
 /// A progress bar for the simulated time of one run. Shown on standard error if that is a terminal.
 pub(super) struct TimeProgress {
     started: Instant,
-    length: Time,
+    end: Time,
     bar: ProgressBar,
 }
 
@@ -218,7 +221,7 @@ impl TimeProgress {
     pub(super) fn new(scenario: &Scenario) -> Self {
         Self {
             started: Instant::now(),
-            length: Time::ZERO + scenario.length,
+            end: Time::ZERO + scenario.length,
             bar: ProgressBar::hidden(),
         }
     }
@@ -230,10 +233,10 @@ impl TimeProgress {
         }
         if self.bar.length().is_none() {
             let style = ProgressStyle::with_template("{wide_bar} {msg}");
-            self.bar = ProgressBar::new(self.length.as_nanos())
+            self.bar = ProgressBar::new(self.end.as_nanos())
                 .with_style(style.expect("the template is valid"));
         }
-        let fraction_done = now.as_secs_f64() / self.length.as_secs_f64();
+        let fraction_done = now.as_secs_f64() / self.end.as_secs_f64();
         // With very many servers, processing the events at time zero can take longer than
         // `PROGRESS_DELAY`. Then `fraction_done` is still 0, and there is no estimate.
         let remaining = Duration::try_from_secs_f64(
@@ -241,8 +244,8 @@ impl TimeProgress {
         );
         let remaining = remaining
             .map_or(String::new(), |remaining| format!(", {} left", HumanDuration(remaining)));
-        let [now_text, length_text] = [now, self.length].map(|at| format::span(at.as_secs_f64()));
-        self.bar.set_message(format!("{now_text} of {length_text}{remaining}"));
+        let [now_text, end_text] = [now, self.end].map(|at| format::span(at.as_secs_f64()));
+        self.bar.set_message(format!("{now_text} of {end_text}{remaining}"));
         self.bar.set_position(now.as_nanos());
     }
 

@@ -3,7 +3,7 @@
 use clap::Args;
 
 use super::exit::Failure;
-use super::{examples, screen};
+use super::{help_footer, screen};
 use crate::scenario;
 
 const EXAMPLES: &str = "  faxsim schema > faxsim.schema.json
@@ -11,7 +11,7 @@ const EXAMPLES: &str = "  faxsim schema > faxsim.schema.json
 
 /// Print the JSON Schema of scenario files, for editors
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Schema {}
 
 impl Schema {

@@ -18,14 +18,15 @@ pub(super) fn width() -> Option<u16> {
     columns.or_else(|| comfy_table::Table::new().width()).filter(|&columns| columns > 0)
 }
 
-/// Replaces `faxsim` with the running program's name in the commands that `text` suggests.
+/// Replaces `faxsim` with the running program's name in the commands that `text` suggests. The
+/// names differ in a user's program that is built on this library.
 pub(super) fn with_program_name(text: &str) -> Cow<'_, str> {
     let program = format::program_name();
     if program == "faxsim" {
         return Cow::Borrowed(text);
     }
-    let commands = Cli::command();
-    let subcommands = commands.get_subcommands().map(clap::Command::get_name);
+    let cli = Cli::command();
+    let subcommands = cli.get_subcommands().map(clap::Command::get_name);
     Cow::Owned(subcommands.fold(text.to_owned(), |text, subcommand| {
         text.replace(&format!("faxsim {subcommand}"), &format!("{program} {subcommand}"))
     }))

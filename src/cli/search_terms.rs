@@ -1,4 +1,4 @@
-//! Filters the listings of `keys`, `metrics` and `facts` by search terms.
+//! Filters the listings of `faxsim keys`, `faxsim metrics` and `faxsim facts` by search terms.
 
 use clap::Args;
 
@@ -36,8 +36,11 @@ impl SearchTerms {
         if !matches.is_empty() {
             return Ok(matches);
         }
-        let is_unknown =
-            |word: &&String| !name_segments.iter().any(|name| name.to_lowercase().contains(*word));
+        let is_unknown = |word: &&String| {
+            !name_segments.iter().any(|segment| segment.to_lowercase().contains(*word))
+        };
+        // Base the spelling hint on the first word that occurs in no name, as it is the likeliest
+        // typo.
         let suspect_word = words.iter().find(is_unknown).unwrap_or(&words[0]);
         let fallback_hint = || "leave out the search words to list everything".to_owned();
         let message = format!(

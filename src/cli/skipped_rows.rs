@@ -10,23 +10,23 @@ pub(super) fn summarize(rows: &[(&'static str, u32)]) -> String {
 }
 
 /// Describes a record type. Upper-case types come from the log itself, and lower-case ones are
-/// assigned by the log reader. `s` is the plural suffix.
-fn describe(kind: &str, s: &str) -> String {
-    let record = |explanation: &str| format!("{kind} record{s} ({explanation})");
+/// assigned by the log reader. `plural` is the suffix for the noun: "s" or empty.
+fn describe(kind: &str, plural: &str) -> String {
+    let record = |explanation: &str| format!("{kind} record{plural} ({explanation})");
     match kind {
         "CALL" => record("incoming calls; received faxes have their own records"),
         "POLL" => record("polled faxes"),
         "PAGE" => record("pager messages"),
         "UNSENT" | "KILLED" => record("jobs that ended without a call"),
         "PROXY" => record("faxes sent by another server"),
-        "inside" => format!("internal call{s} (between the site's own numbers)"),
+        "inside" => format!("internal call{plural} (between the site's own numbers)"),
         "other calls" => {
-            format!("other call{s} (on the site's other numbers, or not logged as fax)")
+            format!("other call{plural} (on the site's other numbers, or not logged as fax)")
         }
-        "other rows" => format!("trailing row{s} (after the last call)"),
-        "legs" => format!("extra call leg{s} (of calls already counted)"),
-        "doubles" => format!("duplicate row{s} (present in two files)"),
-        "cut off" => format!("truncated row{s} (at the end of a file)"),
-        _ => format!("other record{s} (unknown record type)"),
+        "other rows" => format!("trailing row{plural} (after the last call)"),
+        "legs" => format!("extra call leg{plural} (of calls already counted)"),
+        "doubles" => format!("duplicate row{plural} (present in two files)"),
+        "cut off" => format!("truncated row{plural} (at the end of a file)"),
+        _ => format!("other record{plural} (unknown record type)"),
     }
 }

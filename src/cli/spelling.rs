@@ -17,23 +17,25 @@ static IS_SET_BY_OPTIONS: AtomicBool = AtomicBool::new(false);
 
 /// Adopts the spelling used in a command's options.
 pub(super) fn adopt_from_options(options: &ArgMatches) {
-    let values = |id| {
+    let values_of_option = |id| {
         let is_given = options.ids().any(|it| it == id)
             && options.value_source(id) == Some(clap::parser::ValueSource::CommandLine);
         let raw = is_given.then(|| options.get_raw(id)).flatten();
         raw.into_iter().flatten().filter_map(|value| value.to_str())
     };
-    let overrides = values("set").filter_map(|option| option.split_once('='));
+    let overrides = values_of_option("set").filter_map(|option| option.split_once('='));
     let policy_overrides = overrides.filter(|(path, _)| path.trim() == "rules");
     let override_policies = policy_overrides.map(|(_, name)| name.trim().trim_matches(['"', '\'']));
-    let uses_patent_spelling =
-        uses_patent_spelling(POLICY_KEYS.into_iter().flat_map(values).chain(override_policies));
+    let uses_patent_spelling = uses_patent_spelling(
+        POLICY_KEYS.into_iter().flat_map(values_of_option).chain(override_policies),
+    );
     IS_SET_BY_OPTIONS.store(uses_patent_spelling.is_some(), Ordering::Relaxed);
     set_use_patent_name(uses_patent_spelling.unwrap_or(true));
 }
 
-/// Adopts the spelling of the first mention of the patent's policy in a scenario's text. With
-/// several scenarios, `seed` wins if it is the first mention in any of them.
+/// Adopts the spelling of the first mention of the patent's policy in a scenario's text, unless the
+/// command line has chosen one. If several scenarios are loaded, output uses `seed` as soon as one
+/// of them spells its first mention that way.
 pub(super) fn adopt_from_scenario(text: &str) {
     let Ok(mut table) = text.parse::<Table>() else { return };
     let mut names = Vec::new();
@@ -41,7 +43,8 @@ pub(super) fn adopt_from_scenario(text: &str) {
     adopt_from_names(names.iter().map(String::as_str));
 }
 
-/// Adopts the spelling used by the command that started the study, or else by its scenario.
+/// Adopts the spelling used by the command that started the study, or else by its scenario. A
+/// spelling on the current command line takes precedence.
 pub(super) fn adopt_from_study(manifest: &StudyManifest, folder: &Path) {
     if let Some(policies) = manifest.rules_option() {
         adopt_from_names(policies.split(','));

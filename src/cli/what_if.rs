@@ -1,4 +1,5 @@
-//! Builds `what-if.html`, the interactive page of a report.
+//! Builds `what-if.html`, the interactive page of a report. It embeds the simulator, so that
+//! readers can change the inputs and rerun the scenario in their browser.
 
 use std::io::{self, IsTerminal as _, Write as _};
 use std::path::Path;
@@ -25,11 +26,12 @@ pub(super) struct SliderArguments {
     pub(super) vary: Vec<String>,
 }
 
-/// Returns the page for a scenario. If it cannot be built, returns `None` and prints a note with
-/// the reason.
+/// Returns the page for a scenario. If it cannot be built, returns `None` and usually prints a note
+/// with the reason.
 pub(super) fn page(file: &Path, loaded: &LoadedScenario, options: PageInput) -> Option<String> {
     let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy();
-    // Do not remind scripts on every run that this build lacks the feature.
+    // If this build lacks the feature `what-if`, say so only on a terminal or if `--vary` asks for
+    // sliders. Scripts would otherwise get the note on every run.
     let should_warn =
         !WASM_MODULE.is_empty() || !options.vary.is_empty() || io::stderr().is_terminal();
     build_page(&name, loaded, options)

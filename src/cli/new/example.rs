@@ -15,9 +15,10 @@ struct Example {
     /// The path under `scenarios/`, without the extension.
     name: &'static str,
     text: &'static str,
-    /// The contents of the `.letters` file: the message sequence that `faxsim test` expects.
+    /// The contents of the `.letters` file: the sequence of messages, each written as its
+    /// one-letter code, that `faxsim test` expects.
     letters: Option<&'static str>,
-    /// The names and contents of the logs that the scenario reads.
+    /// The names and contents of the call logs that the scenario reads.
     logs: &'static [(&'static str, &'static str)],
 }
 
@@ -88,7 +89,7 @@ pub(super) fn list() -> String {
 }
 
 /// Writes an example and its supporting files, either all or none. Without a `path`, prints the
-/// example.
+/// example, or fails if it needs call logs.
 pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
     let example = find(name)?;
     let Some(path) = path else {
@@ -106,7 +107,7 @@ pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
     // An earlier copy of the example may have written the same logs.
     files.extend(logs.filter(|(path, text)| !fs::read(path).is_ok_and(|it| it == text.as_bytes())));
     for (written_count, (path, text)) in files.iter().enumerate() {
-        let outcome = if written_count > 0 && path.exists() {
+        let write_result = if written_count > 0 && path.exists() {
             let path = path.display();
             let message =
                 format_args!("the example needs {path}, which already exists; use another folder");
@@ -114,7 +115,7 @@ pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
         } else {
             write_new(path, text)
         };
-        outcome.inspect_err(|_| {
+        write_result.inspect_err(|_| {
             for (path, _) in &files[..written_count] {
                 let _ = fs::remove_file(path);
             }

@@ -69,16 +69,19 @@ impl FromLogArguments {
     fn log_options(&self) -> Result<ReadOptions, Failure> {
         let mut options = ReadOptions::default();
         options.fax_numbers.clone_from(&self.fax_numbers);
-        let usage = |reason: String| Failure::new(super::Exit::Usage, reason);
+        let usage_error = |reason: String| Failure::new(super::Exit::Usage, reason);
         self.columns
             .iter()
             .try_for_each(|column| options.add_column_mapping(column))
-            .map_err(usage)?;
+            .map_err(usage_error)?;
         self.date_order
             .iter()
             .try_for_each(|order| options.set_date_order(order))
-            .map_err(usage)?;
-        self.time_zone.iter().try_for_each(|zone| options.set_time_zone(zone)).map_err(usage)?;
+            .map_err(usage_error)?;
+        self.time_zone
+            .iter()
+            .try_for_each(|zone| options.set_time_zone(zone))
+            .map_err(usage_error)?;
         Ok(options)
     }
 }

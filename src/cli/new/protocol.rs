@@ -45,7 +45,7 @@ pub(super) struct ProtocolArguments {
 
 impl ProtocolArguments {
     /// Creates the crate if `--protocol` was given, and returns the next steps to print.
-    pub(super) fn write(&self, folder: Option<&Path>) -> Result<Option<String>, Failure> {
+    pub(super) fn create_crate(&self, folder: Option<&Path>) -> Result<Option<String>, Failure> {
         let (Some(name), Some(folder)) = (&self.name, folder) else { return Ok(None) };
         check_name(name)?;
         let manifest = format!(
@@ -57,7 +57,7 @@ impl ProtocolArguments {
         fs::create_dir(folder).map_err(|error| match error.kind() {
             std::io::ErrorKind::AlreadyExists => {
                 let folder = folder.display();
-                usage(format!("{folder} already exists; choose another folder"))
+                usage_error(format!("{folder} already exists; choose another folder"))
             }
             _ => Failure::writing(folder, error),
         })?;
@@ -88,7 +88,7 @@ impl ProtocolArguments {
         let given = self.source.as_deref();
         let is_available = |source: &&str| is_url(source) || Path::new(source).is_dir();
         let Some(source) = given.or_else(|| SOURCES.into_iter().find(is_available)) else {
-            return Err(usage(
+            return Err(usage_error(
                 "cannot find the faxsim source; give its folder or Git URL with --source"
                     .to_owned(),
             ));
@@ -100,7 +100,9 @@ impl ProtocolArguments {
             .ok()
             .filter(|path| path.join("src/systems/registry.rs").is_file())
             .ok_or_else(|| {
-                usage(format!("--source {source}: this folder does not contain the faxsim source"))
+                usage_error(format!(
+                    "--source {source}: this folder does not contain the faxsim source"
+                ))
             })?;
         Ok(format!("{{ path = {} }}", toml::Value::from(path.to_string_lossy().as_ref())))
     }
@@ -110,7 +112,7 @@ fn is_url(source: &str) -> bool {
     source.contains("://") || source.starts_with("git@")
 }
 
-fn usage(message: String) -> Failure {
+fn usage_error(message: String) -> Failure {
     Failure::new(Exit::Usage, message)
 }
 
@@ -118,13 +120,14 @@ fn usage(message: String) -> Failure {
 fn check_name(name: &str) -> Result<(), Failure> {
     let is_valid = name.starts_with(|c: char| c.is_ascii_lowercase())
         && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-');
+    // The crate cannot share its name with one of its dependencies or with Rust's `test` crate.
     if !is_valid || ["faxsim", "serde", "test"].contains(&name) {
-        return Err(usage(format!(
+        return Err(usage_error(format!(
             "`{name}` is not a valid protocol name; use lower-case letters, digits and hyphens, such as my-ring"
         )));
     }
     if systems::BUILT_IN_POLICIES.iter().any(|policy| policy.name == name) {
-        return Err(usage(format!(
+        return Err(usage_error(format!(
             "`{name}` is the name of a built-in policy; choose another name"
         )));
     }

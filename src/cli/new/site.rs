@@ -11,10 +11,10 @@ use crate::cli::exit::{Exit, Failure};
 use crate::report::format;
 use crate::scenario::ScenarioWriter;
 
-/// The time from the start of a call until a machine that rings once answers it: the mean
-/// post-selection delay of a trunk call (5 s, ITU-T E.721), plus one ring cycle (5 s, E.180).
-/// Analogue modems also wait 2 s for the dial tone, and take another 2 s to dial ten digits
-/// (registers S6 and S11).
+/// The time from the start of a call until it is answered by a machine that picks up after one
+/// ring: the mean post-selection delay of a trunk call (5 s, ITU-T E.721), plus one ring cycle (5
+/// s, E.180). Analogue modems take longer: they wait 2 s for the dial tone and need 2 s to dial ten
+/// digits (modem registers S6 and S11).
 const SETUP_TIME: &str = "10 s";
 
 /// The traffic profile of a business day, as `(starting hour, percentage of the day's faxes)`.
@@ -126,13 +126,13 @@ impl SiteArguments {
         if lacks_counts && pages.is_none() {
             return Ok(None);
         }
-        let given_flags = [
+        let parameters_given = [
             ("servers", servers.is_some()),
             ("lines", lines.or(channels).is_some()),
             ("faxes", faxes.or(received).is_some()),
             ("pages", pages.is_some()),
         ];
-        let assumed = given_flags.into_iter().filter(|(_, is_given)| !is_given);
+        let assumed = parameters_given.into_iter().filter(|(_, is_given)| !is_given);
         let servers = servers.unwrap_or(1);
         let pages = pages.unwrap_or(DEFAULT_PAGES);
         let total_faxes = faxes.or(received).map(|_| faxes.unwrap_or(0) + received.unwrap_or(0));
@@ -156,6 +156,8 @@ impl SiteArguments {
         let concurrent_calls = channels.map_or(lines, |channels| channels.min(lines));
         let sent = match total_faxes {
             Some(_) => faxes.unwrap_or(0),
+            // No volume was given, so assume as many faxes as the lines handle by the rule of
+            // thumb.
             None => (f64::from(concurrent_calls) * DAILY_PAGES_PER_LINE / pages) as u64,
         };
         let received = received.unwrap_or(0);
@@ -167,7 +169,7 @@ impl SiteArguments {
 impl SiteParameters {
     /// Describes the site in one line.
     fn title(&self) -> String {
-        let Self { servers, lines, channels, sent: faxes, received, .. } = self;
+        let Self { servers, lines, channels, sent, received, .. } = self;
         let pluralize = |number: u64, singular: &str, plural: &str| match number {
             1 => format!("1 {singular}"),
             _ => format!("{number} {plural}"),
@@ -179,7 +181,7 @@ impl SiteParameters {
             }
             None => format!("with {}", pluralize((*lines).into(), "line", "lines")),
         };
-        let volume_text = match (faxes, received) {
+        let volume_text = match (sent, received) {
             (faxes, 0) => pluralize(*faxes, "fax", "faxes"),
             (0, received) => format!("{} received", pluralize(*received, "fax", "faxes")),
             (faxes, received) => {
@@ -306,13 +308,15 @@ impl SiteParameters {
             );
         }
         let estimate = rule_of_thumb_lines(self.sent + self.received, self.pages);
+        // Search up to twice the estimate per server, and at least up to the current number of
+        // lines.
         let max_lines = (2 * estimate / self.servers).max(self.lines / self.servers);
         let targets = [(self.received, INCOMING_TARGET), (self.sent, OUTGOING_TARGET)];
         let targets = targets.iter().filter(|(faxes, _)| *faxes > 0);
-        let targets =
-            targets.fold(String::new(), |args, (_, it)| args + "--target \"" + it + "\" ");
+        let target_args =
+            targets.fold(String::new(), |args, (_, target)| args + "--target \"" + target + "\" ");
         format!(
-            "{intro}Find out how many lines each server needs:\n  faxsim plan {file} {targets}--choose \
+            "{intro}Find out how many lines each server needs:\n  faxsim plan {file} {target_args}--choose \
              {SERVER_NAME}.lines=1..{}\n",
             max_lines.clamp(8, MAX_LINES_PER_SERVER),
         )

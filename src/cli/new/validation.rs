@@ -1,5 +1,5 @@
 //! Validates a scenario fitted to a call log: fits a model to the log's first days and compares it
-//! with the last days.
+//! with the last days. Also summarizes what the log contains and lacks.
 
 use std::collections::HashMap;
 use std::fmt::Write;
@@ -20,7 +20,8 @@ const RUNS: u64 = 10;
 /// from the log in one comparison out of a hundred.
 const CONFIDENCE_LEVEL: f64 = 0.99;
 
-/// Summarizes the contents of a log and lists the information that it lacks.
+/// Summarizes the contents of a log and lists the information that it lacks. A log's capabilities
+/// are the details that it records.
 pub(super) fn summarize_log(site: &SiteLog) -> String {
     let (log, capabilities) = (&site.log, site.recorded_details());
     let overall = site.summary();
@@ -66,6 +67,8 @@ pub(super) fn summarize_log(site: &SiteLog) -> String {
     if capabilities.is_utc {
         text += "The log's times are in UTC. For local time, add an option such as --time-zone Europe/Berlin.\n";
     }
+    // Each entry is (whether the log records this detail, its description). No log records the last
+    // one.
     let details = [
         (capabilities.has_failures, "busy calls and delivery times (it has only answered calls)"),
         (capabilities.has_pages, "page counts (call durations are used instead)"),
@@ -88,9 +91,11 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
     let runs = simulate(training, validation)?;
     let overall = site.summary();
     let observed = validation.summary();
-    let seconds = |period: &SiteLog| period.start_and_length().1.as_secs_f64();
-    let period_ratio = seconds(validation) / seconds(training);
+    let length_secs = |period: &SiteLog| period.start_and_length().1.as_secs_f64();
+    let period_ratio = length_secs(validation) / length_secs(training);
     let capabilities = site.recorded_details();
+    // A row has the label, the value in the whole log, the value in the validation period (if the
+    // log was split), the model's mean, and a verdict on the difference.
     let build_row = |label: &str,
                      value: fn(&SiteSummary) -> f64,
                      format_value: fn(f64) -> String,
@@ -124,25 +129,26 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
         row.extend([format_value(simulated), verdict]);
         row
     };
-    let row = |label: &str, value: fn(&SiteSummary) -> f64, format_value: fn(f64) -> String| {
-        build_row(label, value, format_value, true)
-    };
+    let row_with_verdict =
+        |label: &str, value: fn(&SiteSummary) -> f64, format_value: fn(f64) -> String| {
+            build_row(label, value, format_value, true)
+        };
     let all_busy_label = match site.total_lines {
         1 => "time with the line busy".to_owned(),
         lines => format!("time with all {lines} lines busy"),
     };
     let format_minutes = |value: f64| format::span(value * 60.0);
     let mut rows = vec![
-        row("faxes", SiteSummary::total_faxes, format::count),
-        row("sent", |it| it.sent, format::count),
-        row("received", |it| it.received, format::count),
+        row_with_verdict("faxes", SiteSummary::total_faxes, format::count),
+        row_with_verdict("sent", |it| it.sent, format::count),
+        row_with_verdict("received", |it| it.received, format::count),
     ];
     if capabilities.has_pages {
-        rows.push(row("pages", |it| it.pages, format::count));
+        rows.push(row_with_verdict("pages", |it| it.pages, format::count));
     }
     rows.extend([
-        row("line minutes", |it| it.line_minutes, format::count),
-        row("faxes in the busy hour", |it| it.busy_hour_faxes, format::count),
+        row_with_verdict("line minutes", |it| it.line_minutes, format::count),
+        row_with_verdict("faxes in the busy hour", |it| it.busy_hour_faxes, format::count),
         // The next two rows get no verdict: they depend on rare events and vary too much for a
         // significance test.
         build_row("peak concurrent calls", |it| it.peak_calls, format::count, false),
@@ -151,17 +157,21 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
     if capabilities.has_failures && overall.sent > 0.0 {
         let since = if capabilities.has_submissions { "submission" } else { "first attempt" };
         rows.extend([
-            row("far-end busy", |it| it.busy_fraction, format::percentage),
-            row("delivered within 5 min", |it| it.on_time_fraction, format::percentage),
-            row(
+            row_with_verdict("far-end busy", |it| it.busy_fraction, format::percentage),
+            row_with_verdict(
+                "delivered within 5 min",
+                |it| it.on_time_fraction,
+                format::percentage,
+            ),
+            row_with_verdict(
                 &format!("{since} to delivery, median"),
                 |it| it.delivery_percentiles[0],
                 format::span,
             ),
-            row("95th percentile", |it| it.delivery_percentiles[1], format::span),
+            row_with_verdict("95th percentile", |it| it.delivery_percentiles[1], format::span),
         ]);
     }
-    let days = (seconds(validation) / 86_400.0).ceil();
+    let days = (length_secs(validation) / 86_400.0).ceil();
     let holdout_heading =
         format!("last {}", if days > 1.0 { format!("{days} days") } else { "day".to_owned() });
     let mut header = vec!["", "log"];
@@ -170,6 +180,7 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
     }
     header.extend(["model", ""]);
     let column_count = header.len();
+    // Right-align the numeric columns, which are all but the first and the last.
     let table =
         tables::render_table(header, |column| column > 0 && column + 1 < column_count, rows, None);
     let note = if split.is_some() {
@@ -185,11 +196,11 @@ pub(super) fn compare(site: &SiteLog) -> Result<String, Failure> {
 /// the statistics of each run.
 fn simulate(training: &SiteLog, validation: &SiteLog) -> Result<Vec<SiteSummary>, Failure> {
     let (start, length) = validation.start_and_length();
-    let set = vec![format!("start={start}"), format!("length={length}")];
+    let overrides = vec![format!("start={start}"), format!("length={length}")];
     let loaded = parse(
         "model.toml",
         &training.fit_scenario(false),
-        &Overrides { set, ..Overrides::default() },
+        &Overrides { set: overrides, ..Overrides::default() },
     )?;
     let seeds: Vec<u64> = (1..=RUNS).collect();
     runner::run_parallel(&seeds, None, "runs", |&seed, progress: &mut dyn FnMut(Time) -> bool| {
@@ -202,7 +213,7 @@ fn simulate(training: &SiteLog, validation: &SiteLog) -> Result<Vec<SiteSummary>
     })
 }
 
-/// Records the calls of a run with only the details that the log has.
+/// Records the calls of a run as the site's log would: details that the log lacks are omitted.
 struct CallRecorder<'r> {
     site: &'r SiteLog,
     capabilities: LogCapabilities,

@@ -1,6 +1,6 @@
 //! The capacity assessment of `faxsim plan`: reports whether the scenario's lines or channels are
-//! sufficient, as a summary and optionally as a page. A `--choose` without a report, further
-//! situations or costs is handled by `search` instead.
+//! sufficient, as a summary and optionally as an HTML page. If `--choose` is given without
+//! `--report`, `--also` or costs, the `search` module handles the command instead.
 
 use super::{Plan, parse_target, usage};
 use crate::cli::exit::{Exit, Failure};
@@ -140,10 +140,9 @@ fn candidate_counts(axis: &Axis) -> Result<Vec<u32>, Failure> {
 /// Succeeds if the required capacity was found for every situation that has traffic. As with a
 /// `--choose` search, it does not matter whether the current capacity is sufficient.
 fn check_conclusive(answer: &CapacityPlan) -> Result<(), Failure> {
-    // `present` is the assessment at the current capacity.
-    let evaluated =
+    let situations_with_traffic =
         answer.situations.iter().filter(|situation| !situation.at_current_capacity.is_vacuous());
-    let mut unresolved = evaluated
+    let mut unresolved = situations_with_traffic
         .map(|situation| &situation.needed)
         .filter(|needed| needed.min_sufficient.is_none());
     let noun = answer.resource;

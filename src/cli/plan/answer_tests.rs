@@ -25,11 +25,12 @@ fn all_notes(answer: &CapacityPlan) -> Vec<String> {
     answer.situations.iter().flat_map(|situation| details::notes(answer, situation)).collect()
 }
 
-/// Returns a scenario with `lines` lines and three overlapping incoming calls.
+/// Returns a scenario with `lines` lines and exactly three incoming calls. The calls overlap and
+/// last three minutes each.
 fn three_callers(lines: u32) -> String {
-    let random = "rate = \"1 /h\"";
-    let simultaneous = "at = [\"60 s\", \"61 s\", \"62 s\"]";
-    inbound_scenario(lines, "1 /h", "redials = 0").replace(random, simultaneous)
+    let poisson_arrivals = "rate = \"1 /h\"";
+    let fixed_arrivals = "at = [\"60 s\", \"61 s\", \"62 s\"]";
+    inbound_scenario(lines, "1 /h", "redials = 0").replace(poisson_arrivals, fixed_arrivals)
 }
 
 #[test]
@@ -43,6 +44,7 @@ fn headline_states_whether_lines_suffice() {
 
 #[test]
 fn headline_reports_target_that_more_lines_cannot_meet() {
+    // A call alone takes three minutes, so no fax can arrive within one.
     let unreachable_target = ["incoming.within(1 min) >= 95 %"];
     assert_eq!(
         headline_for(&three_callers(4), &unreachable_target, &[]),
@@ -52,7 +54,8 @@ fn headline_reports_target_that_more_lines_cannot_meet() {
 
 #[test]
 fn a_borderline_result_is_inconclusive_with_its_margin() {
-    // Erlang B: 15 lines block 2.0 % of 9 erlangs, and less in a run that starts idle.
+    // By Erlang B, 15 lines block 2.0 % of 9 erlangs. A run starts idle and so blocks slightly
+    // less, which puts it close to the target of 1.6 %.
     let borderline =
         answer_for(&inbound_scenario(15, "180 /h", "redials = 0"), &["calls.busy <= 1.6 %"], &[]);
     let message = headline(&borderline).join(" ");
@@ -89,6 +92,7 @@ fn situations_that_miss_targets_come_first() {
 
 #[test]
 fn an_outage_without_traffic_cannot_be_evaluated() {
+    // All three calls are over long before the outage starts.
     let message = headline_for(&three_callers(4), &[], &["server down at 00:30"]);
     assert!(
         message.contains("there is no traffic, so the targets cannot be evaluated."),
@@ -111,19 +115,20 @@ fn default_targets_also_apply_during_scheduled_outages() {
 
 #[test]
 fn required_lines_are_compared_with_existing_lines() {
-    let needed = |lines, targets: &[&str]| {
+    let needed_text = |lines, targets: &[&str]| {
         let answer = answer_for(&three_callers(lines), targets, &[]);
         describe_needed(&answer, &answer.situations[0])
     };
-    assert_eq!(needed(4, &BUSY_SIGNAL_TARGET), ["3 needed", "1 to spare"]);
-    assert_eq!(needed(3, &BUSY_SIGNAL_TARGET), ["3 needed", "none to spare"]);
-    assert_eq!(needed(2, &BUSY_SIGNAL_TARGET), ["3 needed", "add 1"]);
+    assert_eq!(needed_text(4, &BUSY_SIGNAL_TARGET), ["3 needed", "1 to spare"]);
+    assert_eq!(needed_text(3, &BUSY_SIGNAL_TARGET), ["3 needed", "none to spare"]);
+    assert_eq!(needed_text(2, &BUSY_SIGNAL_TARGET), ["3 needed", "add 1"]);
     let unreachable_target = ["incoming.within(1 min) >= 95 %"];
-    assert_eq!(needed(4, &unreachable_target), ["needs another change first", ""]);
+    assert_eq!(needed_text(4, &unreachable_target), ["needs another change first", ""]);
 }
 
-/// Returns a scenario in which two servers with `lines` lines each send to numbers that are busy
-/// with probability `busy`.
+/// Returns a scenario in which two servers with `lines` lines each send faxes in calls of three
+/// minutes. The dialled number is busy with probability `busy`. `traffic_keys` is TOML that defines
+/// the arrivals.
 fn outgoing_scenario(lines: u32, busy: f64, traffic_keys: &str) -> String {
     format!(
         "length = \"3 h\"\n[servers.fax]\ncount = 2\nlines = {lines}\n[facsimiles.far]\nlines = 500\nbusy = {busy}\n\
@@ -173,9 +178,9 @@ fn peak_time_is_reported_only_for_varying_traffic() {
     let peak_hours_for = |arrivals: &str| {
         describe_peak_hours(&answer_for(&outgoing_scenario(20, 0.0, arrivals), &[], &[]))
     };
-    let day = "stages = [{ at = \"00:00\", rate = \"10 /h\" }, { at = \"01:00\", rate = \"60 /h\" }, \
+    let varying_rate = "stages = [{ at = \"00:00\", rate = \"10 /h\" }, { at = \"01:00\", rate = \"60 /h\" }, \
                { at = \"02:00\", rate = \"5 /h\" }]";
-    assert_eq!(peak_hours_for(day).as_deref(), Some("Traffic peaks from 01:00 to 02:00"));
+    assert_eq!(peak_hours_for(varying_rate).as_deref(), Some("Traffic peaks from 01:00 to 02:00"));
     assert_eq!(peak_hours_for(CONSTANT_RATE), None, "the arrival rate is constant");
 }
 
@@ -191,17 +196,18 @@ fn outage_notes_report_lost_and_delayed_faxes() {
             .any(|it| it.contains("faxes are lost") && it.contains("faxes are delayed")),
         "{outage_notes:?}"
     );
+    // Without the outage, there are no notes.
     assert_eq!(all_notes(&answer_for(&text, &target, &[busier])), [""; 0]);
 }
 
 #[test]
 fn formula_is_shown_only_where_it_applies() {
-    let formula =
+    let formula_for =
         |text: &str| describe_formula(&answer_for(text, &BUSY_SIGNAL_TARGET, &[])).unwrap();
     let expected = "180 calls of 3 min 00 s in one hour are 9.0 erlangs. For this traffic, Erlang B gives 15 lines.";
-    let [heading, text] = formula(&inbound_scenario(20, "180 /h", "redials = 0"));
+    let [heading, text] = formula_for(&inbound_scenario(20, "180 /h", "redials = 0"));
     assert!(heading.ends_with(" agrees") && text == expected, "{heading}: {text}");
-    let [_, text] = formula(&inbound_scenario(20, "180 /h", "redials = 9"));
+    let [_, text] = formula_for(&inbound_scenario(20, "180 /h", "redials = 9"));
     assert!(text.starts_with(expected), "{text}");
     // No formula applies to three simultaneous callers.
     assert_eq!(
@@ -264,26 +270,27 @@ fn notes_report_callers_who_redial_or_give_up() {
 
 #[test]
 fn page_reports_sampling_error_of_borderline_results() {
-    let page = |text: &str, target| {
+    let page_for = |text: &str, target| {
         let request = build_request(text, &[target], &[]);
         let answer = solve(&CapacityRequest { wants_curves: true, ..request });
         let source = ScenarioSource { title: "", name: "office.toml", text };
         html(&answer, &source, &Command::new(["plan".to_owned()], None), &[])
     };
-    let conclusive = page(&three_callers(4), "calls.busy <= 2 %");
+    let conclusive = page_for(&three_callers(4), "calls.busy <= 2 %");
     assert!(
         conclusive.contains("<h2>Calls that get a busy signal</h2>")
             && !conclusive.contains("inconclusive"),
         "{conclusive}"
     );
-    let borderline = page(&inbound_scenario(15, "180 /h", "redials = 0"), "calls.busy <= 1.6 %");
+    let borderline =
+        page_for(&inbound_scenario(15, "180 /h", "redials = 0"), "calls.busy <= 1.6 %");
     assert!(borderline.contains(": the sampling error is ± "), "{borderline}");
 }
 
 #[test]
 fn headroom_spans_last_met_and_first_missed_value() {
     let answer = answer_for(&three_callers(4), &BUSY_SIGNAL_TARGET, &[]);
-    // `met_at` and `missed_at` are multiples of the current value.
+    // `met_at` and `missed_at` are multiples of the current value, which is 2 pages.
     let describe = |met_at, missed_at| {
         describe_headroom(
             &answer,
@@ -305,13 +312,14 @@ fn headroom_spans_last_met_and_first_missed_value() {
     );
 }
 
-/// Ten callers arrive almost together in each one-hour run, and each line serves one of them.
+/// Ten callers arrive almost together in each one-hour run. Each line serves one of them, and the
+/// faxes of the others are lost unless they redial.
 #[test]
 fn headline_names_the_cheapest_number_of_lines() {
-    let text = |redials: &str| {
+    let scenario_text = |redials: &str| {
         let seconds = (1..=10).map(|it| format!("\"{it} s\"")).collect::<Vec<_>>().join(", ");
-        let simultaneous = format!("at = [{seconds}]");
-        inbound_scenario(4, "1 /h", redials).replace("rate = \"1 /h\"", &simultaneous)
+        let fixed_arrivals = format!("at = [{seconds}]");
+        inbound_scenario(4, "1 /h", redials).replace("rate = \"1 /h\"", &fixed_arrivals)
     };
     let answer_at_price = |line_price: f64, redials: &str| {
         let prices = Some(Prices {
@@ -321,7 +329,7 @@ fn headline_names_the_cheapest_number_of_lines() {
         });
         solve(&CapacityRequest {
             prices,
-            ..build_request(&text(redials), &["calls.busy <= 90 %"], &[])
+            ..build_request(&scenario_text(redials), &["calls.busy <= 90 %"], &[])
         })
     };
     // In the price period of ten hours, each line saves ten faxes worth 1 each. It therefore pays

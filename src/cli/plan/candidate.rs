@@ -1,4 +1,5 @@
-//! Evaluates one candidate value of `--choose`, taking its runs from the study's journal.
+//! Evaluates one candidate value of `--choose`. Its runs belong to a study and are stored in the
+//! study's journal, the file of per-run results, so that no run is executed twice.
 
 use crate::cli::exit::Failure;
 use crate::cli::study::StudyRunner;
@@ -11,11 +12,12 @@ use crate::record::window::WindowedMetric;
 use crate::scenario::MetricClaim;
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
 
-/// The metrics that give the fraction of faxes taken over by another server.
+/// The metrics for the number of faxes offered, and the number taken over by another server.
 pub(super) const TAKEOVER_METRICS: [&str; 2] = ["offered", "takeovers"];
 
-/// One variation of the study in which a candidate value must meet the targets. There is one for
-/// each server that may fail, or a single one without a failure.
+/// A case in which a candidate value must meet the targets, as one variation of the study. With
+/// `--survive-server`, a value has one case for each server that may fail. Otherwise it has a
+/// single case.
 #[derive(Clone, Debug)]
 pub(super) struct CandidateCase {
     pub(super) variation: u32,
@@ -47,7 +49,7 @@ impl<'a> CandidateRuns<'a> {
             .map(WindowedMetric::name)
             .chain(TAKEOVER_METRICS.map(str::to_owned));
         let metrics = &runner.design.plan.metrics;
-        let indices: Vec<_> =
+        let metric_indices: Vec<_> =
             names.map(|name| metrics.iter().position(|it| it.name == name)).collect();
         let mut test = sampling::SequentialTest::new(criteria, cases.len());
         test.decide(search, &mut |runs| {
@@ -57,12 +59,13 @@ impl<'a> CandidateRuns<'a> {
             };
             let units: Vec<_> = runs.iter().map(unit).collect();
             runner.run_units(&units)?;
-            let values = |unit| {
-                // The study has one policy and no batches, so the outcome has a single row.
+            let read_values = |unit| {
+                // An outcome has a row for each policy and batch of the run. This study has one
+                // policy and does not use batch means, so there is a single row.
                 let outcome = runner.journal.outcome(unit)?.swap_remove(0);
-                Ok::<_, Failure>(indices.iter().map(|&index| outcome[index?]).collect())
+                Ok::<_, Failure>(metric_indices.iter().map(|&index| outcome[index?]).collect())
             };
-            units.into_iter().map(values).collect()
+            units.into_iter().map(read_values).collect()
         })?;
         Ok(Self { cases, criteria, test })
     }

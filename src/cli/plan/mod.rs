@@ -1,5 +1,5 @@
-//! `faxsim plan`: finds the minimum capacity that meets the targets, and compares it with queueing
-//! theory and rules of thumb.
+//! `faxsim plan`: checks whether a site has enough capacity, finds the minimum that meets the
+//! targets, and compares it with queueing theory and rules of thumb.
 
 mod answer;
 mod candidate;
@@ -15,7 +15,7 @@ use self::prices::PriceOptions;
 use super::exit::{Failure, usage};
 use super::study::StudyArguments;
 use super::what_if::SliderArguments;
-use super::{examples, file_name, option_args, runner};
+use super::{file_name, help_footer, option_args, runner};
 use crate::cli::load;
 use crate::experiment::capacity::{RunFn, RunObservation, RunSpec, default_targets};
 use crate::experiment::criteria::Targets;
@@ -37,7 +37,7 @@ const EXAMPLES: &str = "  faxsim plan office.toml --report answer --open
 /// tries the largest value first and then bisects the range. Each value is run until its result is clear with 95 %
 /// confidence, and any smaller value that could not be ruled out is listed. The search assumes that more is never worse.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Plan {
     /// The scenario file
     #[arg(value_name = "FILE")]
@@ -148,8 +148,8 @@ impl Plan {
         runner::run_parallel(runs, self.study.jobs, &format!("runs ({status})"), work)
     }
 
-    /// Returns the command line with only the options that define what is computed, omitting those
-    /// for storage and output.
+    /// Returns the command line with only the options that define the results and the report's
+    /// contents. Options such as `--out`, `--jobs` and `--json` are omitted.
     fn command_line(&self) -> Command {
         let survive_arg = self.survive_server.map(|duration| {
             let duration = duration.map_or_else(String::new, |duration| format!("={duration}"));

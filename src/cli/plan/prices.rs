@@ -35,8 +35,8 @@ impl PriceOptions {
             .chain(option_args("--lost-fax-cost", self.lost_fax_cost))
     }
 
-    /// Validates the prices, if any were given. `axis` is the range of `--choose`, which must then
-    /// have several values.
+    /// Parses and validates the prices, if any were given. `axis` is the range of `--choose`. If
+    /// there is one, it must have several values, so that their costs can be compared.
     pub(super) fn parse(&self, axis: Option<&Axis>) -> Result<Option<Prices>, Failure> {
         let (Some(text), Some(per_lost_fax)) = (&self.line_cost, self.lost_fax_cost) else {
             return Ok(None);

@@ -1,5 +1,6 @@
 //! `faxsim plan --choose`: finds the smallest value in a range that meets the targets, using a
-//! study whose runs can be saved.
+//! study whose runs can be saved. The `Axis` of the search holds the path of the scenario key and
+//! its candidate values.
 
 use std::fmt::Write as _;
 
@@ -50,13 +51,16 @@ impl Plan {
     ) -> Result<(), Failure> {
         let (scenario, claims) = (&loaded.scenario, &targets.claims);
         let outage = self.survive_server.map(|duration| server_outage(scenario, duration));
-        let window =
+        let outage_window =
             outage.as_ref().and_then(|it| scenario.outage_window(Time::ZERO + it.after, it.lasts));
-        let criteria =
-            Criteria::new(scenario, targets, window.map_or(Period::WholeRun, Period::RunAndOutage));
+        let criteria = Criteria::new(
+            scenario,
+            targets,
+            outage_window.map_or(Period::WholeRun, Period::RunAndOutage),
+        );
         let SearchStudy { mut design, cases } =
             self.build_study(loaded, axis, outage.as_ref(), &required_metrics(&criteria))?;
-        design.measure_in_windows(&criteria.probes, window);
+        design.measure_in_windows(&criteria.probes, outage_window);
         let busy_signal_metrics =
             BusySignalMetrics::new(claims.iter().map(|it| &*it.measure), scenario);
         design.request_extra_metrics(busy_signal_metrics.metrics());
@@ -76,17 +80,18 @@ impl Plan {
             .with_checks(criteria.checks.len() * max_cases);
         let mut tried = Vec::new();
         // The verdict and takeover fraction of the first value tried, which is the largest.
-        let mut largest = None;
+        let mut largest_result = None;
         while let Some(index) = search.next() {
             runner.status = describe_progress(&search, axis);
             let candidate_runs =
                 CandidateRuns::evaluate(&mut runner, &search, &cases[index], &criteria)?;
             search.record(index, candidate_runs.verdict());
             tried.extend(candidate_runs.worst_results(unquote(&axis.values[index])));
-            largest.get_or_insert((candidate_runs.verdict(), candidate_runs.takeover_fraction()));
+            largest_result
+                .get_or_insert((candidate_runs.verdict(), candidate_runs.takeover_fraction()));
         }
         let Some((largest_verdict, takeover_fraction)) =
-            largest.filter(|_| tried.iter().any(|it| it.mean.is_some()))
+            largest_result.filter(|_| tried.iter().any(|it| it.mean.is_some()))
         else {
             let message = format_args!("no run produced a value for {}", claims[0].measure);
             return Err(Failure::new(Exit::Vacuous, message));
@@ -95,6 +100,7 @@ impl Plan {
         let answer_index = search.answer();
         let sizing = Sizing {
             target: join_targets(claims),
+            // Several targets have no common unit, so use "1", which means dimensionless.
             unit: if let [claim] = &claims[..] { claim.unit } else { "1" },
             tried,
             answer: answer_index.map(value_text),
@@ -203,12 +209,14 @@ impl Plan {
             if insufficient_index != reported_index {
                 assessments = assess(insufficient_index)?;
             }
+            // The first assessment is that of the baseline.
             add_notes(insufficient_index, &details::unsent_fax_notes(&assessments[0].1));
         }
         Ok((warnings, notes))
     }
 
-    /// Assesses the baseline and any outage at `value`, or at the scenario's own value.
+    /// Assesses the baseline and any `--survive-server` outage, with the key of `axis` set to
+    /// `value`. If `value` is `None`, the key keeps the value that the scenario gives it.
     fn assess(
         &self,
         loaded: &LoadedScenario,
@@ -241,6 +249,8 @@ impl Plan {
         kinds.map(assess_kind).collect()
     }
 
+    /// Builds a study with one variation for each candidate value or, if there is an `outage`, for
+    /// each combination of a value and a failing server.
     fn build_study(
         &self,
         loaded: &LoadedScenario,
@@ -267,6 +277,7 @@ impl Plan {
         let (design, outages) = design.with_outages(Time::ZERO + *after, *duration);
         let mut cases = vec![Vec::new(); count];
         for (variation, outage) in (0..).zip(outages) {
+            // `outage.of` is the index of the candidate value.
             cases[outage.of].push(CandidateCase { variation, failed_server: Some(outage.server) });
         }
         if cases.iter().any(Vec::is_empty) {
@@ -278,17 +289,19 @@ impl Plan {
     }
 }
 
-/// Formats the busy-signal rates at one candidate value, for targets that count only the callers
-/// who give up. `setting` names the value, as in "fax.lines = 6".
+/// Formats the busy-signal rates at one candidate value. They supplement targets on blocked faxes,
+/// which count only the callers who give up after redialling. `setting` names the value, as in
+/// "fax.lines = 6".
 fn format_busy_calls(
     busy_signal_metrics: &BusySignalMetrics,
     (study_dir, design): (&StudyDir, &Design),
     claims: &[MetricClaim],
     (setting, cases): (&str, &[CandidateCase]),
 ) -> String {
-    let lines = busy_signal_metrics.totals(study_dir, &design.plan).into_iter().filter_map(|(metric_names, totals)| {
+    let notes = busy_signal_metrics.totals(study_dir, &design.plan).into_iter().filter_map(|(metric_names, totals)| {
         let is_reported =
             |variation: usize| cases.iter().any(|case| case.variation as usize == variation);
+        // The totals are keyed by `[variation index, policy index]`.
         let totals = totals.into_iter().filter(|([variation, _], _)| is_reported(*variation));
         let (_, worst) =
             totals.max_by(|(_, a), (_, b)| a.busy_fraction().total_cmp(&b.busy_fraction()))?;
@@ -299,7 +312,7 @@ fn format_busy_calls(
             "Callers redial: with {setting}, {description}. To limit busy signals, use --target \"{target}\".\n"
         ))
     });
-    lines.collect()
+    notes.collect()
 }
 
 /// Describes the progress of a search, such as "fax.lines = 6 is enough, 4 is not".
@@ -354,6 +367,7 @@ mod tests {
         let axis = Axis::parse("fax.lines=1..8").unwrap();
         let mut search = Search::new(8, 100);
         assert_eq!(describe_progress(&search, &axis), "");
+        // `record` takes an index into the values, so 7 stands for 8 lines and 3 for 4 lines.
         search.record(7, TargetVerdict::Yes);
         assert_eq!(describe_progress(&search, &axis), "fax.lines = 8 is enough");
         search.record(3, TargetVerdict::No);

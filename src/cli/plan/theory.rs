@@ -15,12 +15,13 @@ use crate::scenario::{
     Arrivals, Axis, FacsimileSpec, LoadedScenario, MetricClaim, Named, Scenario,
 };
 
-/// The busy hour gets its own estimate if its traffic exceeds the mean by this factor.
+/// The busy hour gets its own estimate if its traffic is more than this multiple of the mean.
 const MIN_BUSY_HOUR_RATIO: f64 = 1.05;
 
-/// Returns the estimates of formulas and rules of thumb, or `None` unless `axis` varies the lines
-/// of a server or server group, or the channels of a trunk. `takeover_fraction` is the fraction of
-/// faxes that another server takes over at the largest value.
+/// Returns the estimates of formulas and rules of thumb. Returns `None` if `axis` varies anything
+/// other than the lines of a server or server group, or the channels of a trunk.
+/// `takeover_fraction` is the fraction of faxes that another server takes over, measured at the
+/// largest value of `axis`.
 pub(super) fn estimates(
     file: &Path,
     loaded: &LoadedScenario,
@@ -48,7 +49,7 @@ pub(super) fn estimates(
     let server_loads = server_loads.ok_or_else(Failure::interrupted)?;
     let sized_load =
         sum(&sized_servers.iter().map(|server| server_loads[*server]).collect::<Vec<_>>());
-    let (erlangs_each, total_erlangs) =
+    let (erlangs_per_group, total_erlangs) =
         (sized_load.erlang / f64::from(line_groups), sum(&server_loads).erlang);
     let holding_time =
         if sized_load.calls > 0.0 { sized_load.erlang / sized_load.calls } else { 0.0 };
@@ -71,18 +72,20 @@ pub(super) fn estimates(
         let formula = target.name();
         let min_lines = |erlangs: f64| target.required_lines(&[LineGroup::single(erlangs)]);
         let busy_hour_case = busy_hour_ratio.map(|ratio| (ratio, " in the busy hour"));
-        for (factor, period) in [(1.0, "")].into_iter().chain(busy_hour_case) {
+        for (factor, period_label) in [(1.0, "")].into_iter().chain(busy_hour_case) {
             let prefix = if trunk.is_some() { "all traffic of " } else { "" };
             let suffix = if trunk.is_some() { "" } else { " alone" };
             lines_by_method.push((
-                format!("{formula}{period}, {prefix}{resource_name}{suffix}"),
-                min_lines(erlangs_each * factor),
+                format!("{formula}{period_label}, {prefix}{resource_name}{suffix}"),
+                min_lines(erlangs_per_group * factor),
             ));
             if trunk.is_none() && scenario.servers.len() > 1 {
+                // Also treat the lines of all servers as one pool. The sized servers must then
+                // supply the lines that the other servers do not.
                 let per_server =
                     |lines: u32| lines.saturating_sub(other_lines).div_ceil(line_groups);
                 let pooled = min_lines(total_erlangs * factor).map(per_server);
-                lines_by_method.push((format!("{formula}{period}, {POOLED_SUFFIX}"), pooled));
+                lines_by_method.push((format!("{formula}{period_label}, {POOLED_SUFFIX}"), pooled));
             }
         }
     }
@@ -93,12 +96,12 @@ pub(super) fn estimates(
     }
     // Square-root staffing with a safety factor of 1 (Halfin and Whitt 1981, Operations Research
     // 29, 567-588).
-    let square_root_lines = (erlangs_each + erlangs_each.sqrt()).ceil() as u32;
+    let square_root_lines = (erlangs_per_group + erlangs_per_group.sqrt()).ceil() as u32;
     lines_by_method.push(("square-root rule".to_owned(), Some(square_root_lines)));
     Ok(Some(AnalyticEstimates {
         server: resource_name,
         with: UNLIMITED_LINES.to_string(),
-        own: erlangs_each,
+        own: erlangs_per_group,
         all: total_erlangs,
         other_lines,
         holding: holding_time,
@@ -111,12 +114,12 @@ pub(super) fn estimates(
 /// Lists the effects in this scenario that the formulas ignore.
 fn ignored_effects(scenario: &Scenario, takeover_fraction: f64) -> Vec<String> {
     let mut effects = Vec::new();
-    let varies = scenario.traffic.iter().any(|traffic| match &traffic.arrivals {
+    let has_varying_traffic = scenario.traffic.iter().any(|traffic| match &traffic.arrivals {
         Arrivals::Poisson { stages, .. } => stages.len() > 1,
         Arrivals::At { .. } | Arrivals::Log(_) => true,
         Arrivals::Renewal { .. } | Arrivals::Sources { .. } => false,
     });
-    if varies {
+    if has_varying_traffic {
         effects.push("traffic that varies over the day".to_owned());
     }
     let may_be_unreachable =

@@ -39,15 +39,17 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     }
     let scenario = load(&path, &Overrides::default())?.scenario;
     let mut journals = JournalChecker::read(&scenario, folder)?;
+    // Simulate twice: first to check the invariants and find the end time, then to compare each
+    // step with the journals.
     let checked_run = runner::with_silent_panics(|| trial::run_full_length(&scenario));
     let end = end_time(&scenario, &checked_run);
-    let mut run = Simulation::new(&scenario, &mut journals as &mut dyn Observer);
-    while run.advance(end) {}
-    drop(run);
+    let mut simulation = Simulation::new(&scenario, &mut journals as &mut dyn Observer);
+    while simulation.advance(end) {}
+    drop(simulation);
     let steps_compared = journals.steps_compared;
     let divergence = journals.into_divergence(&scenario);
     // Nothing is known about the live run after a divergence, so end the result there and discard
-    // any violation that the simulation found.
+    // any invariant violation (`broken`) that the simulation found.
     let checked_run = match &divergence {
         Some((at, _)) => TrialResult { end: *at, broken: None, ..checked_run },
         None => checked_run,
@@ -73,8 +75,8 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
             replay.print_trace(&CheckedRun::new(&scenario, &checked_run), format)?;
         }
     }
-    if let Some((_, divergence)) = divergence {
-        return Err(Failure::new(Exit::CheckFailed, divergence));
+    if let Some((_, description)) = divergence {
+        return Err(Failure::new(Exit::CheckFailed, description));
     }
     match checked_run.broken {
         None => Ok(()),
@@ -138,18 +140,18 @@ impl JournalChecker {
 /// Returns whether a journal's input matches the simulated one. In some `Result` and `Acknowledged`
 /// messages, older journals have a round number where the simulation has 0. That difference is
 /// ignored.
-fn is_same_input(mut stored: Input, simulated: Input) -> bool {
-    if stored == simulated {
+fn is_same_input(mut journal_input: Input, simulated: Input) -> bool {
+    if journal_input == simulated {
         return true;
     }
     if let Input::Received {
         message: Message::Result { round, .. } | Message::Acknowledged { round, .. },
         ..
-    } = &mut stored
+    } = &mut journal_input
     {
         *round = 0;
     }
-    stored == simulated
+    journal_input == simulated
 }
 
 impl Observer for JournalChecker {

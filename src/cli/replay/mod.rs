@@ -1,4 +1,6 @@
-//! `faxsim replay`: repeats the actions in a log and checks every invariant.
+//! `faxsim replay`: repeats the actions in a log and checks every invariant. This module replays
+//! the logs of `faxsim check`. Its submodules handle the logs of `faxsim fuzz` (`network`) and the
+//! recorded inputs of `faxsim live` (`journals`).
 
 mod journals;
 mod network;
@@ -11,7 +13,7 @@ use clap::{Args, ValueEnum};
 
 use super::exit::{Exit, Failure};
 use super::trace;
-use super::{examples, screen};
+use super::{help_footer, screen};
 use crate::ids::JobId;
 use crate::report::invariants;
 use crate::scenario::{ActionLog, LogLine, ScenarioError};
@@ -32,7 +34,7 @@ const EXAMPLES: &str = "  faxsim replay found/27.log
 /// Actions that are not possible are skipped and reported. If the log violates no invariant, all faults are
 /// then repaired, and every job must complete.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Replay {
     /// Log from `faxsim check --out DIR` or `faxsim fuzz`, which you may edit, or a folder from `faxsim live
     /// --keep`
@@ -106,6 +108,7 @@ impl Replay {
         let (start, lines) = parse_log(&log)?;
         let tail = self.tail.map(|seed| RandomTail { seed, steps: self.steps });
         let title = self.log.file_stem().unwrap_or_default().to_string_lossy();
+        // The model has no scenario, so build one just to name its nodes in the trace.
         let scenario = source::naming_scenario(&title, &start.setting);
         let mut recorder = ReplayRecorder::new(&scenario);
         let outcome = replay(&start, &lines, tail, &mut recorder);
@@ -127,6 +130,9 @@ impl Replay {
                 self.print_trace(&recording, format)?;
             }
         }
+        // `broken` is the invariant violation, if any. After the last action, the replay repairs
+        // all faults and runs until the system is idle: `WayToRest` is that recovery, and `Rest`
+        // its final state.
         match &outcome.broken {
             None => check_nothing_skipped(outcome.skipped.is_empty()),
             Some((point, violation)) => {
@@ -215,6 +221,7 @@ fn describe_line(log: &ActionLog, index: usize) -> String {
 
 fn skip_reason(line: &ActionLine, skipped: &SkippedLine) -> String {
     match &skipped.near {
+        // The line names a possible action, so only its suffix, such as `(2 of 2)`, is wrong.
         Some(closest) if *closest == line.action => {
             "possible here, but not with the choice in parentheses".to_owned()
         }
@@ -276,6 +283,7 @@ fn format_log(
     let mut text = start.to_string();
     let mut skipped = skipped.iter().peekable();
     for index in 0..=taken.len() {
+        // `after` is the number of actions that were applied before the skipped line.
         while let Some(skipped_line) = skipped.next_if(|skipped| skipped.after == index) {
             let reason = skip_reason(&lines[skipped_line.line], skipped_line);
             let note = format_args!("Skipped: {}: {reason}", describe_line(log, skipped_line.line));

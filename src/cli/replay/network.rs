@@ -1,4 +1,5 @@
-//! Replays a log of `faxsim fuzz`, whose actions apply to a fully simulated network.
+//! Replays a log of `faxsim fuzz`. Its actions apply to the timed simulation of a scenario's
+//! network, unlike those of `faxsim check`, which apply to an untimed model.
 
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
@@ -74,6 +75,7 @@ pub(super) fn replay(
             replay.print_trace(&CheckedRun::new(&loaded, &checked_run), format)?;
         }
     }
+    // `broken` is the first invariant violation, if any.
     match &checked_run.broken {
         None => super::check_nothing_skipped(skipped.is_empty()),
         Some(violation) => {
@@ -95,6 +97,8 @@ fn find_scenario(scenario: &str, log: &Path) -> Option<PathBuf> {
     std::iter::once(PathBuf::from(scenario)).chain(fallbacks).find(|path| path.exists())
 }
 
+/// Summarizes a replay. The first `log_action_count` actions of `plan` came from the log, and the
+/// rest are random.
 fn format_summary(
     plan: &FuzzPlan,
     log_action_count: usize,

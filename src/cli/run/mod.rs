@@ -17,7 +17,7 @@ use super::folder::StagedFolder;
 use super::job_file::JobCsvWriter;
 use super::runner::ErrorSlot;
 use super::what_if::SliderArguments;
-use super::{ScenarioArguments, examples, option_args, runner, screen, what_if};
+use super::{ScenarioArguments, help_footer, option_args, runner, screen, what_if};
 use crate::record::{Record, Results};
 use crate::report::origin::{self, Origin};
 use crate::report::page;
@@ -34,7 +34,7 @@ const EXAMPLES: &str = "  faxsim run office.toml
 
 /// Simulate a scenario once and show the results
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 #[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 pub(super) struct Run {
     #[command(flatten)]
@@ -45,6 +45,7 @@ pub(super) struct Run {
     /// Print the findings and all metrics as JSON instead of text
     #[arg(long)]
     json: bool,
+    // The clap group "place" holds the two alternative output folders, `--out` and `--report`.
     /// Write the results to this folder: metrics.csv, servers.csv, takeovers.csv, jobs.csv, a call log in HylaFAX
     /// format (xferfaxlog), and origin.json, which records the command. An existing folder is replaced only if
     /// the same command created it
@@ -114,8 +115,8 @@ impl Run {
             let timeline = timeline_recorder.finish();
             let page_options =
                 PageInput { vary: self.sliders.vary.clone(), ..PageInput::default() };
-            let page = what_if::page(&self.scenario.file, loaded, page_options);
-            let extra_page = page.map(|page| (page::WHAT_IF_FILE, page));
+            let what_if_html = what_if::page(&self.scenario.file, loaded, page_options);
+            let extra_page = what_if_html.map(|page| (page::WHAT_IF_FILE, page));
             files.extend(report::write(
                 &folder,
                 scenario,
@@ -124,8 +125,8 @@ impl Run {
                 (&command, extra_page),
             )?);
         }
-        let origin = Origin::new(command.clone(), Some(record), files).to_json();
-        folder.write(origin::FILE, &|mut out| Ok(out.write_all(origin.as_bytes())?))?;
+        let origin_json = Origin::new(command.clone(), Some(record), files).to_json();
+        folder.write(origin::FILE, &|mut out| Ok(out.write_all(origin_json.as_bytes())?))?;
         folder.publish()?;
         Ok(results)
     }
@@ -137,10 +138,10 @@ fn check_not_vacuous(record: &Record) -> Result<(), Failure> {
         return Ok(());
     }
     let Record { length, warm_up, .. } = record;
-    let warm_up = match *warm_up {
+    let warm_up_text = match *warm_up {
         Span::ZERO => String::new(),
         warm_up => format!(" after the warm-up of {warm_up}"),
     };
-    let message = format!("no faxes were offered in this run of {length}{warm_up}");
+    let message = format!("no faxes were offered in this run of {length}{warm_up_text}");
     Err(Failure::new(Exit::Vacuous, message))
 }

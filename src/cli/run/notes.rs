@@ -16,8 +16,8 @@ pub(super) fn print(scenario: &Scenario) {
     note_overloaded_lans(scenario);
 }
 
-/// Warns about LANs whose load exceeds their capacity, so that the backlog grows throughout the
-/// run.
+/// Warns about LANs whose load exceeds their capacity. The backlog on such a LAN grows throughout
+/// the run.
 fn note_overloaded_lans(scenario: &Scenario) {
     let loads = lan_loads(scenario);
     let overloaded: Vec<_> =
@@ -25,14 +25,14 @@ fn note_overloaded_lans(scenario: &Scenario) {
     let Some((lan, load)) = overloaded.iter().max_by(|a, b| a.1.total_cmp(&b.1)) else {
         return;
     };
-    let others = match overloaded.len() - 1 {
+    let others_suffix = match overloaded.len() - 1 {
         0 => String::new(),
         1 => " (1 other LAN is overloaded too)".to_owned(),
         others => format!(" ({others} other LANs are overloaded too)"),
     };
     let _ = writeln!(
         io::stderr(),
-        "note: faxes need {load:.1} times the capacity of {}{others}, so the backlog at the clients keeps growing",
+        "note: faxes need {load:.1} times the capacity of {}{others_suffix}, so the backlog at the clients keeps growing",
         lan.name
     );
 }
@@ -57,7 +57,8 @@ fn note_monitoring_cost(scenario: &Scenario) {
     }
 }
 
-/// Reports log rows that are not replayed, and events that are scheduled after the end of the run.
+/// Reports call log rows that are not replayed, and faults, drains, disturbances and traffic that
+/// are scheduled after the end of the run.
 fn note_skipped_input(scenario: &Scenario) {
     let end = Time::ZERO + scenario.length;
     let faults = scenario.faults.iter().filter(|fault| fault.active);

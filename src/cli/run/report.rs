@@ -24,7 +24,7 @@ use crate::verify::expect;
 pub(super) const RESULT_FILES: [&str; 5] =
     ["metrics.csv", "servers.csv", "takeovers.csv", "jobs.csv", "xferfaxlog"];
 
-/// Writes the report page, its supporting files and, if given, `extra_page` as `(name, HTML)`.
+/// Writes the report page, its supporting files and, if given, `extra_page` as `(file name, HTML)`.
 /// Returns the names of the files written.
 pub(super) fn write(
     folder: &StagedFolder<'_>,
@@ -34,6 +34,8 @@ pub(super) fn write(
     (command, extra_page): (&Command, Option<(&str, String)>),
 ) -> Result<Vec<String>, Failure> {
     let record = &results.record;
+    // `remarkable` holds the failed and the slowest jobs. The report describes their events in
+    // sentences.
     stories::fill_in(scenario, record.start, &mut series.remarkable)?;
     folder.write(run::TIME_SERIES_FILE, &|out| csv::time_series(&series, out))?;
     folder.write(run::OUTAGES_FILE, &|out| csv::outages(&series, out))?;
@@ -79,7 +81,8 @@ pub(super) fn write(
     Ok(files)
 }
 
-/// Evaluates the scenario's expectations that apply to this single run.
+/// Evaluates the scenario's expectations that apply to this single run. It skips those that need
+/// several replications, overridden values or another policy.
 fn evaluate_expectations(scenario: &Scenario, results: &Results) -> Vec<ExpectationResult> {
     let applicable = scenario.expect.iter().filter(|expectation| {
         let policies = expectation.rules.as_ref();

@@ -18,8 +18,8 @@ use crate::units::{Span, Time};
 
 const MAX_STORY_LINES: usize = 60;
 
-/// Fills in the story of each of `jobs`. Times are shown as times of day if `start`, the time of
-/// day at which the run starts, is known.
+/// Fills in the story of each of `jobs`. `start` is the start of the run, as an offset from Monday
+/// 00:00. If it is given, each line also shows the weekday and time of day.
 pub(super) fn fill_in(
     scenario: &Scenario,
     start: Option<Span>,
@@ -28,8 +28,8 @@ pub(super) fn fill_in(
     if jobs.is_empty() {
         return Ok(());
     }
-    let lines: Vec<_> = jobs.iter().map(|_| RefCell::new(Vec::new())).collect();
-    let narrators = jobs.iter().zip(&lines).map(|(job, lines)| {
+    let lines_by_job: Vec<_> = jobs.iter().map(|_| RefCell::new(Vec::new())).collect();
+    let narrators = jobs.iter().zip(&lines_by_job).map(|(job, lines)| {
         let on_sentence = |at, sentence: &Sentence<'_>| {
             lines.borrow_mut().push(story::line_with_clock(
                 start,
@@ -47,7 +47,7 @@ pub(super) fn fill_in(
     for (_, narrator) in observer.listener.narrators {
         narrator.finish();
     }
-    for (job, lines) in jobs.iter_mut().zip(lines) {
+    for (job, lines) in jobs.iter_mut().zip(lines_by_job) {
         let lines = lines.into_inner();
         let omitted = lines.len().saturating_sub(MAX_STORY_LINES);
         job.story = lines.into_iter().take(MAX_STORY_LINES).collect();

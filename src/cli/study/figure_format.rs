@@ -1,4 +1,4 @@
-//! Converts figures from SVG to other formats. Requires the feature `pictures`.
+//! Converts figures from SVG to other formats. Requires the Cargo feature `pictures`.
 
 use clap::ValueEnum;
 

@@ -2,7 +2,9 @@
 //! Shared by the commands that make many runs.
 //!
 //! The folder holds a manifest (`study.json`), which defines the study, and journals, to which
-//! finished runs are appended. A work unit is one replication of one variation.
+//! finished runs are appended. A work unit is one replication of one variation. The model revision
+//! identifies the behaviour of the simulator, and a study must not mix runs from different
+//! revisions.
 
 mod figure_format;
 pub(super) mod figure_options;
@@ -38,6 +40,7 @@ pub(super) struct StudyArguments {
     /// Number of parallel runs; results do not depend on it
     #[arg(long, value_name = "J")]
     pub(super) jobs: Option<NonZeroUsize>,
+    // The clap group "folder" holds this option and, in commands that have it, `--report`.
     /// Save every finished run in this folder; the same command resumes from there
     #[arg(long, value_name = "DIR", group = "folder")]
     pub(super) out: Option<PathBuf>,
@@ -67,9 +70,9 @@ pub(super) enum StudyDir {
     Temporary(TempDir),
 }
 
-/// The updated manifest of a study that has runs from another model revision. Writing it is
-/// deferred, because the command may still be rejected and must then leave the old manifest in
-/// place.
+/// The updated manifest of a study that has runs from another model revision. The revision check
+/// may still reject the command, and the old manifest must then stay in place. Writing the new one
+/// is therefore deferred.
 pub(super) struct PendingManifest {
     manifest: StudyManifest,
     scenario_text: String,
@@ -137,6 +140,8 @@ impl StudyDir {
                 let headers = read_headers(folder, &existing.default_journal_metrics())?;
                 Ok::<_, Failure>(headers.iter().any(|header| header.revision != REVISION))
             };
+            // `Ok` holds the merged manifest, and `Err` the difference that makes the studies
+            // incompatible.
             match manifest.clone().resume_from(existing, folder, scenario)? {
                 Ok(_) if force && has_other_revision()? => remove_study_files(folder)?,
                 Ok(merged) => (manifest, may_be_rejected) = (merged, has_other_revision()?),
@@ -222,8 +227,8 @@ impl<'a> StudyRunner<'a> {
         dir.write_pending_manifest()
     }
 
-    /// Runs replications until `stopping` is satisfied. Returns the findings and the number of
-    /// replications of each variation.
+    /// Runs replications until `stopping` is satisfied. Returns the statistics of the runs
+    /// (`Findings`) and the number of replications of each variation.
     pub(super) fn run_to_completion(
         &mut self,
         stopping: &StoppingRule,
@@ -231,8 +236,8 @@ impl<'a> StudyRunner<'a> {
         let mut findings = Findings::new(self.design.plan.clone());
         let mut completed = vec![0; self.design.plan.variations.len()];
         loop {
-            let target = completed.iter().enumerate();
-            let target: Vec<_> = target
+            let completed_by_variation = completed.iter().enumerate();
+            let target: Vec<_> = completed_by_variation
                 .map(|(variation, completed)| {
                     stopping.target_replications(
                         &findings,
@@ -270,13 +275,13 @@ impl<'a> StudyRunner<'a> {
         let status_suffix = if status.is_empty() { String::new() } else { format!(" ({status})") };
         let bar = CountProgress::new(missing.len(), &format!("replications{status_suffix}"));
         let mut write_error = None;
-        let mut finished = units.len() - missing.len();
+        let mut finished_count = units.len() - missing.len();
         let should_continue = || {
             bar.show_if_due();
             !runner::is_interrupted()
         };
-        // `work` also calls `should_continue` before each run, because a short run may never call
-        // it.
+        // The simulation calls `should_continue` only now and then, and a short run may never call
+        // it. So `work` also calls it before each run.
         let metrics = journal.metrics_to_write().to_vec();
         let work = |unit: &WorkUnit| {
             if should_continue() {
@@ -289,7 +294,7 @@ impl<'a> StudyRunner<'a> {
             workers::run_parallel(&missing, runner::thread_count(*jobs), work, |unit, outcome| {
                 let written = journal.append(*unit, &outcome);
                 bar.increment();
-                finished += 1;
+                finished_count += 1;
                 written.map_err(|error| write_error = Some(error)).is_ok()
             });
         bar.clear();
@@ -299,7 +304,7 @@ impl<'a> StudyRunner<'a> {
             None => {
                 let resume_hint = match resume_folder {
                     Some(folder) => format!(
-                        "{finished} of {} replications are saved in {}; run the same command to resume",
+                        "{finished_count} of {} replications are saved in {}; run the same command to resume",
                         units.len(),
                         folder.display(),
                     ),
@@ -384,6 +389,7 @@ mod tests {
             .into_iter()
             .map(|WorkUnit { variation, replication }| (variation, replication))
             .collect();
+        // Each pair is (variation, replication). Variations count from 0 and replications from 1.
         assert_eq!(units, [(2, 1), (0, 2), (2, 2), (2, 3)]);
     }
 }

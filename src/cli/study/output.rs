@@ -12,8 +12,9 @@ use crate::study_store::journal::Journal;
 use crate::study_store::manifest::write_atomically;
 use crate::study_store::results::{self, WriteStatus};
 
-/// Writes the tables, or prints a note if the folder is read-only. `replications` holds the count
-/// for each variation.
+/// Writes the result tables, or prints a note if the folder is read-only. `journal` holds the
+/// finished runs, `replications` the number of replications of each variation, and `summaries` the
+/// statistics computed from them.
 pub(in crate::cli) fn write_tables(
     folder: &Path,
     plan: &StudyPlan,
@@ -30,8 +31,9 @@ pub(in crate::cli) fn write_tables(
     Ok(())
 }
 
-/// Writes the report, and each figure in the requested format next to its SVG. `runs` holds the
-/// journal of finished runs and the number of replications of each variation.
+/// Writes the report, and each figure in the requested format next to its SVG. `findings` holds the
+/// study's plan and the statistics computed from its runs. `runs` holds the journal of finished
+/// runs and the number of replications of each variation.
 pub(in crate::cli) fn write_report(
     folder: &Path,
     findings: (&StudyPlan, &[Finding]),

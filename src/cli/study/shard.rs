@@ -1,5 +1,5 @@
-//! Parses `--shard`, which selects shard K of N either directly or from a cluster's environment
-//! variables.
+//! Parses `--shard`, which makes a process run only its share of a study: shard K of N. The numbers
+//! are given directly or come from a cluster's environment variables.
 
 use std::env;
 
@@ -55,6 +55,7 @@ const USAGE_HINT: &str = "write K/N with K from 0, such as 0/4, or `slurm` in an
 mod tests {
     use super::*;
 
+    /// Parses `text` in an environment of only `variables`. Returns (shard number, shard count).
     fn parse(text: &str, variables: &[(&str, &str)]) -> Result<(u32, u32), String> {
         let env_var = |name: &str| {
             variables.iter().find(|(it, _)| *it == name).map(|(_, value)| (*value).to_owned())

@@ -22,7 +22,8 @@ pub(super) fn read_names() -> Result<BTreeSet<String>, Failure> {
 }
 
 /// Records which of `checks` did not pass. Entries for checks that did not run are kept, unless the
-/// check no longer exists: its scenario file was tested, but its name is not in `existing_names`.
+/// check no longer exists. `existing_names` lists all checks of the tested scenario files,
+/// including those that were filtered out.
 pub(super) fn update(
     checks: &[CheckRecord],
     existing_names: &BTreeSet<String>,

@@ -14,7 +14,7 @@ use clap::Args;
 use super::exit::{Exit, Failure};
 use super::reporting::{ReportArguments, ReportWriter};
 use super::runner::{self, ConsoleDriver};
-use super::{examples, load, option_args, screen};
+use super::{help_footer, load, option_args, screen};
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::junit;
 use crate::report::origin::Command;
@@ -43,7 +43,7 @@ const EXAMPLES: &str = "  faxsim test office.toml
 /// these, and reports those that cannot be read.
 #[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Test {
     /// Scenario files or folders [default: the current folder]
     #[arg(value_name = "FILE|FOLDER")]
@@ -224,13 +224,13 @@ fn format_names(suites: &[TestSuite]) -> String {
 
 /// Formats one line for each check, then the details of those that did not pass, then the totals.
 fn format_results(checks: &[CheckRecord]) -> String {
-    let line = |check: &CheckRecord| {
+    let summary_line = |check: &CheckRecord| {
         format!("{:<4}  {}: {}", check.verdict.word(), check.full_name(), check.seen)
     };
-    let mut lines: Vec<_> = checks.iter().map(line).collect();
+    let mut lines: Vec<_> = checks.iter().map(summary_line).collect();
     for check in checks.iter().filter(|check| check.verdict != CheckVerdict::Passed) {
         let CheckRecord { file, line, name, verdict, report, .. } = check;
-        let line_suffix = line.map_or(String::new(), |line_suffix| format!(":{line_suffix}"));
+        let line_suffix = line.map_or(String::new(), |number| format!(":{number}"));
         lines.push(format!("\n{} {file}{line_suffix}: {name}", verdict.word()));
         lines.extend(report.lines().map(|line| format!("  {line}")));
     }
@@ -268,8 +268,8 @@ fn write_report(
         report.add_text(&chart.file, &chart.svg)?;
     }
     let figures = page::figures(checks);
-    report.finish(&figures, |provenance| {
-        page::html(checks, &format_totals(checks), (&charts, &figures), provenance)
+    report.finish(&figures, |command_and_files| {
+        page::html(checks, &format_totals(checks), (&charts, &figures), command_and_files)
     })
 }
 
@@ -295,8 +295,8 @@ fn write_junit(path: &Path, checks: &[CheckRecord], durations: &[Duration]) -> R
         .map_err(|error| Failure::writing(path, error))
 }
 
-/// Returns the exit status for the most severe verdict. Invalid checks outrank failed ones, which
-/// outrank inconclusive ones.
+/// Returns the exit status for the most severe verdict, in the order of `CheckVerdict`. Invalid
+/// checks (`Wrong`) outrank failed ones, which outrank undecided ones.
 fn exit_status(checks: &[CheckRecord]) -> Exit {
     match checks.iter().map(|check| check.verdict).max() {
         Some(CheckVerdict::Passed) => Exit::Fine,

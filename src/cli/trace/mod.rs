@@ -1,5 +1,5 @@
-//! `faxsim trace`: prints every message of a run in the order sent, streaming the output while the
-//! run proceeds.
+//! `faxsim trace`: prints every message of a run in the order sent. The text formats stream their
+//! output while the run proceeds.
 
 mod report;
 
@@ -11,7 +11,7 @@ use clap::{Args, ValueEnum};
 use super::exit::{Exit, Failure};
 use super::reporting::ReportArguments;
 use super::runner::ConsoleDriver;
-use super::{ScenarioArguments, examples, screen};
+use super::{ScenarioArguments, help_footer, screen};
 use crate::ids::JobId;
 use crate::report::headline::pluralise;
 use crate::report::sequence_mermaid;
@@ -36,7 +36,7 @@ const DEFAULT_WIDTH: u16 = 100;
 /// Charts also show failures, servers that are drained or presumed dead, waiting remote fax machines,
 /// dropped calls and transfers, and timeouts.
 #[derive(Debug, Args)]
-#[command(after_help = examples(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Trace {
     #[command(flatten)]
     scenario: ScenarioArguments,
@@ -51,8 +51,8 @@ pub(super) struct Trace {
     report: ReportArguments,
 }
 
-/// The values of `--format`: those shared with `faxsim replay`, and two that need a timed
-/// simulation.
+/// The values of `--format`: those of `TraceFormat`, which work for any trace, and two that need a
+/// timed simulation.
 #[derive(Clone, Copy, Debug)]
 enum RunFormat {
     Common(TraceFormat),
@@ -131,7 +131,8 @@ impl Trace {
         }
     }
 
-    /// Returns a failure that explains why there was nothing to show.
+    /// Returns `Ok` with a failure that explains why there was nothing to show. Returns `Err` if
+    /// the run that looks up the job's outcome itself fails.
     fn empty_trace_failure(&self, run: &ScenarioRun<'_>) -> Result<Failure, Failure> {
         let message = match self.job {
             Some(number) => match run.settlement(JobId(number))? {
@@ -171,13 +172,13 @@ pub(super) fn print_trace<P: TraceSource>(
     })
 }
 
-/// Prints the run as an animated SVG, unless nothing moves in it. Returns the number of animated
-/// movements.
+/// Prints the run as an animated SVG, unless there are no transfers to animate. Returns the number
+/// of animated transfers.
 pub(super) fn animate(run: &ScenarioRun<'_>, job: Option<JobId>) -> Result<u64, Failure> {
-    let Some(AnimatedSvg { transfer_count: moves, svg }) = animation::animate(run, job)? else {
+    let Some(AnimatedSvg { transfer_count, svg }) = animation::animate(run, job)? else {
         return Ok(0);
     };
-    screen::print(&svg).map(|()| moves)
+    screen::print(&svg).map(|()| transfer_count)
 }
 
 fn print_chart<P: TraceSource>(

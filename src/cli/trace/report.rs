@@ -1,6 +1,7 @@
-//! `faxsim trace --report`: writes a page with a run's sequence chart and story (its events in
-//! sentences), both also as separate files, and the messages as CSV. If `NAME.letters` exists next
-//! to `NAME.toml`, the page also charts the expected message sequence in that file.
+//! `faxsim trace --report`: writes a page with a run's sequence chart and its story (the events in
+//! sentences). The chart and the story are also written as separate files, and the messages as CSV.
+//! If `NAME.letters` exists next to `NAME.toml`, the page also charts the expected message sequence
+//! from that file.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -23,10 +24,11 @@ use crate::trace::report::{
 use crate::trace::{ScenarioRun, animation, story};
 use crate::verify::letters::{self, ExpectedMessage, parse};
 
-/// The message sequence in a scenario's `.letters` file.
+/// The expected message sequence from a scenario's `.letters` file, which identifies each message
+/// type by its one-letter code from the patent.
 struct LettersFile {
-    /// The file name.
-    file: String,
+    /// The name of the file, without its folder.
+    name: String,
     text: String,
     messages: Vec<ExpectedMessage>,
 }
@@ -56,15 +58,17 @@ impl Trace {
             let actual =
                 messages.iter().map(|(_, departure)| letters::format_line(scenario, departure));
             let actual: Vec<_> = actual.collect();
+            // The file may have gaps, which match any messages. The segments are the parts between
+            // the gaps.
             let segments = letters::parse_segments(&expected.text).unwrap_or_default();
             let is_match = letters::find_missing_segment(&segments, &actual).is_none();
             if !is_match {
-                headline = mismatch_headline(&expected.file, &segments, &actual);
+                headline = mismatch_headline(&expected.name, &segments, &actual);
             }
             ExpectedChart {
                 chart: expected_sequence_svg(scenario, &expected.messages),
                 same: is_match,
-                file: expected.file,
+                file: expected.name,
             }
         });
         report.add_text(sequence::CHART_FILE, &chart)?;
@@ -82,8 +86,8 @@ impl Trace {
             described: expected_chart.as_ref(),
             story: &story,
         };
-        report.finish(&[], |provenance| {
-            sequence::html_with_headline(&sequence, &headline, provenance)
+        report.finish(&[], |command_and_files| {
+            sequence::html_with_headline(&sequence, &headline, command_and_files)
         })?;
         Ok(total_rows)
     }
@@ -102,6 +106,6 @@ impl Trace {
             Err(error) => return Err(invalid(&error)),
         };
         let messages = parse(&text).map_err(|message| invalid(&message))?;
-        Ok(Some(LettersFile { file: file_name(&path), text, messages }))
+        Ok(Some(LettersFile { name: file_name(&path), text, messages }))
     }
 }
