@@ -10,8 +10,13 @@ use faxsim::protocol::{HardenedSettings, Rules};
 use faxsim::verify::check::{Limits, Reductions, System, check, timeless};
 
 fn bench_model_checker(criterion: &mut Criterion<CpuTime>) {
+    // The model checker has no clock, so `timeless` makes all durations in the settings equal.
     let rules = timeless(Rules::Hardened(HardenedSettings::default()).into());
     // `losses` is the budget for lost or duplicated messages, broken transfers and failed calls.
+    // `faults` is the budget for failures of servers and their components.
+    //
+    // The other fields select one fax, no deferred or internal faxes (`services`), and disks of two
+    // pages (`room`).
     for (servers, losses) in [(2, 1), (3, 0), (3, 1)] {
         let system = System {
             rules,
@@ -23,13 +28,13 @@ fn bench_model_checker(criterion: &mut Criterion<CpuTime>) {
             losses,
             reductions: Reductions::ALL,
         };
-        let search =
+        let run_checker =
             || check(&system, &Limits { states: 1_000_000, threads: NonZeroUsize::MIN }, |_| true);
         let mut group = criterion.benchmark_group("check");
         group.sample_size(10);
-        group.throughput(Throughput::Elements(search().transitions));
+        group.throughput(Throughput::Elements(run_checker().transitions));
         let name = format!("{servers} servers, 1 fault, {losses} losses");
-        group.bench_function(name, |bencher| bencher.iter(search));
+        group.bench_function(name, |bencher| bencher.iter(run_checker));
         group.finish();
     }
 }

@@ -1,6 +1,6 @@
-//! Benchmarks the simulation engine: the event queue under the hold model and with timer resets, an
-//! M/M/10 queue built on it, the random samplers and the digest (the running hash of a run).
-//! Results are in README.md.
+//! Benchmarks the simulation engine: the event queue (in the classic "hold" benchmark, with timer
+//! resets, and driving an M/M/10 queue), the random samplers and the digest (the running hash of a
+//! run). A hand-written event loop serves as a baseline. Results are in README.md.
 
 mod cpu_time;
 mod mm10;
@@ -25,7 +25,7 @@ struct DelayPool {
 }
 
 impl DelayPool {
-    /// A power of two, so that wrapping around needs no division.
+    /// The size of the pool. It is a power of two, so that wrapping around needs no division.
     const COUNT: usize = 1 << 16;
 
     fn new() -> Self {
@@ -66,8 +66,8 @@ fn bench_hold(criterion: &mut Criterion<CpuTime>) {
     group.finish();
 }
 
-/// Like [`bench_hold`], but each event also has a timeout, which is cancelled and restarted
-/// whenever the event is popped. An event's payload is the index of its timeout in `timers`.
+/// Like [`bench_hold`], but each event also has a timer, which is cancelled and restarted whenever
+/// the event is popped. An event's payload is the index of its timer in `timers`.
 fn bench_timer_reset(criterion: &mut Criterion<CpuTime>) {
     let mut group = criterion.benchmark_group("hold, and a timer set anew");
     for pending in [100_u32, 10_000] {
@@ -94,10 +94,10 @@ fn bench_timer_reset(criterion: &mut Criterion<CpuTime>) {
     group.finish();
 }
 
-/// Runs the M/M/10 model for `events` events on the event queue `A`. Returns the number of calls
-/// still waiting and the time of the last event.
-fn run_mm10<A: FutureEventList>(events: u64) -> (u32, Time) {
-    black_box(Mm10Model::<A>::new().run(events))
+/// Runs the M/M/10 model for `event_count` events, with an event queue of type `Q`. Returns the
+/// number of calls still waiting and the time of the last event.
+fn run_mm10<Q: FutureEventList>(event_count: u64) -> (u32, Time) {
+    black_box(Mm10Model::<Q>::new().run(event_count))
 }
 
 /// Baseline: PHOLD, the standard synthetic workload for simulators, as a hand-written loop. Each
@@ -116,19 +116,19 @@ fn bench_phold_baseline(criterion: &mut Criterion<CpuTime>) {
 }
 
 fn bench_mm10(criterion: &mut Criterion<CpuTime>) {
-    const EVENTS: u64 = 100_000;
+    const EVENT_COUNT: u64 = 100_000;
     let mut group = criterion.benchmark_group("station");
-    group.throughput(Throughput::Elements(EVENTS));
+    group.throughput(Throughput::Elements(EVENT_COUNT));
     assert_eq!(
-        run_mm10::<EventQueue<CallEvent>>(EVENTS),
-        run_mm10::<HeapQueue>(EVENTS),
+        run_mm10::<EventQueue<CallEvent>>(EVENT_COUNT),
+        run_mm10::<HeapQueue>(EVENT_COUNT),
         "both event queues give the same result"
     );
     group.bench_function("M/M/10 at 0.8", |bencher| {
-        bencher.iter(|| run_mm10::<EventQueue<CallEvent>>(EVENTS));
+        bencher.iter(|| run_mm10::<EventQueue<CallEvent>>(EVENT_COUNT));
     });
     group.bench_function("the same by hand", |bencher| {
-        bencher.iter(|| run_mm10::<HeapQueue>(EVENTS));
+        bencher.iter(|| run_mm10::<HeapQueue>(EVENT_COUNT));
     });
     group.finish();
 }
@@ -141,6 +141,7 @@ fn bench_samplers(criterion: &mut Criterion<CpuTime>) {
     group.bench_function("one of 10", |bencher| {
         bencher.iter(|| stream.below(black_box(10)));
     });
+    // Keyed streams give each item, such as a fax, its own random numbers.
     let keyed = streams.keyed("items");
     let mut item = 0;
     group.bench_function("64 bits of an item", |bencher| {

@@ -1,5 +1,5 @@
-//! Benchmarks complete runs of built-in scenarios: events per second, without an observer and with
-//! all metrics.
+//! Benchmarks complete runs of two built-in scenarios, in events per second. Each runs once without
+//! an observer ("unwatched") and once with all metrics collected ("measured").
 
 use std::path::Path;
 
@@ -14,11 +14,11 @@ fn bench_scenarios(criterion: &mut Criterion) {
             Ok(loaded) => loaded.scenario,
             Err(error) => panic!("{error}"),
         };
-        let run =
+        let run_unobserved =
             || Simulation::new(&scenario, ()).run(&mut |_| true).expect("the run is not cancelled");
         let mut group = criterion.benchmark_group(name);
-        group.throughput(Throughput::Elements(run().events));
-        group.bench_function("unwatched", |bencher| bencher.iter(run));
+        group.throughput(Throughput::Elements(run_unobserved().events));
+        group.bench_function("unwatched", |bencher| bencher.iter(run_unobserved));
         group.bench_function("measured", |bencher| {
             bencher.iter(|| {
                 let finished = simulation::run(&scenario, &mut (), &mut |_| true);

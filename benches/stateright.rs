@@ -31,7 +31,7 @@ impl Model for StaterightModel {
     }
 
     fn actions(&self, state: &State, actions: &mut Vec<usize>) {
-        // A state that violates a safety invariant is not expanded.
+        // As in faxsim's checker, a state that violates a safety invariant is not expanded.
         if invariants::check_safety(&state.world).is_ok() {
             actions.extend(0..self.successors(state).len());
         }
@@ -42,8 +42,8 @@ impl Model for StaterightModel {
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
-        // `stateright` stops once every property is decided. This property never is, so the search
-        // is exhaustive.
+        // `stateright` stops once it has found an example or counterexample for every property. No
+        // state satisfies this property, so the search is exhaustive.
         vec![Property::sometimes("never", |_, _| false)]
     }
 }
@@ -51,11 +51,15 @@ impl Model for StaterightModel {
 #[test]
 fn stateright_reports_the_same_counts() {
     let hardened = timeless(protocol::Rules::Hardened(HardenedSettings::default()).into());
+    // `Seed` is the patent's protocol.
     let patent = Rules::from(protocol::Rules::Seed(PatentSettings::default()));
     let shared_queue = timeless(Rules::SharedQueue(SharedQueueSettings::default()));
     let no_symmetry = Reductions { exchange: false, ..Reductions::ALL };
-    // The `idle` reduction immediately delivers messages that have no effect.
+    // `exchange` is the symmetry reduction. `idle` is the reduction that immediately delivers
+    // messages that have no effect.
     let no_symmetry_or_noop_delivery = Reductions { idle: false, ..no_symmetry };
+    // `faults` is the budget for failures of servers and their components. `losses` is the budget
+    // for lost or duplicated messages, broken transfers and failed calls.
     for (reductions, rules, faults, losses) in [
         (Reductions::ALL, hardened, 0, 1),
         (Reductions::NONE, hardened, 0, 1),
@@ -66,6 +70,8 @@ fn stateright_reports_the_same_counts() {
         (Reductions::ALL, shared_queue, 0, 1),
         (Reductions::NONE, shared_queue, 0, 0),
     ] {
+        // There are no deferred or internal faxes (`services`), and a disk holds two pages
+        // (`room`).
         let system = System {
             rules,
             servers: 2,
@@ -80,8 +86,8 @@ fn stateright_reports_the_same_counts() {
         let ours = check(&system, &Limits { states: 4_000_000, threads }, |_| true);
         let theirs = StaterightModel(system).checker().spawn_bfs().join();
         assert_eq!(theirs.unique_state_count(), ours.states as usize, "{system:?}");
-        // `stateright` counts generated states, including the initial ones, and numbers depths
-        // from 1.
+        // `state_count` counts one state per transition, plus the initial states. `stateright`
+        // numbers depths from 1, whereas faxsim starts at 0.
         let generated = ours.transitions as usize + system.roots().len();
         assert_eq!(theirs.state_count(), generated, "{system:?}");
         assert_eq!(theirs.max_depth(), ours.depth as usize + 1, "{system:?}");

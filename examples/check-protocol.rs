@@ -1,8 +1,10 @@
 //! Model-checks two versions of a small protocol, in which a fax that finds no idle line overflows
-//! to a peer. The first version has a bug, and the search prints the shortest trace that loses a
-//! fax. The second version passes.
+//! to a peer. The first version has a bug, for which the example prints the shortest trace that
+//! loses a fax. The second version passes.
 //!
-//!     cargo run --example check-protocol
+//! ```text
+//! cargo run --example check-protocol
+//! ```
 //!
 //! `own-protocol.rs` shows how to add a protocol to the `faxsim` commands instead.
 
@@ -40,8 +42,9 @@ impl Protocol for Server {
     }
 
     fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
-        // The spooler handles every input except the end of a handover's transfer. Its `step`
-        // returns a fax that found no idle line.
+        // A handover moves a fax to the peer. When its transfer ends, the server either deletes its
+        // copy (`let_go`) or keeps the fax (`take_back`). The spooler handles every other input,
+        // and its `step` returns a fax that found no idle line.
         if let Input::TransferEnded { job, whole: is_complete, .. } = input {
             if is_complete || settings.ignore_transfer_errors {
                 self.spooler.let_go(job, out);
@@ -50,7 +53,7 @@ impl Protocol for Server {
             }
         } else if let Some(blocked_job) = self.spooler.step(input, out)
             && let Some(peer) = self.peer
-            // Hand a fax over only once, so that it cannot bounce between servers.
+            // Never pass on a fax that came from the peer, or it could bounce back and forth.
             && self.spooler.delegator(blocked_job).is_none()
         {
             self.spooler.hand_over(blocked_job, peer, out);
@@ -67,7 +70,7 @@ fn main() {
     for has_bug in [true, false] {
         let settings = json!({ "ignore-transfer-errors": has_bug });
         let system = System {
-            // The search has no clock, so all durations are made equal.
+            // The model checker has no clock, so `timeless` makes all durations equal.
             rules: entry.rules(&settings).expect("the settings are valid").timeless(),
             servers: 2,
             faxes: 1,

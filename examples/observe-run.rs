@@ -23,6 +23,7 @@ struct TakeoverPrinter<'a> {
 
 impl Observer for TakeoverPrinter<'_> {
     fn see(&mut self, now: Time, event: &TraceEvent) {
+        // The `helper` is the server that takes the fax over from the `asker`.
         if let TraceEvent::Takeover(takeover) = event {
             println!(
                 "{:8.1} s  {} takes over fax {} from {}",
@@ -64,7 +65,7 @@ fn run_and_print(scenario: &Scenario) {
         if let Some(value) = metric.value
             && METRICS.contains(&metric.name.as_str())
         {
-            // Counts have the unit `1`.
+            // Counts are dimensionless and have the unit `1`, which is not printed.
             let unit = if metric.unit == "1" { "" } else { metric.unit };
             println!("{:<18} {value:8.0} {unit}", metric.name);
         }

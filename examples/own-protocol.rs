@@ -48,7 +48,7 @@ struct Server {
     spooler: FaxSpooler,
 }
 
-/// The protocol's own messages, each identified by one character: "Can you take this fax?" and
+/// The type codes (`letter`) of the protocol's own two messages: "Can you take this fax?" and
 /// "Yes."
 const TAKEOVER_REQUEST: char = '?';
 const ACCEPTANCE: char = '!';
@@ -95,8 +95,8 @@ impl Protocol for Server {
 }
 
 impl Server {
-    /// Asks the next server to take over a fax that is queued for a line. A fax is handed over only
-    /// once.
+    /// Asks the next server to take over `job` if it is queued for a line, and sets a timer to ask
+    /// again. A fax that came from another server is not passed on.
     fn ask_next(&self, job: JobId, settings: &Settings, out: &mut impl Outbox) {
         if let Some(next) = self.next_server
             && self.spooler.waits_for_line(job)

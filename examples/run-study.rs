@@ -37,8 +37,10 @@ fn compare_policies() -> Result<(), Box<dyn Error>> {
     };
     let source = Source { name: &name, text: &text };
     // A variation is a named list of overrides, as for `--set`.
-    let variations = ["load=1", "load=2"]
-        .map(|setting| Variation { name: setting.to_owned(), set: vec![setting.to_owned()] });
+    let variations = ["load=1", "load=2"].map(|assignment| Variation {
+        name: assignment.to_owned(),
+        set: vec![assignment.to_owned()],
+    });
     let effort = Effort {
         replications: REPLICATIONS.try_into()?,
         threads: thread::available_parallelism()?,

@@ -1,6 +1,6 @@
-//! An M/M/10 queue: ten lines, unlimited waiting, Poisson arrivals and exponential holding times,
-//! offered 8 erlangs. Runs with the same random numbers on either the engine's event queue or a
-//! hand-written one based on `BinaryHeap`.
+//! An M/M/10 queue: ten lines, an unbounded waiting queue, Poisson arrivals and exponential holding
+//! times, with an offered load of 8 erlangs. Runs with the same random numbers on either the
+//! engine's event queue or a hand-written one based on `BinaryHeap`.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -51,8 +51,8 @@ impl FutureEventList for HeapQueue {
 }
 
 /// The queueing model, generic over its event queue. Its distributions are in seconds.
-pub(crate) struct Mm10Model<A> {
-    event_queue: A,
+pub(crate) struct Mm10Model<Q> {
+    event_queue: Q,
     arrival_stream: RandomStream,
     holding_stream: RandomStream,
     interarrival_time: Distribution,
@@ -61,10 +61,10 @@ pub(crate) struct Mm10Model<A> {
     waiting_calls: u32,
 }
 
-impl<A: FutureEventList> Mm10Model<A> {
+impl<Q: FutureEventList> Mm10Model<Q> {
     pub(crate) fn new() -> Self {
         let streams = RandomStreams::new(1993, 0);
-        let mut event_queue = A::default();
+        let mut event_queue = Q::default();
         event_queue.schedule(Time::ZERO, CallEvent::Arrival);
         Self {
             event_queue,
@@ -77,11 +77,11 @@ impl<A: FutureEventList> Mm10Model<A> {
         }
     }
 
-    /// Processes `events` events. Returns the number of calls still waiting and the time of the
-    /// last event.
-    pub(crate) fn run(&mut self, events: u64) -> (u32, Time) {
+    /// Processes `event_count` events. Returns the number of calls still waiting and the time of
+    /// the last event.
+    pub(crate) fn run(&mut self, event_count: u64) -> (u32, Time) {
         let mut last_time = Time::ZERO;
-        for _ in 0..events {
+        for _ in 0..event_count {
             let (now, event) = self.event_queue.pop_next();
             last_time = now;
             match event {
