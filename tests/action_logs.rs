@@ -1,6 +1,12 @@
-//! Action logs of the untimed model: every possible action survives a round trip through the log
-//! format, and replaying a counterexample violates the same invariant. Also checks the example in
+//! Tests action logs, the text files that list a sequence of actions of the untimed model. The
+//! actions of random walks must survive a round trip through the log format, and replaying a
+//! counterexample must violate the same invariant. Also checks the example in
 //! `docs/protocol-testing.md`, which `reports/regenerate` updates.
+//!
+//! In a log, `s0` is a server, `t0` is a terminal, `room` is the disk capacity in pages, and
+//! `tidied` turns on state reductions. In a replay's result, `of_log` is the number of the log's
+//! actions that were applied, `taken` lists all applied actions, and `broken` is the violation, if
+//! any.
 
 use std::fs;
 use std::num::NonZeroUsize;
@@ -41,6 +47,8 @@ fn patent(choose: SelectionStrategy) -> Rules {
     protocol::Rules::Seed(PatentSettings { choose, ..PatentSettings::default() }).into()
 }
 
+/// Returns the `hardened` policy with the given peer selection strategy and number of copies of
+/// each fax.
 fn hardened(choose: SelectionStrategy, copies: u32) -> Rules {
     let settings = HardenedSettings { choose, copies, ..HardenedSettings::default() };
     timeless(protocol::Rules::Hardened(settings).into())
@@ -50,7 +58,7 @@ fn shared_queue() -> Rules {
     timeless(Rules::SharedQueue(SharedQueueSettings::default()))
 }
 
-/// A repair reports all lines as usable again in a single step.
+/// A repair reports all lines as usable again in a single step. `Unit` is the server's fax modem.
 #[test]
 fn repair_works_on_a_server_with_many_lines() {
     let header =
@@ -68,8 +76,9 @@ fn multiline_comment_has_a_marker_on_each_line() {
 fn search_counterexamples_replay_to_the_same_violation() {
     let mut violated_invariants = Vec::new();
     let mut mid_step_crashes = 0;
-    // Columns: policy, whether servers can crash in the middle of a step, fault budget, loss budget
-    // and state limit.
+    // Columns: policy, whether servers can crash in the middle of a step, maximum number of server
+    // or component failures, maximum number of lost messages and calls, and maximum number of
+    // states.
     for (rules, crashes_mid_step, faults, losses, max_states) in [
         (protocol::Rules::Conventional.into(), false, 1, 1, 200_000),
         (protocol::Rules::Conventional.into(), true, 1, 0, 200_000),
@@ -104,8 +113,9 @@ fn search_counterexamples_replay_to_the_same_violation() {
             let result = replay_log(&text);
             let (location, violation) = result.broken.expect("the replay violates an invariant");
             assert_eq!(violation.law, counterexample.violation.law, "{text}");
-            // A search detects a liveness violation as the absence of a path to quiescence, so its
-            // details differ from the replay's.
+            // A violation at quiescence (`Rest`) is a liveness violation. The model checker detects
+            // it differently, as the absence of a path to quiescence, so the details differ from
+            // the replay's.
             if !matches!(location, ViolationPoint::Rest) {
                 assert_eq!(violation, counterexample.violation, "{text}");
             }
@@ -122,8 +132,9 @@ fn search_counterexamples_replay_to_the_same_violation() {
     assert!(mid_step_crashes >= 2, "{mid_step_crashes}");
 }
 
-/// A crash before the input is journaled leaves the same state as if the document had never
-/// arrived.
+/// If a server crashes before it writes a received document to its journal (its write-ahead log),
+/// the state is the same as if the document had never arrived. A crash just after that write leaves
+/// a different state.
 #[test]
 fn crash_before_journaling_loses_the_input() {
     let (start, _) = parse_log(
@@ -150,14 +161,16 @@ fn crash_before_journaling_loses_the_input() {
     );
 }
 
-/// A `hardened` server accepts a fax and crashes before its client is notified. These sequences go
-/// wrong unless the servers ask each other which of them the client has failed over to.
+/// A `hardened` server accepts a fax and crashes before its client is notified, so the client may
+/// fail over to another server. These sequences go wrong unless the servers ask each other which of
+/// them is working on the fax.
 #[test]
 fn fax_with_lost_acceptance_completes_exactly_once() {
     let failover = "submit job 1 to s0\nstop s0 before output 1\narrive job 1\nsubmit job 1 to s1\narrive job 1\n\
         diagnose s1 look at {Line, Unit, Imaging} for job 1\ncode s1 job 1\nrestart s0\n";
-    // A claim asks the peers which of them is working on the fax. Here a duplicate of it arrives
-    // after the fax has been handed over to the server that sent it.
+    // A claim is the message that asks the peers which of them is working on the fax. Here `s0`
+    // sends a claim, and a duplicate of the claim reaches `s1` after `s1` has handed the fax over
+    // to `s0`.
     let duplicate_claim = "double s0 > s1 u (claim) of job 1 round 1, once s0's\n\
         deliver s0 > s1 u (claim) of job 1 round 1, once s0's\n\
         deliver s1 > s0 z (adopted) of job 1 by s1, takeover 2\nfail s1 Unit\n\
@@ -166,8 +179,8 @@ fn fax_with_lost_acceptance_completes_exactly_once() {
         deliver s0 > s1 p (FAX communication control usable) of job 1 round 1\n\
         begin s1 > s0 job 1 round 1 to Help\ncarry s1 > s0 job 1 round 1 to Help\n\
         deliver s0 > s1 u (claim) of job 1 round 1, once s0's\n";
-    // The disk fails while the claim is in flight to the mirror, the peer with the second copy. By
-    // the time the claim arrives, the mirror has started working on the fax.
+    // The disk of `s0` fails while its claim is in flight to the mirror `s1`, the peer with the
+    // second copy. By the time the claim arrives, the mirror has started working on the fax.
     let disk_failure = "submit job 1 to s0\narrive job 1\nbegin s0 > s1 job 1 round 1 to Mirror\n\
         carry s0 > s1 job 1 round 1 to Mirror\nstop s0 before output 4\n\
         deliver s1 > s0 d (image data reception complete) of job 1 round 1\nrestart s0\n\
@@ -185,8 +198,9 @@ fn fax_with_lost_acceptance_completes_exactly_once() {
     }
 }
 
-/// Searches drop no-op messages instead of logging their delivery, so their logs must replay
-/// correctly without those deliveries.
+/// A mutant is a deliberately injected bug. The model checker drops messages that would have no
+/// effect, and does not log their delivery. Its logs must therefore replay correctly without those
+/// deliveries.
 #[test]
 fn safety_violations_of_mutants_replay_identically() {
     let mut log_count = 0;
@@ -206,9 +220,9 @@ fn safety_violations_of_mutants_replay_identically() {
     assert!(log_count > 20, "{log_count}");
 }
 
-/// The owner of a job learns late that a peer has taken it over, and that peer's disk has failed in
-/// the meantime. The former owner has made a replica since, but no running server owns the job, so
-/// the replica does not count as restoring the lost copy.
+/// A peer takes a job over, and then the peer's disk fails. The former owner learns of the takeover
+/// late, and has made a replica in the meantime. No running server owns the job, so that replica
+/// does not count as restoring the lost copy.
 #[test]
 fn ownerless_replica_does_not_restore_a_lost_copy() {
     let result = replay_log(include_str!("fixtures/late-word.log"));
@@ -217,10 +231,11 @@ fn ownerless_replica_does_not_restore_a_lost_copy() {
     assert_eq!(result.of_log, 32);
 }
 
-/// Returns a setting with three servers and one job of each kind.
+/// Returns a model configuration with three servers and one job of each kind.
 fn setting(rules: Rules) -> Setting {
     let options = JobOptions { priority: 3, deferred: true, expires: true };
     let terminal = TerminalId;
+    // The number after each terminal is the page count.
     let jobs = vec![
         JobSpec::Outgoing(terminal(0), 2, JobOptions::PLAIN),
         JobSpec::Incoming(terminal(0), 2),
@@ -231,6 +246,7 @@ fn setting(rules: Rules) -> Setting {
     Setting { rules, servers: 3, lines: 1, room: 4, attempts: 2, jobs, budget }
 }
 
+/// Applies up to 150 random actions, as the "tail" of an empty log.
 fn random_walk(start: &LogStart, seed: u64) -> ReplayResult {
     replay(start, &[], Some(RandomTail { seed, steps: 150 }), &mut ())
 }
@@ -239,7 +255,8 @@ fn random_walk(start: &LogStart, seed: u64) -> ReplayResult {
 #[test]
 fn random_walks_replay_identically() {
     let gossip = SelectionStrategy::Gossip(Span::from_secs(30));
-    let (mut with_choices, mut ambiguous, mut violations, mut line_count) = (0, 0, 0, 0);
+    let (mut lines_with_random_choices, mut ambiguous_lines, mut violations, mut line_count) =
+        (0, 0, 0, 0);
     for rules in [
         patent(SelectionStrategy::Random),
         patent(gossip),
@@ -254,8 +271,9 @@ fn random_walks_replay_identically() {
             let start = LogStart { setting: setting(rules), tidied: uses_reductions };
             let original = random_walk(&start, seed);
             let text = original.taken.iter().fold(start.to_string(), |text, line| {
-                with_choices += usize::from(line.to_string().contains("(by chance: "));
-                ambiguous += usize::from(line.which.is_some());
+                lines_with_random_choices += usize::from(line.to_string().contains("(by chance: "));
+                // `which` is set if several enabled actions have the same text.
+                ambiguous_lines += usize::from(line.which.is_some());
                 line_count += 1;
                 format!("{text}{line}\n")
             });
@@ -270,9 +288,14 @@ fn random_walks_replay_identically() {
         }
     }
     println!(
-        "{line_count} lines, {with_choices} with choices, {ambiguous} of several, {violations} break a law"
+        "{line_count} lines, {lines_with_random_choices} with choices, {ambiguous_lines} of several, {violations} break a law"
     );
-    assert!(line_count > 10_000 && with_choices > 20 && ambiguous > 20 && violations > 2);
+    assert!(
+        line_count > 10_000
+            && lines_with_random_choices > 20
+            && ambiguous_lines > 20
+            && violations > 2
+    );
 }
 
 #[test]
@@ -301,6 +324,7 @@ fn failing_walk_prints_a_log_that_reproduces_the_violation() {
         let (_, violation) = result.broken.expect("the replay violates an invariant");
         assert_eq!(violation, failure.violation, "{text}");
         assert_eq!((result.of_log, result.skipped.len()), (failure.log.len(), 0), "{text}");
+        // `calm` holds the actions that were applied after the log to reach quiescence.
         assert_eq!(result.calm, failure.calm, "{text}");
     }
 }
@@ -310,6 +334,8 @@ fn impossible_actions_are_skipped() {
     let start = LogStart { setting: setting(patent(SelectionStrategy::FirstOffer)), tidied: false };
     let log = format!("{start}submit job 1 to s0\npage job 2\narrive job 2\narrive job 1\n");
     let result = replay_log(&log);
+    // For each skipped line: its index, the number of actions applied before it, and the most
+    // similar possible action.
     let skipped: Vec<_> = result
         .skipped
         .iter()
@@ -317,13 +343,15 @@ fn impossible_actions_are_skipped() {
         .collect();
     assert_eq!(skipped, [(1, 1, None), (2, 1, Some("arrive job 1"))]);
     assert_eq!((result.of_log, result.taken.len()), (2, 2));
+    // Both lines name a possible action, but have a wrong suffix.
     let log = format!("{start}submit job 1 to s0 (2 of 2)\nsubmit job 1 to s0 (by chance: [1])\n");
     let result = replay_log(&log);
     let suggestion = |index: usize| result.skipped[index].near.as_deref();
     assert_eq!([suggestion(0), suggestion(1)], [Some("submit job 1 to s0"); 2]);
 }
 
-/// Regenerates the log and the chart in the docs from the commands shown there.
+/// Runs the commands shown in the docs, and compares the resulting log and chart with the published
+/// ones.
 #[test]
 #[ignore = "compares figures in the docs"]
 fn published_log_and_chart_of_a_replay() {

@@ -1,6 +1,6 @@
-//! Heap allocation budgets. After warm-up, processing an event does not allocate, so runs of
+//! Heap allocation budgets. After warm-up, processing an event almost never allocates, so runs of
 //! different lengths allocate about equally often. Start-up allocations grow linearly with the
-//! number of servers, or with the number of pairs of servers that monitor each other.
+//! number of servers, or with the number of pairs of servers if every server monitors every other.
 
 use allocation_counter::measure;
 use faxsim::scenario::{self, Overrides};
@@ -61,15 +61,20 @@ fn count_allocations_and_events(hours: u32) -> (u64, u64) {
 fn events_do_not_allocate_after_warm_up() {
     let (short_allocations, short_events) = count_allocations_and_events(20);
     let (long_allocations, long_events) = count_allocations_and_events(40);
-    let events = long_events - short_events;
-    assert!(events > 10_000, "{events} events are too few for a reliable measurement");
-    let allocations = long_allocations.saturating_sub(short_allocations);
-    println!("{allocations} allocations for {events} events, after {short_allocations}");
-    assert!(allocations * 100 < events, "{allocations} allocations for {events} events");
+    let extra_events = long_events - short_events;
+    assert!(extra_events > 10_000, "{extra_events} events are too few for a reliable measurement");
+    let extra_allocations = long_allocations.saturating_sub(short_allocations);
+    println!(
+        "{extra_allocations} allocations for {extra_events} events, after {short_allocations}"
+    );
+    assert!(
+        extra_allocations * 100 < extra_events,
+        "{extra_allocations} allocations for {extra_events} events"
+    );
 }
 
-/// Simulates the first second of a run with `servers` servers, under the policy that the scenario
-/// lines `policy_toml` select. Returns `[allocations, total bytes, peak bytes]`.
+/// Simulates the first second of a run with `servers` servers. `policy_toml` is the part of the
+/// scenario that selects the policy. Returns `[allocations, total bytes, peak bytes]`.
 fn startup_allocations(policy_toml: &str, servers: u32) -> [u64; 3] {
     let text = format!(
         "{policy_toml}\nlength = \"1 s\"\nservers.s.count = {servers}\nterminals.pc.count = {servers}\n[[traffic]]\nat = \"0 s\"\n"
@@ -85,6 +90,7 @@ fn startup_allocations(policy_toml: &str, servers: u32) -> [u64; 3] {
 
 #[test]
 fn startup_allocations_grow_linearly_with_server_count() {
+    // With `neighbours = 8`, each server monitors eight peers instead of all of them.
     for policy_toml in ["rules = \"conventional\"", "rules = \"hardened\"\nneighbours = 8"] {
         let (small, large) =
             (startup_allocations(policy_toml, 100), startup_allocations(policy_toml, 1_000));

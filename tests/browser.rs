@@ -4,6 +4,8 @@
 //!
 //! Needs Chromium (Debian's `chromium` package). Without it the tests are skipped, except under CI,
 //! where they fail.
+//!
+//! In paths and options, `seed` stands for the patent's policy, not for a random seed.
 
 mod animation;
 #[cfg(all(feature = "what-if", unix))]
@@ -32,11 +34,12 @@ fn find_browser() -> Option<&'static str> {
 }
 
 /// Viewport widths in pixels. Each is emulated by an iframe, because a Chromium window is at least
-/// 500 pixels wide. All pages load in one session, because starting the browser takes longer than
-/// rendering a page.
+/// 500 pixels wide. The iframes of all pages share one host page, because starting the browser
+/// takes longer than rendering a page.
 const WIDTHS: [u32; 3] = [400, 1_000, 1_600];
 
-/// The start of a host page that appends each message posted by its iframes to the DOM.
+/// The start of a host page. It appends each message that its iframes post to the DOM, as a
+/// `<pre class="said">` element.
 const HOST_PAGE: &str = "<!doctype html><body><script>addEventListener('message', event => {\
     const said = document.createElement('pre'); said.className = 'said'; said.textContent = event.data;\
     document.body.append(said); });</script>";
@@ -62,11 +65,12 @@ fn layout_problems(browser: &str, pages: &[PathBuf], dark: bool) -> Vec<String> 
     let host_page = folder.path().join("frames.html");
     fs::write(&host_page, host_html).unwrap();
     let (dom, console_messages) = render_page(browser, &host_page, dark, 5);
-    let reports = dom.split("<pre class=\"said\">").skip(1);
+    let messages = dom.split("<pre class=\"said\">").skip(1);
     let (mut rendered, mut problems) = (BTreeSet::new(), Vec::new());
-    for report in reports.filter_map(|rest| rest.split("</pre>").next()) {
-        // A report has the page index, the width and the dark-mode flag, then one line per problem.
-        let mut lines = report.lines();
+    for message in messages.filter_map(|rest| rest.split("</pre>").next()) {
+        // A message has one line each for the page index, the width and the dark-mode flag, and
+        // then one line per problem.
+        let mut lines = message.lines();
         let page_index: usize = lines.next().unwrap().parse().unwrap();
         let width = lines.next().unwrap().parse().unwrap();
         rendered.insert((page_index, width));
@@ -101,6 +105,7 @@ fn render_page(browser: &str, page: &Path, dark: bool, seconds: u32) -> (String,
     command.args(["--dump-dom", "--enable-logging=stderr", "--window-size=1700,1100"]);
     command.arg(format!("--virtual-time-budget={seconds}000"));
     if dark {
+        // Chromium's value 0 selects the dark scheme.
         command.arg("--blink-settings=preferredColorScheme=0");
     }
     let output = command.arg(format!("file://{}", page.display())).output().unwrap();
@@ -166,6 +171,7 @@ fn find_pages(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Asserts that no page under `folder` has layout problems, or links that are broken or external.
+/// Skips those checks if no browser is installed.
 pub(super) fn assert_readable(folder: &Path) {
     let pages = find_pages(folder);
     assert!(!pages.is_empty(), "{} has no page", folder.display());
@@ -260,7 +266,8 @@ fn report_of_golden_mismatch_is_readable() {
     let patent_scenarios = Path::new("scenarios/seed");
     let scenario = folder.path().join("office.toml");
     fs::copy(patent_scenarios.join("embodiment-5.toml"), &scenario).unwrap();
-    // The golden record of a different scenario cannot match.
+    // Use the golden record (the stored expected results) of a different scenario, which cannot
+    // match.
     let other_golden = "tests/golden/scenarios/seed/embodiment-3.golden";
     fs::copy(other_golden, scenario.with_extension("golden")).unwrap();
     let report = folder.path().join("report");

@@ -2,8 +2,10 @@
 //! queueing theory.
 //!
 //! `calls.busy` is the fraction of calls that get a busy signal from the site's own lines or
-//! trunks, and `calls.engaged` is the fraction that find the far end busy. `blocked` and `refused`
-//! count faxes instead of calls.
+//! trunks, and `calls.engaged` is the fraction that find the far end busy. Two other metrics count
+//! faxes instead of calls: `refused` is the number of rejected faxes, and `blocked` is a fraction
+//! of the offered faxes. A prefix restricts a metric to one server, trunk or traffic flow, as in
+//! `in.calls.busy` for the flow named `in`.
 
 use faxsim::record::Results;
 use faxsim::scenario::{self, Overrides};
@@ -48,6 +50,7 @@ redial-after = "4 min"
 fn every_dial_attempt_counts_as_a_call() {
     let results = run(TWO_CALLERS, &[]);
     let names = ["calls.made", "calls.busy", "fax.calls.busy", "in.calls.busy", "blocked"];
+    // Three of the four calls get a busy signal, and one of the two faxes never gets through.
     assert_eq!(metric_values(&results, names), [4.0, 0.75, 0.75, 0.75, 0.5].map(Some));
     // The third retry comes after the first call has ended.
     let three_retries = run(TWO_CALLERS, &["in.redials=3"]);
@@ -69,7 +72,7 @@ fn blocking_probability_is_undefined_without_calls() {
 }
 
 /// Additions to [`TWO_CALLERS`]: a hunt group of all its servers, behind a trunk with a single
-/// channel. The tests make two servers with `fax.count=2`.
+/// channel. The tests set `fax.count=2`, which turns the server `fax` into `fax1` and `fax2`.
 const HUNT_GROUP_AND_TRUNK: &str = r#"
 [lans.lan]
 [hunt-groups.main]
@@ -121,6 +124,8 @@ fn far_end_busy_is_counted_separately() {
     assert!(TWO_CALLERS.contains(caller_redials));
     let site =
         TWO_CALLERS.replace("from = \"remote\"", "to = \"remote\"").replace(caller_redials, "");
+    // `busy = 1` is a probability: the far end is always busy. Each of the two faxes is dialled
+    // three times.
     let site = format!("{site}[facsimiles.remote]\nbusy = 1\n");
     let results = run(&site, &["fax.dials=3"]);
     let names =
@@ -153,15 +158,15 @@ fn busy_hour_is_determined_per_site_server_and_flow() {
     let metrics =
         ["", "fax.", "morning.", "noon."].map(|prefix| format!("{prefix}calls.busy.busiest_hour"));
     let names = metrics.each_ref().map(String::as_str);
-    let (third, two_thirds) = (1.0 / 3.0, 2.0 / 3.0);
+    let (one_third, two_thirds) = (1.0 / 3.0, 2.0 / 3.0);
     let results = run(TWO_PEAKS, &[]);
     assert_eq!(metric_values(&results, names), [two_thirds, two_thirds, two_thirds, 0.5].map(Some));
     assert_eq!(metric_values(&results, ["calls.busy"]), [Some(0.6)]);
-    // Two hours have three calls each, so the site and the server report the fraction over both
-    // hours.
+    // With a third call at noon, two hours tie as the busiest. The site and the server then report
+    // the fraction over both hours.
     let equal_peaks = TWO_PEAKS.replace("\"181 min\"", "\"181 min\", \"200 min\"");
     let results = run(&equal_peaks, &[]);
-    assert_eq!(metric_values(&results, names), [0.5, 0.5, two_thirds, third].map(Some));
+    assert_eq!(metric_values(&results, names), [0.5, 0.5, two_thirds, one_third].map(Some));
     // The measured period is shorter than an hour.
     let short_run = run(TWO_PEAKS, &["warm-up=170 min", "length=185 min"]);
     assert_eq!(metric_values(&short_run, names), [Some(0.5), Some(0.5), None, Some(0.5)]);
@@ -174,8 +179,8 @@ fn assert_near(results: &Results, name: &str, expected: f64, tolerance: f64) {
     assert!((actual - expected).abs() < tolerance, "{name} is {actual}, not {expected}");
 }
 
-/// The worked example of Extended Erlang B: 5.5 erlangs are offered, and half of the blocked
-/// callers retry.
+/// The worked example of Extended Erlang B: 5.5 erlangs are offered to ten lines, and half of the
+/// blocked callers retry. The formula gives a blocking probability of 3.15 %.
 #[test]
 fn blocking_with_retries_matches_extended_erlang_b() {
     const SITE: &str = r#"

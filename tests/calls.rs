@@ -1,5 +1,8 @@
 //! Telephony behaviour: resuming dropped calls, full or failed trunks, send windows, priorities,
 //! and the breakdown of delays by cause.
+//!
+//! In the scenarios, a facsimile is a remote fax machine, and `rules=seed` selects the patent's
+//! policy.
 
 use faxsim::record::causes::{Cause, FailureReason, LatencyBreakdown};
 use faxsim::record::{JobCounts, Results};
@@ -7,7 +10,8 @@ use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Observer, Outcome, Settlement, TraceEvent};
 use faxsim::units::{Span, Time};
 
-/// Records the outcome, settlement time and latency breakdown of each fax, in order of settlement.
+/// Records each fax when it is settled, that is, when its outcome is known. An entry holds the
+/// outcome, the time and the latency breakdown.
 #[derive(Default)]
 struct SettlementLog(Vec<(Settlement, Time, LatencyBreakdown)>);
 
@@ -80,7 +84,8 @@ rate = "20 /h"
         let fraction = jobs.delivered as f64 / jobs.offered as f64;
         assert!((fraction - expected).abs() < 0.012, "{policy}: {fraction}");
     }
-    // The same holds with a fixed holding time, which is divided evenly among the pages.
+    // The same result is expected if the document has a fixed holding time (call duration), which
+    // is divided evenly among the pages.
     let fixed_holding_time = ["documents.report.holding-time=\"20 min\""];
     let jobs = outgoing_jobs(LONG_DOCUMENTS, &fixed_holding_time);
     assert!((jobs.delivered as f64 / jobs.offered as f64 - expected).abs() < 0.012);
@@ -125,7 +130,8 @@ fails-before-page = 0.9
 rate = "20 /h"
 "#;
     let (_, settlements) = simulate(UNRELIABLE_RECIPIENT, &[]);
-    assert_eq!(settlements.0.iter().map(|(job, ..)| job.dials).max(), Some(12));
+    // The default limit is 12 call attempts per fax.
+    assert_eq!(settlements.0.iter().map(|(settlement, ..)| settlement.dials).max(), Some(12));
 }
 
 #[test]
@@ -151,8 +157,8 @@ repair-after = "1 s"
         let minute_stored = |overrides: &[&str]| {
             let (_, settlements) =
                 simulate(DROPPED_INCOMING_CALL, &[&[policy], overrides].concat());
-            let (job, ..) = &settlements.0[0];
-            job.stored.expect("the fax is stored").as_nanos() / 60_000_000_000
+            let (settlement, ..) = &settlements.0[0];
+            settlement.stored.expect("the fax is stored").as_nanos() / 60_000_000_000
         };
         // The second call starts at minute 7. It takes 10 min for both pages, or 5 min for the last
         // one.
@@ -214,11 +220,15 @@ fn no_channel_stays_idle_while_faxes_are_waiting() {
 fn servers_share_one_queue_for_the_channels_of_a_trunk() {
     let base_overrides =
         ["traffic.first.interval=\"40 s\"", "traffic.first.at-most=5", "trunks.sip.channels=1"];
-    // Returns the traffic source and submission time of each fax, in order of delivery.
+    // Returns the index of the traffic flow and the submission time of each fax, in order of
+    // delivery.
     let delivery_order = |overrides: &[&str]| {
         let (_, settlements) = simulate(SHARED_TRUNK, &[&base_overrides, overrides].concat());
-        let mut finished: Vec<_> =
-            settlements.0.iter().map(|(job, at, _)| (*at, job.arrived, job.flow)).collect();
+        let mut finished: Vec<_> = settlements
+            .0
+            .iter()
+            .map(|(settlement, at, _)| (*at, settlement.arrived, settlement.flow))
+            .collect();
         finished.sort_unstable();
         finished.into_iter().map(|(_, arrived, flow)| (flow, arrived)).collect::<Vec<_>>()
     };
@@ -244,23 +254,23 @@ rate = "120 /h"
 
 #[test]
 fn full_trunk_queues_or_rejects_calls_as_configured() {
-    // Returns the fraction delivered within 5 min, and the mean time spent in retry intervals and
-    // waiting for a channel.
+    // Returns the fraction delivered within 5 min, the mean seconds spent in retry intervals, and
+    // the mean seconds spent waiting for a channel.
     let measure = |overrides: &[&str]| {
         let (results, _) = simulate(UNDERSIZED_TRUNK, overrides);
         let values = results.values();
-        let value = |name: &str| values.iter().find(|it| it.name == name).unwrap().value.unwrap();
+        let metric = |name: &str| values.iter().find(|it| it.name == name).unwrap().value.unwrap();
         (
-            value("outgoing.within(5 min)"),
-            value("outgoing.spent.pauses"),
-            value("outgoing.spent.channel"),
+            metric("outgoing.within(5 min)"),
+            metric("outgoing.spent.pauses"),
+            metric("outgoing.spent.channel"),
         )
     };
     let (on_time_queued, retry_wait, channel_wait) = measure(&[]);
     assert!(on_time_queued > 0.999 && retry_wait == 0.0 && channel_wait > 5.0);
     let (on_time_busy, retry_wait, channel_wait) = measure(&["trunks.sip.when-full=busy"]);
-    // An M/G/3 model with retries after 184 s predicts 88.6 %. The retry intervals are attributed
-    // to the full trunk that caused them.
+    // An M/G/3 model with retries after 184 s predicts 88.6 %. The retry intervals count as waiting
+    // for a channel, because the full trunk caused them. So `retry_wait` is still zero.
     assert!(
         (0.87..0.90).contains(&on_time_busy) && retry_wait == 0.0 && channel_wait > 20.0,
         "{on_time_busy}"
@@ -339,7 +349,8 @@ expires-after = "1 h"
     let assert_near = |value: f64, expected: f64| {
         assert!((value - expected).abs() < 0.01, "got {value}, expected {expected}");
     };
-    // Erlang B for 6 erlangs.
+    // The Erlang B blocking probability for 6 erlangs on 10 channels. The values below come from
+    // the same formula.
     assert_near(blocking(&[]), 0.0431);
     let heavy_outgoing = "traffic.out.rate=\"600 /h\"";
     assert!(blocking(&[heavy_outgoing]) > 0.5);
@@ -348,7 +359,7 @@ expires-after = "1 h"
     assert_near(blocking(&["trunks.sip.outgoing-only=4"]), 0.2649);
     // 4 erlangs of voice calls bring the total to 10 erlangs.
     assert_near(blocking(&["trunks.sip.other-traffic=\"4 erlang\""]), 0.2146);
-    // A forwarded call takes two channels, so only five fit at once.
+    // A forwarded call takes two channels, so only five calls fit at once.
     assert_near(blocking(&["traffic.in.channels=2"]), 0.3604);
 }
 
@@ -376,8 +387,9 @@ hangs = true
     let unanswered_fraction =
         results.run.causes[1].ends[&FailureReason::CallerUnanswered] as f64 / jobs.offered as f64;
     // A call that reaches the hung first line rings there for 64 s, unanswered. Calls that arrive
-    // in the meantime are answered on the next line. So the unanswered fraction is one minus the
-    // Erlang B blocking probability of that single line.
+    // in the meantime are answered on the next line. So a call goes unanswered exactly if it finds
+    // the first line idle. That probability is one minus the Erlang B blocking probability of a
+    // single line.
     let expected = 1.0 - (30.0 * 64.0 / 3_600.0) / (1.0 + 30.0 * 64.0 / 3_600.0);
     assert!(
         (unanswered_fraction - expected).abs() < 0.02,
@@ -402,6 +414,9 @@ at = ["11:10", "11:30", "11:50", "12:10", "12:30", "12:50", "13:10", "13:30", "1
     let with_fault = format!(
         "{NINE_FAXES}[[faults]]\npart = \"customer\"\nat = \"12:00\"\nrepair-after = \"2 h\"\n"
     );
+    // The recipient is off from 12:00 to 14:00, either through a fault or because it is only on
+    // from 14:00 until 12:00. A fax is retried for about an hour, so the three submitted between
+    // 12:00 and 13:00 are abandoned.
     for (text, overrides) in
         [(&*with_fault, &[][..]), (NINE_FAXES, &["facsimiles.customer.hours=\"14:00-12:00\""])]
     {
@@ -450,8 +465,10 @@ busy = 1
 at = "0 s"
 "#;
     let (results, settlements) = simulate(RETRY_SCHEDULE, &[]);
-    let (job, at, breakdown) = &settlements.0[0];
-    assert_eq!((job.dials, breakdown.end), (5, Some(FailureReason::Busy)));
+    let (settlement, at, breakdown) = &settlements.0[0];
+    // The recipient is always busy (`busy = 1`). `end` is the failure reason, and `Cause::Pause` is
+    // the time spent in retry intervals.
+    assert_eq!((settlement.dials, breakdown.end), (5, Some(FailureReason::Busy)));
     assert_eq!(breakdown.spent.on(Cause::Pause), Span::from_secs((5 + 5 + 15 + 40) * 60));
     assert!(
         at.since(Time::ZERO) < Span::from_secs(66 * 60) && results.record.outgoing.abandoned == 1
@@ -481,8 +498,9 @@ expires-after = "3 h"
     let run_seconds_at =
         |days: u64, hour: u64, minute: u64| Some(((days * 24 + hour - 9) * 60 + minute) * 60);
     for policy in ["rules=conventional", "rules=seed", "rules=hardened"] {
-        // The last fax is still waiting for a line when the window closes. Its three-hour expiry
-        // timer pauses until the evening.
+        // The last fax is still waiting for a line when the send window closes on Monday at 08:30.
+        // Its three-hour expiry timer only runs within the window, so the fax is sent in the
+        // evening.
         let expected = [
             run_seconds_at(0, 18, 0),
             run_seconds_at(0, 19, 0),
@@ -552,6 +570,7 @@ batch = 1000
         (waiting_causes.max_by(|&a, &b| mean(a).total_cmp(&mean(b))), causes.ends.clone())
     };
     let no_failures = std::collections::BTreeMap::new();
+    // With enough disk space, the bottleneck is encoding the pages.
     assert_eq!(
         bottleneck_and_failures(&["servers.fax.storage=\"10 GiB\""]),
         (Some(Cause::Coding), no_failures.clone())

@@ -1,6 +1,6 @@
-//! Runs a study on a real two-node Slurm cluster on this machine, and kills one node halfway
-//! through. Needs root and Debian's slurm-wlm and munge packages. Without them the test is skipped,
-//! except under CI, where it fails.
+//! Runs a study (a batch of simulation runs) on a real two-node Slurm cluster on this machine, and
+//! kills one node while its task is running. Needs root and Debian's slurm-wlm and munge packages.
+//! If Slurm is not installed, the test is skipped, except under CI, where it fails.
 
 #![cfg(target_os = "linux")]
 
@@ -15,8 +15,8 @@ use tempfile::TempDir;
 /// The controller's port. The two nodes use the ports that follow it.
 const BASE_PORT: &str = "17340";
 
-/// Arguments for a study long enough to be interrupted: each of its four tasks takes about a
-/// second.
+/// Arguments for a study long enough to be interrupted: each of its four Slurm array tasks takes
+/// about a second. The policy `seed` is the patent's protocol.
 const STUDY_ARGS: [&str; 6] = ["--rules", "seed", "--replications", "20", "--set", "length=30 d"];
 
 /// The longest that [`wait_until`] waits.
@@ -25,6 +25,7 @@ const TIMEOUT: Duration = Duration::from_mins(2);
 /// A running Slurm cluster, which is shut down on drop.
 struct SlurmCluster {
     folder: TempDir,
+    /// The script that runs the cluster's daemons.
     process: Child,
 }
 
@@ -129,20 +130,20 @@ fn node_failure_does_not_change_study_results() {
     let mut sbatch_args = vec!["--parsable", "--array=0-3", "--cpus-per-task=1"];
     sbatch_args.extend([script.to_str().unwrap(), "office.toml", "study"]);
     sbatch_args.extend(STUDY_ARGS);
-    let job = cluster.run_ok("sbatch", &sbatch_args).trim().to_owned();
+    let slurm_job_id = cluster.run_ok("sbatch", &sbatch_args).trim().to_owned();
 
     // Wait until the task on the second node has written to its journal, the file in which it
     // records each finished run.
     let task_on_second_node = || {
         let tasks = cluster.run_ok("squeue", &["--noheader", "--array", "--format=%K %N"]);
-        let task = tasks.lines().find_map(|line| line.trim().strip_suffix(" n2"));
-        task.map(str::to_owned)
+        let index = tasks.lines().find_map(|line| line.trim().strip_suffix(" n2"));
+        index.map(str::to_owned)
     };
-    let mut task = String::new();
+    let mut task_index = String::new();
     wait_until("the first task", || {
-        task = task_on_second_node().unwrap_or_default();
-        let journal = cluster.path(&format!("study/journal-{task}-of-4.csv"));
-        !task.is_empty() && fs::read_to_string(journal).is_ok_and(|text| text.contains('\n'))
+        task_index = task_on_second_node().unwrap_or_default();
+        let journal = cluster.path(&format!("study/journal-{task_index}-of-4.csv"));
+        !task_index.is_empty() && fs::read_to_string(journal).is_ok_and(|text| text.contains('\n'))
     });
     cluster.kill_node("n2");
     // Exit code 5 means that the study is incomplete.
@@ -154,9 +155,9 @@ fn node_failure_does_not_change_study_results() {
         String::from_utf8_lossy(&incomplete_merge.stderr)
     );
 
-    // Slurm detects the failure and requeues the task with a two-minute delay, which the test
-    // skips.
-    let array_task_id = format!("{job}_{task}");
+    // Slurm detects the failure and requeues the task with a two-minute delay. The test cancels
+    // that delay with `scontrol`.
+    let array_task_id = format!("{slurm_job_id}_{task_index}");
     wait_until("the loss of the node", || {
         let query = ["--noheader", "--array", "--format=%T", "--jobs", &array_task_id];
         cluster.run_ok("squeue", &query).trim() == "PENDING"
@@ -164,6 +165,7 @@ fn node_failure_does_not_change_study_results() {
     cluster.run_ok("scontrol", &["update", &format!("jobid={array_task_id}"), "starttime=now"]);
     wait_until("the study", || cluster.run_ok("squeue", &["--noheader"]).trim().is_empty());
 
+    // The cluster's results must equal those of the same study run in a single process.
     let merged = cluster.run_ok(env!("CARGO_BIN_EXE_faxsim"), &["merge", "study"]);
     let mut local_args = vec!["compare", "office.toml", "--out", "alone"];
     local_args.extend(STUDY_ARGS);

@@ -100,7 +100,8 @@ fn released_golden_files_pass_and_still_detect_changes() {
     for files in releases() {
         let passed = files.faxsim("test site.toml", 0);
         assert!(passed.contains("3 passed"), "{}: {passed}", files.release);
-        // A second line changes the course of the run, so all three checks must fail.
+        // The three checks compare the run with the stored golden record, story and message
+        // sequence. A second telephone line changes the run, so all three must fail.
         let with_second_line = files.read("site.toml").replacen("lines = 1", "lines = 2", 1);
         fs::write(files.path("site.toml"), with_second_line).expect("the file can be written");
         let failed = files.faxsim("test site.toml", 1);
@@ -112,6 +113,7 @@ fn released_golden_files_pass_and_still_detect_changes() {
 fn result_tables_keep_their_columns_and_metrics() {
     for files in releases() {
         files.faxsim("run site.toml --out now", 0);
+        // The release wrote the folder `run`, and the current program has written `now`.
         for table in ["jobs.csv", "metrics.csv", "servers.csv", "takeovers.csv"] {
             let [old, new] = ["run", "now"].map(|it| files.read(&format!("{it}/{table}")));
             let [old_columns, new_columns] = [&old, &new]
@@ -154,20 +156,26 @@ fn studies_are_merged_to_the_same_results() {
     }
 }
 
-/// A study that records no model revision is verified and then extended with more runs. A study
-/// that records one is from an earlier revision, so the command refuses to extend it.
+/// A study's revision is the version number of the simulator's behaviour when its runs were made.
+/// If a stored study records none, `compare` checks that it can reproduce the runs, and then adds
+/// more. Every revision that a stored study does record is older than the current one, so `compare`
+/// refuses to extend such a study.
 #[test]
 fn studies_are_extended_unless_their_revision_differs() {
     let extend_command = "compare site.toml --rules conventional,hardened --metric delivered --replications 3 --out study";
     for files in releases() {
-        let is_refused = files.read("study/study.json").contains("\"revision\"");
-        files.faxsim(extend_command, if is_refused { 2 } else { 0 });
+        let has_old_revision = files.read("study/study.json").contains("\"revision\"");
+        files.faxsim(extend_command, if has_old_revision { 2 } else { 0 });
         files.faxsim("merge study", 0);
+        // There are two policies, with two stored replications each, or three if the study was
+        // extended.
         let runs = files.read("study/runs.csv").lines().skip(1).count();
-        assert_eq!(runs, if is_refused { 4 } else { 6 }, "{}", files.release);
+        assert_eq!(runs, if has_old_revision { 4 } else { 6 }, "{}", files.release);
     }
 }
 
+/// An action log is a counterexample saved by `faxsim check` or `faxsim fuzz`. Exit code 1 means
+/// that replaying it violates an invariant.
 #[test]
 fn action_logs_replay_completely_and_end_in_a_violation() {
     for files in releases() {
@@ -208,6 +216,7 @@ fn wrapper_written_for_ce3e518_matches_the_wrapped_protocol() {
     let files = ReleaseFiles::new("ce3e518");
     fs::copy("scenarios/office-1993.toml", files.path("office.toml"))
         .expect("the file can be copied");
+    // The example registers its wrapper around `hardened` as the policy `mine`.
     for policy in ["mine", "hardened"] {
         let command_line = format!("run office.toml --set rules={policy} --out {policy}");
         files.run(&examples::path("compat-ce3e518"), &command_line, 0);
@@ -225,6 +234,6 @@ fn protocol_written_for_46c1795_can_be_run_and_checked() {
     let (files, program) = (ReleaseFiles::new("46c1795"), examples::path("compat-46c1795"));
     files.run(&program, "run site.toml --set rules=ring --out ring", 0);
     assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
-    // The example has a deliberate bug, which the search must find.
+    // The example's protocol, `ring`, has a deliberate bug, which the model checker must find.
     files.run(&program, "check --rules ring", 1);
 }

@@ -31,6 +31,7 @@ fn output_files(scenario: &str, options: &[&str]) -> BTreeMap<String, Vec<u8>> {
     files.collect()
 }
 
+/// Returns the names of the files whose contents differ. Both maps must have the same file names.
 fn differing_files(
     left: &BTreeMap<String, Vec<u8>>,
     right: &BTreeMap<String, Vec<u8>>,
@@ -71,9 +72,9 @@ fn different_seed_changes_the_output() {
     }
 }
 
-/// Returns the sorted paths, relative to `folder`, of all files under it with the extension
-/// `wanted`.
-fn find_files(folder: &Path, wanted: &str) -> Vec<PathBuf> {
+/// Returns the sorted paths, relative to `folder`, of all files under it that have
+/// `wanted_extension`.
+fn find_files(folder: &Path, wanted_extension: &str) -> Vec<PathBuf> {
     fn walk(folder: &Path, files: &mut Vec<PathBuf>) {
         for entry in fs::read_dir(folder).expect("the folder is readable") {
             let path = entry.expect("the directory entry is readable").path();
@@ -82,7 +83,7 @@ fn find_files(folder: &Path, wanted: &str) -> Vec<PathBuf> {
     }
     let mut files = Vec::new();
     walk(folder, &mut files);
-    files.retain(|path| path.extension().is_some_and(|extension| extension == wanted));
+    files.retain(|path| path.extension().is_some_and(|extension| extension == wanted_extension));
     let relative = files
         .iter()
         .map(|path| path.strip_prefix(folder).expect("the path is inside the folder").to_owned());
@@ -100,8 +101,9 @@ fn copy_files(from: &Path, to: &Path, extensions: &[&str]) {
     }
 }
 
-/// Runs `faxsim test` on every scenario in `folder`. For the scenarios under `reference`, only the
-/// golden records are checked; `tests/reference.rs` checks their theoretical values.
+/// Runs `faxsim test` on every scenario in `folder`. For the scenarios in the subfolder
+/// `reference`, only the golden records are checked; `tests/reference.rs` compares those scenarios
+/// with queueing theory.
 fn check_scenarios(folder: &Path, extra_args: &[&str]) {
     let scenarios = find_files(folder, "toml");
     assert_eq!(
@@ -146,8 +148,9 @@ fn scenarios_under_tests_match_expectations_and_golden_records() {
     check_scenarios(&root().join("tests/scenarios"), &[]);
 }
 
-/// The golden records for the examples under `scenarios/` are kept in a separate folder, to keep
-/// the examples uncluttered. `FAXSIM_BLESS=1` rewrites them, except under CI.
+/// The golden records of the examples under `scenarios/` are kept in a separate folder, so that
+/// they do not clutter the examples. The test copies both into one temporary folder.
+/// `FAXSIM_BLESS=1` rewrites the records, except under CI.
 #[test]
 fn example_scenarios_match_golden_records() {
     let combined = tempfile::tempdir().expect("a temporary folder");

@@ -6,10 +6,11 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::sync::LazyLock;
 
-/// The folder of example binaries. Builds them on first use, because `cargo test` skips them when
-/// limited to certain targets.
+/// The folder of example binaries. They are built on first use, because `cargo test` does not build
+/// examples when it is limited to certain targets.
 static EXAMPLES_DIR: LazyLock<PathBuf> = LazyLock::new(|| {
     let test_binary = env::current_exe().unwrap();
+    // The test binary is `<target dir>/<profile>/deps/<name>`.
     let profile_dir = test_binary.ancestors().nth(2).unwrap();
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["build", "--quiet", "--offline", "--examples", "--target-dir"]);
@@ -27,7 +28,7 @@ pub(crate) fn path(name: &str) -> PathBuf {
 }
 
 #[test]
-fn front_page_examples_run() {
+fn examples_named_in_crate_docs_run() {
     // The example, its arguments, and text that its output must contain.
     let cases: [(&str, &[&str], &str); 6] = [
         ("load-scenario", &[], "server server1: lines 2"),

@@ -1,7 +1,8 @@
-//! Measures the cost of the failure cases that the patent leaves open. Each case in the study
-//! scenario is enabled on its own, and run under the patent's protocol (`seed`) and under
-//! `hardened` with one and with two copies. `reports/regenerate` writes the results into the tables
-//! of `reports/policies.md`.
+//! Measures how many faxes are lost, duplicated, stuck, refused or late in the failure cases that
+//! the patent does not address. Each case in the study scenario is enabled on its own. It runs
+//! under the patent's protocol (the policy named `seed`), under `hardened` with one copy of each
+//! fax, and under `hardened` with two. `reports/regenerate` writes the results into the tables of
+//! `reports/policies.md`.
 
 use std::fmt::Write as _;
 use std::num::{NonZeroU32, NonZeroUsize};
@@ -18,8 +19,8 @@ const SCENARIO_PATH: &str = "scenarios/study/holes.toml";
 enum Impact {
     /// The patent's protocol loses or duplicates jobs, or leaves them stuck.
     HarmsPatent,
-    /// The patent's protocol fails in the same ways. In addition, a disk or server is lost
-    /// permanently, so `hardened` with one copy may lose jobs too.
+    /// As for `HarmsPatent`, but a disk or server is lost permanently, so `hardened` with one copy
+    /// may lose jobs too.
     DestroysOnlyCopy,
     /// The patent's protocol loses and duplicates no job, and leaves none stuck.
     Harmless,
@@ -28,9 +29,10 @@ enum Impact {
 use super::doc_figures;
 use Impact::{DestroysOnlyCopy, Harmless, HarmsPatent};
 
-/// The failure cases. Each name is the name prefix of the scenario's faults, traffic and drains
-/// that belong to the case. In these names, `asker` is the server that asks for help, and `helper`
-/// is the peer that takes over its fax.
+/// The failure cases. The scenario's faults, traffic and drains belong to a case if their names
+/// start with the case's name. In these names, `asker` is the server that asks for help, and
+/// `helper` is the peer that takes over its fax. A server that is `gone` has failed permanently,
+/// `room` is disk space, and `unit` is the fax modem.
 const FAILURE_CASES: [(&str, Impact); 17] = [
     ("helper-stops", HarmsPatent),
     ("helper-gone", DestroysOnlyCopy),
@@ -62,6 +64,8 @@ const STUCK: usize = 3;
 const REFUSED: usize = 4;
 const LATE: usize = 5;
 const IN_DOUBT: usize = 6;
+/// The metrics' names. `doubled` counts duplicates, and a job that is still `in_flight` when the
+/// run ends counts as stuck.
 const METRICS: [&str; 7] =
     ["offered", "lost", "doubled", "in_flight", "refused", "late", "in_doubt"];
 
@@ -83,6 +87,7 @@ impl CaseResults {
             .map(|value| value.expect("a count has a value in every run"))
     }
 
+    /// Returns the metric's sum over all runs.
     fn total(&self, policy: usize, metric: usize) -> f64 {
         self.values(policy, metric).sum()
     }
@@ -121,7 +126,7 @@ fn belongs_to_case(case: &str, entry: &str) -> bool {
 
 /// Runs every failure case under each policy, after a baseline case named `nothing`, which has no
 /// faults.
-fn measure() -> Vec<CaseResults> {
+fn run_all_cases() -> Vec<CaseResults> {
     let text = fs::read_to_string(SCENARIO_PATH)
         .unwrap_or_else(|error| panic!("{SCENARIO_PATH}: {error}"));
     let loaded = scenario::parse(SCENARIO_PATH, &text, &Overrides::default())
@@ -157,6 +162,7 @@ fn measure() -> Vec<CaseResults> {
     };
     let mut one_copy = run_study(&["seed", "hardened"], &[]);
     let mut two_copies = run_study(&["hardened"], &["settings.hardened.copies=2"]);
+    // Rows come case by case, and within a case in the order of the policies.
     let mut next_one_copy_row = || one_copy.next().expect("there is a row per case and policy");
     let results = cases.into_iter().map(|(case, impact)| CaseResults {
         case,
@@ -170,8 +176,8 @@ fn measure() -> Vec<CaseResults> {
     results.collect()
 }
 
-/// Formats a Markdown table with one row per case. `metrics` holds the index into [`METRICS`] and
-/// the heading of each column, and the columns are repeated for each policy.
+/// Formats a Markdown table with one row per case. Each element of `metrics` defines a column, as
+/// an index into [`METRICS`] and a heading. The columns are repeated for each policy.
 fn format_table(results: &[CaseResults], metrics: &[(usize, &str)]) -> String {
     let mut header = String::from("| failure case |");
     for policy in ["patent", "hardened", "two copies"] {
@@ -193,7 +199,7 @@ fn format_table(results: &[CaseResults], metrics: &[(usize, &str)]) -> String {
 #[test]
 #[ignore = "takes half a minute"]
 fn published_cost_of_failure_cases_that_the_patent_leaves_open() {
-    let results = measure();
+    let results = run_all_cases();
     let safety_table =
         format_table(&results, &[(LOST, "lost"), (DUPLICATED, "duplicates"), (STUCK, "stuck")]);
     let service_table = format_table(&results, &[(REFUSED, "rejected"), (LATE, "late")]);
@@ -205,6 +211,8 @@ fn published_cost_of_failure_cases_that_the_patent_leaves_open() {
             failures.push(format!("{case}: {expectation}"));
         }
     };
+    // Policy 0 is the patent's protocol, 1 is `hardened`, and 2 is `hardened` with two copies. A
+    // fax is harmed if it is lost, duplicated or stuck.
     for result in &results {
         let case = result.case;
         match result.impact {
@@ -237,7 +245,8 @@ fn published_cost_of_failure_cases_that_the_patent_leaves_open() {
                 case,
                 &format!("{copies}: only faxes in doubt are duplicated"),
             );
-            // Replicas can fill the only servers that have working lines.
+            // In the case `half-lines`, half of all lines are cut. Second copies can then fill the
+            // disks of the only servers whose lines still work.
             let may_get_stuck = copies == "two copies" && case == "half-lines";
             let none_stuck = result.total(policy, STUCK) == 0.0;
             require(none_stuck || may_get_stuck, case, &format!("{copies}: no fax is stuck"));

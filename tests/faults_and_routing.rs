@@ -1,5 +1,6 @@
-//! Events that a scenario imposes on the network (each kind of fault, and drains), and how callers
-//! and terminals choose a server (hunt groups, alternative numbers and server lists).
+//! Tests of the faults and drains (graceful shutdowns) that a scenario imposes on the network, and
+//! of how callers and terminals choose a server: by hunt groups, alternative numbers and server
+//! lists.
 
 use faxsim::protocol::{Message, Node};
 use faxsim::record::{JobCounts, Record};
@@ -8,7 +9,8 @@ use faxsim::simulation::{self, Departure, Observer, TraceEvent};
 use faxsim::units::{Span, Time};
 
 /// Two servers on a LAN, one terminal (a client PC) and one facsimile (a remote fax machine). Each
-/// test activates traffic and appends its own faults.
+/// test activates traffic and appends its own faults. Server 14 has index 0, and server 15 index 1.
+/// A caller that gets no answer retries after the default of three minutes.
 const NETWORK: &str = r#"
 length = "1 h"
 
@@ -72,7 +74,7 @@ impl EventLog {
 
     /// Returns the times at which a terminal or facsimile started sending a document to the server
     /// with index `server`: 0 for server 14, and 1 for server 15.
-    fn document_times_to(&self, server: u32) -> Vec<Span> {
+    fn document_times_to_server(&self, server: u32) -> Vec<Span> {
         self.times(|event| match event {
             TraceEvent::Departure(Departure { from, to: Node::Server(to), message, .. }) => {
                 to.0 == server
@@ -101,9 +103,12 @@ fn run(sections: &[&str], set: &[&str]) -> (Record, EventLog) {
     (finished.expect("the run is not cancelled").record(scenario), log)
 }
 
-/// A permanent failure of server 14's fax unit, without which it can neither make nor answer calls.
+/// A permanent failure of server 14's fax unit (its modem), without which it can neither make nor
+/// answer calls.
 const UNIT_FAULT: &str = "[[faults]]\nname = \"unit\"\npart = \"server14.unit\"\nat = \"0 s\"\n";
+/// Server 14 is down from the start, and never restarts unless a test appends a repair time.
 const CRASH: &str = "[[faults]]\nname = \"stop\"\npart = \"server14\"\nat = \"0 s\"\n";
+/// Server 14 takes no new jobs from minute 5 to minute 25, and shuts down once it has none left.
 const DRAIN: &str =
     "[[drains]]\nname = \"drain\"\nserver = \"server14\"\nat = \"5 min\"\nfor = \"20 min\"\n";
 
@@ -123,10 +128,11 @@ fn several_lines_fail_at_once_and_are_repaired_together() {
              repair-after = \"11 min\"\n"
         )
     };
-    for (lines, not_answered) in [(1, 0), (2, 1)] {
-        let (record, _) = run(&[&fault(lines)], &["received.active=true"]);
+    // The call comes at 10 min. If it is not answered, its retry comes after the repair.
+    for (failed_lines, not_answered) in [(1, 0), (2, 1)] {
+        let (record, _) = run(&[&fault(failed_lines)], &["received.active=true"]);
         assert_eq!(record.incoming, ONE_DELIVERED);
-        assert_eq!(record.servers[0].not_answered, not_answered, "{lines} of 2 lines fail");
+        assert_eq!(record.servers[0].not_answered, not_answered, "{failed_lines} of 2 lines fail");
     }
     let two_calls = ["received.active=true", "received.at=['12 min', '721 s']"];
     let (record, _) = run(&[&fault(2)], &two_calls);
@@ -143,10 +149,11 @@ fn line_stuck_off_hook_is_free_after_repair() {
     let (record, log) = run(&[hook_fault], &set);
     assert_eq!(record.incoming.delivered, 2);
     assert_eq!(record.servers[0].not_answered, 2);
-    let second_fax_start = log.document_times_to(0)[1];
+    let second_fax_start = log.document_times_to_server(0)[1];
     assert!((minutes(21)..minutes(22)).contains(&second_fax_start), "{second_fax_start}");
 }
 
+/// Server 15 takes the fax over only if it is submitted while server 14's image processing is slow.
 #[test]
 fn slowed_imaging_causes_a_takeover_until_repaired() {
     let slow = "[[faults]]\npart = \"server14.imaging\"\nat = \"0 s\"\nslows-to = 0.1\n\
@@ -157,12 +164,14 @@ fn slowed_imaging_causes_a_takeover_until_repaired() {
     assert_eq!((record.outgoing, record.takeovers.len()), (ONE_DELIVERED, 0));
 }
 
+/// The slowdown starts 0.7 s after the fax is submitted, while server 14 is working on it. The fax
+/// is delayed, but not handed over.
 #[test]
 fn slowed_imaging_finishes_the_work_in_progress() {
     let slow = "[[faults]]\nname = \"slow\"\npart = \"server14.imaging\"\nat = \"600700 ms\"\n\
                 slows-to = 0.1\n";
-    let first_send_seconds = |active: &str| {
-        let (record, log) = run(&[slow], &["sent.active=true", active]);
+    let first_send_seconds = |fault_option: &str| {
+        let (record, log) = run(&[slow], &["sent.active=true", fault_option]);
         assert_eq!((record.outgoing, record.takeovers.len()), (ONE_DELIVERED, 0));
         let send_times = log.times(|event| match event {
             TraceEvent::Departure(departure) => {
@@ -180,7 +189,8 @@ fn slowed_imaging_finishes_the_work_in_progress() {
 #[test]
 fn random_fault_time_lies_within_its_window() {
     let fault = "[[faults]]\npart = \"server14.unit\"\nbetween = [\"10 min\", \"50 min\"]\n";
-    let first_unanswered = |seed: u64| {
+    // A call comes every minute, so the first unanswered one shows when the fault began.
+    let first_unanswered_time = |seed: u64| {
         let seed_option = format!("seed={seed}");
         let set = ["received.active=true", "received.redials=0", "received.at=0 s", &seed_option];
         let call_times: Vec<_> = (0..60).map(|minute| format!("'{minute} min'")).collect();
@@ -189,10 +199,10 @@ fn random_fault_time_lies_within_its_window() {
         let (_, log) = run(&[fault], &set);
         log.times(|event| matches!(event, TraceEvent::NotAnswered { .. }))[0]
     };
-    let times: Vec<_> = (1..9).map(first_unanswered).collect();
+    let times: Vec<_> = (1..9).map(first_unanswered_time).collect();
     assert!(times.iter().all(|at| (minutes(10)..=minutes(51)).contains(at)), "{times:?}");
     assert!(times.iter().any(|at| *at != times[0]), "the time varies with the seed");
-    assert_eq!(first_unanswered(1), times[0], "the same seed gives the same time");
+    assert_eq!(first_unanswered_time(1), times[0], "the same seed gives the same time");
 }
 
 #[test]
@@ -207,22 +217,30 @@ fn inactive_entries_have_no_effect() {
 
 #[test]
 fn first_available_server_of_a_hunt_group_answers() {
+    // `seed` is the patent's protocol. The option `pc52.number=ward` makes callers dial the hunt
+    // group.
     for policy in ["rules=conventional", "rules=seed"] {
         let set = [policy, "received.active=true", "pc52.number=ward"];
         let (record, log) = run(&[], &set);
         assert_eq!(record.incoming, ONE_DELIVERED);
-        assert_eq!((log.document_times_to(0).len(), log.document_times_to(1).len()), (1, 0));
+        assert_eq!(
+            (log.document_times_to_server(0).len(), log.document_times_to_server(1).len()),
+            (1, 0)
+        );
         for fault in [UNIT_FAULT, CRASH] {
             let (record, log) = run(&[fault], &set);
             assert_eq!((record.incoming, record.servers[0].not_answered), (ONE_DELIVERED, 0));
-            assert_eq!((log.document_times_to(0).len(), log.document_times_to(1).len()), (0, 1));
+            assert_eq!(
+                (log.document_times_to_server(0).len(), log.document_times_to_server(1).len()),
+                (0, 1)
+            );
         }
     }
     let set = ["received.active=true", "pc52.number=ward", "server14.lines=1"];
     let (record, log) = run(&[], &[&set[..], &["received.at=['10 min', '601 s']"]].concat());
     assert_eq!(record.incoming.delivered, 2);
     assert_eq!(
-        (log.document_times_to(0).len(), log.document_times_to(1).len()),
+        (log.document_times_to_server(0).len(), log.document_times_to_server(1).len()),
         (1, 1),
         "one line each"
     );
@@ -233,8 +251,9 @@ fn retries_rotate_through_alternative_numbers() {
     let set = ["received.active=true", "received.other-numbers=['server15']"];
     let (record, log) = run(&[UNIT_FAULT], &set);
     assert_eq!((record.incoming, record.servers[0].not_answered), (ONE_DELIVERED, 1));
-    let at = log.document_times_to(1)[0];
+    let at = log.document_times_to_server(1)[0];
     assert!((minutes(13)..minutes(14)).contains(&at), "{at}");
+    // Now the fax units of both servers fail.
     let (record, _) =
         run(&[UNIT_FAULT, &UNIT_FAULT.replace("14", "15").replace("\"unit\"", "\"two\"")], &set);
     assert_eq!(record.incoming.refused, 1);
@@ -248,8 +267,8 @@ fn drained_server_stops_when_empty_and_accepts_no_jobs() {
     let (record, log) = run(&[DRAIN], &set);
     assert_eq!(log.drain_stop_times(), [minutes(5) + Span::from_secs(1)]);
     assert_eq!((record.incoming, record.outgoing), (ONE_DELIVERED, ONE_DELIVERED));
-    assert_eq!(log.document_times_to(1).len(), 1, "the call goes to the other server");
-    let submitted_at = log.document_times_to(0)[0];
+    assert_eq!(log.document_times_to_server(1).len(), 1, "the call goes to the other server");
+    let submitted_at = log.document_times_to_server(0)[0];
     assert_eq!(submitted_at, minutes(25), "the terminal waits for its only server");
 }
 
@@ -268,6 +287,8 @@ fn draining_server_stays_up_while_it_has_work() {
     );
 }
 
+/// The crash lasts from minute 10 to minute 25. The drain ends at minute 10 in the first run and at
+/// minute 27 in the second, where the call at minute 26 therefore goes unanswered.
 #[test]
 fn server_restarts_only_after_both_fault_and_drain_end() {
     let crash = format!("{CRASH}repair-after = \"15 min\"\n");
@@ -278,6 +299,8 @@ fn server_restarts_only_after_both_fault_and_drain_end() {
     assert_eq!((record.incoming, record.servers[0].not_answered), (ONE_DELIVERED, 1));
 }
 
+/// Options that submit one fax at 10 min, from a terminal that can fail over from server 14 to
+/// server 15.
 const FAILOVER_OPTIONS: [&str; 3] =
     ["rules=hardened", "sent.active=true", "pc52.server=['server14', 'server15']"];
 
@@ -285,7 +308,7 @@ const FAILOVER_OPTIONS: [&str; 3] =
 fn terminal_submits_to_its_first_available_server() {
     let submissions_per_server = |sections: &[&str], set: &[&str]| {
         let (_, log) = run(sections, &[&FAILOVER_OPTIONS[..], set].concat());
-        [0, 1].map(|server| log.document_times_to(server).len())
+        [0, 1].map(|server| log.document_times_to_server(server).len())
     };
     assert_eq!(submissions_per_server(&[], &[]), [1, 0]);
     assert_eq!(submissions_per_server(&[CRASH], &[]), [0, 1]);
@@ -293,20 +316,24 @@ fn terminal_submits_to_its_first_available_server() {
     assert_eq!(
         submissions_per_server(&[CRASH], &["rules=seed"]),
         [0, 0],
-        "under this policy, a terminal uses only its first server"
+        "under the patent's protocol, a terminal uses only its first server"
     );
 }
 
+/// Server 14 crashes 200 ms into the submission.
 #[test]
 fn interrupted_submission_goes_to_the_next_server() {
     let (_, log) = run(&[CRASH], &[&FAILOVER_OPTIONS[..], &["stop.at=600200 ms"]].concat());
-    assert_eq!(log.document_times_to(0), [minutes(10)]);
-    assert_eq!(log.document_times_to(1), [minutes(10) + Span::from_millis(200)]);
+    assert_eq!(log.document_times_to_server(0), [minutes(10)]);
+    assert_eq!(log.document_times_to_server(1), [minutes(10) + Span::from_millis(200)]);
 }
 
 #[test]
 fn pending_submission_goes_to_the_first_server_to_restart() {
     let second_crash = "[[faults]]\npart = \"server15\"\nat = \"0 s\"\nrepair-after = \"20 min\"\n";
     let (_, log) = run(&[CRASH, second_crash], &FAILOVER_OPTIONS);
-    assert_eq!((log.document_times_to(0).len(), log.document_times_to(1)), (0, vec![minutes(20)]));
+    assert_eq!(
+        (log.document_times_to_server(0).len(), log.document_times_to_server(1)),
+        (0, vec![minutes(20)])
+    );
 }

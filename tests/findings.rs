@@ -1,4 +1,5 @@
-//! Checks that the findings quoted in the README match a fresh study of the 1993 office.
+//! Checks that the results quoted in the README match a fresh policy comparison for the example
+//! scenario `office-1993.toml`.
 
 use std::process::Command;
 
@@ -8,6 +9,7 @@ use tempfile::TempDir;
 
 /// Returns the study's result row for one variation, policy and metric.
 fn find_row<'f>(study: &'f Value, [variation, policy, metric]: [&str; 3]) -> &'f Value {
+    // In the JSON, `found` holds the result rows and `rules` names a row's policy.
     let rows = study["found"].as_array().expect("`found` is an array");
     let is_match = |row: &&Value| {
         row["variation"] == variation && row["rules"] == policy && row["metric"] == metric
@@ -15,12 +17,13 @@ fn find_row<'f>(study: &'f Value, [variation, policy, metric]: [&str; 3]) -> &'f
     rows.iter().find(is_match).unwrap_or_else(|| panic!("{policy} at {variation} has no {metric}"))
 }
 
-/// Formats the absolute value of a mean with the half-width of its confidence interval.
-fn format_estimate(json: &Value) -> String {
+/// Formats the absolute value of the mean in `estimate`, with the half-width of its confidence
+/// interval.
+fn format_estimate(estimate: &Value) -> String {
     let number = |json: &Value| json.as_f64().expect("a number");
-    let half_width = (number(&json["interval"][1]) - number(&json["interval"][0])) / 2.0;
+    let half_width = (number(&estimate["interval"][1]) - number(&estimate["interval"][0])) / 2.0;
     let decimals = usize::from(half_width < 9.5);
-    format!("{:.decimals$} ± {half_width:.decimals$}", number(&json["mean"]).abs())
+    format!("{:.decimals$} ± {half_width:.decimals$}", number(&estimate["mean"]).abs())
 }
 
 #[test]
@@ -34,14 +37,15 @@ fn published_findings_for_the_office() {
     showcase::publish(folder.path(), "reports/office-1993-study");
     browser::assert_printed_sheets(folder.path(), 2);
     let row_for = |policy, load, metric| find_row(&study, [load, policy, metric]);
-    // Returns the faxes rejected by standalone servers, and how many fewer `hardened` rejects.
+    // Returns how many faxes standalone servers (the policy `conventional`) reject, and how many
+    // fewer `hardened` rejects. A row's `difference` compares it with standalone servers.
     let format_rejections = |load| {
         let row = row_for("hardened", load, "refused");
         assert_eq!(row["difference"]["verdict"], "better", "{load}");
         [row_for("conventional", load, "refused"), &row["difference"]].map(format_estimate)
     };
-    let [rejected_standalone, saved] = format_rejections("load=1.0");
-    let [rejected_standalone_2x, saved_2x] = format_rejections("load=2.0");
+    let [rejected_standalone, fewer_rejected] = format_rejections("load=1.0");
+    let [rejected_standalone_2x, fewer_rejected_2x] = format_rejections("load=2.0");
     let delivery_p95 = row_for("hardened", "load=2.0", "outgoing.delivery_time.p95");
     assert_eq!(delivery_p95["difference"]["verdict"], "better");
     let ideal = row_for("ideal-pool", "load=2.0", "refused");
@@ -51,8 +55,8 @@ fn published_findings_for_the_office() {
         "the ideal pool is a lower bound"
     );
     let text = format!(
-        "In the example office, three standalone servers reject {rejected_standalone} faxes a day, and `hardened` rejects {saved} fewer. \
-         At twice the load they reject {rejected_standalone_2x}, and `hardened` {saved_2x} fewer. The 95th percentile of outgoing \
+        "In the example office, three standalone servers reject {rejected_standalone} faxes a day, and `hardened` rejects {fewer_rejected} fewer. \
+         At twice the load they reject {rejected_standalone_2x}, and `hardened` {fewer_rejected_2x} fewer. The 95th percentile of outgoing \
          delivery time is then {} s under `hardened`, and {} s longer standalone. Even `ideal-pool` rejects {} at that \
          load. (± is a 95 % confidence interval.)",
         format_estimate(delivery_p95),

@@ -1,5 +1,7 @@
-//! End-to-end tests of `faxsim new --from-log`: a simulated site writes a log, a model is fitted to
-//! the first part of the log, and the model's output is compared with the rest.
+//! End-to-end tests of `faxsim new --from-log`, which fits a model (a scenario) to the call log of
+//! a real site. Here a simulated site writes the log. The model is fitted to the first part of the
+//! log, and its output is compared with the rest. The last tests check that the model reveals no
+//! confidential names or numbers.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -13,6 +15,7 @@ struct CallRow<'l> {
     /// Minutes since the start of the month.
     minute: f64,
     is_outgoing: bool,
+    /// Identifies the fax, which may take several calls.
     job: &'l str,
     pages: f64,
     /// The duration of the call.
@@ -43,9 +46,10 @@ fn parse_rows(text: &str) -> Vec<CallRow<'_>> {
     text.lines().map(parse_row).collect()
 }
 
-/// Returns the number of faxes, the number of pages, the busy line minutes, and the 95th percentile
-/// of outgoing delivery time in seconds. Each is paired with its relative sampling error (95 %
-/// confidence, compound Poisson), which is zero for the percentile.
+/// Returns four statistics: the number of faxes, the number of pages, the total call time in
+/// minutes, and the 95th percentile of outgoing delivery time in seconds. Each of the three totals
+/// is paired with its relative sampling error, at 95 % confidence for a compound Poisson sum. The
+/// percentile's error is not estimated, and is given as zero.
 fn summarize(rows: &[CallRow<'_>]) -> [(f64, f64); 4] {
     #[derive(Default)]
     struct FaxTotals {
@@ -92,8 +96,8 @@ fn faxsim(dir: &Path, command_line: &str) -> String {
     String::from_utf8(output.stdout).expect("the output is UTF-8")
 }
 
-/// Returns a built-in scenario without its faults and expectations, and with the same traffic every
-/// day.
+/// Returns the text of a built-in scenario without its faults and expectations. Traffic whose rate
+/// changes in `stages` is made to repeat them every day.
 fn fault_free_scenario(name: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios").join(name);
     let text = fs::read_to_string(path).expect("the scenario file is readable");
@@ -109,8 +113,9 @@ fn fault_free_scenario(name: &str) -> String {
     paragraphs.collect::<Vec<_>>().join("\n\n") + "\n"
 }
 
-/// Converts xferfaxlog rows to FreeSWITCH call detail records, which identify neither faxes nor
-/// pages. Each fax gets a unique remote number.
+/// Converts xferfaxlog rows to FreeSWITCH call detail records. Such a record has no page count, and
+/// no job ID to show which calls belong to the same fax. Each fax is therefore given its own remote
+/// number.
 fn to_freeswitch_records(rows: &[&str]) -> String {
     let format_date = |seconds: f64| {
         let units = [86_400.0, 3_600.0, 60.0, 1.0];
@@ -128,16 +133,17 @@ fn to_freeswitch_records(rows: &[&str]) -> String {
         } else {
             (&*remote_number, "5550100")
         };
-        // The log has only minutes, so spread the calls over the seconds of each minute.
+        // The log's times are rounded to the minute, so spread the calls over the seconds of each
+        // minute.
         let start = row.minute * 60.0 + (index * 17 % 60) as f64;
         let end = start + row.duration_seconds;
-        let (answer, cause) = match (row.is_successful, line.contains("Busy")) {
+        let (answer_time, hangup_cause) = match (row.is_successful, line.contains("Busy")) {
             (true, _) => (format_date(start), "NORMAL_CLEARING"),
             (false, true) => (String::new(), "USER_BUSY"),
             (false, false) => (String::new(), "NO_ANSWER"),
         };
         format!(
-            "\"\",\"{from}\",\"{to}\",\"public\",\"{}\",\"{answer}\",\"{}\",\"{}\",\"{}\",\"{cause}\",\"\",\"\",\"\"\n",
+            "\"\",\"{from}\",\"{to}\",\"public\",\"{}\",\"{answer_time}\",\"{}\",\"{}\",\"{}\",\"{hangup_cause}\",\"\",\"\",\"\"\n",
             format_date(start),
             format_date(end),
             row.duration_seconds,
@@ -160,9 +166,9 @@ fn assert_model_predicts_site(name: &str, training_days: u32, test_days: u32, ru
     );
 }
 
-/// Like [`assert_model_predicts_site`], but `format_log` converts the training rows to the format
-/// that the model is fitted from. The predicted number of pages is checked only if that format
-/// `has_page_counts`.
+/// Like [`assert_model_predicts_site`], but `format_log` converts the training rows to the log
+/// format from which the model is fitted. `has_page_counts` says whether that format includes page
+/// counts. If it does not, the predicted number of pages is not checked.
 fn assert_model_predicts_site_with_format(
     name: &str,
     (training_days, test_days): (u32, u32),
@@ -181,6 +187,7 @@ fn assert_model_predicts_site_with_format(
     let is_training = |row: &CallRow<'_>| row.minute < split_minute;
     let training_rows: Vec<_> =
         text.lines().zip(&all_rows).filter(|(_, row)| is_training(row)).map(|it| it.0).collect();
+    // The file `early` holds the training part of the log.
     fs::write(dir.join("early"), format_log(&training_rows)).expect("the file can be written");
     let test_rows: Vec<_> = all_rows.into_iter().filter(|row| !is_training(row)).collect();
     let expected = summarize(&test_rows);
@@ -213,7 +220,8 @@ fn assert_model_predicts_site_with_format(
             .flat_map(|worker| worker.join().expect("the worker does not panic"))
             .collect()
     });
-    // The allowed relative error of each value of `summarize`, unless its sampling error is larger.
+    // The allowed relative error of each statistic from `summarize`. If a statistic's sampling
+    // error is larger, that is allowed instead.
     let tolerances = [0.03, 0.03, 0.03, 0.10];
     let labels = ["faxes", "pages", "line minutes", "95 % delivered within"];
     for (index, (label, tolerance)) in labels.into_iter().zip(tolerances).enumerate() {
@@ -262,7 +270,9 @@ fn hospital_model_predicts_the_following_week() {
     assert_model_predicts_site("hospital-2026.toml", 21, 7, 100);
 }
 
-/// Uses the logs of two servers, which contain confidential names and numbers.
+/// Fits a model to the logs of two servers. By default, the model contains neither the servers'
+/// names, which come from the file names, nor any user name or phone number. `--keep-names` keeps
+/// the servers' names, but still omits the user's.
 #[test]
 fn server_names_are_kept_only_with_keep_names() {
     let folder = tempfile::tempdir().expect("a temporary folder can be created");
@@ -278,8 +288,8 @@ fn server_names_are_kept_only_with_keep_names() {
         .expect("the file can be written");
     let logs = "--from-log north.xferfaxlog south.xferfaxlog";
     let model = faxsim(folder.path(), &format!("new {logs}"));
-    for secret in ["north", "south", "anna", "clinic", "555"] {
-        assert!(!model.contains(secret), "{secret}: {model}");
+    for confidential_text in ["north", "south", "anna", "clinic", "555"] {
+        assert!(!model.contains(confidential_text), "{confidential_text}: {model}");
     }
     assert!(model.contains("[servers.server1]\nlan = \"lan\"\nlines = 2 "), "{model}");
     let named = faxsim(folder.path(), &format!("new --keep-names {logs}"));

@@ -1,9 +1,14 @@
-//! Tests of the fuzzer, which runs the full simulation with random traffic and faults. Runs depend
-//! only on their seeds. They find the jobs that the patent's protocol (the policy named `seed`)
-//! loses, and they find no violation in `hardened`. Counterexamples are shrunk and can be replayed.
+//! Tests of the fuzzer, which runs the full simulation with random traffic and faults. A run
+//! depends only on its random seed. The fuzzer finds jobs that the patent's protocol loses, and
+//! finds no violation in `hardened`. Counterexamples are shrunk and can be replayed.
 //!
 //! A plan is the list of actions (settings, traffic and faults) of one run. A trial is one run of a
-//! plan, and a campaign is a series of trials with consecutive seeds.
+//! plan, and a campaign is a series of trials with consecutive seeds. The policy name `"seed"`
+//! means the patent's protocol, and has nothing to do with random seeds.
+//!
+//! In the fuzzer's results, `broken` holds the violations, `law` names the violated invariant,
+//! `marks` holds the coverage counts, and `twice` counts the runs repeated to check determinism.
+//! `tests/fixtures/README.md` describes the stored logs that the regression tests replay.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -32,9 +37,14 @@ fn office_with(overrides: Vec<String>) -> BaseNetwork {
     BaseNetwork::new("office.toml", &loaded.expect("the office scenario is valid"))
 }
 
-fn run_campaign(network: &BaseNetwork, seed: u64, runs: u64, threads: usize) -> CampaignResult {
+fn run_campaign(
+    network: &BaseNetwork,
+    first_seed: u64,
+    runs: u64,
+    threads: usize,
+) -> CampaignResult {
     let threads = NonZeroUsize::new(threads).expect("the thread count is not zero");
-    let config = CampaignConfig { seed, runs, threads, only_first: false };
+    let config = CampaignConfig { seed: first_seed, runs, threads, only_first: false };
     campaign::run(network, config, &mut |_| true).expect("the plans are valid for the network")
 }
 
@@ -69,8 +79,8 @@ fn hardened_has_no_violations_and_reaches_every_coverage_point() {
     assert_eq!(missing, [""; 0]);
 }
 
-/// Workstation 54 submits a document while its home server has failed permanently and its other
-/// server is draining. The document must move to the other server once the drain ends.
+/// Workstation 54 submits a document while its first server has failed permanently and its second
+/// server is draining. The document must go to the second server once the drain ends.
 #[test]
 fn document_moves_to_a_server_after_its_drain_ends() {
     let lines = [
@@ -103,8 +113,8 @@ fn parse_plan(seed: u64, hours: u64, lines: &[&str]) -> FuzzPlan {
 }
 
 /// A circulating document is passed from each recipient to the next. The second recipient's only
-/// server fails permanently, so the document never reaches the third recipient. That is not a
-/// violation.
+/// server fails permanently, so the document never reaches the third recipient. The fuzzer must not
+/// report that as a violation.
 #[test]
 fn circulating_document_may_wait_for_an_earlier_recipient() {
     let circulation = r#"traffic at = "5 s", documents = "order", from = "ws54", to = ["pc53", "ws55", "fax57"], service = "circulation""#;
@@ -112,8 +122,9 @@ fn circulating_document_may_wait_for_an_earlier_recipient() {
     assert_eq!(find_violation(1, 11, &lines), None);
 }
 
-/// In a ring of four servers, one server has a dead neighbour and a neighbour too small to hold a
-/// replica. The fourth server is large enough, but is not a neighbour.
+/// In a ring of four servers, each server's peers are its two neighbours. Server `fax2` has one
+/// dead neighbour, and one whose disk is too small for a replica. The fourth server has enough
+/// space, but is not a neighbour. The document therefore waits, which is not a violation.
 #[test]
 fn document_may_wait_for_a_peer_that_can_hold_its_replica() {
     let text = r#"
@@ -148,9 +159,10 @@ fn document_may_wait_for_a_peer_that_can_hold_its_replica() {
     assert_eq!(violation, None);
 }
 
-/// Two servers are left. One is too small to hold a replica of some large documents (drawings), so
-/// their terminals keep resubmitting them. Meanwhile the drawings occupy the space on the other
-/// server that a smaller document is waiting for.
+/// Only two servers are still up, and each holds the other's replicas. One has too little space for
+/// a replica of a large document (a drawing), so drawings are rejected and their terminals keep
+/// resubmitting them. On the other server, these drawings must not keep occupying the space that a
+/// smaller document is waiting for.
 #[test]
 fn oversized_documents_do_not_block_others() {
     let lines = action_lines(include_str!("fixtures/kept-out.log"));
@@ -172,49 +184,54 @@ fn server_hangs_up_on_learning_the_fax_was_already_sent() {
     assert_eq!(find_violation(115_775, 11, &lines), None);
 }
 
-/// A server has taken over a job and is calling. The terminal resubmits the job, which expires
-/// before it is accepted.
+/// A server has taken over a fax and is dialling its recipient. The terminal resubmits the fax,
+/// which then expires before the server has accepted it. The server must hang up before deleting
+/// the fax.
 #[test]
 fn server_hangs_up_when_dropping_an_unaccepted_fax() {
     let lines = action_lines(include_str!("fixtures/expired-during-call.log"));
     assert_eq!(find_violation(234_265, 11, &lines), None);
 }
 
-/// A terminal misses the acceptance of its fax and fails over to another server. Both servers have
-/// the same mirror, the peer that holds their replicas.
+/// A terminal never learns that its fax was accepted, and fails over to another server. Both
+/// servers have the same mirror, the peer that holds their replicas. The first server must not
+/// displace the second server's replica there.
 #[test]
 fn server_abandoned_by_its_client_displaces_no_replica() {
     let lines = action_lines(include_str!("fixtures/copy-displaced.log"));
     assert_eq!(find_violation(326_328, 11, &lines), None);
 }
 
-/// The owner of a received fax holds no copy of it, and the server with the replica fails
-/// permanently. The terminal gets the fax from another server.
+/// The owner of a received fax (the server that deals with its terminal) holds no copy of it, and
+/// the server with the replica fails permanently. Meanwhile the terminal gets the fax from a third
+/// server. In the first log that server is a helper, which stored the fax for the owner. In the
+/// second log the fax has changed owners twice.
 #[test]
 fn owner_learns_from_terminal_that_the_fax_was_delivered() {
     let helper_case = action_lines(include_str!("fixtures/helper-not-heeded.log"));
     assert_eq!(find_violation(420_726, 11, &helper_case), None);
-    let successor_case = action_lines(include_str!("fixtures/taken-over-twice.log"));
-    assert_eq!(find_violation(937_049, 11, &successor_case), None);
+    let new_owner_case = action_lines(include_str!("fixtures/taken-over-twice.log"));
+    assert_eq!(find_violation(937_049, 11, &new_owner_case), None);
 }
 
-/// A helper (a peer that has taken over a fax) sends a dead server's document, and dies before the
-/// client is notified.
+/// A helper (a peer that has taken over a fax) sends the fax of a server that has died. The helper
+/// then dies too, before the client is notified.
 #[test]
 fn result_survives_the_death_of_its_helper() {
     let lines = action_lines(include_str!("fixtures/result-with-one.log"));
     assert_eq!(find_violation(715_073, 11, &lines), None);
 }
 
-/// A message about a later replica, of another document, must not affect the replica that is still
-/// in transit.
+/// While a server is receiving one document's replica, it is asked about a later replica of another
+/// document. It must still accept the first.
 #[test]
 fn replica_in_transit_is_accepted_after_query_about_later_one() {
     let lines = action_lines(include_str!("fixtures/earlier-copy-refused.log"));
     assert_eq!(find_violation(985_549, 11, &lines), None);
 }
 
-/// The omniscient dispatcher also survives failures of servers, disks and LANs.
+/// `ideal-pool`, in which an omniscient dispatcher assigns all faxes, survives failures of servers,
+/// disks and LANs.
 #[test]
 fn ideal_pool_has_no_violations() {
     assert_eq!(run_campaign(&office("ideal-pool"), 1, 300, 2).broken, []);
@@ -224,9 +241,11 @@ fn ideal_pool_has_no_violations() {
 fn every_policy_fuzzes_deterministically_without_panics() {
     for policy in scenario::rule_names() {
         let result = run_campaign(&office(policy), 1, 10, 2);
-        let harness_invariants = ["nothing panics", DETERMINISM];
-        let failure =
-            result.broken.iter().find(|(_, violation)| harness_invariants.contains(&violation.law));
+        let policy_independent_invariants = ["nothing panics", DETERMINISM];
+        let failure = result
+            .broken
+            .iter()
+            .find(|(_, violation)| policy_independent_invariants.contains(&violation.law));
         assert_eq!(failure, None, "{policy}");
     }
 }
@@ -303,6 +322,8 @@ fn every_kind_of_partition_is_generated() {
     let (mut isolated, mut two_way, mut one_way) = (0, 0, 0);
     for seed in 1..=200 {
         let actions = generator::plan(&network, seed).actions;
+        // A disturbance is a period of message faults. One that is not limited to certain
+        // `messages` is a partition.
         let is_partition = |it: &&PlanAction| {
             it.kind == PlanActionKind::Disturbance && !it.keys.contains_key("messages")
         };
@@ -315,9 +336,9 @@ fn every_kind_of_partition_is_generated() {
         };
         for partition in &partitions {
             let has_reverse = partitions.iter().any(|other| is_reverse(partition, other));
-            let matching_keys =
+            let specified_ends =
                 ["from", "to"].iter().filter(|end| partition.keys.contains_key(**end));
-            match (matching_keys.count(), has_reverse) {
+            match (specified_ends.count(), has_reverse) {
                 (1, true) => isolated += 1,
                 (2, true) => two_way += 1,
                 (2, false) => one_way += 1,
@@ -348,8 +369,8 @@ fn appended_random_actions_come_after_existing_ones() {
     assert!(seconds.fold(f64::MAX, f64::min) >= 2.0 * 86_400.0);
 }
 
-/// The first line alone is invalid: it sets the disk size below the default low-water mark, which
-/// the second line lowers.
+/// The first action is invalid on its own, because it makes the disk smaller than its low-water
+/// mark (the free space at which the disk counts as full). The second action lowers that mark.
 #[test]
 fn interdependent_settings_are_replayed_together() {
     let dir = tempfile::tempdir().expect("a temporary folder can be created");
@@ -414,7 +435,9 @@ fn permanent_failures_stay_within_the_fault_model() {
         let plan = generator::plan(&network, seed);
         let faults: Vec<_> =
             plan.actions.iter().filter(|it| it.kind == PlanActionKind::Fault).collect();
-        // A death is a server failure that is never repaired.
+        // A death is a server failure that is never repaired. A plan with a death must stay within
+        // what `hardened` tolerates: no disk fails, every fax has two copies, and every terminal
+        // can fail over to every server.
         let deaths = faults.iter().filter(|it| !it.keys.contains_key("repair-after")).count();
         if deaths == 0 {
             continue;
@@ -440,7 +463,7 @@ fn permanent_failures_stay_within_the_fault_model() {
         assert!(scenario.terminals.iter().all(|it| it.servers.len() == scenario.servers.len()));
     }
     assert!(plans_with_death > runs / 10, "{plans_with_death}");
-    // Other protocols are not designed for permanent failures, so their plans contain none.
+    // The patent's protocol is not designed for permanent failures, so its plans contain none.
     let patent = office("seed");
     let actions = (1..=runs).flat_map(|seed| generator::plan(&patent, seed).actions);
     assert!(
@@ -466,11 +489,12 @@ fn published_example_of_a_random_run() {
     let output = faxsim.args(arguments).current_dir(dir.path()).output().expect("faxsim runs");
     assert_eq!(output.status.code(), Some(1), "{output:?}");
     let text = String::from_utf8(output.stdout).expect("the output is UTF-8");
-    let (finding, _) = text.split_once("\n1 run with ").expect("the output ends with a summary");
+    let (violation_report, _) =
+        text.split_once("\n1 run with ").expect("the output ends with a summary");
     doc_figures::check_section(
         "docs/protocol-testing.md",
         "found",
-        &format!("```text\n{finding}```\n"),
+        &format!("```text\n{violation_report}```\n"),
     );
     let seed = command.split_whitespace().skip_while(|&word| word != "--seed").nth(1);
     let chart = dir.path().join(format!("found/{}.svg", seed.expect("the command has a seed")));

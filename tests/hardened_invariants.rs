@@ -1,14 +1,21 @@
 //! Property tests of the `hardened` protocol. Each case is a random walk: a group of servers runs
 //! the real protocol code, without a clock, through random faults, crashes, restarts, and lost,
-//! duplicated and reordered messages. The invariants are: no accepted job is lost, no client is
-//! notified twice, no duplicate delivery goes undetected, every wait has a timer, and once the
-//! faults are repaired every job completes and nothing leaks. The last tests show that the same
-//! walks find violations in the patent's protocol and in every mutant (a deliberately injected
-//! bug).
+//! duplicated and reordered messages. The main invariants are:
+//!
+//! - No accepted job (fax) is lost.
+//! - A client gets conflicting results for a job only if the job is in doubt, meaning that no
+//!   server can tell whether it was delivered.
+//! - No duplicate delivery goes undetected.
+//! - Every wait has a timer.
+//! - Once the faults are repaired, every job completes and nothing leaks.
+//!
+//! The last three tests show that such walks do find violations, in the patent's protocol and in
+//! every mutant (a deliberately injected bug).
 //!
 //! A failing case prints the shortest log found, one action per line, in the format that
-//! `faxsim replay` reads. The cases are the same in every run. Set the environment variable
-//! `FAXSIM_LAWS_SEED` to generate different ones:
+//! `faxsim replay` reads. The cases are the same in every run. To generate different cases for the
+//! `invariants_hold_...` tests, set the environment variable `FAXSIM_LAWS_SEED` ("laws" means
+//! invariants):
 //!
 //! ```sh
 //! for seed in $(seq 100); do FAXSIM_LAWS_SEED=$seed cargo test --release hardened_invariants::; done
@@ -26,6 +33,7 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{RngSeed, TestRunner};
 
+/// Returns the `hardened` policy with `copies` copies of each fax and the given delivery guarantee.
 fn hardened(copies: u32, delivery: Delivery) -> Rules {
     let span = Span::from_secs(30);
     Rules::Hardened(HardenedSettings {
@@ -35,7 +43,8 @@ fn hardened(copies: u32, delivery: Delivery) -> Rules {
         lease: span,
         ask_again_after: span,
         confirm_after: span,
-        // Long enough that no server is declared dead merely because it cannot be called.
+        // If a server cannot place a probe call to a silent peer for this long, it declares the
+        // peer dead without one. The value is so large that this does not happen in a walk.
         check_after: Span::from_secs(36_000),
         heartbeat: span,
         misses: 3,
@@ -81,8 +90,10 @@ fn budget() -> impl Strategy<Value = Budget> {
     )
 }
 
+/// Generates a job for one of the terminals, of which there is one per server.
 fn offered_job(servers: u32) -> impl Strategy<Value = JobSpec> {
-    // 0 is outgoing, 1 is incoming and 2 is internal. Repetition sets the weights.
+    // 0 is outgoing, 1 is incoming and 2 is internal (from client to client). Repetition sets the
+    // weights.
     let kind = prop::sample::select(vec![0, 0, 0, 1, 1, 1, 2]);
     let options = (0..3_u8, prop::bool::weighted(0.2), prop::bool::weighted(0.2))
         .prop_map(|(priority, deferred, expires)| JobOptions { priority, deferred, expires });
@@ -96,8 +107,8 @@ fn offered_job(servers: u32) -> impl Strategy<Value = JobSpec> {
     })
 }
 
-/// Generates the parameters of a walk: the servers' lines and disk space, the jobs, and the fault
-/// budget.
+/// Generates the parameters of a walk: the servers' lines and disk space (in pages), the limit on
+/// call attempts, the jobs, and the fault budget.
 fn setting(rules: Rules, servers: u32) -> impl Strategy<Value = Setting> {
     let jobs = prop::collection::vec(offered_job(servers), 1..5);
     (1..3_u32, 3..13_u32, 1..3_u32, jobs, budget()).prop_map(
@@ -126,6 +137,7 @@ fn choices() -> impl Strategy<Value = Vec<u32>> {
     prop::collection::vec(any::<u32>(), 30..150)
 }
 
+/// Runs one walk, and fails with a shortened log if it violates an invariant.
 fn check_walk(
     setting: &Setting,
     weights: &ActionWeights,
@@ -138,7 +150,7 @@ fn check_walk(
     }
 }
 
-/// Returns the seed from which all cases are generated.
+/// Returns the seed from which the cases of the `invariants_hold_...` tests are generated.
 fn seed() -> u64 {
     match std::env::var("FAXSIM_LAWS_SEED") {
         Ok(seed) => seed.parse().expect("FAXSIM_LAWS_SEED is a number"),
@@ -223,8 +235,8 @@ proptest! {
     }
 }
 
-/// Runs the same random walks on the patent's protocol and returns the shortest violation of
-/// `invariant`.
+/// Runs random walks on the patent's protocol (`Rules::Seed`), and returns the shortest
+/// counterexample to `invariant`.
 fn shortest_patent_violation(invariant: &str) -> Failure {
     let inputs = (setting(Rules::Seed(PatentSettings::default()), 3), action_weights(), choices());
     let mut runner = TestRunner::deterministic();
@@ -238,7 +250,8 @@ fn shortest_patent_violation(invariant: &str) -> Failure {
     shortest.unwrap_or_else(|| panic!("no walk violates the invariant: {invariant}"))
 }
 
-/// A single lost message is enough: a terminal is never notified of a document or of a result.
+/// A single lost message is enough to leave a job unfinished: the terminal is never notified of a
+/// received document, or of the result of a sent one.
 #[test]
 fn patent_protocol_leaves_jobs_unfinished() {
     let failure = shortest_patent_violation("every job comes to an end");

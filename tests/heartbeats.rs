@@ -1,5 +1,6 @@
-//! Heartbeats that change nothing are batched or skipped instead of being simulated individually.
-//! These tests check that the optimization affects only the number of events.
+//! As an optimization, the simulator batches or skips heartbeats that change nothing, instead of
+//! simulating each one. These tests check that this affects only the number and timing of the
+//! simulator's internal events, and no result.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -12,6 +13,8 @@ use faxsim::units::{Span, Time};
 use faxsim::verify::fuzz::generator;
 use faxsim::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 
+/// The scenario of the failure-case study. The fuzzer's plans (random settings, traffic and faults)
+/// are applied to its network.
 const FAULT_SCENARIO: &str = include_str!("../scenarios/study/holes.toml");
 
 fn simulate(scenario: &Scenario) -> Record {
@@ -19,9 +22,9 @@ fn simulate(scenario: &Scenario) -> Record {
     run.record(scenario)
 }
 
-/// Runs `plan` with batched heartbeats, and again with individual ones. The second run adds a
-/// disturbance (a period of message faults) after the end of the run, because any disturbance turns
-/// batching off.
+/// Returns the records of `plan` with batched heartbeats and with individual ones. Any disturbance
+/// (a period of message faults) in a scenario turns batching off. The second run therefore adds
+/// one, which is scheduled too late to have any other effect.
 fn run_batched_and_unbatched(network: &BaseNetwork, mut plan: FuzzPlan) -> [Record; 2] {
     let batched = simulate(&network.apply_plan(&plan).expect("the plan yields a valid scenario"));
     let late_disturbance = "disturbance at = \"100 d\", for = \"1 s\"";
@@ -49,6 +52,7 @@ at = "62 s"
 
 #[test]
 fn batching_preserves_the_order_of_simultaneous_failure_detections() {
+    // Any disturbance turns batching off, even one that is scheduled after the end of the run.
     let late_disturbance = "[[disturbances]]\nat = \"100 d\"\nfor = \"1 s\"\neffect = \"lost\"\n";
     let [batched, unbatched] = ["", late_disturbance].map(|extra_toml| {
         let folder = tempfile::tempdir().expect("a temporary folder can be created");
@@ -69,9 +73,12 @@ fn batching_heartbeats_changes_no_metric() {
     let network = BaseNetwork::new("holes.toml", &loaded.expect("the scenario is valid"));
     // The total events of the batched runs, and of the unbatched runs.
     let mut event_totals = [0; 2];
-    // With seed 26, a server's self-check (diagnosis) outlasts the heartbeat interval. With 33,
-    // servers start while a bridge is down, and with 41 a clock runs fast while a bridge is down.
-    // With 1 and 2, jobs are replicated and a server dies.
+    // The seeds are chosen for the cases that their plans cover:
+    //
+    // - 26: a server's self-check (diagnosis) outlasts the heartbeat interval.
+    // - 33: servers start while a bridge is down.
+    // - 41: a clock runs fast while a bridge is down.
+    // - 1 and 2: jobs are replicated, and a server dies.
     for seed in [26, 33, 41, 1, 2] {
         let mut plan = generator::plan(&network, seed);
         plan.length = Span::from_secs(2 * 3_600);
@@ -82,11 +89,13 @@ fn batching_heartbeats_changes_no_metric() {
         (batched.events, batched.digest[2]) = (unbatched.events, unbatched.digest[2]);
         assert_eq!(batched, unbatched, "{seed}");
     }
+    // Batching saves more than a tenth of the events.
     assert!(event_totals[0] * 10 < event_totals[1] * 9, "{event_totals:?}");
 }
 
-/// An observer that counts heartbeats. With `in_order`, it asks to see each heartbeat at its exact
-/// time, so the simulator cannot skip over idle periods.
+/// An observer that counts heartbeats. If `in_order` is set, it asks to see each heartbeat at its
+/// exact time, so the simulator cannot skip over idle periods. Otherwise the simulator may report
+/// many heartbeats at once.
 struct HeartbeatCounter {
     in_order: bool,
     heartbeats: u64,
@@ -124,16 +133,18 @@ fn skipping_idle_periods_does_not_change_the_record() {
         let scenario = scenario::parse(file, &format!("{text}{fault}"), &overrides)
             .expect("the scenario is valid")
             .scenario;
-        let [(skipped_record, skipping), (full_record, ordered)] = [false, true].map(|in_order| {
-            let mut counter = HeartbeatCounter::new(in_order);
-            let run = simulation::run(&scenario, &mut counter, &mut |_| true);
-            (run.expect("the run is not cancelled").record(&scenario), counter)
-        });
+        let [(skipped_record, skipping_counter), (full_record, in_order_counter)] = [false, true]
+            .map(|in_order| {
+                let mut counter = HeartbeatCounter::new(in_order);
+                let run = simulation::run(&scenario, &mut counter, &mut |_| true);
+                (run.expect("the run is not cancelled").record(&scenario), counter)
+            });
         // The observer has no effect on the record, not even on the event count or the digest.
         assert_eq!(skipped_record, full_record, "{seed}");
-        assert_eq!(skipping.heartbeats, ordered.heartbeats);
-        assert!(ordered.heartbeats > 100_000);
-        let distinct_times = [skipping, ordered].map(|counter| counter.times.len());
+        assert_eq!(skipping_counter.heartbeats, in_order_counter.heartbeats);
+        assert!(in_order_counter.heartbeats > 100_000);
+        let distinct_times =
+            [skipping_counter, in_order_counter].map(|counter| counter.times.len());
         assert!(distinct_times[0] * 2 < distinct_times[1], "{distinct_times:?}");
     }
 }
@@ -150,6 +161,8 @@ fn startup_needs_no_event_per_pair_of_servers() {
     assert!(events < 1_000, "{events}");
 }
 
+/// Under the policy `ranked`, servers periodically broadcast their status. These messages are
+/// batched like heartbeats.
 #[test]
 fn batching_status_broadcasts_changes_no_metric() {
     let set = vec!["rules=ranked".to_owned()];

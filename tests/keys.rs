@@ -1,6 +1,6 @@
-//! Tests of the listing commands `faxsim keys` (scenario keys), `metrics` and `facts` (the values
-//! by which a custom policy can rank peers). Covers their keyword search, and the tables that
-//! `reports/regenerate` writes into `docs/reference.md`.
+//! Tests of three commands that print lists: `faxsim keys` (scenario keys), `faxsim metrics`, and
+//! `faxsim facts` (the values by which a custom policy can rank peers). Covers filtering by
+//! keyword, and the tables that `reports/regenerate` writes into `docs/reference.md`.
 
 use std::fmt::Write as _;
 use std::process::Command;
@@ -49,6 +49,7 @@ fn published_reference_lists_every_key_and_metric() {
         }
     }
     doc_figures::check_section("docs/reference.md", "keys", text.trim());
+    // The columns are: metric, unit, and meaning.
     let mut text = "| metric | unit | what it measures |\n|---|---|---|\n".to_owned();
     for metric in list_rows(&["metrics"]) {
         writeln!(text, "| `{}` | {} | {} |", metric[0], metric[1], escape(&metric[2])).unwrap();

@@ -1,5 +1,6 @@
 //! Enforces the layered architecture by scanning the source text: which top-level module may use
-//! which other. Comments are ignored.
+//! which other. Also restricts uses of the `compat` module, and checks that protocol code avoids
+//! sources of nondeterminism. Comments are ignored.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -156,7 +157,7 @@ fn read_sources() -> Vec<SourceFile> {
     collect_rust_files(&root.join("src"), &mut files);
     files.sort();
     let read = |path: &PathBuf| {
-        let name =
+        let relative_path =
             path.strip_prefix(root).expect("the path is inside the project").display().to_string();
         let module_path = path
             .strip_prefix(root.join("src"))
@@ -167,7 +168,7 @@ fn read_sources() -> Vec<SourceFile> {
         let depth = modules.len() - usize::from(modules.last() == Some(&"mod"));
         let text = fs::read_to_string(path).expect("a source file is text");
         SourceFile {
-            path: name,
+            path: relative_path,
             module: modules[0].to_owned(),
             depth,
             text: without_comments(&text),
@@ -187,8 +188,9 @@ fn leading_identifier(text: &str) -> &str {
     &text[..text.find(is_delimiter).unwrap_or(text.len())]
 }
 
-/// Returns the first segment of the path at the start of `rest`, or of each path if `rest` starts
-/// with a list in braces.
+/// Returns the first segment of the Rust path at the start of `rest`, the text after a prefix such
+/// as `crate::`. If `rest` starts with a list in braces, returns the first segment of each path in
+/// the list.
 fn first_segments(rest: &str) -> Vec<&str> {
     let rest = rest.trim_start();
     let Some(list) = rest.strip_prefix('{') else { return vec![leading_identifier(rest)] };
@@ -212,17 +214,18 @@ fn first_segments(rest: &str) -> Vec<&str> {
 }
 
 /// Returns the line number and name of every top-level module that `text` refers to: through
-/// `crate::`, through `faxsim::`, or through `super::` repeated `depth` times.
+/// `crate::`, through `faxsim::`, or through `super::` repeated `depth` times, where `depth` is the
+/// file's module nesting depth. Other items at the crate root are returned too.
 fn find_module_uses(text: &str, depth: usize) -> Vec<(usize, String)> {
     let mut uses = Vec::new();
-    for root in ["crate::", "faxsim::", &"super::".repeat(depth)] {
-        for (offset, _) in text.match_indices(root) {
+    for root_prefix in ["crate::", "faxsim::", &"super::".repeat(depth)] {
+        for (offset, _) in text.match_indices(root_prefix) {
             let previous_char = text[..offset].chars().next_back().unwrap_or(' ');
             if previous_char.is_alphanumeric() || previous_char == '_' {
                 continue;
             }
             let line = text[..offset].matches('\n').count() + 1;
-            let segments = first_segments(&text[offset + root.len()..]);
+            let segments = first_segments(&text[offset + root_prefix.len()..]);
             uses.extend(segments.into_iter().map(|dependency| (line, dependency.to_owned())));
         }
     }
@@ -277,9 +280,9 @@ fn modules_use_only_allowed_dependencies() {
             let is_module = LAYERS.iter().any(|(module, _)| *module == dependency);
             let is_allowed = dependency == UTILITIES || allowed.contains(&dependency.as_str());
             if is_module && dependency != source.module && !is_allowed {
-                let SourceFile { path: name, module, .. } = &source;
+                let SourceFile { path: file_path, module, .. } = &source;
                 violations.push(format!(
-                    "{name}:{line}: uses {dependency}; {module} may use {allowed:?}"
+                    "{file_path}:{line}: uses {dependency}; {module} may use {allowed:?}"
                 ));
             }
         }
@@ -297,7 +300,7 @@ fn compat_is_only_re_exported() {
         module.is_some_and(|module| leading_identifier(module) == module)
     };
     let (mut re_exports, mut violations) = (0, Vec::new());
-    for SourceFile { path: name, module, text, .. } in read_sources() {
+    for SourceFile { path: file_path, module, text, .. } in read_sources() {
         for (index, line) in text.lines().map(str::trim).enumerate() {
             let mut identifiers = line.split(|ch: char| !ch.is_alphanumeric() && ch != '_');
             let is_declaration = module == "lib" && line == "mod compat;";
@@ -305,7 +308,7 @@ fn compat_is_only_re_exported() {
                 re_exports += 1;
             } else if module != "compat" && !is_declaration && identifiers.any(|it| it == "compat")
             {
-                violations.push(format!("{name}:{}: {line}", index + 1));
+                violations.push(format!("{file_path}:{}: {line}", index + 1));
             }
         }
     }
@@ -320,7 +323,7 @@ fn compat_is_only_re_exported() {
 #[test]
 fn protocol_uses_no_clock_randomness_floats_or_hash_order() {
     let mut violations = Vec::new();
-    for SourceFile { path: name, text, .. } in
+    for SourceFile { path: file_path, text, .. } in
         read_sources().iter().filter(|source| source.module == "protocol")
     {
         for (index, line) in text.lines().enumerate() {
@@ -332,7 +335,7 @@ fn protocol_uses_no_clock_randomness_floats_or_hash_order() {
                 let ends_word =
                     |at: usize| leading_identifier(&line[at..]).len() <= forbidden.len();
                 if line.match_indices(forbidden).any(|(at, _)| starts_word(at) && ends_word(at)) {
-                    violations.push(format!("{name}:{}: uses {forbidden}", index + 1));
+                    violations.push(format!("{file_path}:{}: uses {forbidden}", index + 1));
                 }
             }
         }

@@ -1,12 +1,14 @@
 //! Tests of the job ledger, which records how each job (one fax) ends. Small scenarios cover each
-//! possible outcome, the counting of duplicates and late results, and recovery from faults.
+//! possible outcome, the counting of duplicates (`doubled`) and late results, and recovery from
+//! faults.
 
 use faxsim::record::{JobCounts, Record};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation;
 
 /// Two servers on a LAN, one terminal (a client PC) and one facsimile (a remote fax machine). Each
-/// test appends its own traffic and faults.
+/// test appends its own traffic and faults. The policy is the default, the patent's protocol, and
+/// `servers[0]` in a record is server 14.
 const NETWORK: &str = r#"
 length = "1 h"
 
@@ -63,6 +65,7 @@ fn run(sections: &[&str], overrides: &[&str]) -> Record {
 fn outgoing_fax_is_delivered_once_the_recipient_has_it() {
     let record = run(&[OUTGOING_FAX], &[]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
+    // `result_time` has one sample for each client that was notified of its job's result.
     assert_eq!(record.result_time.all.count, 1);
 }
 
@@ -80,6 +83,7 @@ fn unread_incoming_fax_is_in_flight() {
     assert_eq!(record.late, 0, "the client was notified in time");
 }
 
+/// The three pages take about 750 KiB as bitmaps.
 #[test]
 fn bitmap_larger_than_the_disk_is_refused() {
     let record = run(&[OUTGOING_FAX], &["server14.storage=512 KiB"]);
@@ -167,8 +171,8 @@ fn slow_result_counts_as_late() {
     assert_eq!(run(&[OUTGOING_FAX], &[]).late, 0);
 }
 
-/// Server 14's fax unit has failed, so it asks server 15 for help. Server 15 is down and never
-/// answers. By the time the request times out, the fax unit works again.
+/// Server 14's fax unit (its modem) has failed, so it asks server 15 for help. Server 15 is down
+/// and never answers. By the time the request times out, the fax unit works again.
 #[test]
 fn job_uses_fax_unit_repaired_while_peers_were_asked() {
     let faults = r#"
@@ -185,9 +189,11 @@ repair-after = "10 s"
 "#;
     let record = run(&[OUTGOING_FAX, faults], &[]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
+    // Server 14 asked its peers once, and got no offer.
     assert_eq!((record.servers[0].asked, record.servers[0].unhelped), (1, 1));
 }
 
+/// Like the previous test, but the component that fails is image processing.
 #[test]
 fn job_uses_imaging_repaired_while_peers_were_asked() {
     let faults = r#"
@@ -206,7 +212,8 @@ repair-after = "20 s"
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
 }
 
-/// Neither server has space for the whole document, so the caller must not get a confirmation.
+/// Server 14 runs short of space and hands the incoming document over to server 15. Neither server
+/// has space for all of it, so the caller must not get a confirmation.
 #[test]
 fn full_disks_stall_the_caller_even_during_a_handover() {
     let long_document = "[documents.long]\npages = [\"itu1\", \"itu1\", \"itu1\", \"itu1\", \"itu1\", \

@@ -1,6 +1,6 @@
 //! The integration tests, built as one binary so that they are linked once and run in parallel.
-//! Tests that are slow or that check figures quoted in the docs are ignored by default; `.ci/full`
-//! runs them.
+//! Tests that are slow, or that check numbers and images in the docs, are ignored by default; the
+//! script `.ci/full` runs them.
 
 mod action_logs;
 mod allocations;

@@ -1,5 +1,6 @@
-//! Servers that crash in the middle of a step, which is the handling of one input. The fault key
-//! `before-output = N` crashes a server just before its Nth output of the run.
+//! Tests of servers that crash in the middle of a step. In a step, a server handles one input and
+//! produces any number of outputs, such as messages to send. The fault key `before-output = N`
+//! crashes a server just before its Nth output of the run.
 
 use faxsim::record::Record;
 use faxsim::scenario::{self, Overrides};
@@ -59,23 +60,25 @@ fn run(faults: &str) -> (Record, usize) {
     (run.record(&scenario), restarts.0)
 }
 
-/// Returns a fault that crashes server `a` before each of `outputs`, a TOML number or array.
+/// Returns the TOML of a fault that crashes server `a` for 30 s before each of the given outputs.
+/// `outputs` is one output number or a TOML array of them.
 fn crash_before(outputs: &str) -> String {
     format!("[[faults]]\npart = \"a\"\nbefore-output = {outputs}\nrepair-after = \"30 s\"")
 }
 
 #[test]
-fn hardened_loses_nothing_when_crashing_before_any_output() {
+fn hardened_loses_nothing_at_any_crash_point() {
     let mut crash_points_with_duplicates = Vec::new();
-    for output in 1.. {
-        let (record, restarts) = run(&crash_before(&output.to_string()));
-        assert_eq!(record.jobs().delivered, 2, "before output {output}");
+    for output_number in 1.. {
+        let (record, restarts) = run(&crash_before(&output_number.to_string()));
+        assert_eq!(record.jobs().delivered, 2, "before output {output_number}");
         if record.doubled > 0 {
-            crash_points_with_duplicates.push(output);
+            crash_points_with_duplicates.push(output_number);
         }
-        // The server did not crash, so `output` is beyond its last output.
+        // If the server did not crash, then `output_number` is beyond its last output, and every
+        // crash point has been tried.
         if restarts == 0 {
-            assert!(output > 20, "the server has only {output} outputs");
+            assert!(output_number > 20, "the server has only {output_number} outputs");
             break;
         }
         assert_eq!(restarts, 1);
@@ -91,11 +94,12 @@ fn hardened_loses_nothing_when_crashing_before_any_output() {
 #[test]
 fn server_can_crash_before_each_listed_output() {
     let (record, restarts) = run(&crash_before("[3, 2, 1, 4, 5, 6, 7, 8]"));
+    // Both faxes are delivered, none twice, and the server restarts once per listed output.
     assert_eq!((record.jobs().delivered, record.doubled, restarts), (2, 0, 8));
 }
 
 #[test]
-fn before_output_is_rejected_for_server_parts() {
+fn before_output_is_rejected_for_server_components() {
     let text = format!("{OFFICE}\n[[faults]]\npart = \"a.unit\"\nbefore-output = 3");
     let error = scenario::parse("office.toml", &text, &Overrides::default()).unwrap_err();
     assert!(error.to_string().contains("applies only to a whole server"), "{error}");

@@ -2,7 +2,9 @@
 //! change no verdict. `searches.rs` covers the large systems.
 //!
 //! A `System` describes what to search: a policy, its servers and faxes, and the fault budgets. A
-//! `World` is one state of the servers and of the messages between them.
+//! `World` is one state of the servers (its `sites`) and of the messages between them. In a
+//! `Report`, `broken` holds the counterexamples, and `is_exhausted` says that every state was
+//! explored. A violation's `law` is the name of its invariant.
 
 use std::collections::HashSet;
 use std::num::NonZeroUsize;
@@ -23,6 +25,8 @@ fn hardened() -> Rules {
     hardened_with(HardenedSettings::default())
 }
 
+/// Returns `hardened` with `settings`. `timeless` makes all durations equal, because the model
+/// checker has no clock.
 fn hardened_with(settings: HardenedSettings) -> Rules {
     timeless(protocol::Rules::Hardened(settings).into())
 }
@@ -82,8 +86,9 @@ pub(super) fn violated_invariants(report: &Report) -> Vec<&'static str> {
 }
 
 /// Searches each system and asserts that it violates no invariant and needs at most about 130 bytes
-/// per state. Each system comes with an approximate state count. A search four times smaller has
-/// probably lost transitions, and one four times larger has probably lost a reduction.
+/// per state. Each system comes with an approximate state count, which the search must match within
+/// a factor of four. Far fewer states suggest that transitions are missing, and far more that a
+/// reduction has stopped working.
 fn assert_safe(search: fn(&System, usize) -> Report, cases: &[(System, u32)]) -> Vec<Report> {
     let reports = cases.iter().map(|(system, approx_states)| {
         let report = search(system, 2);
@@ -114,8 +119,8 @@ fn search_is_independent_of_thread_count() {
     }
 }
 
-/// The only test with exact counts, which detect even a single lost transition. Changing a
-/// protocol's state may change them too.
+/// The only test with exact counts, which detect even a single missing transition. The counts may
+/// also change legitimately, when the state that a protocol keeps is changed.
 #[test]
 fn three_small_searches_have_exact_sizes() {
     let systems = [
@@ -133,6 +138,7 @@ fn three_small_searches_have_exact_sizes() {
 #[test]
 fn hardened_violates_no_invariant_in_small_systems() {
     let two_copies = hardened_with(HardenedSettings { copies: 2, ..HardenedSettings::default() });
+    // `services` adds deferred and client-to-client faxes to the search.
     let hardened_system = |servers, faults, losses| system(hardened(), servers, faults, losses);
     let reports = assert_safe(
         search,
@@ -147,7 +153,8 @@ fn hardened_violates_no_invariant_in_small_systems() {
             (System { room: 1, ..system(two_copies, 2, 1, 0) }, 3_500),
         ],
     );
-    // A few message, timer and fault kinds need more faults to occur; `searches.rs` covers them.
+    // A few kinds of message, timer and fault occur only with larger fault budgets; `searches.rs`
+    // covers those.
     let missing = unreached_kinds(&reports, &hardened());
     assert!(missing.len() <= 5, "{missing:?}");
 }
@@ -176,13 +183,14 @@ fn mid_step_crashes_violate_no_invariant() {
     assert!(reports[0].states > search(&cases[0].0, 2).states, "mid-step crashes add states");
 }
 
+// The names by which reports identify the invariants.
 pub(super) const NO_UNDETECTED_DUPLICATES: &str = "no document is doubled without a doubt";
 pub(super) const EVERY_JOB_COMPLETES: &str = "every job comes to an end";
 pub(super) const EVERY_WAIT_HAS_TIMER: &str = "every wait has a timer";
 pub(super) const ONLY_VALID_REQUESTS: &str = "servers ask only for what can be";
 
-/// The servers assume that no message is lost, so a loss leaves them waiting forever. The queue
-/// forgets the faxes it has sent, so a fault can cause a duplicate.
+/// Under `shared-queue`, the servers assume that no message is lost, so a lost message leaves them
+/// waiting forever. The queue forgets the faxes it has sent, so a fault can cause a duplicate.
 #[test]
 fn shared_queue_hangs_on_message_loss_and_may_duplicate() {
     let violated_by = |system: System| violated_invariants(&search(&system, 2));
@@ -239,6 +247,7 @@ fn polling_terminal_finds_fax_received_just_before_crash() {
         budget: Budget { stops: 1, ..Budget::default() },
     });
     assert!(world.apply(&Action::Call(job)) && world.apply(&Action::Page(job)));
+    // A diagnosis is the server's check of its own components. `Stop` crashes the server.
     let diagnosis = Action::Diagnose(server, world.sites()[0].diagnoses[0]);
     assert!(world.apply(&diagnosis) && world.apply(&Action::Stop(server)));
     assert_eq!(walk::run_to_quiescence(&mut world, &mut Vec::new()), Ok(()));
@@ -269,8 +278,8 @@ fn truncated_search_reports_its_progress() {
     assert!(report.states >= 3_000 && report.depth > 0, "{report:?}");
 }
 
-/// The reductions change no verdict and lengthen no counterexample, on systems small enough to
-/// search without them.
+/// The reductions change neither a verdict nor the length of a counterexample. This is checked on
+/// systems small enough to search without them.
 #[test]
 #[ignore = "takes half a minute"]
 fn reductions_change_no_verdict() {
@@ -290,7 +299,10 @@ fn reductions_change_no_verdict() {
             search_with(WITHOUT_NO_OP_DELIVERY, system),
             search_with(Reductions::ALL, system),
         );
-        assert_same(search_with(WITH_DEAD_VARIABLES, system), search_with(Reductions::ALL, system));
+        assert_same(
+            search_with(WITHOUT_DEAD_VARIABLE_CLEARING, system),
+            search_with(Reductions::ALL, system),
+        );
     }
     // For each mutant, compare the first violated invariant and the length of its shortest
     // counterexample.
@@ -307,7 +319,7 @@ fn reductions_change_no_verdict() {
             "{mutant}"
         );
         assert_eq!(
-            first_violation(WITH_DEAD_VARIABLES, system),
+            first_violation(WITHOUT_DEAD_VARIABLE_CLEARING, system),
             first_violation(Reductions::ALL, system),
             "{mutant}"
         );
@@ -320,11 +332,11 @@ fn reductions_change_no_verdict() {
     }
 }
 
-/// Reductions without symmetry and without immediate delivery of no-op messages.
+/// All reductions except server symmetry and the immediate delivery of no-op messages.
 const WITHOUT_NO_OP_DELIVERY: Reductions = Reductions { idle: false, ..WITHOUT_SYMMETRY };
 
-/// Reductions without symmetry and without clearing of dead variables.
-const WITH_DEAD_VARIABLES: Reductions = Reductions { dead: false, ..WITHOUT_SYMMETRY };
+/// All reductions except server symmetry and the clearing of dead variables.
+const WITHOUT_DEAD_VARIABLE_CLEARING: Reductions = Reductions { dead: false, ..WITHOUT_SYMMETRY };
 
 /// All reductions except server symmetry.
 const WITHOUT_SYMMETRY: Reductions = Reductions { exchange: false, ..Reductions::ALL };
@@ -387,7 +399,8 @@ fn no_op_messages_change_nothing_and_remain_no_ops() {
 /// once those are reduced too.
 ///
 /// The reduction also ends a probe (a call that checks whether a peer is alive) if the peer has
-/// been heard from in the meantime. Such states lose successors, so they are skipped.
+/// been heard from in the meantime. The reduced state then has fewer successors than the original,
+/// so the comparison skips such states.
 #[test]
 fn clearing_dead_variables_preserves_successors() {
     let reduce = |state: &State| {
@@ -400,7 +413,7 @@ fn clearing_dead_variables_preserves_successors() {
         |state: &State| state.world.sites().iter().map(|site| site.probes.len()).sum::<usize>();
     let (mut total, mut compared) = (0_u64, 0_u64);
     for system in small_systems() {
-        let system = System { reductions: WITH_DEAD_VARIABLES, ..system };
+        let system = System { reductions: WITHOUT_DEAD_VARIABLE_CLEARING, ..system };
         for_each_state(&system, |state, successors| {
             let reduced = reduce(state);
             assert_eq!(
@@ -456,8 +469,8 @@ fn successors_of(system: &System, state: &State) -> Vec<(Step, State)> {
     successors
 }
 
-/// Checks for fingerprint collisions: a `HashSet` of complete states holds as many states as the
-/// search counts.
+/// The search identifies states by their hashes (fingerprints), so a collision would make it count
+/// too few. Its count must equal that of a `HashSet` of complete states.
 #[test]
 fn fingerprints_do_not_collide() {
     let reductions = Reductions::NONE;

@@ -1,6 +1,10 @@
-//! Mutation tests of `hardened`. A mutant is a deliberately injected bug. The model checker finds
-//! each mutant in a small system that has no violation without it. A stored action log exposes each
-//! mutant, and golden records (the stored results of scenarios) detect most of them.
+//! Mutation tests of the `hardened` protocol. A mutant is a deliberately injected bug. Mutants are
+//! detected in three ways:
+//!
+//! - The model checker finds each one, in a small system that has no violation without the mutant.
+//! - Replaying a stored action log (a list of traffic and faults, or of protocol steps) exposes
+//!   each one.
+//! - Most of them change a golden record, the stored results of a scenario.
 
 use std::fmt::Write;
 use std::fs;
@@ -18,7 +22,8 @@ use faxsim::verify::check::{Limits, Report, check};
 use faxsim::verify::mutants::{MutantSetup, find};
 use regex_lite::Regex;
 
-/// The search report for each mutant, in the order of [`Mutant::ALL`].
+/// The model checker's report for each mutant, in the order of [`Mutant::ALL`]. A report's `broken`
+/// field holds its counterexamples.
 static SEARCH_REPORTS: LazyLock<Vec<Report>> = LazyLock::new(|| {
     let threads = available_parallelism().unwrap_or(NonZeroUsize::MIN);
     in_order::map(Mutant::ALL, threads, |&mutant| find(mutant, || true))
@@ -29,6 +34,7 @@ fn search_finds_every_mutant_and_passes_without_it() {
     for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCH_REPORTS) {
         assert!(!report.broken.is_empty(), "{mutant} is not found: {report:?}");
         let setup = MutantSetup::for_mutant(mutant);
+        // Without the mutant, explore only as many states as it took to find the mutant.
         let limits = Limits { states: report.states, threads: NonZeroUsize::MIN };
         let unmutated = check(&setup.system(None), &limits, |_| true);
         assert!(unmutated.broken.is_empty(), "{setup}, without {mutant}: {:?}", unmutated.broken);
@@ -60,8 +66,8 @@ fn replay(log: &Path) -> (Option<i32>, String) {
     (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
 }
 
-/// The logs spell out their actions, so they survive changes to the fuzzer's generator.
-/// `tests/fixtures/README.md` explains how to create one.
+/// Each log lists its actions instead of only a random seed, so it stays valid when the fuzzer's
+/// generator changes. `tests/fixtures/README.md` explains how to create one.
 #[test]
 fn stored_log_exposes_every_mutant_and_passes_without_it() {
     let folder = tempfile::tempdir().expect("a temporary folder can be created");
@@ -132,7 +138,8 @@ fn published_mutants_detected_by_golden_records() {
             .env_remove("GITHUB_STEP_SUMMARY");
         let output = command.output().expect("faxsim runs");
         let stdout = String::from_utf8(output.stdout).expect("the output is UTF-8");
-        // The number of scenarios whose golden record detects the mutant.
+        // Count the scenarios whose golden record detects the mutant. Only mutants with a nonzero
+        // count get a row.
         match stdout.lines().filter(|line| line.starts_with("FAIL  ")).count() {
             // The run panicked on an internal consistency check, so the mutant is detected without
             // a golden record.

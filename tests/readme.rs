@@ -1,5 +1,5 @@
-//! Checks the commands in the README and the docs: indented commands must run, and transcripts must
-//! match the actual output.
+//! Checks the commands in the README and the docs: commands in indented code blocks must run, and
+//! transcripts must match the actual output.
 //!
 //! A transcript is a `console` code block in which each line `$ faxsim …` is followed by its
 //! output. A line `...` matches any number of lines.
@@ -41,15 +41,16 @@ fn matches_transcript(expected: &[&str], printed: &[&str]) -> bool {
     }
 }
 
-/// Runs faxsim through a shell with the arguments in `command`, and returns its standard output.
-fn output_of(command: &str) -> String {
-    let script = format!("\"$0\" {command}");
+/// Runs faxsim through a shell with `arguments`, and returns its standard output. Exit code 1 is
+/// accepted too, because some examples show a failing check.
+fn output_of(arguments: &str) -> String {
+    let script = format!("\"$0\" {arguments}");
     let mut shell = Command::new("sh");
     let output = shell
         .args(["-c", &script, env!("CARGO_BIN_EXE_faxsim")])
         .output()
         .expect("the shell starts");
-    assert!(matches!(output.status.code(), Some(0 | 1)), "faxsim {command}: {output:?}");
+    assert!(matches!(output.status.code(), Some(0 | 1)), "faxsim {arguments}: {output:?}");
     String::from_utf8(output.stdout).expect("the output is UTF-8")
 }
 
@@ -120,15 +121,16 @@ fn published_transcripts_match_actual_output() {
     }
 }
 
-/// Commands skipped here because other tests run them, in full or in a shortened form.
+/// Documented commands that are skipped here because other tests run them, in full or in a
+/// shortened form.
 const TESTED_ELSEWHERE: [&str; 3] = [
     "faxsim mutants",
     "faxsim test tests/scenarios/reference",
     "faxsim test tests/scenarios/reference --full",
 ];
 
-/// Replacements for arguments that would take too long, open a browser, or name files that do not
-/// exist here.
+/// Pairs of text in a documented command and its replacement. They replace arguments that would
+/// take too long, open a browser, or name files that do not exist here.
 const SUBSTITUTIONS: [(&str, &str); 5] = [
     (" --open", ""),
     ("--runs 1000000", "--runs 1000"),
@@ -184,14 +186,15 @@ fn run_page_commands(page: &Path) {
         let command = SUBSTITUTIONS
             .iter()
             .fold(command, |text, (original, replacement)| text.replace(original, replacement));
+        // A shell function makes every `faxsim` in the command run the binary under test.
         let script = format!("faxsim() {{ \"$0\" \"$@\"; }}\n{command}");
         let mut shell = Command::new("sh");
         shell.args(["-c", &script, env!("CARGO_BIN_EXE_faxsim")]).current_dir(folder.path());
         // Run as on a developer's machine: `--bless` refuses to write when `CI` is set.
         shell.env_remove("CI");
         let output = shell.output().expect("the shell starts");
-        // Some examples show a failing check (exit code 1), or only one shard of a distributed
-        // study (5).
+        // Some examples show a failing check (exit code 1), or run only one shard of a distributed
+        // study, which leaves the study incomplete (exit code 5).
         let is_expected_status = matches!(output.status.code(), Some(0 | 1 | 5));
         let stderr = String::from_utf8_lossy(&output.stderr);
         assert!(is_expected_status, "{}: {command}: {:?} {stderr}", page.display(), output.status);

@@ -13,9 +13,9 @@ fn faxsim() -> Command {
     Command::cargo_bin("faxsim").expect("the faxsim binary is built")
 }
 
-/// Generates a report with `command`, which must exit with `exit_code`, and checks it. With
-/// `FAXSIM_BLESS=1`, also copies it to the folder `committed`. Returns the folder of the generated
-/// report.
+/// Generates a report with `command`, which must exit with `exit_code`, and checks the report in a
+/// browser. With `FAXSIM_BLESS=1`, also copies it to the folder `committed`. Returns the folder of
+/// the generated report.
 #[track_caller]
 fn generate_and_publish(command: &[&str], exit_code: i32, committed: &str) -> TempDir {
     let folder = TempDir::new().expect("a temporary folder can be created");
@@ -71,7 +71,8 @@ fn published_day_at_the_office() {
     browser::assert_printed_sheets(report.path(), 1);
 }
 
-/// Capacity planning for an office in two commands: `new`, then `plan`.
+/// Capacity planning for an office in two commands: `new`, then `plan`. The report is published in
+/// the folder `answer`.
 #[test]
 #[ignore = "compares a published report"]
 fn published_capacity_plan_for_an_office() {
@@ -102,14 +103,14 @@ fn published_study_of_neighbours() {
 
 #[test]
 #[ignore = "compares a published report"]
-fn published_random_runs_of_the_patent() {
+fn published_fuzzing_of_the_patent() {
     let command = ["fuzz", "scenarios/office-1993.toml", "--set", "rules=seed"];
     generate_and_publish(&command, 1, "reports/seed-random-runs");
 }
 
 #[test]
 #[ignore = "compares a published report"]
-fn published_search_of_the_patent() {
+fn published_model_checking_of_the_patent() {
     generate_and_publish(&["check", "--rules", "seed"], 1, "reports/seed-search");
 }
 
@@ -122,6 +123,7 @@ fn published_mutant_campaign() {
     let table = fs::read_to_string(report.path().join("mutants.csv"))
         .expect("the report contains the table");
     for row in table.lines().skip(1) {
+        // The last column is the number of runs that the fuzzer needed to find the mutant.
         let (_, runs) = row.rsplit_once(',').expect("the row ends with a run count");
         assert!(runs.parse::<u64>().is_ok(), "no random run finds {row}");
     }

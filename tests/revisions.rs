@@ -1,7 +1,7 @@
 //! Checks that the model revision, the version number of the simulator's behaviour, is raised
-//! whenever results change. The current golden records are compared with those of the last release,
-//! which are summarized in `tests/stored/results.gz`. After a release, remove that file and run
-//! this test with `FAXSIM_BLESS=1`.
+//! whenever results change. The current golden records (the stored results of each scenario) are
+//! compared with those of the last release, which are summarized in `tests/stored/results.gz`.
+//! After a release, remove that file and run this test with `FAXSIM_BLESS=1` to recreate it.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -28,7 +28,7 @@ type ResultsByScenario = BTreeMap<String, GoldenResult>;
 struct GoldenResult {
     /// The BLAKE3 hash of the scenario file. Results are comparable only if it is unchanged.
     scenario_hash: String,
-    /// Digests and metrics, by name.
+    /// The digests (hashes) of the run's outcomes and messages, and its metrics, by name.
     values: BTreeMap<String, String>,
 }
 
@@ -38,6 +38,7 @@ impl GoldenResult {
         let string_field =
             |name: &str| golden[name].as_str().expect("the value is a string").to_owned();
         let digests = ["outcome", "messages"].map(|name| (name.to_owned(), string_field(name)));
+        // The key `measures` holds the metrics.
         let metrics = string_field("measures");
         let metrics =
             metrics.lines().map(|line| line.split_once(" = ").expect("the line is `name = value`"));
@@ -50,17 +51,19 @@ impl GoldenResult {
         }
     }
 
-    /// Returns the name of the first value that is present in both results and differs. Returns
-    /// `None` if the scenarios differ.
+    /// Returns the name of the first value that both results have and that differs between them.
+    /// Returns `None` if there is no such value, or if the results are not comparable because the
+    /// scenario file has changed.
     fn first_difference(&self, other: &Self) -> Option<&str> {
         let is_different = |(name, value): &(&String, &String)| {
-            other.values.get(*name).is_some_and(|other| other != *value)
+            other.values.get(*name).is_some_and(|other_value| other_value != *value)
         };
         let mut values = self.values.iter().filter(|_| self.scenario_hash == other.scenario_hash);
         values.find(is_different).map(|(name, _)| name.as_str())
     }
 }
 
+/// Returns the paths of all golden records in `folder` and its subfolders.
 fn golden_records(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder)
         .expect("the folder is readable")
@@ -88,18 +91,22 @@ fn current_results() -> ResultsByScenario {
     results.collect()
 }
 
-/// Writes the revision, followed by one line for each scenario and one for each of its values.
+/// Writes the revision on the first line. Each scenario follows as a line with its path, a tab and
+/// its hash, and then one `name = value` line per value.
 fn write_released_results(results: &ResultsByScenario) {
     let mut text = format!("{REVISION}\n");
     for (path, GoldenResult { scenario_hash, values }) in results {
         text.extend([path, "\t", scenario_hash, "\n"]);
         text.extend(values.iter().map(|(name, value)| format!("{name} = {value}\n")));
     }
-    let mut file = GzEncoder::new(
+    let mut encoder = GzEncoder::new(
         File::create(RELEASED_RESULTS).expect("the file can be created"),
         Compression::best(),
     );
-    file.write_all(text.as_bytes()).and_then(|()| file.finish()).expect("the file can be written");
+    encoder
+        .write_all(text.as_bytes())
+        .and_then(|()| encoder.finish())
+        .expect("the file can be written");
 }
 
 fn read_released_results() -> (u32, ResultsByScenario) {

@@ -1,5 +1,5 @@
-//! The large model-checking runs listed in `reports/searches.md`. Each must give its expected
-//! verdict, and the tables on that page are generated from the results.
+//! The large model-checking runs (searches) listed in `reports/searches.md`. Each must give its
+//! expected verdict, and the tables on that page are generated from the results.
 
 use std::num::NonZeroUsize;
 
@@ -93,16 +93,19 @@ fn format_size(report: &Report) -> String {
     )
 }
 
-fn format_table(last_column: &str, rows: &[String]) -> String {
+/// Formats a Markdown table of searches from finished `rows`. `last_heading` is the heading of its
+/// last column.
+fn format_table(last_heading: &str, rows: &[String]) -> String {
     format!(
-        "| servers | faults | losses | options | states | transitions | depth | {last_column} |\n\
+        "| servers | faults | losses | options | states | transitions | depth | {last_heading} |\n\
          |---:|---:|---:|---|---:|---:|---:|---|\n{}",
         rows.concat()
     )
 }
 
 /// Searches a range of `hardened` systems, none of which may violate an invariant, and returns the
-/// table of results.
+/// table of results. With `mid_step_crashes`, a server may also crash while it is handling an
+/// input, and two of the systems are omitted.
 fn hardened_table(mid_step_crashes: bool) -> String {
     let basic = |servers, faults, losses| system("hardened", &json!({}), servers, faults, losses);
     let two_copies =
@@ -131,6 +134,7 @@ fn hardened_table(mid_step_crashes: bool) -> String {
     let systems: Vec<_> = systems.into_iter().flatten().collect();
     let reports: Vec<_> =
         systems.iter().map(|system| search(system, mid_step_crashes, &[])).collect();
+    // Every kind of message, timer and fault must occur in at least one search.
     assert_eq!(unreached_kinds(&reports, &systems[0].rules), [""; 0]);
     let rows = systems.iter().zip(&reports).map(|(system, report)| {
         let bytes_per_state = (report.octets as f64 / f64::from(report.states)).round();
@@ -157,6 +161,7 @@ fn published_searches_with_mid_step_crashes() {
 fn published_searches_of_the_shared_queue() {
     let basic =
         |servers, faults, losses| system("shared-queue", &json!({}), servers, faults, losses);
+    // Each system comes with the invariants that it is expected to violate.
     let cases: [(System, &[&str]); 8] = [
         (basic(2, 1, 0), &[]),
         (basic(3, 1, 0), &[]),
@@ -199,6 +204,7 @@ fn published_searches_with_little_disk_space() {
             .to_owned(),
         "|---|---:|---:|---|\n".to_owned(),
     ];
+    // Every policy except the ideal pool. `seed` is the patent's protocol.
     for policy in
         entries().filter(|it| !it.default_rules().are_ideal()).map(faxsim::systems::Entry::name)
     {
@@ -207,15 +213,16 @@ fn published_searches_with_little_disk_space() {
         let one_server = search(&system_with(1, 3), false, &[]);
         let two_servers = search(
             &system_with(2, 2),
-            // `seed` is the patent's protocol.
             false,
             if policy == "seed" { &[ONLY_VALID_REQUESTS] } else { &[] },
         );
         let violations = format_violations(&[&one_server, &two_servers]);
-        let [one_server, two_servers] =
+        let [one_server_states, two_server_states] =
             [one_server, two_servers].map(|report| format_thousands(report.states));
         let policy = if policy == "seed" { "patent" } else { policy };
-        rows.push(format!("| `{policy}` | {one_server} | {two_servers} | {violations} |\n"));
+        rows.push(format!(
+            "| `{policy}` | {one_server_states} | {two_server_states} | {violations} |\n"
+        ));
     }
     doc_figures::check_section(PAGE, "little-room", &rows.concat());
 }

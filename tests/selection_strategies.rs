@@ -1,6 +1,7 @@
-//! Strategies for selecting a helper, the peer that takes over a fax. Any two policies distribute
-//! the same documents differently, and custom policies can reproduce the built-in strategies.
-//! Behaviour common to all policies is tested in `tests/scenarios/reference`.
+//! Tests of the strategies for selecting a helper, the peer that takes over a fax. A policy name
+//! such as `hardened/nearest` combines a protocol with a strategy. There is a scenario in which no
+//! two policies distribute the faxes among the servers alike, and custom policies can reproduce the
+//! built-in strategies. Behaviour common to all policies is tested in `tests/scenarios/reference`.
 
 use std::collections::BTreeSet;
 
@@ -73,8 +74,8 @@ fn digest(text: &str, policy: &str) -> String {
     run.digest.to_string()
 }
 
-/// Some built-in strategies compare the peers' offers. The example scenario reimplements each of
-/// them as a custom policy named `like-<strategy>`.
+/// Some built-in strategies select a helper by comparing the peers' offers of help. The example
+/// scenario reimplements each of these strategies as a custom policy named `like-<strategy>`.
 #[test]
 fn custom_policies_reproduce_built_in_strategies() {
     let read = |path: &str| {
@@ -82,16 +83,17 @@ fn custom_policies_reproduce_built_in_strategies() {
         std::fs::read_to_string(path).expect("the scenario file exists")
     };
     let example = read("scenarios/choices/own-policy.toml").replace("\"1 h\"", "\"10 min\"");
-    let (from, to) = (example.find("\n[policies").unwrap(), example.find("[study]").unwrap());
-    let policies = &example[from..to];
-    let with_policies = |path: &str| format!("{}\n{policies}", read(path));
+    let (section_start, section_end) =
+        (example.find("\n[policies").unwrap(), example.find("[study]").unwrap());
+    let policies_toml = &example[section_start..section_end];
+    let with_policies = |path: &str| format!("{}\n{policies_toml}", read(path));
     let scenarios = [
         example.clone(),
         example.replace("2 MiB", "400 KiB"),
         with_policies("scenarios/choices/who-helps.toml"),
         with_policies("tests/scenarios/choices/all-differ.toml").replace("\"4 h\"", "\"40 min\""),
     ];
-    let strategies = policies.lines().filter_map(|line| line.strip_prefix("[policies.like-"));
+    let strategies = policies_toml.lines().filter_map(|line| line.strip_prefix("[policies.like-"));
     let strategies: Vec<_> = strategies.map(|line| line.trim_end_matches(']')).collect();
     assert_eq!(strategies.len(), 7);
     for (index, text) in scenarios.iter().enumerate() {
@@ -108,8 +110,9 @@ fn custom_policies_reproduce_built_in_strategies() {
     }
 }
 
-/// When no server has a free line, the policy selects the queue that a document joins, but only if
-/// documents may wait at other servers.
+/// When no server has a free line, a fax must join a queue. With `waits-at = "shortest-queue"`, a
+/// custom policy that ranks servers by queue length (`waiting`) selects that queue. With
+/// `waits-at = "home"`, the fax always waits at its own server, so the ranking has no effect.
 #[test]
 fn queue_length_policies_matter_only_with_remote_queueing() {
     const OFFICE: &str = r#"

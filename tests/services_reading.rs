@@ -1,5 +1,7 @@
-//! The services for recipients in patent paragraph \[0007\], under every policy: an image is scaled
-//! for the display or printer that requests it, and a client can poll for incoming faxes.
+//! Tests of the services for recipients in patent paragraph \[0007\]: an image is scaled for the
+//! display or printer that requests it, and a terminal (a client PC) can poll for incoming faxes.
+//! The key `search-every` sets the polling interval. The policy named `seed` is the patent's
+//! protocol.
 
 use faxsim::ids::ServerId;
 use faxsim::protocol::Node;
@@ -8,8 +10,8 @@ use faxsim::simulation::{self, Departure, Observer, TraceEvent};
 use faxsim::systems;
 use faxsim::units::{Span, Time};
 
-/// A scenario in which the incoming fax is stored by a helper: a peer of the server that answered
-/// the call.
+/// A scenario with one incoming fax of five pages for terminal `pc52`. Server 14 answers the call
+/// but runs out of disk space, so the fax is stored by a helper: its peer, server 15.
 const IMAGE_AT_HELPER: &str = include_str!("scenarios/services/display-at-helper.toml");
 
 fn load_scenario(text: &str, set: &[&str]) -> Scenario {
@@ -18,7 +20,7 @@ fn load_scenario(text: &str, set: &[&str]) -> Scenario {
     loaded.unwrap_or_else(|error| panic!("{error}")).scenario
 }
 
-/// Records what a terminal observes about its only document.
+/// Records the events that concern the scenario's only fax and its terminal.
 #[derive(Default)]
 struct TerminalLog {
     /// When the terminal learned that the document had arrived.
@@ -56,7 +58,7 @@ fn simulate(policy: &str, set: &[&str]) -> TerminalLog {
     simulate_text(IMAGE_AT_HELPER, policy, set)
 }
 
-/// Runs the scenario `text` in the same way, and asserts that the terminal gets no duplicate.
+/// Like [`simulate`], but runs the scenario `text`. Asserts that the terminal gets no duplicate.
 fn simulate_text(text: &str, policy: &str, set: &[&str]) -> TerminalLog {
     let policy = format!("rules={policy}");
     let set: Vec<_> = [&policy[..]].iter().chain(set).copied().collect();
@@ -67,7 +69,7 @@ fn simulate_text(text: &str, policy: &str, set: &[&str]) -> TerminalLog {
     log
 }
 
-/// Enough disk space for the whole document, so that a conventional server can receive it too.
+/// Gives server 14 enough disk space for the whole document, so that it needs no helper.
 const ENOUGH_SPACE: &str = "server14.storage=256 KiB";
 
 #[test]
@@ -89,8 +91,10 @@ fn display_is_served_faster_than_printer_under_every_policy() {
             };
             let [for_display, unscaled, for_printer] =
                 ["72 dpi", "203x98 dpi", "300 dpi"].map(display_time);
-            // Image processing at 2 Mbit/s takes 5.1 s for five pages of 256,608 octets, and just
-            // as long for the display's smaller bitmap. The printer's bitmap is 4.5 times as large.
+            // Image processing runs at 2 Mbit/s, so the five unscaled pages of 256,608 octets take
+            // 5.132 s. Scaling them down for the display takes no less processing, but the smaller
+            // bitmap reaches the terminal sooner. The printer's bitmap is 4.5 times as large as the
+            // unscaled one.
             let name = built_in.name;
             assert!(for_display < unscaled, "{name}: {for_display} and {unscaled}");
             assert!(
@@ -120,8 +124,8 @@ fn custom_page_kind_is_scaled_by_document_resolution() {
         .display_time
         .expect("the document is displayed");
     assert_eq!(display_time(&[]), itu_chart_time);
-    // At twice the scan resolution, the image is scaled up half as much, so it is displayed in
-    // about half the time.
+    // At fine resolution, the same bitmap has twice as many scan lines per inch. Scaled to 300 dpi
+    // it is therefore only half as large, and is displayed in about half the time.
     let fine_time = display_time(&["letter.resolution=fine"]);
     let twice_fine_time = fine_time * 2;
     assert!(
@@ -138,10 +142,11 @@ fn polling_client_gets_its_document_once_under_every_policy() {
         let set = [ENOUGH_SPACE, "pc52.search-every=50 s", "length=19 min"];
         let log = simulate(name, &set);
         assert!(log.display_time.is_some(), "{name}");
+        // In 19 minutes, the terminal polls 22 times.
         let polled_nodes = if name == "shared-queue" { 2 } else { 1 };
         assert_eq!(log.polls.len(), 22 * polled_nodes, "{name}: a shared queue is polled too");
-        // A conventional server reports the fax only in reply to the next poll. The other policies
-        // notify the client at the same time whether or not it polls.
+        // A conventional server reports the fax only in reply to the next poll. Under the other
+        // policies, polling does not change the time at which the terminal is notified.
         let notified_without_polling =
             simulate(name, &set[..1]).notified_at.unwrap_or_else(|| panic!("{name}"));
         let notified_at = log.notified_at.unwrap_or_else(|| panic!("{name}"));
@@ -157,17 +162,19 @@ fn polling_client_gets_its_document_once_under_every_policy() {
 }
 
 #[test]
-fn terminal_also_polls_the_server_that_has_its_number() {
+fn terminal_also_polls_the_server_that_answers_its_fax_number() {
     let set = [ENOUGH_SPACE, "pc52.number=server15", "pc52.search-every=1 min", "length=20 min"];
     let log = simulate("conventional", &set);
     assert!(log.display_time.is_some());
+    // The terminal polls both servers once a minute.
     assert_eq!(log.polls.len(), 2 * 20);
 }
 
 #[test]
 fn polling_ignores_replicas_helper_copies_and_incomplete_documents() {
-    // Calls arrive at server 14. The terminal's own server, 15, acts as helper or holds the
-    // replicas.
+    // Calls arrive at server 14, which is `ServerId(0)`. The terminal's own server, 15, acts as
+    // helper or holds the replicas. Both servers are polled, but only server 14 may report the fax,
+    // and only after accepting all of it.
     let set = [
         "pc52.server=server15",
         "pc52.number=server14",

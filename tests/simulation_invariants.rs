@@ -1,6 +1,7 @@
-//! Property tests of the simulator on small networks in which anything can fail. No run panics,
-//! although each run audits its disks, lines and job ledger. Every job is accounted for, and the
-//! same scenario and seed give the same run. Two further tests cover servers with long queues.
+//! Property tests of the simulator on small networks in which anything can fail. Each run audits
+//! its own disks, lines and job ledger (the record of how each fax ends), and panics on any
+//! inconsistency. The tests also check that every job is accounted for, and that the same scenario
+//! and seed give the same run. Two further tests cover servers with long queues.
 
 use std::fmt::Write;
 
@@ -14,11 +15,13 @@ struct FaultSpec {
     part: &'static str,
     at_s: u32,
     repair_after_s: Option<u32>,
+    /// Whether the part slows down instead of failing. Applies only to image processing.
     is_slowdown: bool,
 }
 
 /// The things that can fail: the servers `s1` to `s3` and their components, the LANs `one` and
-/// `two`, the bridge between them, and the shared queue.
+/// `two`, the bridge between them, and the shared queue. A `unit` is a fax modem, and a `hook`
+/// fault leaves a line stuck off-hook.
 const PARTS: [&str; 19] = [
     "s1.unit",
     "s1.line",
@@ -53,14 +56,18 @@ fn fault() -> impl Strategy<Value = FaultSpec> {
     )
 }
 
+/// The random parameters of a scenario with three servers. Arrays of three have one element per
+/// server.
 #[derive(Clone, Debug)]
 struct NetworkSpec {
     policy: &'static str,
     copies: u32,
     delivery: &'static str,
+    /// Which traffic uses the PSTN when the LAN is congested: `image` data only, or `everything`.
     when_congested: &'static str,
     lines: [u32; 3],
     storage_kib: [u32; 3],
+    /// The free space at which a disk counts as full.
     low_water_kib: u32,
     /// The background load on each of the two LANs, in percent.
     lan_load_percent: [u32; 2],
@@ -91,8 +98,8 @@ const SERVICES: [&str; 6] = [
 fn network() -> impl Strategy<Value = NetworkSpec> {
     (
         (
-            // The policy, the number of copies and the delivery guarantee. Repetition sets the
-            // weights.
+            // The policy, the number of copies of each fax and the delivery guarantee. `seed` is
+            // the patent's protocol. Repetition sets the weights.
             prop::sample::select(vec![
                 ("conventional", 1, "at-least-once"),
                 ("seed", 1, "at-least-once"),
@@ -109,6 +116,7 @@ fn network() -> impl Strategy<Value = NetworkSpec> {
                 ("shared-queue", 1, "at-least-once"),
                 ("ideal-pool", 1, "at-least-once"),
             ]),
+            // The remaining strategies are in the order of the closure's parameters below.
             prop::sample::select(vec!["image", "everything"]),
             [1..4_u32, 1..4_u32, 1..4_u32],
             [300..2_500_u32, 300..2_500_u32, 300..2_500_u32],
@@ -298,8 +306,8 @@ fn run_and_cross_check(text: &str) -> (Ledger, String) {
     (finished.ledger, digest)
 }
 
-/// Checks that every job is accounted for, that the run is deterministic, and that fault-tolerant
-/// policies lose nothing unless a disk is lost.
+/// Checks that every job is accounted for, and that the run is deterministic. Also checks that
+/// fault-tolerant policies lose no job, unless a disk fails or a server never restarts.
 fn check_invariants(network: &NetworkSpec) -> Result<(), TestCaseError> {
     let text = network.to_toml();
     let (ledger, digest) = run_and_cross_check(&text);
@@ -326,8 +334,8 @@ fn simulate(text: &str) -> Record {
     run.record(&loaded.scenario)
 }
 
-/// Half of the faxes find no line, so the queue grows without bound. The number of events per fax
-/// must not grow with it.
+/// Faxes arrive about twice as fast as the lines can send them, so the queue grows without bound.
+/// The number of events per fax must not grow with the queue.
 #[test]
 fn queued_faxes_generate_no_extra_events() {
     let in_turn = "[settings.hardened]\nask-in-turn = true\n";
@@ -343,17 +351,17 @@ fn queued_faxes_generate_no_extra_events() {
             assert!(record.jobs().in_flight > 10 * hours, "{policy}: {:?}", record.jobs());
             record.events as f64 / record.jobs().offered as f64
         };
-        let (short_run, long_run) = (events_per_fax(10), events_per_fax(40));
+        let (short_run_events, long_run_events) = (events_per_fax(10), events_per_fax(40));
         assert!(
-            long_run < 1.05 * short_run,
-            "{policy}: {short_run} events per fax, and {long_run} in a long queue"
+            long_run_events < 1.05 * short_run_events,
+            "{policy}: {short_run_events} events per fax, and {long_run_events} in a long queue"
         );
     }
 }
 
-/// One of four servers gets all the faxes, more than it can send. With `ask-in-turn`, the next
-/// queued fax asks the peers for help as soon as one of them has been found or has sent a fax. This
-/// keeps the peers' lines busy.
+/// One of four servers gets all the faxes, more than it can send. Without `ask-in-turn`, each
+/// queued fax asks the peers for help on its own timer. With it, the next fax asks as soon as a
+/// peer has agreed to help or has finished sending a fax. This keeps the peers' lines busy.
 #[test]
 fn ask_in_turn_shortens_delivery_time() {
     let mean_delivery_time = |in_turn: bool| {

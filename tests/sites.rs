@@ -1,11 +1,12 @@
-//! Conditions found at real sites: failover when a server is down, numbers that take one call at a
-//! time, back-to-back calls, random call failures, and shared trunks.
+//! Tests of conditions found at real installations: failover when a server is down, numbers that
+//! take one call at a time, back-to-back calls, random call failures, and shared trunks.
 
 use faxsim::record::{JobCounts, Record};
 use faxsim::scenario::{self, Overrides};
 use faxsim::{simulation, systems};
 
-/// Two servers. All clients and callers use server `a`, which is down from 2 h to 4 h.
+/// Two servers, with four outgoing and three incoming faxes. All clients and callers use server
+/// `a`, which is down from 2 h to 4 h. Two outgoing faxes and one incoming fax fall in that outage.
 const SERVER_DOWN: &str = r#"
 length = "8 h"
 
@@ -56,8 +57,8 @@ fn run(text: &str, set: &[&str]) -> Record {
 
 #[test]
 fn clients_and_callers_fail_over_when_a_server_is_down() {
-    for system in systems::BUILT_IN_POLICIES {
-        let policy = format!("rules={}", system.name);
+    for built_in in systems::BUILT_IN_POLICIES {
+        let policy = format!("rules={}", built_in.name);
         let record = run(SERVER_DOWN, &[&policy, "failover=true"]);
         assert_eq!((record.jobs().delivered, record.stranded), (7, 0), "{policy}");
         assert!(
@@ -85,6 +86,8 @@ fn without_failover_faxes_are_counted_as_stranded() {
 #[test]
 fn failover_uses_all_peers_and_only_peers() {
     let three_servers = format!("{SERVER_DOWN}\n[servers.c]\nlan = \"lan\"\n");
+    // Four batches of 20 faxes. Server `a` sends two of them, and its peers share the two that fall
+    // in its outage.
     let record = run(&three_servers, &["rules=conventional", "failover=true", "out.batch=20"]);
     let sent: Vec<_> = record.servers.iter().map(|server| server.sent).collect();
     assert!(sent[0] == 40 && sent[1] + sent[2] == 40 && sent[1].min(sent[2]) > 10, "{sent:?}");
@@ -96,7 +99,8 @@ fn failover_uses_all_peers_and_only_peers() {
     assert_eq!(sent, [2, 2, 0], "`c` is not a peer");
 }
 
-/// One hour-long call every hour.
+/// One hour-long call every hour. The LAN, the server's processing and call setup take almost no
+/// time.
 const BACK_TO_BACK: &str = r#"
 rules = "conventional"
 length = "1 d"
@@ -138,14 +142,16 @@ fn back_to_back_calls_do_not_overlap() {
     for text in [BACK_TO_BACK, &incoming] {
         let record = run(text, &["s.lines=2"]);
         assert_eq!(record.servers[0].lines_busy_max, 1);
+        // Now there is one line and no queue (`waiting-room`), so any overlap would block a call.
         let record = run(text, &["s.waiting-room=0"]);
         assert_eq!((record.blocked, record.servers[0].not_answered), (0, 0));
         assert!(record.jobs().delivered >= 22, "{:?}", record.jobs());
     }
 }
 
-/// A batch of more documents than there are lines, all for one machine (`shop`) that takes one call
-/// at a time. The traffic `others` goes to a different number.
+/// The traffic `offers` is a batch of 20 advertising faxes, more than the server has lines. All go
+/// to one machine (`shop`) that takes one call at a time. The traffic `others` is one fax to a
+/// different number.
 const TO_ONE_NUMBER: &str = r#"
 length = "6 h"
 
@@ -180,14 +186,14 @@ at = "10 s"
 
 #[test]
 fn server_does_not_dial_a_number_it_is_already_calling() {
-    for system in systems::BUILT_IN_POLICIES {
-        let policy = format!("rules={}", system.name);
+    for built_in in systems::BUILT_IN_POLICIES {
+        let policy = format!("rules={}", built_in.name);
         let record = run(TO_ONE_NUMBER, &[&policy]);
         assert_eq!(record.outgoing.delivered, 21, "{policy}");
         // The batch is sent sequentially, in parallel with the call to the other number. No call
         // gets a busy signal, which would cost a 3 min retry interval.
         assert_eq!(record.servers[0].lines_busy_max, 2, "{policy}");
-        // 21 calls in a row, at up to 80 s each.
+        // The bound allows for all 21 calls in a row, at up to 80 s each.
         assert!(record.delivery_time.outgoing.max < 21.0 * 80.0, "{policy}");
         // A number with several lines takes several calls.
         let record = run(TO_ONE_NUMBER, &[&policy, "shop.lines=3"]);
@@ -201,8 +207,8 @@ fn server_does_not_dial_a_number_it_is_already_calling() {
 
 #[test]
 fn faxes_queued_for_a_number_can_expire_and_survive_faults() {
-    for system in systems::BUILT_IN_POLICIES {
-        let policy = format!("rules={}", system.name);
+    for built_in in systems::BUILT_IN_POLICIES {
+        let policy = format!("rules={}", built_in.name);
         let record = run(TO_ONE_NUMBER, &[&policy, "offers.expires-after=5 min"]);
         assert!(record.outgoing.delivered < 10, "{policy}: {:?}", record.outgoing);
         assert_eq!(record.outgoing.delivered + record.outgoing.abandoned, 21, "{policy}");
@@ -218,12 +224,12 @@ fn faxes_queued_for_a_number_can_expire_and_survive_faults() {
     }
 }
 
-/// Other faxes compete for the only line. A document that is queued for its number must still get
-/// its turn on the line.
+/// The faxes of `others` compete for the server's only line. A fax that has been waiting for its
+/// destination number to become free must still get its turn on the line.
 #[test]
 fn faxes_queued_for_a_number_are_not_starved_of_lines() {
-    for system in systems::BUILT_IN_POLICIES {
-        let policy = format!("rules={}", system.name);
+    for built_in in systems::BUILT_IN_POLICIES {
+        let policy = format!("rules={}", built_in.name);
         let set = [
             &policy,
             "s.lines=1",
@@ -248,6 +254,7 @@ fn unanswered_call_holds_its_line_for_a_minute() {
 
 #[test]
 fn calls_drop_randomly_before_or_during_a_page() {
+    // With `tries=1`, a fax is abandoned after its first dropped call.
     let set = ["offers.batch=400", "shop.lines=400", "s.lines=400", "s.storage=1 GiB", "s.tries=1"];
     let delivered = |extra_options: &[&str]| {
         run(TO_ONE_NUMBER, &[&set[..], extra_options].concat()).traffic[0].delivered
@@ -271,18 +278,21 @@ fn policies_see_the_same_calls_fail() {
     let set =
         ["offers.batch=100", "shop.lines=400", "shop.fails-in-page=0.3", "s.tries=1", "t.tries=1"];
     // Returns the number of faxes delivered, and whether the second server sent any.
-    let run_under = |policy: &str, lines: &str| {
-        let record = run(&two_servers, &[&set[..], &[policy, lines, "s.storage=1 GiB"]].concat());
+    let run_under = |policy: &str, lines_option: &str| {
+        let record =
+            run(&two_servers, &[&set[..], &[policy, lines_option, "s.storage=1 GiB"]].concat());
         (record.traffic[0].delivered, record.servers[1].sent > 0)
     };
+    // Under `seed`, the patent's protocol, server `s` has too few lines, so server `t` takes over
+    // some faxes.
     let (standalone, with_takeovers) =
         (run_under("rules=conventional", "s.lines=200"), run_under("rules=seed", "s.lines=20"));
     assert_eq!((standalone.1, with_takeovers.1), (false, true));
     assert_eq!(standalone.0, with_takeovers.0);
 }
 
-/// Two servers with ample lines share a trunk. An M/M/3/3 system offered 3 erlangs blocks 34.6 % of
-/// calls.
+/// Two servers with ample lines share a trunk of three channels. With no queue
+/// (`waiting-room = 0`), this is an M/M/3/3 system offered 3 erlangs, which blocks 34.6 % of calls.
 const SHARED_TRUNK: &str = r#"
 rules = "conventional"
 length = "40 h"

@@ -1,5 +1,6 @@
 //! Validates the statistics module against known results: the coverage of t intervals, the variance
-//! of run means, and the autocorrelation test. The queues here are plain loops, not the simulator.
+//! of run means, and the autocorrelation test. The queues here are simulated by simple loops in
+//! this file, independently of faxsim's simulator.
 
 use faxsim::engine::{RandomStream, RandomStreams};
 use faxsim::statistics::autocorrelation::SuccessiveDifferences;
@@ -22,8 +23,8 @@ fn mean_delay_of_first_25(stream: &mut RandomStream) -> f64 {
     sum / 25.0
 }
 
-/// Returns the fraction of `studies`, each of `replications` values, whose confidence interval at
-/// `level` contains `true_mean`.
+/// Draws `studies` samples, each of `replications` values from `sample_value`. Returns the fraction
+/// of samples whose confidence interval at `level` contains `true_mean`.
 fn coverage(
     stream: &mut RandomStream,
     studies: u32,
@@ -78,7 +79,7 @@ fn interval_coverage_for_skewed_delay_matches_reference() {
 
 /// Simulates an initially empty M/M/c/K queue with service rate 1, where c is `lines` and K is
 /// `capacity`. Returns the time-average number of jobs and the fraction of blocked arrivals, both
-/// measured from `from` to `until`.
+/// measured between the times `from` and `until`.
 fn simulate_mmck_queue(
     stream: &mut RandomStream,
     arrival_rate: f64,
@@ -112,7 +113,8 @@ fn intervals_for_a_loss_system_have_nominal_coverage() {
     let window = [20.0, 1_020.0];
     let blocking = |stream: &mut RandomStream| simulate_mmck_queue(stream, 3.0, 5, 5, window).1;
     let busy_lines = |stream: &mut RandomStream| simulate_mmck_queue(stream, 3.0, 5, 5, window).0;
-    // In 4,000 independently computed studies, the coverage was 94.8 % and 95.5 %.
+    // The expected coverages, 94.8 % for blocking and 95.5 % for busy lines, come from 4,000
+    // independently computed studies.
     let mut stream = RandomStreams::new(2, 0).stream("blocked");
     // The true means follow from Erlang B for 3 erlangs offered to 5 lines.
     let observed = coverage(&mut stream, STUDIES, 20, 0.95, 0.110_054_347_826, blocking);
@@ -153,6 +155,7 @@ fn detect_autocorrelation(coefficient: f64) -> (f64, f64) {
             moments.add(value);
         }
         let estimate = differences.correlation(&moments, 0.95, 1).unwrap();
+        // `is_told` means that the correlation is statistically significant.
         detected += u32::from(estimate.is_told);
         correlation_sum += estimate.value;
     }

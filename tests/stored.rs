@@ -1,7 +1,9 @@
 //! Files that users stored with the first release can still be read and give the same results: a
-//! scenario, its golden record, a study folder and an action log. A study's journal is the file
-//! that holds the results of its finished runs. Its revision is the version number of the
-//! simulator's behaviour.
+//! scenario, its golden record (its expected results), a study folder, and an action log (a
+//! replayable counterexample).
+//!
+//! A study's journal is the file that holds the results of its finished runs. A study's revision is
+//! the version number of the simulator's behaviour when those runs were made.
 
 use std::fs;
 
@@ -65,7 +67,7 @@ fn study_resumes_from_its_folder() {
 }
 
 #[test]
-fn finished_study_serves_recorded_metrics_without_rerunning() {
+fn finished_study_reports_recorded_metrics_without_rerunning() {
     let folder = copy_stored_files();
     let args =
         "compare clinic.toml --rules conventional,hardened --replications 3 --out study --metric";
@@ -112,9 +114,9 @@ fn study_of_another_revision_is_readable_but_not_extended() {
         summary["revision"].as_u64().expect("the revision is a number")
     };
     let folder = copy_stored_files();
-    // Change one result in a journal that records no revision. The current program cannot reproduce
-    // that result, so it attributes the runs to revision 1.
-    edit_study_file(&folder, "journal-0-of-1.csv", |runs| runs.replace("1,1,81,", "1,1,82,"));
+    // The stored journal records no revision. Change one of its results from 81 to 82. The current
+    // program cannot reproduce that result, so it attributes the runs to revision 1.
+    edit_study_file(&folder, "journal-0-of-1.csv", |journal| journal.replace("1,1,81,", "1,1,82,"));
     faxsim(&study_args("3"), &folder).success();
     assert_eq!(revision_of(&folder), 1);
     faxsim(&["merge", "study", "--report"], &folder).success();
@@ -127,10 +129,10 @@ fn study_of_another_revision_is_readable_but_not_extended() {
     faxsim(&study_args("3"), &folder).success();
     faxsim(&[&study_args("4")[..], &["--force"]].concat(), &folder).success();
     assert_eq!(revision_of(&folder), u64::from(REVISION));
-    // The same holds for runs that record a different revision.
+    // A journal that explicitly records a different revision can also be read but not extended.
     let revision_header = format!("revision,{REVISION},");
-    edit_study_file(&folder, "journal-0-of-1.csv", |runs| {
-        runs.replace(&revision_header, "revision,9999,")
+    edit_study_file(&folder, "journal-0-of-1.csv", |journal| {
+        journal.replace(&revision_header, "revision,9999,")
     });
     faxsim(&study_args("4"), &folder).success();
     assert_eq!(revision_of(&folder), 9999);
@@ -149,8 +151,10 @@ fn shards_of_different_revisions_are_not_merged() {
     let revision_header = format!("revision,{REVISION},");
     // Convert one shard's journal to the old format, which has no header and only the requested
     // metrics. Merging verifies such a journal by repeating some of its runs.
-    edit_study_file(&folder, "journal-0-of-2.csv", |runs| {
-        let (header, runs) = runs.split_once('\n').expect("the journal has a header");
+    edit_study_file(&folder, "journal-0-of-2.csv", |journal| {
+        let (header, runs) = journal.split_once('\n').expect("the journal has a header");
+        // The header starts with three cells that are not metric names. A row has two cells that
+        // identify the run, followed by all metrics for each policy.
         let metric_names: Vec<_> = header.split(',').skip(3).collect();
         let requested_metrics = ["delivered", "delivery_time.mean"];
         let columns = requested_metrics.map(|it| {
@@ -165,8 +169,8 @@ fn shards_of_different_revisions_are_not_merged() {
         runs.lines().map(convert_row).collect()
     });
     faxsim(&["merge", "study"], &folder).success();
-    edit_study_file(&folder, "journal-1-of-2.csv", |runs| {
-        runs.replace(&revision_header, "revision,9999,")
+    edit_study_file(&folder, "journal-1-of-2.csv", |journal| {
+        journal.replace(&revision_header, "revision,9999,")
     });
     for args in [&["merge", "study"][..], &study_args("4")] {
         let refused = stderr_of(&faxsim(args, &folder).code(2));

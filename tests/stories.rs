@@ -20,7 +20,9 @@ const FAILOVER_53: &str = "pc53.server=[\"server14\", \"server15\"]";
 
 /// Variants of the scenarios under `scenarios/services/`: the scenario, the variant's name, and its
 /// `--set` options. In the names, `helper` is the peer that has taken over the document, `home` is
-/// a terminal's own server, and `seed` is the patent's protocol.
+/// a terminal's own server, and `seed` is the patent's protocol. The options activate optional
+/// faults of the scenarios: `dead14` stops server 14 permanently, and `cut14` cuts its line. The
+/// scenario `dropped` has a fax that expires, and `round` is the traffic of `circulation`.
 const SERVICE_VARIANTS: &[(&str, &str, &[&str])] = &[
     ("board", "at-helper", &[FULL_14, FULL_16]),
     ("board", "at-helper-seed", &[FULL_14, FULL_16, "rules=seed"]),
@@ -88,13 +90,13 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// Returns the sorted file stems in `folder`, and asserts that every file has the given
+/// Returns the sorted stems of the files in `folder`, and asserts that every file has the given
 /// `extension`.
 fn file_stems(folder: &Path, extension: &str) -> Vec<String> {
     let entries = fs::read_dir(folder).into_iter().flatten();
     let files = entries
         .map(|entry| PathBuf::from(entry.expect("the directory entry is readable").file_name()));
-    let name = |file: PathBuf| {
+    let stem = |file: PathBuf| {
         assert_eq!(
             file.extension().and_then(|extension| extension.to_str()),
             Some(extension),
@@ -103,7 +105,7 @@ fn file_stems(folder: &Path, extension: &str) -> Vec<String> {
         );
         file.with_extension("").into_os_string().into_string().expect("the file name is UTF-8")
     };
-    let mut names: Vec<_> = files.map(name).collect();
+    let mut names: Vec<_> = files.map(stem).collect();
     names.sort();
     names
 }
@@ -181,6 +183,7 @@ fn service_variants_match_their_golden_stories() {
         let set: Vec<_> = options.iter().flat_map(|option| ["--set", option]).collect();
         (format!("{scenario}-{variant}"), trace_story(&file, &set))
     };
+    // `walks` is the folder of these variants' golden stories. It is unrelated to random walks.
     assert_golden("walks", &SERVICE_VARIANTS.iter().map(named_story).collect::<Vec<_>>());
 }
 

@@ -1,5 +1,6 @@
-//! Compares the policies on the office scenario and its variations, as means with confidence
-//! intervals. `reports/regenerate` writes the table into `reports/policies.md`.
+//! Compares the policies on the office scenario and its variations, and formats the means and their
+//! confidence intervals as a table. `reports/regenerate` writes that table into
+//! `reports/policies.md`.
 
 use std::fmt::Write as _;
 use std::num::{NonZeroU32, NonZeroUsize};
@@ -57,6 +58,7 @@ const OFFICE: StudyTable = StudyTable {
         ),
         (
             "server15 down from 10:00 to 12:00",
+            // `restart15` is the scenario's fault that takes server 15 down.
             &["restart15.at=\"10:00\"", "restart15.repair-after=\"2 h\""],
         ),
     ],
@@ -87,14 +89,14 @@ impl StudyTable {
         let headings = COLUMNS.map(|(_, heading, _)| heading).join(" | ");
         let _ = writeln!(markdown, "| variation | policy | {headings} |");
         let _ = writeln!(markdown, "|---|---|{}", "---:|".repeat(COLUMNS.len()));
-        for Row { variation, rules, samples } in self.run_study(&text) {
+        for Row { variation, rules: policy_name, samples } in self.run_study(&text) {
             let cells = samples.iter().zip(COLUMNS);
             let cells: Vec<_> = cells
                 .map(|(sample, (.., format_value))| {
                     format_cell(sample.mean(DEFAULT_CONFIDENCE), format_value)
                 })
                 .collect();
-            let policy = if rules == "seed" { "patent" } else { &*rules };
+            let policy = if policy_name == "seed" { "patent" } else { &*policy_name };
             let _ = writeln!(markdown, "| {variation} | `{policy}` | {} |", cells.join(" | "));
         }
         markdown

@@ -1,7 +1,8 @@
-//! Compares whole policies with each other and with theory. The ideal pool, in which an omniscient
-//! dispatcher assigns all faxes, gives a lower bound on the refused and late faxes of every other
-//! policy. It also blocks calls as Erlang B predicts, and loses nothing. A fault in the shared
-//! queue affects only the policy that uses it.
+//! Compares whole policies with each other and with theory. In the ideal pool, an omniscient
+//! dispatcher assigns all faxes. No other policy has fewer refused or late faxes. The ideal pool
+//! also blocks calls as Erlang B predicts, and loses nothing. Other tests cover the policy
+//! `shared-queue`, in which all servers take their faxes from one central queue: faults of that
+//! queue, small disks, and waiting times.
 
 use std::ops::RangeInclusive;
 
@@ -13,7 +14,8 @@ use faxsim::systems;
 
 const OFFICE: &str = include_str!("../scenarios/office-1993.toml");
 
-/// Variations of the office: the baseline, one line, a small disk, and a two-hour outage.
+/// Variations of the office, as `--set` options: the baseline, one line on server 14, a small disk
+/// on server 14, and a two-hour outage of server 15.
 const VARIATIONS: [&[&str]; 4] = [
     &[],
     &["server14.lines=1"],
@@ -156,8 +158,8 @@ fn queue_faults_do_not_affect_policies_without_a_queue() {
         systems::BUILT_IN_POLICIES.iter().filter(|built_in| built_in.name != "shared-queue")
     {
         let policy = format!("rules={}", built_in.name);
-        // Every fault has its own random stream even if it has no effect, so ignore the digest of
-        // random draws.
+        // Every fault draws from its own random stream, even a fault that has no effect. The hash
+        // of the random draws, the last part of `digest`, therefore differs, and is ignored.
         let without_draw_digest = |record: Record| {
             let [outcome, messages, timing, _] = record.digest;
             Record { digest: [outcome, messages, timing, 0], ..record }
@@ -231,7 +233,7 @@ fn ideal_pool_blocking_matches_erlang_b() {
     );
 }
 
-/// Three ten-minute faxes compete for one line. A fourth is deferred.
+/// Three ten-minute faxes compete for one line. A fourth is deferred until the line is free again.
 const ONE_LINE: &str = r#"
 length = "3 h"
 [servers.s]
@@ -253,12 +255,15 @@ fn waiting_time_is_equal_in_shared_and_local_queues() {
     let [local_record, shared_record] = ["conventional", "shared-queue"]
         .map(|policy| run(ONE_LINE, 1, &[&format!("rules={policy}"), "acceptable-wait=10 min"]));
     for record in [&local_record, &shared_record] {
+        // All four faxes are dialled. Two had to wait, and one of those for more than the
+        // acceptable 10 min.
         assert_eq!((record.wait.count, record.waited, record.waited_too_long), (4, 2, 1));
         // The second fax waits 9 min and the third 18 min: 27 min in all, in a run of 180 min.
         assert!((record.wait.mean - (9.0 + 18.0) * 60.0 / 4.0).abs() < 5.0, "{:?}", record.wait);
         assert!((record.waiting_mean - 27.0 / 180.0).abs() < 0.001, "{}", record.waiting_mean);
     }
-    // A fax that is still queued when the run ends counts as having waited.
+    // Only two faxes are dialled before this run ends. The third is still queued, but counts as
+    // having waited too.
     let short_run =
         run(ONE_LINE, 1, &["rules=shared-queue", "length=15 min", "acceptable-wait=5 min"]);
     assert_eq!((short_run.wait.count, short_run.waited, short_run.waited_too_long), (2, 2, 2));

@@ -1,11 +1,13 @@
-//! The effect on recipients, callers and senders when their server crashes and another server takes
-//! over its faxes.
+//! Tests of what recipients, callers and senders experience when their server crashes and another
+//! server takes over its faxes. A fax's owner is the server that currently deals with its terminal
+//! (a client PC).
 
 use faxsim::record::Record;
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation;
 
-/// Server 14 lacks disk space, relays an incoming fax to server 15, and then crashes.
+/// Server 14 lacks disk space, relays an incoming fax to server 15, and then crashes. The crash is
+/// the fault `stop14`.
 const NETWORK: &str = r#"
 rules = "hardened"
 length = "3 h"
@@ -47,8 +49,8 @@ at = "115 s"
 repair-after = "40 s"
 "#;
 
-/// Crashes server 14 after the last page has reached server 15, but before it is confirmed to the
-/// caller.
+/// Crashes server 14 after the last page has reached server 15, but before server 14 has confirmed
+/// that page to the caller.
 const CRASH_BEFORE_CONFIRMATION: &str = "stop14.at=114127 ms";
 
 fn run(set: &[&str]) -> Record {
@@ -85,8 +87,8 @@ fn resent_fax_is_a_duplicate_if_the_first_was_kept() {
         record.doubled
     };
     assert_eq!(duplicates(&[]), 1);
-    // Server 15 answers the second call. The result is the same whether or not the first fax has
-    // been read by then.
+    // The caller dials the hunt group while server 14 stays down, so server 15 answers the second
+    // call. There is one duplicate whether or not the first fax has been read by then.
     let peer_answers = ["pc52.number=\"ward\"", "stop14.repair-after=1 h"];
     assert_eq!(duplicates(&peer_answers), 1);
     assert_eq!(duplicates(&[peer_answers[0], peer_answers[1], "pc52.read-after=1 h"]), 1);
@@ -95,14 +97,16 @@ fn resent_fax_is_a_duplicate_if_the_first_was_kept() {
     assert_eq!(duplicates(&["stop14.repair-after=5 s"]), 0);
 }
 
-/// Server 14 accepts a fax and crashes before its client is notified. The client fails over to
-/// server 15.
+/// Server 14 accepts an outgoing fax and crashes before it can tell the client so. The client fails
+/// over to server 15, and submits the fax again.
 #[test]
 fn fax_is_sent_by_the_server_its_client_failed_over_to() {
+    // Crash server 14 just before the second output of its protocol, instead of at a fixed time.
     let network = NETWORK.replace("at = \"115 s\"", "before-output = 2");
     // Returns the numbers of delivered, duplicated and in-doubt faxes. A fax is in doubt if no
     // server can tell whether its recipient got it.
     let counts_with = |repair_option: &str| {
+        // These options turn the traffic named `received` into an outgoing fax.
         let set = ["failover=true", "server14.storage=10 MiB", "received.from=pc52"];
         let record = run_network(
             &network,
@@ -111,7 +115,7 @@ fn fax_is_sent_by_the_server_its_client_failed_over_to() {
         (record.jobs().delivered, record.doubled, record.in_doubt)
     };
     assert_eq!(counts_with("stop14.repair-after=5 s"), (1, 0, 0));
-    // After an hour, server 15 has sent the fax and forgotten it, so server 14 cannot find out
-    // whether it was sent.
+    // Server 14 restarts after an hour. By then server 15 has sent the fax and forgotten it, so
+    // server 14 cannot find out whether it was sent, and sends it again.
     assert_eq!(counts_with("stop14.repair-after=1 h"), (1, 1, 1));
 }

@@ -1,7 +1,7 @@
-//! Counts the messages between servers that one takeover (a peer handling a fax for another server)
-//! costs under each policy. `hardened` may need at most one request and one reply more than the
-//! patent's protocol, the policy named `seed`. `reports/regenerate` writes the results into the
-//! tables of `reports/policies.md`.
+//! Counts the messages that servers exchange for one takeover, in which a peer handles a fax for
+//! another server, under each policy. `hardened` is allowed at most one request and one reply more
+//! than the patent's protocol, the policy named `seed`. `reports/regenerate` writes the results
+//! into the tables of `reports/policies.md`.
 
 use std::fmt::Write;
 
@@ -15,7 +15,8 @@ use faxsim::units::Time;
 /// The size of a control message on the wire.
 const CONTROL_OCTETS: u64 = 128;
 
-/// Counts the document messages and control messages that servers exchange about a job.
+/// Counts the messages that servers exchange about a job (a fax): those that carry its pages
+/// (`documents`), and the others (`control`).
 #[derive(Default)]
 struct MessageCounter {
     documents: u64,
@@ -32,7 +33,7 @@ impl Observer for MessageCounter {
         }) = event
         {
             if message.job().is_none() {
-                // A status or queue message, unrelated to this document.
+                // Not counted: a status or queue message that concerns no particular job.
             } else if message.is_document() {
                 self.documents += 1;
             } else {
@@ -62,6 +63,8 @@ fn scenario_text(policy: &str, peers: usize, shortage: &str) -> String {
     text
 }
 
+/// Runs the scenario from [`scenario_text`], asserts that its fax is delivered, and returns the
+/// message counts.
 fn count_messages(policy: &str, peers: usize, shortage: &str) -> MessageCounter {
     let text = scenario_text(policy, peers, shortage);
     let loaded = scenario::parse("cost.toml", &text, &Overrides::default())
@@ -76,7 +79,7 @@ fn count_messages(policy: &str, peers: usize, shortage: &str) -> MessageCounter 
 
 #[test]
 #[ignore = "compares figures in the docs"]
-fn published_takeover_costs_two_messages_more_than_in_the_patent() {
+fn published_hardened_takeover_costs_at_most_two_extra_messages() {
     let mut table = String::from(
         "| resource lacking | peers | `patent`: messages | bytes | `hardened`: messages | bytes |\n\
          |---|---|---|---|---|---|\n",
@@ -161,7 +164,8 @@ fn published_cost_of_a_takeover_under_each_policy() {
          |---|---:|---:|---:|---:|---:|---:|---|---|\n",
     );
     for (name, state, on_failure) in POLICIES {
-        let is_strategy = !systems::BUILT_IN_POLICIES.iter().any(|system| system.name == name);
+        // A selection strategy, the rule for choosing a peer, runs under the patent's protocol.
+        let is_strategy = !systems::BUILT_IN_POLICIES.iter().any(|built_in| built_in.name == name);
         let policy = if is_strategy { format!("seed/{name}") } else { name.to_owned() };
         write!(table, "| `{}` |", policy.replace("seed/", "patent/")).unwrap();
         for peers in [3, 10, 100] {

@@ -1,6 +1,6 @@
-//! A user-defined protocol that wraps a built-in one gives the same outcomes, whichever optional
-//! methods of `Protocol` it forwards. These tests are a separate binary because they add protocols
-//! to the process-wide registry.
+//! A user-defined protocol that wraps a built-in one gives the same outcomes as the built-in one,
+//! no matter which optional methods of `Protocol` it forwards. These tests are a separate binary
+//! because they add protocols to the process-wide registry.
 
 use std::num::NonZeroUsize;
 use std::sync::{Once, RwLock};
@@ -32,6 +32,7 @@ struct Settings {
 }
 
 impl Settings {
+    /// Adds `rules` to [`WRAPPED`], and returns the settings that refer to them.
     fn register(rules: Rules) -> Self {
         let mut wrapped = WRAPPED.write().unwrap();
         wrapped.push(rules);
@@ -43,8 +44,8 @@ impl Settings {
     }
 }
 
-/// Defines a wrapper that forwards the required methods and `assumptions`, and has the given
-/// optional methods.
+/// Defines a wrapper type that forwards `assumptions` and the required methods of `Protocol`. The
+/// given optional methods are added to its implementation.
 macro_rules! wrapper {
     ($name:ident { $($optional:tt)* }) => {
         #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -74,16 +75,18 @@ macro_rules! wrapper {
     };
 }
 
+// Forwards no further methods.
 wrapper!(Minimal {});
 
-// `Protocol::heartbeat` lets the simulator send a node's heartbeats on its behalf. This wrapper
-// allows that only while it has no jobs.
+// `Protocol::heartbeat` lets the simulator send a node's heartbeats on its behalf, in batches. This
+// wrapper allows that only while the node has no jobs.
 wrapper!(Intermittent {
     fn heartbeat(&self) -> Option<Message> {
         self.0.heartbeat().filter(|_| self.0.view().jobs == 0)
     }
 });
 
+// Forwards every optional method. The trait's documentation explains what each one does.
 wrapper!(Complete {
     fn waiting_for_line(&self) -> Option<usize> { Protocol::waiting_for_line(&self.0) }
     fn next_for_line(&self) -> Option<(u8, JobId)> { self.0.next_for_line() }
@@ -161,16 +164,18 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
     let Some(systems::Rules::Servers(rules)) = built_in.scenario.rules_of(policy) else {
         panic!("{policy} can be wrapped");
     };
-    let (expected, index) = (simulate(&built_in), Settings::register(rules).index);
+    let (expected, wrapped_index) = (simulate(&built_in), Settings::register(rules).index);
     for wrapper in WRAPPERS.map(|entry| entry.name()) {
-        let set = vec![format!("rules={wrapper}"), format!("settings.{wrapper}.index={index}")];
+        let set =
+            vec![format!("rules={wrapper}"), format!("settings.{wrapper}.index={wrapped_index}")];
         let mut wrapped = simulate(&load(text, seed, set));
         wrapped.rules.clone_from(&expected.rules);
         if wrapper != COMPLETE.name() {
-            // These wrappers prevent heartbeat batching. Unbatched heartbeats are separate events,
-            // which can reorder simultaneous messages. The event count and the message and timing
-            // digests (indices 1 and 2) may therefore differ. The outcome digest, the random draws
-            // and all metrics must not.
+            // The other two wrappers prevent some or all heartbeat batching. Unbatched heartbeats
+            // are separate events, which can reorder simultaneous messages. The event count and the
+            // hashes of the messages and their timing (`digest[1]` and `digest[2]`) may therefore
+            // differ. The hashes of the outcomes and of the random draws must be equal, as must all
+            // metrics.
             wrapped.events = expected.events;
             wrapped.digest[1..3].copy_from_slice(&expected.digest[1..3]);
         }
@@ -240,6 +245,8 @@ fn servers_on_a_shared_trunk_dial_in_the_same_order() {
     }
 }
 
+/// Model-checks a system with one fax, two pages of space (`room`) on each disk, and no message
+/// losses.
 fn search(rules: systems::Rules, servers: u32, faults: u8, max_states: u32) -> Report {
     let (rules, reductions) = (rules.timeless(), Reductions::ALL);
     let system = System {
@@ -280,8 +287,8 @@ fn complete_wrapper_has_the_same_state_space_and_verdict() {
     }
 }
 
-/// Without the optional methods, the search is larger and may not finish, but it reports no false
-/// violations.
+/// Without the optional methods, fewer state-space reductions apply. The search is then larger and
+/// may not finish, but it reports no false violations.
 #[test]
 fn minimal_wrapper_has_no_additional_violations() {
     for (policy, rules) in wrappable_policies() {
@@ -293,6 +300,9 @@ fn minimal_wrapper_has_no_additional_violations() {
     }
 }
 
+/// Swapping two servers requires `Protocol::take_place_of`, which renames the server IDs in a node.
+/// The minimal wrapper does not forward that method, although it inherits the assumption that IDs
+/// do not matter (`names_matter` is false).
 #[test]
 fn symmetry_reduction_applies_only_to_renamable_servers() {
     let (_, hardened) =

@@ -1,5 +1,5 @@
-//! The HylaFAX activity log (xferfaxlog) that a run writes has the expected format, and replaying
-//! it offers the same documents.
+//! The HylaFAX activity log (xferfaxlog) that a run writes has the expected format. Using that log
+//! as a scenario's traffic generates the same faxes again.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -60,10 +60,12 @@ at = "1 h"
 repair-after = "5 min"
 "#;
 
+/// Traffic that replays the log written by an earlier run.
 const REPLAY: &str = "[[traffic]]\nxferfaxlog = \"out/xferfaxlog\"\ndocuments = \"letter\"\n";
 
-/// Whether a document is outgoing, its terminal, its facsimile, and its page count.
-type Document = (bool, String, String, u32);
+/// A fax: whether it is outgoing, its terminal (the client PC), its facsimile (the remote fax
+/// machine), and its page count.
+type Fax = (bool, String, String, u32);
 
 fn run(dir: &Path, scenario: &str, out: &str) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
@@ -95,7 +97,7 @@ fn parse_rows(text: &str) -> Vec<Vec<&str>> {
 }
 
 #[test]
-fn replaying_a_written_log_offers_the_same_documents() {
+fn replaying_a_written_log_generates_the_same_faxes() {
     let dir = tempfile::tempdir().expect("a temporary folder can be created");
     let write = |file_name: &str, text: String| {
         fs::write(dir.path().join(file_name), text).expect("the file can be written");
@@ -106,8 +108,8 @@ fn replaying_a_written_log_offers_the_same_documents() {
     let text = fs::read_to_string(dir.path().join("out/xferfaxlog")).expect("the run wrote a log");
     let written_rows = parse_rows(&text);
 
-    // Reconstruct each document that appears in the log. The page counts come from `jobs.csv`,
-    // which lists all finished jobs with the ID in column 0 and the pages in column 4.
+    // Reconstruct each fax that appears in the log. The page counts come from `jobs.csv`, which
+    // lists all finished jobs with the ID in column 0 and the pages in column 4.
     let jobs =
         fs::read_to_string(dir.path().join("out/jobs.csv")).expect("the run wrote `jobs.csv`");
     let pages_by_job: BTreeMap<_, _> = jobs
@@ -118,21 +120,22 @@ fn replaying_a_written_log_offers_the_same_documents() {
             (cells[0].parse::<u32>().unwrap(), cells[4].parse::<u32>().unwrap())
         })
         .collect();
-    let mut offered: BTreeMap<u32, Document> = BTreeMap::new();
+    let mut logged_faxes: BTreeMap<u32, Fax> = BTreeMap::new();
     let mut succeeded_by_job = BTreeMap::new();
     for row in &written_rows {
         let is_outgoing = row[1] == "SEND";
         let digits: String = row[4].chars().filter(char::is_ascii_digit).collect();
         let job: u32 = digits.parse().unwrap();
         let (terminal, facsimile) = if is_outgoing { (row[6], row[7]) } else { (row[7], row[8]) };
-        let document = (is_outgoing, terminal.to_owned(), facsimile.to_owned(), pages_by_job[&job]);
-        offered.insert(job, document);
+        let fax = (is_outgoing, terminal.to_owned(), facsimile.to_owned(), pages_by_job[&job]);
+        logged_faxes.insert(job, fax);
         *succeeded_by_job.entry(job).or_insert(false) |= row[13].is_empty();
     }
-    assert!(written_rows.len() > offered.len(), "some jobs took several calls");
+    assert!(written_rows.len() > logged_faxes.len(), "some jobs took several calls");
     // The log must include a job that never succeeded, and an incoming one.
     assert!(
-        succeeded_by_job.values().any(|succeeded| !succeeded) && offered.values().any(|it| !it.0)
+        succeeded_by_job.values().any(|succeeded| !succeeded)
+            && logged_faxes.values().any(|it| !it.0)
     );
 
     let path = dir.path().join("replay.toml");
@@ -141,18 +144,18 @@ fn replaying_a_written_log_offers_the_same_documents() {
     let Arrivals::Log(replay) = &loaded.scenario.traffic[0].arrivals else {
         panic!("the traffic comes from a log")
     };
-    let to_document = |row: &LogRow| {
+    let to_fax = |row: &LogRow| {
         let terminal = loaded.scenario.terminals[row.terminal.index()].name.clone();
         let facsimile = loaded.scenario.facsimiles[row.facsimile.index()].name.clone();
         (row.direction == Direction::Outgoing, terminal, facsimile, row.pages.unwrap_or(0))
     };
-    let mut replayed: Vec<_> = replay.rows.iter().map(to_document).collect();
+    let mut replayed: Vec<_> = replay.rows.iter().map(to_fax).collect();
     // The log does not record the page count of a job that never succeeded.
-    let as_logged = |(job, document): (&u32, &Document)| {
-        let (is_outgoing, terminal, facsimile, pages) = document.clone();
+    let as_logged = |(job, fax): (&u32, &Fax)| {
+        let (is_outgoing, terminal, facsimile, pages) = fax.clone();
         (is_outgoing, terminal, facsimile, if succeeded_by_job[job] { pages } else { 0 })
     };
-    let mut expected: Vec<_> = offered.iter().map(as_logged).collect();
+    let mut expected: Vec<_> = logged_faxes.iter().map(as_logged).collect();
     replayed.sort();
     expected.sort();
     assert_eq!(replayed, expected);
@@ -186,8 +189,9 @@ fn written_log_has_hylafax_format() {
     for reason in ["", "Busy signal detected", "No answer from remote"] {
         assert!(reasons.contains(&reason), "{reasons:?}");
     }
-    // Calls with `fax57` use V.29 at 9,600 bit/s, MH and fine resolution. Calls with `fax58` use
-    // the fastest available mode.
+    // For calls that connected, the session parameters and the DCS frame encode the negotiated
+    // mode. With `fax57` that is V.29 at 9,600 bit/s, MH and fine resolution. With `fax58` it is
+    // the fastest mode that both ends support.
     for row in rows.iter().filter(|row| row[12] != "0:00:00") {
         match row[if row[1] == "SEND" { 7 } else { 8 }] {
             "fax57" => assert_eq!((row[9], row[18]), ("2097177", "00 62 0E"), "{row:?}"),
@@ -198,6 +202,8 @@ fn written_log_has_hylafax_format() {
         .iter()
         .find(|row| row[13] == "Busy signal detected")
         .expect("some call gets a busy signal");
+    // A call that gets a busy signal has no station ID, session parameters, pages, connection time
+    // or DCS frame.
     assert_eq!(
         (busy_row[8], busy_row[9], busy_row[10], busy_row[12], busy_row[18]),
         ("", "0", "0", "0:00:00", "")

@@ -17,36 +17,38 @@ use super::{find_browser, render_page};
 
 /// A script that operates the page and then writes its observations into the DOM as JSON:
 ///
-/// - `levels`: the server state shown at each requested time, in the form of [`simulated_levels`].
+/// - `levels`: the load of each server at each requested time, in the form of [`simulated_levels`].
 /// - `plays`: whether the animation starts by itself and can be paused.
 /// - `takeover`: the caption at the moment when a server hands a fax over to a peer.
-/// - `followed` and `story`: the job number of a clicked fax, and the event log then shown.
+/// - `followed`: the job number of a fax that the script clicks on.
+/// - `story`: the lines of the event log that is shown for that fax.
 /// - `server`: the text shown for a clicked server.
 /// - `most`: the largest number of tokens (moving symbols) on screen at once.
 const DRIVER: &str = include_str!("drive.js");
 
-/// Drives animation frames from a timer, because under virtual time the browser may not paint for a
-/// long while.
+/// A script that drives animation frames from a timer, because under virtual time the browser may
+/// not paint for a long while. It ends with `</head>`, the tag that it replaces.
 const TIMER_FRAMES_SCRIPT: &str = "<script>requestAnimationFrame = draw => setTimeout(() => draw(performance.now()), 16);</script></head>";
 
 /// Runs `subcommand` with `--report` and returns the path of the animation page.
-fn build_animation(folder: &TempDir, subcommand: &str, scenario: &str) -> PathBuf {
+fn build_animation(folder: &TempDir, subcommand: &str, scenario_path: &str) -> PathBuf {
     let report = folder.path().join("report");
     let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
-    let output = command.args([subcommand, scenario, "--report"]).arg(&report).output().unwrap();
+    let output =
+        command.args([subcommand, scenario_path, "--report"]).arg(&report).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     report.join("film.html")
 }
 
-/// Runs [`DRIVER`] on `animation` and returns its observations: the state at each of `times_ms`,
-/// and the responses to the controls.
-fn drive_animation(browser: &str, animation: &Path, times_ms: &[u64]) -> Json {
+/// Runs [`DRIVER`] on `animation_page` and returns the driver's observations: the state at each of
+/// `times_ms`, and the responses to the controls.
+fn drive_animation(browser: &str, animation_page: &Path, times_ms: &[u64]) -> Json {
     let script = format!("<script>const INSTANTS = {times_ms:?};\n{DRIVER}</script></body>");
-    let text = fs::read_to_string(animation).unwrap().replace("</head>", TIMER_FRAMES_SCRIPT);
-    let instrumented = animation.with_file_name("driven.html");
+    let text = fs::read_to_string(animation_page).unwrap().replace("</head>", TIMER_FRAMES_SCRIPT);
+    let instrumented = animation_page.with_file_name("driven.html");
     fs::write(&instrumented, text.replace("</body>", &script)).unwrap();
     let (dom, console_messages) = render_page(browser, &instrumented, false, 20);
-    assert_eq!(console_messages, [""; 0], "{}", animation.display());
+    assert_eq!(console_messages, [""; 0], "{}", animation_page.display());
     let json = dom.split("<pre id=\"seen\">").nth(1).and_then(|rest| rest.split("</pre>").next());
     serde_json::from_str(json.unwrap_or_else(|| panic!("the driver reported nothing: {dom}")))
         .unwrap()
@@ -70,7 +72,8 @@ fn random_times_ms(length_ms: u64) -> Vec<u64> {
     times_ms
 }
 
-/// Returns `[busy lines, waiting documents, stored octets]` for each of `times_ms` and each server.
+/// Simulates `scenario` and returns `[busy lines, documents waiting for a line, stored octets]`,
+/// indexed by the position in `times_ms` and then by server.
 fn simulated_levels(scenario: &Scenario, times_ms: &[u64]) -> Vec<Vec<[u64; 3]>> {
     let mut no_observer = ();
     let observer: &mut dyn Observer = &mut no_observer;
@@ -102,7 +105,7 @@ fn check_animation(subcommand: &str, path: &str) {
     assert_eq!(observed["plays"], true, "the animation must autoplay and pause: {observed}");
     assert!(observed["takeover"].as_str().unwrap().contains(" over to "), "{observed}");
     let story = observed["story"].as_array().unwrap();
-    // Without its first letter, the label matches both "Job" and "job".
+    // "ob" is "job" without its first letter, so that the label matches both "Job" and "job".
     let job_label = format!("ob {}", observed["followed"]);
     let mentions_job = |line: &Json| line.as_str().unwrap().contains(&job_label);
     assert!(story.len() > 4 && story.iter().all(mentions_job), "{observed}");

@@ -1,5 +1,8 @@
 //! Tests that scenarios built from call detail records capture the important properties of a site.
 //! Most logs are generated here, so those properties are known.
+//!
+//! A "model" is the scenario that `faxsim new --from-log` fits to a log. A facsimile is a remote
+//! fax machine.
 
 use std::fmt::Write;
 use std::fs;
@@ -42,8 +45,9 @@ fn fit_model(log: &str) -> (String, String) {
     (stdout, fs::read_to_string(dir.path("site.toml")).unwrap())
 }
 
-/// Returns the cells in the row for metric `name`: the values for the whole log, for its last days
-/// and for the model, and the verdict on whether they agree.
+/// Returns the cells in the row for the metric `name`: 0 is its value in the whole log, 1 its value
+/// in the log's last days, 2 its value in the model, and 3 the verdict on whether model and log
+/// agree.
 fn metric_row<'t>(stdout: &'t str, name: &str) -> Vec<&'t str> {
     let row = stdout
         .lines()
@@ -139,8 +143,8 @@ fn calls_failing_before_page_one_occupy_lines_but_are_not_faxes() {
             "{metric}: {stdout}"
         );
     }
-    // The model's line minutes (second value) must match the log's (first value). That holds only
-    // if the failed calls keep their logged 20 s, instead of half of the 70 s that a fax takes.
+    // The line minutes in the model must match those in the log's last days. That holds only if the
+    // failed calls keep their logged 20 s, instead of half of the 70 s that a fax takes.
     let line_minutes: Vec<f64> = metric_row(&stdout, "line minutes")[1..3]
         .iter()
         .map(|cell| cell.parse().unwrap())
@@ -153,24 +157,24 @@ fn calls_failing_before_page_one_occupy_lines_but_are_not_faxes() {
 #[test]
 fn dropped_calls_resume_with_the_next_page() {
     let mut log = String::new();
-    for (job, minute) in (0..).zip(arrival_minutes(20)) {
-        let job: u32 = job;
-        let pages_sent = [20, 5, 20, 17, 12][job as usize % 5];
+    for (job_id, minute) in (0..).zip(arrival_minutes(20)) {
+        let job_id: u32 = job_id;
+        let first_call_pages = [20, 5, 20, 17, 12][job_id as usize % 5];
         let row = |minute, pages: u32, reason| {
-            let endpoints = ["ward", &*format!("555{job:04}")];
+            let endpoints = ["ward", &*format!("555{job_id:04}")];
             log_row(
                 minute,
                 "SEND",
                 "ttyS0",
-                &job.to_string(),
+                &job_id.to_string(),
                 endpoints,
                 (pages, 30 + pages * 20),
                 reason,
             )
         };
-        if pages_sent < 20 {
-            log += &row(minute, pages_sent, "No response to MPS or error sending page");
-            log += &row(minute + 8, 20 - pages_sent, "");
+        if first_call_pages < 20 {
+            log += &row(minute, first_call_pages, "No response to MPS or error sending page");
+            log += &row(minute + 8, 20 - first_call_pages, "");
         } else {
             log += &row(minute, 20, "");
         }
@@ -188,7 +192,8 @@ fn dropped_calls_resume_with_the_next_page() {
     );
 }
 
-/// Returns the cells of each call in the FreeSWITCH fixture `Master.csv`.
+/// Returns the cells of each call in the FreeSWITCH fixture `Master.csv`. It has 88 calls: 78 faxes
+/// and 10 calls to a busy number.
 fn fixture_calls() -> Vec<Vec<String>> {
     let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/Master.csv");
     let text = fs::read_to_string(path).unwrap();
@@ -199,10 +204,10 @@ fn fixture_calls() -> Vec<Vec<String>> {
 #[test]
 fn same_calls_give_the_same_model_in_every_record_format() {
     let calls = fixture_calls();
-    let format_calls = |header: &str, row: &dyn Fn(&[&str]) -> String| {
+    let format_calls = |header: &str, format_row: &dyn Fn(&[&str]) -> String| {
         let rows = calls.iter().map(|call| {
             let fields: Vec<&str> = call.iter().map(String::as_str).collect();
-            row(&fields) + "\n"
+            format_row(&fields) + "\n"
         });
         header.to_owned() + &rows.collect::<String>()
     };
@@ -247,8 +252,8 @@ fn same_calls_give_the_same_model_in_every_record_format() {
     let german_csv = format_calls("Status;Von;Nach;Dauer;Datum;Uhrzeit;Kosten\r\n", &|cells| {
         let [_, from, to, _, start, _, _, duration, _, cause] = cells[..10] else { panic!() };
         let disposition = if cause == "USER_BUSY" { "besetzt" } else { "verbunden" };
-        let (day, time) = start.split_once(' ').unwrap();
-        let day_month_year: Vec<_> = day.rsplit('-').collect();
+        let (date, time) = start.split_once(' ').unwrap();
+        let day_month_year: Vec<_> = date.rsplit('-').collect();
         format!(
             "{disposition};+4930{from};+4930{to};{duration};{};{time};0,01\r",
             day_month_year.join(".")
@@ -308,7 +313,8 @@ fn voice_calls_become_background_traffic() {
     let load =
         |stage: &toml::Value| stage["load"].as_str()?.strip_suffix(" erlang")?.parse::<f64>().ok();
     let peak_load = stages.iter().map(|stage| load(stage).unwrap()).fold(0.0, f64::max);
-    // The calls are spread evenly over ten hours on each of three days.
+    // The mean load in erlangs. Each voice call takes 4 min, and the calls are spread evenly over
+    // 30 hours: ten on each of three days.
     let mean_load = voice_call_count * 4.0 / 60.0 / 30.0;
     assert!((peak_load / mean_load - 1.0).abs() < 0.1, "{peak_load} and {mean_load}: {trunk}");
     dir.faxsim("run site.toml").expect_success();
@@ -370,6 +376,7 @@ fn submission_records_reproduce_waiting_for_a_line() {
     fs::write(dir.path("xferfaxlog"), &log).unwrap();
     let stdout = dir.faxsim("run office.toml").expect_success();
     let outgoing_row = stdout.lines().filter(|line| line.starts_with("outgoing ")).nth(1).unwrap();
+    // The second row that starts with `outgoing` has the fraction delivered within 5 min.
     assert_eq!(
         outgoing_row.split_whitespace().collect::<Vec<_>>()[3..5],
         ["6.7", "%"],
@@ -391,14 +398,14 @@ fn anonymous_callers_are_spread_over_all_facsimiles() {
     fs::write(dir.path("xferfaxlog"), (0..40).map(call).collect::<String>()).unwrap();
     dir.faxsim("run office.toml --out out").expect_success();
     let log = fs::read_to_string(dir.path("out/xferfaxlog")).unwrap();
-    // Column 8 of the log is the caller.
+    // Column 8 of the log, counting from 0, is the caller.
     let callers: std::collections::BTreeSet<_> =
         log.lines().map(|line| line.split('\t').nth(8).unwrap()).collect();
     assert_eq!(callers.len(), 20);
 }
 
-/// Phone numbers in the records need no tables in the scenario, and calls keep their logged
-/// durations.
+/// The scenario need not define a client or a remote fax machine for each phone number in the
+/// records. Calls keep their logged durations.
 #[test]
 fn pbx_call_records_are_replayed() {
     let records =
@@ -421,6 +428,6 @@ fn pbx_call_records_are_replayed() {
     fs::write(dir.path("calls.csv"), calls_csv).unwrap();
     dir.faxsim("run office.toml --out out").expect_success();
     let log = fs::read_to_string(dir.path("out/xferfaxlog")).unwrap();
-    // Column 11 of the log is the duration.
+    // Column 11 of the log, counting from 0, is the duration.
     assert_eq!(log.split('\t').nth(11), Some("0:07:00"), "{log}");
 }

@@ -1,5 +1,7 @@
-//! Tests of `faxsim check`, the model checker, mainly of searches that stop early.
-//! `tests/model_checking.rs` covers the results of complete searches.
+//! Tests of `faxsim check`, the model checker. Most of them cover state-space searches that stop
+//! early; `tests/model_checking.rs` covers the results of complete searches.
+//!
+//! Exit code 2 means invalid input, 5 an inconclusive result, and 130 an interrupt.
 
 use std::process::Stdio;
 use std::time::Duration;
@@ -29,10 +31,10 @@ fn two_copies_require_two_servers() {
 fn interrupted_search_reports_its_progress() {
     let dir = TestDir::new(OFFICE);
     let mut command = dir.command(["check", "--servers", "8", "--faults", "9"]);
-    let search = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     // Wait for the SIGINT handler to be installed; before that, the signal would kill the process.
     std::thread::sleep(Duration::from_secs(1));
-    let output = interrupt(search);
+    let output = interrupt(child);
     assert_eq!((output.code, output.stdout.as_str()), (130, ""));
     let reports_progress = output.stderr.starts_with("interrupted; ")
         && output.stderr.contains(" complete only below depth ");
@@ -43,7 +45,8 @@ fn interrupted_search_reports_its_progress() {
 #[cfg(unix)]
 fn interrupted_search_reports_counterexamples_found_so_far() {
     let dir = TestDir::new(OFFICE);
-    // `seed` is the patent's policy, which violates invariants early in this large search.
+    // `seed` is the patent's policy, which violates invariants early in this large search. `--room`
+    // is the disk capacity in pages.
     let options = [
         "--rules",
         "seed",
@@ -59,9 +62,9 @@ fn interrupted_search_reports_counterexamples_found_so_far() {
         "found",
     ];
     let mut command = dir.command(["check"].iter().chain(&options));
-    let search = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     std::thread::sleep(Duration::from_secs(4));
-    let output = interrupt(search);
+    let output = interrupt(child);
     assert_eq!(output.code, 130);
     assert!(output.stdout.contains("\nfaxsim replay found/"), "{output:?}");
     assert!(!super::file_names(&dir.path("found")).is_empty());

@@ -1,7 +1,11 @@
 //! End-to-end tests of `faxsim compare` and `faxsim merge`.
 //!
-//! A study saves each finished replication as a line of a journal file, from which it can resume.
-//! In `--rules`, `seed` names the patent's policy, not a random seed.
+//! A study is the set of runs of one `compare` command. It saves each finished replication as a
+//! line of a journal file, so that it can resume. A variation is one combination of the `--vary`
+//! values. In `--rules`, `seed` names the patent's policy, not a random seed.
+//!
+//! Exit code 2 means invalid input, 4 that there was nothing to evaluate, and 5 an inconclusive or
+//! incomplete result.
 
 use std::fs;
 use std::io::Write as _;
@@ -16,7 +20,8 @@ fn busy_office() -> String {
 
 const STUDY_FILES: [&str; 4] = ["runs.csv", "study.json", "summary.csv", "summary.json"];
 
-/// Reads the [`STUDY_FILES`] in `folder`.
+/// Returns the contents of the [`STUDY_FILES`] in `folder`: index 0 is `runs.csv`, and index 1 is
+/// `study.json`.
 fn read_study(dir: &TestDir, folder: &str) -> [String; 4] {
     STUDY_FILES.map(|file| fs::read_to_string(dir.path(&format!("{folder}/{file}"))).unwrap())
 }
@@ -96,8 +101,8 @@ fn headline_names_better_policy_only_if_significant() {
 #[test]
 fn patent_and_seed_name_the_same_policy() {
     let dir = TestDir::new(&busy_office());
-    let compare = |rules: &str| {
-        dir.faxsim(&format!("compare office.toml --rules {rules} --replications 2"))
+    let compare = |policies: &str| {
+        dir.faxsim(&format!("compare office.toml --rules {policies} --replications 2"))
             .expect_success()
     };
     // The text output spells the policy name as it was typed. That changes the column widths, so
@@ -115,7 +120,9 @@ fn patent_and_seed_name_the_same_policy() {
         compare("conventional,patent/nearest --format csv"),
         compare("conventional,seed/nearest --format csv")
     );
-    let run = |rules: &str| dir.run(["run", "office.toml", "--set", rules]).expect_success();
+    let run = |policy_override: &str| {
+        dir.run(["run", "office.toml", "--set", policy_override]).expect_success()
+    };
     assert_only_name_differs(run("rules=patent"), run("rules=seed"));
 }
 
@@ -129,10 +136,10 @@ fn study_table_is_equivalent_to_command_line_options() {
     fs::write(dir.path("plain.toml"), busy_office()).unwrap();
     let flags = "--rules seed,conventional --baseline conventional --metric takeovers,late \
                 --replications 3 --vary load=1..2 --vary server15.lines=1,2 --only";
-    let mut options: Vec<_> =
+    let mut arguments: Vec<_> =
         ["compare", "plain.toml"].into_iter().chain(flags.split_whitespace()).collect();
-    options.push("load <= server15.lines");
-    let from_options = dir.run(options);
+    arguments.push("load <= server15.lines");
+    let from_options = dir.run(arguments);
     assert_eq!(dir.faxsim("compare office.toml").expect_success(), from_options.expect_success());
     let listed = dir.faxsim("compare office.toml --list").expect_success();
     assert!(listed.starts_with("     1  load=1, server15.lines=1\n"), "{listed}");
@@ -189,7 +196,8 @@ fn results_do_not_depend_on_threads_or_interruptions() {
     dir.faxsim(&format!("{larger_study} --out five")).expect_success();
     let lines = |text: String| text.lines().map(str::to_owned).collect::<Vec<_>>();
     let [old, new] = [full_journal, fs::read_to_string(&journal).unwrap()].map(lines);
-    // The first line names the metrics.
+    // The first line names the metrics. Then there is one line per replication for each of the
+    // three loads.
     assert_eq!((old.len(), new.len()), (1 + 36, 1 + 45));
     assert!(old.iter().all(|line| new.contains(line)));
     dir.faxsim(&format!("{study} --out five")).expect_success();
@@ -198,8 +206,8 @@ fn results_do_not_depend_on_threads_or_interruptions() {
 
 #[test]
 fn ctrl_c_keeps_finished_replications() {
-    // In the second case each run is too short to notice the interrupt, so the study must stop
-    // between runs.
+    // In the second case, each run is so short that it never checks for an interrupt, so the study
+    // must stop between runs.
     for (length, replications) in [("200 d", "200"), ("1 h", "100000")] {
         interrupt_study(length, replications);
     }
@@ -239,16 +247,18 @@ fn rerunning_one_slurm_task_explains_the_shard_mismatch() {
         command.env("SLURM_ARRAY_TASK_ID", "2").env_remove("SLURM_ARRAY_TASK_STEP");
         CommandOutput::from(command.envs(variables).output().unwrap())
     };
-    let [first, last] = ["SLURM_ARRAY_TASK_MIN", "SLURM_ARRAY_TASK_MAX"];
-    let count = "SLURM_ARRAY_TASK_COUNT";
-    let single_task = slurm([(first, "2"), (last, "2"), (count, "1")]).expect_error(2);
+    let [min_variable, max_variable] = ["SLURM_ARRAY_TASK_MIN", "SLURM_ARRAY_TASK_MAX"];
+    let count_variable = "SLURM_ARRAY_TASK_COUNT";
+    let single_task =
+        slurm([(min_variable, "2"), (max_variable, "2"), (count_variable, "1")]).expect_error(2);
     assert_eq!(
         single_task,
         "error: parts is split into 3 shards, not 1; write --shard K/3 with K from 0, or run \
          all tasks of the array once more, with --array=0-2: what is done stays done\n"
     );
     assert_eq!(file_names(&dir.path("parts")), ["journal-0-of-3.csv", "office.toml", "study.json"]);
-    let full_array = slurm([(first, "0"), (last, "2"), (count, "3")]).expect_success();
+    let full_array =
+        slurm([(min_variable, "0"), (max_variable, "2"), (count_variable, "3")]).expect_success();
     assert!(full_array.starts_with("shard 2 of 3 is done ("), "{full_array}");
     // An unsharded run completes the remaining replications.
     dir.faxsim(study.trim_end_matches(" --shard")).expect_success();
@@ -272,9 +282,9 @@ fn merged_shards_match_an_unsharded_run() {
         let message = CommandOutput::from(child.wait_with_output().unwrap()).expect_success();
         assert!(message.starts_with(&format!("shard {number} of 3 is done (")), "{message}");
     }
-    let missing = dir.faxsim("merge parts").expect_error(5);
+    let stderr = dir.faxsim("merge parts").expect_error(5);
     assert_eq!(
-        missing,
+        stderr,
         "error: 3 of 10 replications are missing: replication 1 of variation 2, replication 3 of \
          variation 1, replication 4 of variation 2; rerun their shards\n"
     );
@@ -310,15 +320,15 @@ fn unrelated_output_folder_is_not_overwritten() {
     let stderr = dir.faxsim(&format!("{study} --out mine")).expect_error(2);
     assert_eq!(stderr, "error: mine is not empty and holds no study; choose another folder\n");
     dir.faxsim(&format!("{study} --out out")).expect_success();
-    for (other, difference) in [
+    for (options, difference) in [
         ("--rules seed --metric late --set server14.lines=2", "different variations"),
         ("--rules seed,hardened --metric late", "different policies"),
     ] {
-        let other = format!("compare office.toml --replications 2 {other} --out out");
+        let other_study = format!("compare office.toml --replications 2 {options} --out out");
         let message = format!(
             "error: out holds a study with {difference}; choose another folder, or replace it with --force\n"
         );
-        assert_eq!(dir.faxsim(&other).expect_error(2), message);
+        assert_eq!(dir.faxsim(&other_study).expect_error(2), message);
     }
     dir.faxsim(&format!("{study} --set load=2 --out out --force")).expect_success();
     fs::write(dir.path("office.toml"), busy_office() + "# changed\n").unwrap();
@@ -371,6 +381,7 @@ fn precision_target_determines_the_number_of_replications() {
     let study = "compare office.toml --rules seed --metric outgoing.delivery_time.mean --vary load=1,4 \
                  --format csv --precision outgoing.delivery_time.mean=";
     let replication_counts = |text: &str| {
+        // Column 4 of the CSV output, counting from 0, is the number of replications.
         let counts =
             text.lines().skip(1).map(|row| row.split(',').nth(4).unwrap().parse().unwrap());
         counts.collect::<Vec<u32>>()
@@ -504,7 +515,8 @@ fn pilot_runs_determine_the_warm_up_period() {
     dir.faxsim(&format!("{study} --warm-up mser-5 --out out")).expect_success();
     let manifest: serde_json::Value =
         serde_json::from_str(&read_study(&dir, "out")[1]).expect("study.json is JSON");
-    // The last override of each variation is the warm-up that its pilot runs chose.
+    // The last `--set` override of each variation is the warm-up that its pilot runs chose. Index 1
+    // is the high load.
     let warm_ups: Vec<_> = manifest["variations"]
         .as_array()
         .unwrap()
@@ -552,8 +564,8 @@ fn study_report_is_identical_with_and_without_shards() {
     assert!(files("one") == files("parts"));
     let page = fs::read_to_string(dir.path("one/index.html")).unwrap();
     assert!(page.contains("lost: 0 in every run."), "a constant metric needs no chart");
-    let differences = dir.path("one/01-outgoing.delivery_time.mean-differences.svg");
-    assert!(page.contains(fs::read_to_string(differences).unwrap().trim_end()));
+    let differences_chart = dir.path("one/01-outgoing.delivery_time.mean-differences.svg");
+    assert!(page.contains(fs::read_to_string(differences_chart).unwrap().trim_end()));
     for verdict in ["significantly better", "no significant difference"] {
         assert!(page.contains(&format!(": {verdict}\"")), "missing verdict: {verdict}");
     }

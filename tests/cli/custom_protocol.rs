@@ -1,6 +1,5 @@
 //! Tests a user's program that adds a custom protocol: the `own-protocol` example, whose policy is
-//! called `ring`. Every subcommand of the example accepts that policy, and `faxsim` itself does
-//! not.
+//! called `ring`. The example's subcommands accept that policy, but `faxsim` itself does not.
 
 use std::fs;
 use std::path::Path;
@@ -10,10 +9,11 @@ use super::{CommandOutput, OFFICE, TestDir};
 use crate::examples;
 
 impl TestDir {
-    /// Runs the example to completion, splitting `line` into arguments at whitespace.
-    fn run_example(&self, line: &str) -> CommandOutput {
+    /// Runs the `own-protocol` example to completion, splitting `command_line` into arguments at
+    /// whitespace.
+    fn run_example(&self, command_line: &str) -> CommandOutput {
         CommandOutput::from(
-            self.command_for(examples::path("own-protocol"), line.split_whitespace())
+            self.command_for(examples::path("own-protocol"), command_line.split_whitespace())
                 .output()
                 .unwrap(),
         )
@@ -29,21 +29,22 @@ fn custom_policy_works_alongside_built_in_ones() {
         )
         .expect_success();
     assert!(stdout.contains("\nring "), "{stdout}");
-    // The second of two simultaneous faxes finds the only line busy, so the next server in the ring
-    // sends it.
-    let run = dir.run_example("run office.toml --set rules=ring").expect_success();
-    assert!(run.contains("policy ring"), "{run}");
+    // In `OFFICE`, the second of two faxes finds the only line of `server14` busy, so the next
+    // server in the ring sends that fax.
+    let run_output = dir.run_example("run office.toml --set rules=ring").expect_success();
+    assert!(run_output.contains("policy ring"), "{run_output}");
     let template = dir.run_example("new --lines 4").expect_success();
     assert!(
         template.contains("`own-protocol explain`"),
         "hints should use the example's name: {template}"
     );
     assert!(dir.run_example("run none.toml").expect_error(2).contains("`own-protocol new`"));
-    let letters =
+    let message_trace =
         dir.run_example("trace office.toml --set rules=ring --format letters").expect_success();
     // Each line is the sender, the receiver, the one-character code of the message, and the medium.
     let forwarding = "server14 server15 ? lan\nserver15 server14 ! lan\nserver14 server15 k lan\n";
-    assert!(letters.contains(forwarding), "{letters}");
+    assert!(message_trace.contains(forwarding), "{message_trace}");
+    // The story is the event log in sentences.
     let story =
         dir.run_example("trace office.toml --set rules=ring --format story").expect_success();
     assert!(story.contains("server14 has a word with server15 about job 2 (?)."), "{story}");
@@ -96,28 +97,30 @@ fn peer_lists_may_be_asymmetric() {
     assert!(stderr.contains("does not list"), "{stderr}");
 }
 
-/// The bug is that `ring` can lose a fax. A server's fax modem fails, so it hands its fax to the
-/// next server, and the transfer is dropped. The test then edits the log so that the receiver
-/// crashes during the handover, and replays it.
+/// The example has a bug: `ring` can lose a fax. In the counterexample, a server's fax modem fails,
+/// so the server hands its fax to the next server, and the transfer is dropped. The test edits the
+/// counterexample's log so that the receiver crashes during the handover instead, and replays the
+/// log.
 #[test]
 fn check_finds_the_bug_and_replay_renders_it() {
     let dir = TestDir::new(OFFICE);
-    let search = dir.run_example("check --rules ring --out found");
-    assert_eq!(search.code, 1, "{search:?}");
-    let log = dir.path("found/ring-no-job-is-lost.log");
-    let text = fs::read_to_string(&log).unwrap();
+    let check_output = dir.run_example("check --rules ring --out found");
+    assert_eq!(check_output.code, 1, "{check_output:?}");
+    let log_path = dir.path("found/ring-no-job-is-lost.log");
+    let text = fs::read_to_string(&log_path).unwrap();
     let dropped_transfer = "\nbreak s0 > s1 job 1 round 0 to Help\n";
     assert!(text.starts_with("rules = \"ring\"\n") && text.contains(dropped_transfer), "{text}");
     let receiver_crash = "\nbegin s0 > s1 job 1 round 0 to Help\nstop s1\nlearn-broken s0 > s1 job 1 round 0 to Help\n";
-    fs::write(&log, text.replace(dropped_transfer, receiver_crash)).unwrap();
+    fs::write(&log_path, text.replace(dropped_transfer, receiver_crash)).unwrap();
     let replayed = dir.run_example("replay found/ring-no-job-is-lost.log");
     let violation = "no fax is lost. Job 1 was accepted, but no server has it";
     assert!(replayed.code == 1 && replayed.stderr.contains(violation), "{replayed:?}");
     let chart = dir.run_example("replay found/ring-no-job-is-lost.log --format svg");
     assert!(chart.stdout.starts_with("<svg"), "{chart:?}");
     // Overridden settings are recorded in the log.
-    let search = dir.run_example("check --rules ring --set settings.ring.queue=1 --out other");
-    assert_eq!(search.code, 1, "{search:?}");
+    let check_output =
+        dir.run_example("check --rules ring --set settings.ring.queue=1 --out other");
+    assert_eq!(check_output.code, 1, "{check_output:?}");
     let text = fs::read_to_string(dir.path("other/ring-no-job-is-lost.log")).unwrap();
     assert!(text.contains("\nsettings.ring.queue = 1\n"), "{text}");
 }
@@ -148,8 +151,8 @@ fn fuzz_test_and_plan_accept_the_custom_policy() {
     assert!(planned.stdout.contains("server14.lines"), "{planned:?}");
 }
 
-/// Generates a crate, applies the bug fix from the docs, and checks that the search then finds no
-/// violation.
+/// Generates a crate with the example protocol, which can lose a fax. Applies the fix from the
+/// docs, and checks that `check` and `fuzz` then find no violation.
 #[test]
 #[ignore = "rebuilds faxsim as a dependency of another crate"]
 fn generated_crate_builds_and_passes_after_the_documented_fix() {
@@ -169,17 +172,17 @@ fn generated_crate_builds_and_passes_after_the_documented_fix() {
     let compared = cargo_run("compare ../office.toml --rules my-ring,hardened --replications 2");
     assert!(compared.stdout.contains("my-ring"), "{compared:?}");
     assert_eq!(cargo_run("check --rules my-ring").code, 1);
-    let main = dir.path("mine/src/main.rs");
-    let text = fs::read_to_string(&main).unwrap();
-    fs::write(&main, apply_documented_fix(&text)).unwrap();
+    let main_path = dir.path("mine/src/main.rs");
+    let text = fs::read_to_string(&main_path).unwrap();
+    fs::write(&main_path, apply_documented_fix(&text)).unwrap();
     assert_eq!(cargo_run("check --rules my-ring").code, 0);
     assert_eq!(cargo_run("check --rules my-ring --faults 2 --losses 0").code, 0);
     let fuzzed = cargo_run("fuzz office.toml --set rules=my-ring --runs 200");
     assert!(fuzzed.stdout.contains("; 0 failed"), "{fuzzed:?}");
 }
 
-/// Applies the diff in `docs/writing-protocols.md` to `program`.
-fn apply_documented_fix(program: &str) -> String {
+/// Applies the diff in `docs/writing-protocols.md` to the source code `source`.
+fn apply_documented_fix(source: &str) -> String {
     let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/writing-protocols.md");
     let docs = fs::read_to_string(docs).unwrap();
     let diff = docs.split("```diff\n").nth(1).unwrap().split("```").next().unwrap();
@@ -188,8 +191,8 @@ fn apply_documented_fix(program: &str) -> String {
         let lines = diff.lines().filter_map(move |line| line.strip_prefix([sign, ' ']));
         lines.map(|line| line.to_owned() + "\n").collect::<String>()
     };
-    assert!(program.contains(&diff_side('-')), "the diff does not apply to the program");
-    program.replace(&diff_side('-'), &diff_side('+'))
+    assert!(source.contains(&diff_side('-')), "the diff does not apply to the program");
+    source.replace(&diff_side('-'), &diff_side('+'))
 }
 
 #[test]
@@ -203,11 +206,11 @@ fn new_crate_is_complete_and_invalid_requests_are_rejected() {
     assert_eq!(super::file_names(&dir.path("mine")), ["Cargo.toml", "office.toml", "src"]);
     let manifest: toml::Table =
         fs::read_to_string(dir.path("mine/Cargo.toml")).unwrap().parse().unwrap();
-    let source = manifest["dependencies"]["faxsim"]["path"].as_str().unwrap();
-    assert!(Path::new(source).join("Cargo.toml").is_file());
+    let faxsim_path = manifest["dependencies"]["faxsim"]["path"].as_str().unwrap();
+    assert!(Path::new(faxsim_path).join("Cargo.toml").is_file());
     let program = fs::read_to_string(dir.path("mine/src/main.rs")).unwrap();
     assert!(program.contains("Entry::new::<Server>(\"mail-order\""), "{program}");
-    let error_for = |line: &str| dir.faxsim(line).expect_error(2);
+    let error_for = |command_line: &str| dir.faxsim(command_line).expect_error(2);
     assert!(error_for("new mine --protocol other").contains("already exists"));
     assert!(error_for("new yours --protocol hardened").contains("name of a built-in policy"));
     assert!(error_for("new yours --protocol My_own").contains("use lower-case letters"));

@@ -1,4 +1,5 @@
-//! Tests of `faxsim new --example`, and of resuming a study after its scenario file was edited.
+//! Tests of `faxsim new --example`, and of resuming a study (the runs of `faxsim compare`) after
+//! its scenario file was edited.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,7 +12,7 @@ fn find_scenarios(folder: &Path) -> Vec<PathBuf> {
     let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
     let files =
         paths.flat_map(|path| if path.is_dir() { find_scenarios(&path) } else { vec![path] });
-    files.filter(|path| path.extension().is_some_and(|it| it == "toml")).collect()
+    files.filter(|path| path.extension().is_some_and(|extension| extension == "toml")).collect()
 }
 
 #[test]
@@ -24,6 +25,7 @@ fn every_example_is_listed_and_loads_outside_the_repository() {
         assert!(!title.trim().is_empty(), "{line}");
         let dir = TestDir::new("");
         dir.faxsim(&format!("new site.toml --example {name}")).expect_success();
+        // A `.letters` file holds the expected message sequence. Not every example has one.
         for extension in ["toml", "letters"] {
             let original = fs::read(format!("{EXAMPLES_DIR}/{name}.{extension}")).ok();
             let copy = fs::read(dir.path(&format!("site.{extension}"))).ok();
@@ -36,6 +38,7 @@ fn every_example_is_listed_and_loads_outside_the_repository() {
 #[test]
 fn example_files_are_written_all_or_nothing() {
     let dir = TestDir::new("");
+    // The example consists of a scenario and two logs, `north.xferfaxlog` and `south.xferfaxlog`.
     fs::write(dir.path("south.xferfaxlog"), "mine").unwrap();
     let error = dir.faxsim("new site.toml --example replay/hylafax").expect_error(2);
     assert!(error.contains("south.xferfaxlog, which already exists"), "{error}");
@@ -73,8 +76,8 @@ fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
     assert!(journal().starts_with(&first_journal) && journal().len() > first_journal.len());
     dir.faxsim(&compare_command(4, "fresh")).expect_success();
     for file in ["runs.csv", "study.json", "office.toml"] {
-        let [resumed, fresh] =
-            ["resumed", "fresh"].map(|it| fs::read(dir.path(&format!("{it}/{file}"))).unwrap());
+        let [resumed, fresh] = ["resumed", "fresh"]
+            .map(|folder| fs::read(dir.path(&format!("{folder}/{file}"))).unwrap());
         assert!(resumed == fresh, "{file}");
     }
 

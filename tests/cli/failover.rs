@@ -1,9 +1,11 @@
 //! Checks what `faxsim plan`, `run` and `compare` conclude about outages and bottlenecks, on small
-//! sites whose correct answers are known.
+//! sites whose correct answers are known. Most of the sites are in `tests/fixtures/failover`, where
+//! each file starts with a description.
 //!
 //! A situation is a what-if case for `plan`, such as "server down for 1 h". A part is a component
-//! that can fail. In the comments, B(n, a) is the Erlang B blocking probability for n lines and a
-//! erlangs.
+//! that can fail. A search is the search of `plan` for the smallest sufficient number of lines or
+//! channels. In the comments, B(n, a) is the Erlang B blocking probability for n lines and an
+//! offered load of a erlangs.
 
 use std::fs;
 
@@ -53,7 +55,8 @@ fn assert_near(value: &Value, expected: f64, tolerance: f64) {
 }
 
 /// Asserts that the search result `needed` is consistent with a required capacity of `capacity`.
-/// The search must have found that value to be enough, or have been inconclusive about it.
+/// Either the search found `capacity` to be the smallest sufficient value (`enough`), or it was
+/// inconclusive about that value.
 #[track_caller]
 fn assert_needs(needed: &Value, capacity: u64) {
     let is_inconclusive = needed["inconclusive"].as_array().unwrap().contains(&json!(capacity));
@@ -91,9 +94,10 @@ fn target_that_ignores_an_outage_is_met_with_a_warning() {
         (&outage["verdict"], &outage["blind_spots"][0]["mean"]),
         (&json!("met"), &json!(0.0))
     );
-    let search = [&target[..], &["--choose", "fax.lines=11..12", "--survive-server=1 h"]].concat();
+    let search_options =
+        [&target[..], &["--choose", "fax.lines=11..12", "--survive-server=1 h"]].concat();
     let evaluated = run_plan(&dir, &["server down for 1 h"], &target).expect_success();
-    let searched = run_plan(&dir, &[], &search).expect_success();
+    let searched = run_plan(&dir, &[], &search_options).expect_success();
     for warning in [&evaluated, &searched].map(|text| text.lines().nth(1).unwrap()) {
         assert_contains_all(warning, &["do not count unanswered calls", "100 % of incoming calls"]);
     }
@@ -102,8 +106,8 @@ fn target_that_ignores_an_outage_is_met_with_a_warning() {
 
 #[test]
 fn search_evaluates_targets_during_the_outage() {
-    let search = ["--choose", "fax.lines=4..12", "--survive-server=1 h", "--json"];
-    let output = run_plan(&fixture_dir("one-server"), &[], &search);
+    let search_options = ["--choose", "fax.lines=4..12", "--survive-server=1 h", "--json"];
+    let output = run_plan(&fixture_dir("one-server"), &[], &search_options);
     let json = output.json();
     assert_eq!((output.code, &json["search"]["enough"]), (1, &Value::Null));
     assert_eq!([0, 1].map(|index| &json["situations"][index]["verdict"]), ["met", "missed"]);
@@ -130,6 +134,8 @@ fn outage_after_the_busy_hour_is_evaluated() {
     let outage =
         &plan_situations(&fixture_dir("afternoon-trunk"), &["provider down at 11:00 for 4 h"], &[])
             [1];
+    // `window_s` is the period in which the targets are evaluated, in seconds from the start at
+    // 09:00.
     assert_eq!(
         (&outage["verdict"], &outage["window_s"]),
         (&json!("missed"), &json!([7_200.0, 21_600.0]))
@@ -138,7 +144,8 @@ fn outage_after_the_busy_hour_is_evaluated() {
     let situations = ["server down at 11:00 for 4 h", "server down at 10:00 for 4 h"];
     let results = plan_situations(&fixture_dir("afternoon"), &situations, &[]);
     assert_eq!([0, 1, 2].map(|index| &results[index]["verdict"]), ["met", "missed", "missed"]);
-    // B(6, 3.67) and B(6, 4).
+    // One server with 6 lines remains. It is offered 3.67 erlangs from 11:00, and 4 erlangs in the
+    // hour before: B(6, 3.67) is 9.3 %, and B(6, 4) is 11.7 %.
     assert_near(&results[1]["targets"][0]["mean"], 1.0 - 0.093, 0.015);
     assert_near(&results[2]["targets"][0]["mean"], 1.0 - 0.117, 0.025);
     assert_eq!(results[2]["targets"][0]["window_s"], json!([3_600.0, 7_200.0]));
@@ -156,7 +163,9 @@ fn counts_come_from_the_worst_case() {
     ];
     let outage = &plan_situations(&fixture_dir("two-sites"), &["provider down"], &options)[1];
     assert_eq!(outage["failed_part"], "sip-west");
-    // 1,125 calls times B(6, 10), plus the calls that are cut off.
+    // The worst case is the loss of the larger trunk, which leaves 6 channels for 10 erlangs. The
+    // expected count is the 1,125 calls during the outage times B(6, 10), plus the calls that are
+    // cut off.
     assert_near(&outage["counts"]["callers_gave_up"], 550.0, 30.0);
 }
 
@@ -165,17 +174,21 @@ fn unread_faxes_and_headroom_are_reported_per_situation() {
     let results =
         plan_situations(&fixture_dir("four-servers"), &["server down"], &["--replications", "200"]);
     let counts = &results[1]["counts"];
-    // 1,125 calls times B(18, 10), plus five calls that are cut off.
+    // Three of the four servers remain, with 18 lines for 10 erlangs. The expected count is the
+    // 1,125 calls during the outage times B(18, 10), plus five calls that are cut off.
     assert_near(&counts["callers_gave_up"], 13.0, 3.0);
     assert_near(&counts["callers_cut_off"], 5.0, 1.5);
+    // Unread faxes were received, but are stuck on the server that went down.
     assert_near(&counts["unread"], 13.0, 3.0);
+    // Headroom is the factor by which the traffic can grow before a target is missed.
     assert!(results[0]["headroom"][0]["met_at_factor"].as_f64() >= Some(1.3));
     assert!(results[1]["headroom"][0]["missed_at_factor"].as_f64().is_some_and(|it| it <= 1.2));
 }
 
 #[test]
 fn borderline_capacity_is_reported_as_a_range() {
-    // B(20, 12) is 0.98 %.
+    // With 200 % more traffic, 12 erlangs are offered. B(20, 12) is 0.98 %, just below the 1 %
+    // limit.
     assert_contains_all(
         &run_plan(&fixture_dir("one-server"), &["200 % more"], &[]).expect_success(),
         &["too few: 20 or 21 are needed"],
@@ -185,7 +198,8 @@ fn borderline_capacity_is_reported_as_a_range() {
 #[test]
 fn erlang_formula_sizes_each_fax_number_separately() {
     let json = run_plan(&fixture_dir("no-failover"), &[], &["--json"]).json();
-    // B(6, 2) is 1.2 %.
+    // Each of the two servers has its own number and is offered 2 erlangs. B(6, 2) is 1.2 %, above
+    // the 1 % limit, so each needs 7 lines.
     assert_eq!(json["formula"]["needed"], 7);
     assert_needs(&json["situations"][0]["needed"], 7);
 }
@@ -270,7 +284,8 @@ fn a_short_outage_is_not_blamed_for_hours_of_blocked_callers() {
     let outage_harms =
         json["harms"].as_array().unwrap().iter().filter(|it| !it["failed_part"].is_null());
     let blamed_on_outage: u64 = outage_harms.map(|it| it["count"].as_u64().unwrap()).sum();
-    // Twenty callers arrive in two minutes, and a few more are blocked by their redials.
+    // Twenty callers arrive during the two-minute outage. Their redials cause a few more callers to
+    // be blocked.
     assert!(
         json["faxes"]["failed"].as_u64() > Some(1_000) && (1..100).contains(&blamed_on_outage),
         "{blamed_on_outage}"
@@ -306,6 +321,7 @@ fn waiting_for_a_dead_server_is_not_lan_time() {
 
 #[test]
 fn story_shows_time_of_day_and_call_start() {
+    // The story is the event log in sentences.
     let story =
         fixture_dir("standby").faxsim("trace office.toml --job 97 --format story").expect_success();
     assert_contains_all(
@@ -320,6 +336,7 @@ fn expected_story_passes_in_both_trace_and_blessed_formats() {
     let printed = dir.faxsim("trace office.toml --format story").expect_success();
     fs::write(dir.path("office.story"), &printed).unwrap();
     dir.faxsim("test office.toml").expect_success();
+    // `--bless` rewrites the expected story, without the times of day.
     dir.faxsim("test office.toml --bless").expect_success();
     assert!(!fs::read_to_string(dir.path("office.story")).unwrap().contains("Mon "));
     dir.faxsim("test office.toml").expect_success();
@@ -420,8 +437,8 @@ fn render_what_if(dir: &TestDir, outage_index: usize) -> String {
     let controls = opened["html"]["controls"].as_str().unwrap().split("data-now=\"").skip(1);
     let mut choices: Vec<usize> =
         controls.map(|it| it.split('"').next().unwrap().parse().unwrap()).collect();
-    // `choices` holds the current position of each control, and the third control is the outage
-    // list.
+    // `choices` holds the selected index of each control, which the HTML gives in `data-now`. The
+    // third control is the outage list: 0 is no outage, then come the servers, then the trunks.
     choices[2] = outage_index;
     send_request(json!({ "do": "set", "choices": choices }));
     while send_request(json!({ "do": "run" }))["more"] == true {}

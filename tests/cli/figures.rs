@@ -4,6 +4,8 @@ use std::fs;
 
 use super::{TestDir, endless_office};
 
+/// Compares two policies (`seed` is the patent's) by Jain's fairness index, and writes the figures
+/// to the folder `study`.
 const STUDY_COMMAND: &str = "compare office.toml --rules seed,conventional --replications 2 --vary load=1,2 --metric jain.carried --report study";
 
 #[test]

@@ -1,4 +1,5 @@
-//! End-to-end tests of `faxsim fuzz` and of the counterexample files that it writes.
+//! End-to-end tests of `faxsim fuzz` and of the counterexample files that it writes to the folder
+//! `found`: a log of the actions, and a scenario. Exit code 1 means that an invariant is violated.
 
 use std::fs;
 use std::process::Stdio;
@@ -6,8 +7,8 @@ use std::time::Duration;
 
 use super::{OFFICE, TestDir, file_names, interrupt};
 
-/// Fuzzes the patent's policy (named `seed`), which delivers a duplicate within 60 runs. Returns
-/// the test directory and the relative path of that counterexample's log.
+/// Fuzzes the patent's policy (named `seed`), which delivers a fax twice in at least one of 60
+/// runs. Returns the test directory and the relative path of that counterexample's log.
 fn find_counterexample() -> (TestDir, String) {
     let dir = TestDir::new(OFFICE);
     let output = dir.faxsim("fuzz office.toml --set rules=seed --runs 60");
@@ -15,42 +16,46 @@ fn find_counterexample() -> (TestDir, String) {
     let violation = "Violated: no undetected duplicates. ";
     let after_written_label =
         output.stdout.split(violation).nth(1).and_then(|it| it.split("written  ").nth(1));
-    let log = after_written_label.and_then(|it| it.split(',').next()).expect(&output.stdout);
-    (dir, log.to_owned())
+    let log_path = after_written_label.and_then(|it| it.split(',').next()).expect(&output.stdout);
+    (dir, log_path.to_owned())
 }
 
 #[test]
 fn counterexample_can_be_kept_as_a_regression_test() {
-    let (dir, log) = find_counterexample();
-    let scenario = log.replace(".log", ".toml");
-    let output = dir.faxsim(&format!("test {scenario}"));
+    let (dir, log_path) = find_counterexample();
+    let scenario_path = log_path.replace(".log", ".toml");
+    let output = dir.faxsim(&format!("test {scenario_path}"));
     assert_eq!(output.code, 1, "{output:?}");
-    assert!(output.stdout.starts_with(&format!("FAIL  {scenario}: doubled == 0: ")), "{output:?}");
+    // The metric `doubled` counts duplicates.
+    assert!(
+        output.stdout.starts_with(&format!("FAIL  {scenario_path}: doubled == 0: ")),
+        "{output:?}"
+    );
 }
 
 #[test]
 fn replay_finds_the_scenario_from_a_subfolder() {
-    let (dir, log) = find_counterexample();
-    let mut replay = dir.command(["replay", log.strip_prefix("found/").unwrap()]);
+    let (dir, log_path) = find_counterexample();
+    let mut replay = dir.command(["replay", log_path.strip_prefix("found/").unwrap()]);
     let output = replay.current_dir(dir.path("found")).output().unwrap();
     assert_eq!(output.status.code(), Some(1), "{output:?}");
 }
 
 #[test]
 fn replay_names_a_missing_scenario() {
-    let (dir, log) = find_counterexample();
+    let (dir, log_path) = find_counterexample();
     fs::remove_file(dir.path("office.toml")).unwrap();
-    let stderr = dir.faxsim(&format!("replay {log}")).expect_error(2);
+    let stderr = dir.faxsim(&format!("replay {log_path}")).expect_error(2);
     assert!(stderr.contains(".log:2:12: scenario not found"), "{stderr}");
     assert!(stderr.contains("office.toml"), "{stderr}");
 }
 
 #[test]
 fn replay_runs_all_actions_even_past_the_logged_length() {
-    let (dir, log) = find_counterexample();
-    let text = fs::read_to_string(dir.path(&log)).unwrap();
-    fs::write(dir.path(&log), text.replace("length = \"11 h\"", "length = \"1 s\"")).unwrap();
-    assert_eq!(dir.faxsim(&format!("replay {log}")).code, 1);
+    let (dir, log_path) = find_counterexample();
+    let text = fs::read_to_string(dir.path(&log_path)).unwrap();
+    fs::write(dir.path(&log_path), text.replace("length = \"11 h\"", "length = \"1 s\"")).unwrap();
+    assert_eq!(dir.faxsim(&format!("replay {log_path}")).code, 1);
 }
 
 /// A fax that takes many hours to send must not count as stuck.
@@ -66,14 +71,14 @@ fn long_documents_get_enough_time_to_finish() {
     assert!(text.contains("; 0 failed\n"), "{text}");
 }
 
-/// Actions that no longer fit the scenario are skipped, so the replay proves nothing. Exit code 4
-/// reports such a vacuous result.
+/// The edited log names a fax machine that the scenario does not have. Those actions are skipped,
+/// so the replay proves nothing. Exit code 4 reports such a vacuous result.
 #[test]
 fn replay_with_skipped_actions_is_vacuous() {
-    let (dir, log) = find_counterexample();
-    let text = fs::read_to_string(dir.path(&log)).unwrap();
-    fs::write(dir.path(&log), text.replace("fax57", "fax58")).unwrap();
-    let output = dir.faxsim(&format!("replay {log}"));
+    let (dir, log_path) = find_counterexample();
+    let text = fs::read_to_string(dir.path(&log_path)).unwrap();
+    fs::write(dir.path(&log_path), text.replace("fax57", "fax58")).unwrap();
+    let output = dir.faxsim(&format!("replay {log_path}"));
     assert_eq!(output.code, 4, "{output:?}");
     assert!(output.stderr.contains(": skipped line "), "{output:?}");
 }
@@ -95,9 +100,9 @@ fn interrupt_keeps_counterexamples_found_so_far() {
     let dir = TestDir::new(OFFICE);
     let mut command =
         dir.command(["fuzz", "office.toml", "--set", "rules=seed", "--runs", "1000000000"]);
-    let fuzz = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     std::thread::sleep(Duration::from_secs(4));
-    let output = interrupt(fuzz);
+    let output = interrupt(child);
     assert_eq!((output.code, output.stderr.as_str()), (130, "interrupted\n"));
     assert!(output.stdout.starts_with("FAIL  "), "{}", output.stdout);
     assert!(output.stdout.contains("\nto continue: --seed "), "{}", output.stdout);
@@ -109,9 +114,10 @@ fn interrupt_keeps_counterexamples_found_so_far() {
 #[test]
 fn coverage_and_mutant_options_require_the_hardened_policy() {
     let dir = TestDir::new(OFFICE);
+    // `--require-marks` requires coverage points to be reached, and `--mutant` injects a bug.
     for option in ["--require-marks", "--mutant void-ignored"] {
-        let line = format!("fuzz office.toml --set rules=seed {option}");
-        let stderr = dir.faxsim(&line).expect_error(2);
+        let command_line = format!("fuzz office.toml --set rules=seed {option}");
+        let stderr = dir.faxsim(&command_line).expect_error(2);
         assert!(stderr.contains("apply only to `hardened`, not to `seed`"), "{stderr}");
     }
 }

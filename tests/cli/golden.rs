@@ -2,6 +2,9 @@
 //! `.golden` record of a run, the `.story` (the event log in sentences) and the `.letters` (the
 //! message sequence, in the patent's one-letter codes). To bless a file is to rewrite it from the
 //! current run.
+//!
+//! The argument of `expect_verdict` is the exit code: 0 for passed, 1 for failed, and 2 for invalid
+//! input.
 
 use std::fs;
 
@@ -22,11 +25,11 @@ fn golden_record_is_blessed_and_locates_the_first_difference() {
     let delayed = OFFICE.replace("\"0 s\", \"1 s\"", "\"0 s\", \"2 s\"");
     fs::write(dir.path("office.toml"), delayed).unwrap();
     let text = dir.faxsim("test office.toml").expect_verdict(1);
-    let report = "\n  expected  a match with office.golden\n  seen      differs in outcome, messages, measures\n";
-    assert!(text.contains(report), "{text}");
-    let lines = "  first     in line 2\n          0.000  pc52 server14 a lan  job 1\n\
+    let expected_report = "\n  expected  a match with office.golden\n  seen      differs in outcome, messages, measures\n";
+    assert!(text.contains(expected_report), "{text}");
+    let expected_diff = "  first     in line 2\n          0.000  pc52 server14 a lan  job 1\n\
                  \x20   -     1.000  pc52 server14 a lan  job 2\n";
-    assert!(text.contains(lines), "{text}");
+    assert!(text.contains(expected_diff), "{text}");
     assert!(text.contains("\n    +     2.000  pc52 server14 a lan  job 2\n"), "{text}");
     let (_, metrics) = text.split_once("\n  metrics   that differ\n").unwrap();
     assert!(metrics.contains("\n      delivery_time.p50: "), "{text}");
@@ -62,17 +65,17 @@ fn golden_record_is_readable_and_omits_the_event_count() {
     // A metric that is in the record is compared.
     fs::write(dir.path("office.golden"), golden.replace("late = 0\n", "late = 1\n")).unwrap();
     let text = dir.faxsim("test office.toml").expect_verdict(1);
-    let report =
+    let expected_report =
         "  seen      differs in measures\n  metrics   that differ\n      late: 1, now 0\n  replay ";
-    assert!(text.contains(report), "{text}");
+    assert!(text.contains(expected_report), "{text}");
 }
 
 /// The golden record of a long run stores its event lines compressed, under the key `packed`.
 #[test]
 fn packed_record_of_a_long_run_still_shows_differences() {
-    let busy = busy_office().replace("\"4 h\"", "\"60 h\"");
+    let long_scenario = busy_office().replace("\"4 h\"", "\"60 h\"");
     let with_incoming_at =
-        |at: &str| busy.replace("at = [\"10 min\"]", &format!("at = [\"{at}\"]"));
+        |at: &str| long_scenario.replace("at = [\"10 min\"]", &format!("at = [\"{at}\"]"));
     let dir = TestDir::new(&with_incoming_at("3 h"));
     dir.faxsim("test office.toml --bless").expect_verdict(0);
     let golden = fs::read_to_string(dir.path("office.golden")).unwrap();
@@ -81,8 +84,8 @@ fn packed_record_of_a_long_run_still_shows_differences() {
     fs::write(dir.path("office.toml"), with_incoming_at("4 h")).unwrap();
     let text = dir.faxsim("test office.toml").expect_verdict(1);
     assert!(text.contains("\n    - 10813.768  fax57 server14 a pstn  job "), "{text}");
-    // The record of a long run omits its last event lines. For a difference that late, the report
-    // can show only the current run's lines (marked `>`).
+    // The record of a long run omits its last event lines. If the first difference lies in that
+    // omitted part, the report can show only the current run's lines (marked `>`).
     fs::write(dir.path("office.toml"), with_incoming_at("57 h")).unwrap();
     dir.faxsim("test office.toml --bless").expect_verdict(0);
     fs::write(dir.path("office.toml"), with_incoming_at("58 h")).unwrap();
@@ -99,8 +102,8 @@ fn packed_record_of_a_long_run_still_shows_differences() {
     assert!(text.contains("office.golden: `packed` is damaged: "), "{text}");
 }
 
-/// A version 1 record also holds `events` and `timing`, which depend on engine internals. The
-/// comparison ignores both.
+/// A record in version 1 of the format also holds `events` and `timing`, which depend on engine
+/// internals. The comparison ignores both.
 #[test]
 fn version_1_record_is_compared_without_engine_counters() {
     let dir = TestDir::new(&fs::read_to_string("tests/stored/clinic.toml").unwrap());
@@ -145,10 +148,11 @@ fn letters_file_is_compared_ignoring_comments() {
     let changed = commented.replace("server15 server14 j lan", "server15 server14 i lan");
     fs::write(dir.path("office.letters"), &changed).unwrap();
     let text = dir.faxsim("test").expect_verdict(1);
-    let report = "\n  expected  a match with office.letters\n  seen      differs from line 6 on\n";
-    assert!(text.contains(report), "{text}");
-    let lines = "\n      server14 server15 i lan\n    - server15 server14 i lan\n    + server15 server14 j lan\n";
-    assert!(text.contains(lines), "{text}");
+    let expected_report =
+        "\n  expected  a match with office.letters\n  seen      differs from line 6 on\n";
+    assert!(text.contains(expected_report), "{text}");
+    let expected_diff = "\n      server14 server15 i lan\n    - server15 server14 i lan\n    + server15 server14 j lan\n";
+    assert!(text.contains(expected_diff), "{text}");
     assert!(text.contains("\n  replay    faxsim trace office.toml --format letters\n"), "{text}");
     // `--bless` does not overwrite a file that has comments.
     let text = dir.faxsim("test . --bless").expect_verdict(1);
@@ -184,9 +188,9 @@ fn letters_file_may_skip_messages_with_an_ellipsis() {
     assert_eq!(text, "ok    office.toml: letters: 3 messages\n\n1 passed\n");
     fs::write(dir.path("office.letters"), letters_with_gaps.replace("14 j", "14 i")).unwrap();
     let text = dir.faxsim("test").expect_verdict(1);
-    let report = "  seen      the messages from line 3 on do not occur after message 1\n    \
+    let expected_report = "  seen      the messages from line 3 on do not occur after message 1\n    \
                   - server14 server15 i lan\n    - server15 server14 i lan\n";
-    assert!(text.contains(report), "{text}");
+    assert!(text.contains(expected_report), "{text}");
     dir.faxsim("test . --bless").expect_verdict(1);
 }
 
@@ -201,12 +205,12 @@ fn story_file_is_compared_as_text() {
     fs::write(dir.path("office.story"), story.replace('\n', "\r\n")).unwrap();
     dir.faxsim("test").expect_verdict(0);
     let lines: Vec<_> = story.lines().collect();
-    let changed = lines[4].replace("server", "SERVER");
-    assert_ne!(changed, lines[4], "{story}");
-    fs::write(dir.path("office.story"), story.replace(lines[4], &changed)).unwrap();
+    let changed_line = lines[4].replace("server", "SERVER");
+    assert_ne!(changed_line, lines[4], "{story}");
+    fs::write(dir.path("office.story"), story.replace(lines[4], &changed_line)).unwrap();
     let text = dir.faxsim("test").expect_verdict(1);
     assert!(text.contains("  seen      differs from line 5 on\n"), "{text}");
-    let diff = format!("      {}\n    - {changed}\n    + {}\n", lines[3], lines[4]);
+    let diff = format!("      {}\n    - {changed_line}\n    + {}\n", lines[3], lines[4]);
     assert!(text.contains(&diff), "{text}");
     dir.faxsim("test --bless").expect_verdict(0);
     assert_eq!(fs::read_to_string(dir.path("office.story")).unwrap(), story);

@@ -1,10 +1,13 @@
 //! Tests the `hardened` policy in situations from real clusters: dead and slow mirrors, crash
 //! loops, send windows, drains, dead trunks and pauses.
 //!
-//! A mirror is the peer that holds the second copy of a fax. A pause freezes a server without
-//! losing its state (`hangs = true`). A fax is in doubt if its server cannot tell whether it was
-//! delivered. The metric `doubled` counts duplicates, and `adopted` counts faxes that a mirror took
-//! over.
+//! A mirror is the peer that holds the second copy of a fax. A pause freezes a server, which keeps
+//! its state (`hangs = true`). A fax is in doubt if its server cannot tell whether it was
+//! delivered.
+//!
+//! Among the metrics, `doubled` counts duplicates, `adopted` counts faxes that a mirror took over,
+//! and `s1.running` is the fraction of the time that the server `s1` is up. `seed` is the name of
+//! the patent's policy.
 
 use std::fs;
 
@@ -66,12 +69,13 @@ fn former_counterexamples_break_no_invariant() {
 
 #[test]
 fn every_policy_that_shares_lines_sends_around_a_dead_trunk() {
-    let with_policy =
-        |rules: &str| edit_fixture("site-loses-trunk", &[("\"hardened\"", &format!("{rules:?}"))]);
-    for rules in
+    let with_policy = |policy: &str| {
+        edit_fixture("site-loses-trunk", &[("\"hardened\"", &format!("{policy:?}"))])
+    };
+    for policy in
         ["seed", "hardened", "static-proxy", "ordered-list", "ranked", "shared-queue", "ideal-pool"]
     {
-        assert_meets(&with_policy(rules), &["abandoned == 0", "delivered > 300"]);
+        assert_meets(&with_policy(policy), &["abandoned == 0", "delivered > 300"]);
     }
     assert_meets(&with_policy("conventional"), &["abandoned > 50"]);
 }
@@ -102,8 +106,8 @@ fn pair_accepts_a_single_copy_only_if_configured() {
     );
 }
 
-/// The server crashes at various times around the end of an upload. The fax counts as accepted with
-/// one copy unless its mirror had confirmed the second copy before the crash.
+/// In a pair of servers, one crashes at various times around the end of an upload. The fax counts
+/// as accepted with one copy unless the mirror had confirmed the second copy before the crash.
 #[test]
 fn unaccepted_upload_on_stopped_server_is_not_a_copy() {
     // The upload ends at 10.22 s, and the mirror confirms at 10.45 s.
@@ -149,6 +153,8 @@ fn drain_completes_without_harming_deferred_faxes() {
             );
             assert_meets(
                 &scenario,
+                // A drained server stops once it has handed over its faxes, so downtime shows that
+                // the drain completed.
                 &["s1.running < 99 %", "delivered == 10", "doubled == 0", "in_doubt == 0"],
             );
         }
@@ -170,15 +176,16 @@ fn faxes_queued_for_a_destination_are_not_in_doubt_after_restart() {
 #[test]
 fn fax_larger_than_the_disk_goes_to_a_peer() {
     assert_meets(&edit_fixture("long-fax-blocks-client", &[("5 MiB", "2 MiB")]), &["refused == 0"]);
+    // `referred` counts the times that a server without disk space sent a client to a peer.
     assert_meets(&edit_fixture("long-fax-blocks-client", &[]), &["referred >= 1", "late == 0"]);
 }
 
-/// Returns a scenario in which ten mirrored faxes are deferred to 20:00, and their server freezes
-/// at 09:00 for `span`.
-fn pause_scenario(span: &str) -> String {
+/// Returns a scenario in which ten mirrored faxes are deferred to 20:00, and their server pauses at
+/// 09:00 for `duration`.
+fn pause_scenario(duration: &str) -> String {
     edit_fixture(
         "doubt-before-its-time",
-        &[("at-most-once", "at-least-once"), ("\"3 min\"", &format!("{span:?}\nhangs = true"))],
+        &[("at-most-once", "at-least-once"), ("\"3 min\"", &format!("{duration:?}\nhangs = true"))],
     )
 }
 
@@ -201,8 +208,8 @@ fn a_short_pause_goes_unnoticed_and_a_long_one_causes_a_takeover() {
 fn a_paused_server_sends_nothing_until_it_continues() {
     let single_server = "length = \"3 h\"\n[servers.fax]\n[[traffic]]\nat = \"1 min\"\nsend-at = \"1 h\"\n\
         [[faults]]\npart = \"fax\"\nat = \"30 min\"\nrepair-after = \"90 min\"\nhangs = true\n";
-    for rules in ["conventional", "seed", "hardened", "shared-queue"] {
-        let scenario = format!("rules = {rules:?}\n{single_server}");
+    for policy in ["conventional", "seed", "hardened", "shared-queue"] {
+        let scenario = format!("rules = {policy:?}\n{single_server}");
         assert_meets(&scenario, &["delivered == 1", "outgoing.delivery_time.max > 119 min"]);
     }
 }
@@ -259,9 +266,9 @@ fn a_counterexample_with_a_pause_can_be_replayed() {
         line.split(' ').next().unwrap().parse::<u32>().unwrap()
     };
     assert!(count_states("--copies 2 --pauses") > count_states("--copies 2"));
-    // The fax's server pauses after accepting it. With the mutant (an injected bug), its mirror
-    // then sends the fax without first asking whether another server is working on it. The resumed
-    // server sends the fax again.
+    // The server `s0` pauses after accepting the fax. With the mutant (an injected bug), the mirror
+    // `s1` then sends the fax without first asking whether another server is working on it. When
+    // `s0` resumes, it sends the fax again.
     let log = "rules = \"hardened\"\nsettings.hardened.copies = 2\nsettings.hardened.mutant = \"claim-not-made\"\n\
         servers = 2\nlines = 1\nroom = 2\ndials = 2\njobs = [\"1 page from t0\"]\ntidied = true\n---\n\
         submit job 1 to s0\narrive job 1\nbegin s0 > s1 job 1 round 1 to Mirror\ncarry s0 > s1 job 1 round 1 to Mirror\n\
@@ -277,7 +284,8 @@ fn a_counterexample_with_a_pause_can_be_replayed() {
     );
 }
 
-/// No pair of `check` options violates an invariant or breaks the checker, within the state limit.
+/// With any two of these options, `check` finds no violation within its state limit, and does not
+/// fail with an error.
 #[test]
 #[ignore = "searches millions of states"]
 fn check_passes_with_all_pairs_of_its_options() {
@@ -312,8 +320,9 @@ fn check_passes_with_all_pairs_of_its_options() {
     }
 }
 
-/// Regression test: in this search, rebuilding a trace fails if the round numbers of two different
-/// servers are compared.
+/// Regression test: in this search, the checker cannot rebuild the sequence of actions that led to
+/// a state if it compares the round numbers of two different servers. Each server numbers its
+/// rounds of requests independently.
 #[test]
 #[ignore = "searches millions of states"]
 fn check_gives_a_verdict_with_three_faults() {

@@ -5,8 +5,9 @@ use std::path::Path;
 
 use super::{OFFICE, TestDir};
 
-/// Scenario paths, optionally followed by options, with the first two headings expected in their
-/// reports: the main cause of delay, and the delivery time.
+/// Scenario paths, each optionally followed by command-line options, and the first two headings
+/// expected in the scenario's report. The first heading names the main cause of delay, and the
+/// second sums up delivery.
 const HEADINGS: [(&str, [&str; 2]); 9] = [
     (
         "tests/scenarios/hardened/dead-unit.toml",
@@ -50,14 +51,14 @@ const HEADINGS: [(&str, [&str; 2]); 9] = [
 fn headings_reflect_the_results() {
     let dir = TestDir::new(OFFICE);
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    for (scenario, headings) in HEADINGS {
+    for (path_and_options, expected) in HEADINGS {
         // `office.toml` is in the test directory; the other paths are relative to the repository.
-        let folder = if scenario.starts_with("office.toml") { Path::new("") } else { root };
-        let scenario = folder.join(scenario);
-        dir.faxsim(&format!("run {} --report page --force", scenario.display())).expect_success();
+        let folder = if path_and_options.starts_with("office.toml") { Path::new("") } else { root };
+        let arguments = folder.join(path_and_options);
+        dir.faxsim(&format!("run {} --report page --force", arguments.display())).expect_success();
         let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
         let actual =
             page.split("<h2>").skip(1).take(2).filter_map(|rest| rest.split("</h2>").next());
-        assert_eq!(actual.collect::<Vec<_>>(), headings, "{}", scenario.display());
+        assert_eq!(actual.collect::<Vec<_>>(), expected, "{}", arguments.display());
     }
 }

@@ -33,6 +33,7 @@ const COMMANDS: [&str; 17] = [
 fn every_command_is_listed_and_has_help_with_examples_and_exit_codes() {
     let dir = TestDir::new(OFFICE);
     let overview = dir.faxsim("--help").expect_success();
+    // 130 is the exit code after Ctrl-C.
     assert!(overview.contains("\n  130  interrupted"), "{overview}");
     for command in COMMANDS {
         assert!(overview.contains(&format!("\n  {command} ")), "{overview}");
@@ -102,8 +103,9 @@ fn listed_metrics_match_those_of_a_run() {
     dir.faxsim("run office.toml --out out").expect_success();
     let metrics_csv = fs::read_to_string(dir.path("out/metrics.csv")).unwrap();
     let names = metrics_csv.lines().skip(1).map(|line| line.split(',').next().unwrap());
-    // `faxsim metrics` lists each metric once, with placeholders such as `SERVER`. So keep one
-    // server, LAN, traffic source and duration, and replace their names by the placeholders.
+    // `faxsim metrics` lists each metric once, with placeholders such as `SERVER`. A run has one
+    // copy of the metric per server, LAN, traffic source or duration. Keep one of each (`server14`,
+    // `lan1`, `out`, 1 min), and replace the names by the placeholders.
     let skipped_prefixes = ["server15.", "lan2.", "in."];
     let mut names: Vec<_> = names
         .filter(|name| !skipped_prefixes.iter().any(|prefix| name.starts_with(prefix)))
@@ -135,8 +137,8 @@ fn explain_prints_an_equivalent_scenario() {
     let dir = TestDir::new(OFFICE);
     let explained = dir.faxsim("explain office.toml --seed 3").expect_success();
     fs::write(dir.path("whole.toml"), explained).unwrap();
-    // `explain` writes out the default start time and policy, so set both explicitly in the
-    // reference run too.
+    // `explain` writes out the default start time and the default policy, which is named `seed`.
+    // Set both explicitly in the reference run too.
     let overrides = ["--set", "start=Mon 00:00", "--set", "rules=seed"];
     let reference_output = dir
         .run(["run", "office.toml", "--seed", "3"].into_iter().chain(overrides))
@@ -155,6 +157,7 @@ fn a_new_scenario_runs_and_is_never_overwritten() {
     let stderr = dir.faxsim("new office.toml").expect_error(2);
     assert_eq!(stderr, "error: office.toml already exists; choose another name\n");
     assert_eq!(fs::read_to_string(dir.path("office.toml")).unwrap(), OFFICE);
+    // Exit code 6 means that the file could not be written.
     dir.faxsim("new nowhere/start.toml").expect_error(6);
 }
 
@@ -174,10 +177,13 @@ fn keys_and_metrics_are_searchable_by_industry_terms() {
         ("keys", &["MTBF", "MTTR", "retry", "blocking", "availability", "redundancy"][..]),
         ("metrics", &["MTBF", "retry", "blocking", "availability", "backlog", "duplicate"]),
     ] {
-        let total = dir.faxsim(command).expect_success().lines().count();
+        let total_lines = dir.faxsim(command).expect_success().lines().count();
         for word in words {
-            let found = dir.run([command, word]).expect_success().lines().count();
-            assert!((2..total / 4).contains(&found), "{command} {word}: {found} lines");
+            let matching_lines = dir.run([command, word]).expect_success().lines().count();
+            assert!(
+                (2..total_lines / 4).contains(&matching_lines),
+                "{command} {word}: {matching_lines} lines"
+            );
         }
     }
 }
@@ -188,7 +194,7 @@ fn keys_and_metrics_are_searchable_by_industry_terms() {
 fn patent_policy_keeps_typed_name_in_text_but_not_data() {
     let with_study =
         |policy| format!("{OFFICE}\n[study]\nrules = [\"conventional\", \"{policy}\"]\n");
-    for (scenario, option, expected, absent) in [
+    for (scenario, option, expected_name, absent_name) in [
         (OFFICE.to_owned(), "", "patent", "seed"),
         (with_study("patent"), "", "patent", "seed"),
         (with_study("seed"), "", "seed", "patent"),
@@ -198,7 +204,7 @@ fn patent_policy_keeps_typed_name_in_text_but_not_data() {
         let dir = TestDir::new(&scenario);
         let command = format!("compare office.toml --replications 2{option}");
         let text = dir.faxsim(&command).expect_success();
-        assert!(text.contains(expected) && !text.contains(absent), "{command}: {text}");
+        assert!(text.contains(expected_name) && !text.contains(absent_name), "{command}: {text}");
         for format in ["csv", "json"] {
             let data = dir.faxsim(&format!("{command} --format {format}")).expect_success();
             assert!(data.contains("seed") && !data.contains("patent"), "{command}: {data}");

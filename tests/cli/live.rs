@@ -1,6 +1,9 @@
-//! End-to-end tests of `faxsim live`, which runs servers as processes and kills them at chosen
-//! points, and of the files that it keeps. For example, `--stop server14:1-48` kills `server14`
+//! End-to-end tests of `faxsim live` and of the files that it keeps. The command runs servers as
+//! processes and kills them at chosen points. For example, `--stop server14:1-48` kills `server14`
 //! before each of its first 48 outputs (messages, calls and timers).
+//!
+//! An embodiment is one of the patent's five example configurations. Their scenarios are in
+//! `scenarios/seed`.
 
 use std::fs;
 
@@ -27,7 +30,8 @@ fn patent_embodiments_run_as_processes() {
 
 #[test]
 fn servers_are_killed_fifty_times_and_lose_nothing() {
-    // Move the incoming call to a time when both servers are up again.
+    // Move the incoming call to a time when both servers are up again, and add three outgoing
+    // faxes.
     let office = OFFICE
         .replace("10 min", "1 h")
         .replace("[\"0 s\", \"1 s\"]", "[\"0 s\", \"1 s\", \"1 h\", \"2 h\", \"3 h\"]");
@@ -58,6 +62,7 @@ fn servers_are_killed_a_thousand_times_and_lose_nothing() {
 
 #[test]
 fn sweep_kills_a_server_before_each_of_its_outputs() {
+    // Keep a single fax: the incoming call moves beyond the end of the run.
     let office =
         OFFICE.replace("at = [\"0 s\", \"1 s\"]", "at = \"0 s\"").replace("\"10 min\"", "\"1 d\"");
     let stdout = TestDir::new(&office)
@@ -83,6 +88,8 @@ fn hardened_survives_every_crash_in_the_last_embodiment() {
 
 #[test]
 fn injected_server_bugs_are_detected() {
+    // With the first bug, a server sends before it writes to its journal. With the second, it
+    // appends to a journal line that a crash left incomplete.
     for (bug, expected) in
         [("send-first", "steps, but it has acted on"), ("keep-torn", "is damaged")]
     {
@@ -110,7 +117,7 @@ fn kept_server_files_can_be_replayed() {
     assert!(animation.starts_with("<svg"), "{animation}");
     let overwrite_error = dir.faxsim("live office.toml --keep lived").expect_error(2);
     assert!(overwrite_error.contains("choose a new folder"), "{overwrite_error}");
-    // Truncate one server's journal, the on-disk record of its steps.
+    // Truncate one server's journal, the on-disk record of the inputs that it has processed.
     let path = dir.path("lived/servers/server15/journal");
     let text = fs::read_to_string(&path).unwrap();
     let truncated: String = text.split_inclusive('\n').take(2).collect();
@@ -150,9 +157,14 @@ fn pages_from_image_files_arrive_unchanged() {
     fs::write(dir.path("bill.pbm"), format!("P1 1728 2200\n{}\n", rows.join("\n"))).unwrap();
     let stdout = dir.faxsim("live office.toml --keep lived").expect_success();
     assert!(stdout.ends_with(SUCCESS_LINE), "{stdout}");
-    let [sent, arrived] = ["bill.pbm", "lived/arrived/job-1.tif"].map(|name| {
+    // Compare the encoded sizes at fine resolution, as `explain` reports them for the two image
+    // files.
+    let [sent_sizes, arrived_sizes] = ["bill.pbm", "lived/arrived/job-1.tif"].map(|name| {
         let stdout = dir.faxsim(&format!("explain {name}")).expect_success();
-        stdout.lines().filter(|index| index.contains("fine")).map(str::to_owned).collect::<Vec<_>>()
+        stdout.lines().filter(|line| line.contains("fine")).map(str::to_owned).collect::<Vec<_>>()
     });
-    assert!(!sent.is_empty() && sent == arrived, "{sent:?} {arrived:?}");
+    assert!(
+        !sent_sizes.is_empty() && sent_sizes == arrived_sizes,
+        "{sent_sizes:?} {arrived_sizes:?}"
+    );
 }

@@ -1,5 +1,5 @@
 //! Tests that `faxsim run` replays real-world fax logs (HylaFAX's `xferfaxlog`) and CSV tables of
-//! calls, including irregular ones.
+//! calls, including files with irregular rows, encodings or layouts.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -23,12 +23,16 @@ count = 9
 pages = ["itu1"]
 "#;
 
+/// A traffic source that replays the `xferfaxlog` in the file `log`. The source is also named
+/// `log`, which is how the notes refer to it.
 const LOG_TRAFFIC: &str = "[[traffic]]\nname = \"log\"\nxferfaxlog = \"log\"\nterminals = \"pc\"\n\
                    facsimiles = \"others\"\ndocuments = \"letter\"\n";
+/// A traffic source that replays the table in `calls.csv`.
 const CSV_TRAFFIC: &str = "[[traffic]]\nname = \"calls\"\nlog = \"calls.csv\"\n";
 
-/// Formats one `xferfaxlog` row. The `reason` field says why the call failed, and is empty if it
-/// succeeded.
+/// Formats one `xferfaxlog` row from `[date, kind, modem, job, local, remote, pages, duration,
+/// reason]`. `job` is the job number or the received file's name, and `local` is the sending user
+/// or the called number. `reason` says why the call failed, and is empty if it succeeded.
 fn log_row(fields: [&str; 9]) -> String {
     let [date, kind, modem, job, local, remote, pages, duration, reason] = fields;
     let endpoints = match kind {
@@ -47,8 +51,8 @@ fn sent_row(date: &str, job: &str, sender: &str) -> String {
 
 /// The results of replaying a log.
 struct ReplayResult {
-    /// The cells of each row of `jobs.csv`. The tests use columns 1 (direction), 2 (terminal), 3
-    /// (server) and 5 (arrival time in seconds).
+    /// The cells of each row of `jobs.csv`. Counting from 0, the tests use columns 1 (direction), 2
+    /// (terminal), 3 (server) and 5 (the time at which the fax was offered, in seconds).
     jobs: Vec<Vec<String>>,
     /// The text of `metrics.csv`.
     metrics: String,
@@ -57,7 +61,7 @@ struct ReplayResult {
 }
 
 impl ReplayResult {
-    /// Replays `content` as the log or call table that `traffic` names.
+    /// Writes `content` to the file that the `[[traffic]]` table `traffic` reads, and replays it.
     fn from_log(traffic: &str, content: &[u8]) -> Self {
         let dir = TestDir::new(&format!("{OFFICE}{traffic}"));
         let name = if traffic == CSV_TRAFFIC { "calls.csv" } else { "log" };
@@ -75,8 +79,8 @@ impl ReplayResult {
         Self { jobs, metrics: read("metrics.csv"), notes: output.stderr }
     }
 
-    /// Returns the number of jobs and the number of distinct terminals, which are the senders of
-    /// outgoing faxes.
+    /// Returns the number of jobs and the number of distinct terminals. For outgoing faxes, each
+    /// terminal stands for one sender in the log.
     fn job_and_sender_counts(&self) -> (usize, usize) {
         let senders: BTreeSet<_> = self.jobs.iter().map(|job| &job[2]).collect();
         (self.jobs.len(), senders.len())
@@ -131,8 +135,8 @@ fn undated_row_takes_its_date_from_neighbouring_rows() {
         let result = ReplayResult::from_log(LOG_TRAFFIC, log.concat().as_bytes());
         assert_eq!(result.job_and_sender_counts(), (3, 2), "{placeholder_date}");
     }
-    // 01/01/01 is not always a placeholder. Logs written by faxsim really start on that date, so in
-    // this log it counts as a real date.
+    // In the logs above, 01/01/01 is a placeholder for a missing date. Logs written by faxsim
+    // really start on that date, so it must count as a real date in a log like the following.
     let log = sent_row("01/01/01 00:00", "7", "ann")
         + &sent_row("01/02/01 00:00", "8", "ann")
         + &sent_row("01/01/02 00:00", "9", "ann");
@@ -145,12 +149,12 @@ fn undated_row_takes_its_date_from_neighbouring_rows() {
 #[test]
 fn rows_with_an_invalid_duration_are_still_replayed() {
     for duration in ["??:??:??", "-0:59:58", ""] {
-        let odd_row =
+        let invalid_row =
             log_row(["02/01/24 10:02", "SEND", "ttyS0", "8", "ann", "555", "1", duration, ""]);
         assert_eq!(
             ReplayResult::from_log(
                 LOG_TRAFFIC,
-                (sent_row("02/01/24 10:00", "7", "ann") + &odd_row).as_bytes()
+                (sent_row("02/01/24 10:00", "7", "ann") + &invalid_row).as_bytes()
             )
             .jobs
             .len(),
@@ -228,9 +232,9 @@ fn senders_are_distinguished_in_any_encoding_and_line_ending() {
     let latin1: Vec<u8> = log.chars().map(|c| c as u8).collect();
     let utf16: Vec<u8> =
         "\u{feff}".encode_utf16().chain(log.encode_utf16()).flat_map(u16::to_le_bytes).collect();
-    let old_mac = log.replace('\n', "\r").into_bytes();
+    let cr_only = log.replace('\n', "\r").into_bytes();
     for content in
-        [log.clone().into_bytes(), latin1, utf16, old_mac, log.replace('\n', "\r\n").into_bytes()]
+        [log.clone().into_bytes(), latin1, utf16, cr_only, log.replace('\n', "\r\n").into_bytes()]
     {
         assert_eq!(ReplayResult::from_log(LOG_TRAFFIC, &content).job_and_sender_counts(), (4, 3));
     }
@@ -278,6 +282,7 @@ fn calls_can_use_their_logged_durations() {
     let result = ReplayResult::from_dir(&dir);
     assert_eq!(result.jobs.len(), 2);
     let output_log = fs::read_to_string(dir.path("out/xferfaxlog")).unwrap();
+    // Column 11 of the log, counting from 0, is the duration.
     let durations: Vec<_> =
         output_log.lines().map(|line| line.split('\t').nth(11).unwrap()).collect();
     assert_eq!(durations, ["0:07:01", "0:08:02"]);
@@ -346,9 +351,10 @@ fn spreadsheet_exports_are_parsed() {
 
 #[test]
 fn malformed_log_is_rejected_with_its_location() {
-    let good = sent_row("02/01/24 10:00", "7", "ann");
-    let bad = good.replace("\t2\t", "\ttwo\t");
-    let stderr = replay_error(LOG_TRAFFIC, "log", (good.clone() + "\n" + &bad).as_bytes());
+    let valid_row = sent_row("02/01/24 10:00", "7", "ann");
+    let invalid_row = valid_row.replace("\t2\t", "\ttwo\t");
+    let stderr =
+        replay_error(LOG_TRAFFIC, "log", (valid_row.clone() + "\n" + &invalid_row).as_bytes());
     assert_eq!(
         stderr,
         "log:3:57: field 11: `two` is not a page count; expected a whole number from 0 to 10000\n"

@@ -1,10 +1,12 @@
-//! End-to-end tests of metrics, mainly those that count every document, delivered or not.
+//! End-to-end tests of metrics, mainly those that count every fax, delivered or not.
+//! `within(5 min)` is the fraction of faxes that are delivered in time, here within five minutes.
+//! `--rules seed` selects the patent's policy.
 
 use std::fs;
 
 use super::{OFFICE, TestDir};
 
-/// Ten documents arrive at once for a single line, and each needs a one-hour call.
+/// Ten faxes are submitted at once for a single line, and each needs a one-hour call.
 const TEN_CALLS: &str = r#"
 rules = "conventional"
 length = "150 min"
@@ -47,7 +49,11 @@ batch = 10
 
 /// Runs `scenario` with one `--set` per override and returns the values of the metrics `names`.
 #[track_caller]
-fn measure<const N: usize>(scenario: &str, overrides: &[&str], names: [&str; N]) -> [String; N] {
+fn metric_values<const N: usize>(
+    scenario: &str,
+    overrides: &[&str],
+    names: [&str; N],
+) -> [String; N] {
     let dir = TestDir::new(scenario);
     let options = overrides.iter().flat_map(|option| ["--set", option]);
     dir.run(["run", "office.toml", "--out", "out"].into_iter().chain(options)).expect_success();
@@ -65,29 +71,37 @@ fn parse_number(text: &str) -> f64 {
 
 #[test]
 fn documents_that_are_never_dialled_count_as_waiting() {
-    // `wait.share` is the fraction of documents that had to wait. `wait.too_long` counts those that
-    // waited longer than acceptable or failed without being dialled.
+    // `wait.share` is the fraction of faxes that had to wait. `wait.too_long` is the fraction that
+    // waited longer than acceptable or failed without being dialled. The prefix `calls` names the
+    // traffic source.
     let names = ["wait.share", "wait.too_long", "calls.wait.share"];
-    assert_eq!(measure(TEN_CALLS, &[], names), ["0.9", "0.9", "0.9"]);
-    // Without a queue, documents that find the line busy are abandoned at once.
-    assert_eq!(measure(TEN_CALLS, &["s.waiting-room=0"], names), ["0", "0.9", "0"]);
+    assert_eq!(metric_values(TEN_CALLS, &[], names), ["0.9", "0.9", "0.9"]);
+    // Without a queue, faxes that find the line busy fail at once.
+    assert_eq!(metric_values(TEN_CALLS, &["s.waiting-room=0"], names), ["0", "0.9", "0"]);
 }
 
 #[test]
 fn undelivered_document_counts_as_not_in_time() {
-    let study = "study.metrics=['outgoing.within(61 min)', 'within(7260 s)', 'within(3 h)']";
+    let metrics_override =
+        "study.metrics=['outgoing.within(61 min)', 'within(7260 s)', 'within(3 h)']";
     let names = ["outgoing.within(61 min)", "within(121 min)", "within(3 h)", "within(1 min)"];
-    // `within(3 h)` has no value, because no document arrives three hours before the end.
-    assert_eq!(measure(TEN_CALLS, &[study], names), ["0.1", "0.2", "", "0"]);
-    assert_eq!(measure(TEN_CALLS, &[study, "s.waiting-room=0"], names), ["0.1", "0.1", "", "0"]);
+    // `within(3 h)` has no value, because the run ends less than three hours after the faxes are
+    // submitted.
+    assert_eq!(metric_values(TEN_CALLS, &[metrics_override], names), ["0.1", "0.2", "", "0"]);
+    assert_eq!(
+        metric_values(TEN_CALLS, &[metrics_override, "s.waiting-room=0"], names),
+        ["0.1", "0.1", "", "0"]
+    );
 }
 
 #[test]
 fn incoming_fax_is_in_time_once_durably_stored() {
     let names = ["incoming.delivered", "incoming.within(1 min)", "outgoing.within(1 min)"];
-    assert_eq!(measure(OFFICE, &["pc52.read-after=1 h"], names), ["0", "1", "1"]);
+    // The incoming fax is stored at about minute 10. It is not read before the end of the run, so
+    // it is in time but not yet `delivered`.
+    assert_eq!(metric_values(OFFICE, &["pc52.read-after=1 h"], names), ["0", "1", "1"]);
     let with_crash = format!("{OFFICE}[[faults]]\npart = \"server14\"\nat = \"15 min\"\n");
-    assert_eq!(measure(&with_crash, &["pc52.read-after=1 h"], names), ["0", "0", "1"]);
+    assert_eq!(metric_values(&with_crash, &["pc52.read-after=1 h"], names), ["0", "0", "1"]);
 }
 
 #[test]
@@ -111,7 +125,7 @@ fn test_compare_and_plan_accept_any_within_duration() {
 
 #[test]
 fn documents_waiting_at_batch_end_are_not_in_time() {
-    // A document arrives every half hour, so the line falls behind and only the first two are
+    // A fax is submitted every half hour, so the line falls behind and only the first two are
     // delivered within the two-hour limit.
     let scenario = TEN_CALLS.replace("at = \"0 s\"\nbatch = 10", "interval = \"30 min\"");
     let dir = TestDir::new(&scenario);
@@ -120,8 +134,9 @@ fn documents_waiting_at_batch_end_are_not_in_time() {
     let text = dir.run(study.split(' ').chain(["within(2 h)"])).expect_success();
     let mut rows = text.lines().map(|row| row.split(','));
     let column = rows.next().unwrap().position(|name| name == "mean").expect("a column");
-    // Only the first of the four batches has any documents in time. Of its 20 documents, those of
-    // the last two hours are excluded, so the mean is about 2 / 16 / 4.
+    // The run is split into four batches of ten hours, and only the first has any faxes in time. Of
+    // its 20 faxes, the 4 from its last two hours are excluded, so its fraction is about 2 / 16.
+    // The mean over the four batches is a quarter of that.
     let mean = parse_number(rows.next().unwrap().nth(column).unwrap());
     assert!((0.02..0.04).contains(&mean), "{text}");
 }
@@ -171,9 +186,9 @@ fn percentiles_match_the_job_records() {
         let cells: Vec<_> = row.split(',').collect();
         parse_number(cells[6]) - parse_number(cells[5])
     });
-    // There are two outgoing faxes, and the median of two is the smaller one.
+    // There are two outgoing faxes, and faxsim takes the smaller of two values as their median.
     let shortest = delivery_times.fold(f64::INFINITY, f64::min);
-    let [median] = measure(OFFICE, &[], ["outgoing.delivery_time.p50"]);
+    let [median] = metric_values(OFFICE, &[], ["outgoing.delivery_time.p50"]);
     assert!((parse_number(&median) - shortest).abs() < 1e-9, "{median} is not {shortest}");
 }
 
@@ -183,7 +198,7 @@ fn lan_load_includes_background_traffic() {
         "other-traffic = [{ at = \"5 min\", load = 0.4 }, { at = \"15 min\", load = 0.0 }]";
     let office = OFFICE.replace("[lans.lan1]", &format!("[lans.lan1]\n{background}"));
     let [fax_load, total_load] =
-        measure(&office, &[], ["lan1.utilisation", "lan1.load"]).map(|it| parse_number(&it));
+        metric_values(&office, &[], ["lan1.utilisation", "lan1.load"]).map(|it| parse_number(&it));
     // A background load of 0.4 for half of the run adds 0.2.
     assert!(
         fax_load > 0.0 && (total_load - fax_load - 0.2).abs() < 1e-9,
@@ -210,10 +225,12 @@ fn reports_use_time_of_day_when_start_is_set() {
 
 #[test]
 fn fraction_delivered_in_time_is_monotonic_in_the_limit() {
-    let calls = "[servers.fax]\nlines = 1\n[[traffic]]\nfrom = \"remote\"\nredials = 0\n";
-    let scenario = format!("length = \"2 h\"\n{calls}at = [\"600 s\", \"601 s\", \"80 min\"]\n");
+    let server_and_traffic =
+        "[servers.fax]\nlines = 1\n[[traffic]]\nfrom = \"remote\"\nredials = 0\n";
+    let scenario =
+        format!("length = \"2 h\"\n{server_and_traffic}at = [\"600 s\", \"601 s\", \"80 min\"]\n");
     let names = ["within(5 min)", "within(15 min)", "incoming.within(1 h)"];
-    let [first, others @ ..] = measure(&scenario, &[], names);
+    let [first, others @ ..] = metric_values(&scenario, &[], names);
     assert!(first.starts_with("0.666"), "two of three, since one gets a busy signal: {first}");
     assert_eq!(others, [&*first; 2]);
 }
@@ -225,13 +242,13 @@ fn deferred_documents_are_timed_from_their_earliest_send_time() {
     let names = ["within(1 min)", "within(5 min)", "within(1 h)"];
     for deferral in ["1.send-at=18:00", "1.hours=18:00-20:00"] {
         assert_eq!(
-            measure(scenario, &[&format!("traffic.{deferral}")], names),
+            metric_values(scenario, &[&format!("traffic.{deferral}")], names),
             ["0", "1", "1"],
             "{deferral}"
         );
     }
     let deferral = ["traffic.1.send-at=17:59", "traffic.1.hours=18:10-20:00"];
-    assert_eq!(measure(scenario, &deferral, names), ["0", "1", "1"]);
+    assert_eq!(metric_values(scenario, &deferral, names), ["0", "1", "1"]);
 }
 
 #[test]
@@ -251,11 +268,13 @@ fn trivially_met_limit_is_flagged() {
 #[test]
 fn plan_without_offered_traffic_is_vacuous() {
     let dir = TestDir::new(TEN_CALLS);
-    for (target, setting) in
+    // In the first case there is no traffic at all. In the second there is no incoming traffic.
+    for (target, scenario_override) in
         [("refused < 1", "calls.active=false"), ("incoming.lost < 1", "load=1")]
     {
         let plan = ["plan", "office.toml", "--choose", "s.lines=1..2", "--target", target];
-        let output = dir.run(plan.into_iter().chain(["--set", setting]));
+        let output = dir.run(plan.into_iter().chain(["--set", scenario_override]));
+        // Exit code 4 reports a vacuous result: there was nothing to evaluate.
         assert_eq!(output.code, 4, "{target}: {output:?}");
     }
 }

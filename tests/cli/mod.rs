@@ -1,5 +1,9 @@
 //! End-to-end tests of the command line. This module holds the shared harness: a temporary folder
 //! to run `faxsim` in, assertions on its output, and a small office scenario.
+//!
+//! The exit codes are: 0 success, 1 a failed check or violated invariant, 2 invalid input, 4
+//! vacuous (nothing to evaluate), 5 inconclusive, 6 output could not be written, and 130
+//! interrupted.
 
 mod call_records;
 mod check;
@@ -39,15 +43,16 @@ use std::process::{Child, Command, Output};
 
 use tempfile::TempDir;
 
-/// Returns the part of a standalone SVG file that HTML pages inline: the content without the style
-/// definitions.
+/// Returns the part of a standalone SVG file that HTML pages inline: everything between the first
+/// pattern definition and the closing tag.
 fn svg_body(svg: &str) -> &str {
     let body = svg.split_once("</pattern>").expect("the SVG defines a pattern").1;
     body.trim_end().strip_suffix("</svg>").expect("the SVG has a closing tag")
 }
 
-/// Two servers with one line each. The first server's line is busy when its second document
-/// arrives, so the other server sends that document.
+/// Two servers with one line each, and three faxes. The client `pc52` submits jobs 1 and 2 to
+/// `server14`, one second apart. The line of `server14` is then busy, so `server15` sends job 2.
+/// Job 3 comes in from the remote fax machine `fax57` after ten minutes.
 const OFFICE: &str = r#"
 title = "An office"
 length = "20 min"
@@ -129,9 +134,9 @@ impl TestDir {
         command
     }
 
-    /// Runs `faxsim` to completion, splitting `line` into arguments at whitespace.
-    fn faxsim(&self, line: &str) -> CommandOutput {
-        self.run(line.split_whitespace())
+    /// Runs `faxsim` to completion, splitting `command_line` into arguments at whitespace.
+    fn faxsim(&self, command_line: &str) -> CommandOutput {
+        self.run(command_line.split_whitespace())
     }
 
     /// Runs `faxsim` to completion with `arguments`, which may contain spaces.
@@ -145,8 +150,8 @@ impl TestDir {
     }
 }
 
-/// Removes the paragraph that states the number of runs (it ends in " each") from the output of
-/// `compare`. The rest is what `merge` prints for the same study.
+/// Removes the paragraph that states the number of runs from the output of `compare`. That
+/// paragraph ends in " each". The rest is what `merge` prints for the same study.
 pub(crate) fn strip_run_count(compare_output: &str) -> String {
     let paragraphs = compare_output.split("\n\n").filter(|paragraph| !paragraph.ends_with(" each"));
     paragraphs.collect::<Vec<_>>().join("\n\n")

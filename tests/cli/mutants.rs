@@ -3,8 +3,8 @@
 
 use super::{OFFICE, TestDir};
 
-/// The start of the expected output. The rest includes the elapsed time, which varies. `t0` is a
-/// terminal, `s0` is a server, and `die` is a permanent crash.
+/// The start of the expected output; the rest varies, because it includes the elapsed time. `t0` is
+/// a terminal, `s0` is a server, and `die` is a permanent crash.
 const COUNTEREXAMPLE: &str = "\
 job 1: 1 page from t0
   submit job 1 to s0
@@ -24,8 +24,8 @@ fn check_prints_the_shortest_counterexample_for_a_mutant() {
     assert!(rest.contains(" states (search incomplete), ") && rest.lines().count() == 3, "{rest}");
 }
 
-/// Each mutant comes with search options that expose it. Options on the command line take
-/// precedence, and here they hide the bug.
+/// Each mutant comes with model-checker options that expose its bug. Options on the command line
+/// take precedence, and here they hide the bug. Exit code 1 means that an invariant is violated.
 #[test]
 fn options_override_the_search_setup_of_a_mutant() {
     let dir = TestDir::new(OFFICE);
@@ -41,6 +41,7 @@ fn options_override_the_search_setup_of_a_mutant() {
 fn only_the_hardened_policy_has_mutants() {
     let dir = TestDir::new(OFFICE);
     for option in ["--mutant sent-again", "--copies 2", "--delivery at-most-once"] {
+        // `seed` is the name of the patent's policy.
         let stderr = dir.faxsim(&format!("check --rules seed {option}")).expect_error(2);
         assert!(stderr.ends_with("only to `hardened`, not to `seed`\n"), "{stderr}");
     }
@@ -62,11 +63,13 @@ fn mutants_are_filtered_by_name() {
 }
 
 /// With the `journal-not-read` mutant, a restarted server ignores the jobs that it held before.
+/// That changes `in_flight`, the number of faxes that are unfinished at the end of the run.
 #[test]
 fn a_scenario_can_have_a_mutant() {
     let fault = "\n[[faults]]\npart = \"server14\"\nat = \"30 s\"\nrepair-after = \"1 min\"\n";
-    let hardened = format!("rules = \"hardened\"\n{OFFICE}{fault}");
-    let mutant = format!("{hardened}[settings.hardened]\nmutant = \"journal-not-read\"\n");
+    let without_mutant = format!("rules = \"hardened\"\n{OFFICE}{fault}");
+    let with_mutant =
+        format!("{without_mutant}[settings.hardened]\nmutant = \"journal-not-read\"\n");
     let in_flight_row = |scenario: &str| {
         let dir = TestDir::new(scenario);
         let text = dir.faxsim("run office.toml --out out").expect_success();
@@ -78,16 +81,17 @@ fn a_scenario_can_have_a_mutant() {
         };
         metric_row("in_flight")
     };
-    assert_ne!(in_flight_row(&hardened), in_flight_row(&mutant));
-    let explained = TestDir::new(&mutant).faxsim("explain office.toml").expect_success();
+    assert_ne!(in_flight_row(&without_mutant), in_flight_row(&with_mutant));
+    let explained = TestDir::new(&with_mutant).faxsim("explain office.toml").expect_success();
     assert!(explained.contains("mutant = \"journal-not-read\""), "{explained}");
     assert!(
-        !TestDir::new(&hardened)
+        !TestDir::new(&without_mutant)
             .faxsim("explain office.toml")
             .expect_success()
             .contains("mutant =")
     );
-    let stderr =
-        TestDir::new(&mutant.replace("not-read", "read")).faxsim("run office.toml").expect_error(2);
+    let stderr = TestDir::new(&with_mutant.replace("not-read", "read"))
+        .faxsim("run office.toml")
+        .expect_error(2);
     assert!(stderr.contains("did you mean `journal-not-read`?"), "{stderr}");
 }

@@ -19,8 +19,11 @@ fn scenario_is_generated_from_site_parameters() {
         .expect_success();
     assert!(stdout.contains("\n  faxsim run my.toml\n"), "{stdout}");
     let site = explain(&dir, "my.toml");
-    let fax = &site["servers"]["fax"];
-    assert_eq!((fax["count"].as_integer(), fax["lines"].as_integer()), (Some(2), Some(4)));
+    let server_table = &site["servers"]["fax"];
+    assert_eq!(
+        (server_table["count"].as_integer(), server_table["lines"].as_integer()),
+        (Some(2), Some(4))
+    );
     assert_eq!(site["documents"]["letter"]["count"]["geometric"].as_float(), Some(2.5));
     let stages = site["traffic"][0]["stages"].as_array().unwrap();
     let rate =
@@ -46,7 +49,8 @@ fn uneven_line_count_is_fully_distributed() {
         "{text}"
     );
     let servers = &explain(&dir, "my.toml")["servers"];
-    // The servers with an extra line get tables of their own, and the third keeps the `fax` table.
+    // The two servers with an extra line get the TOML tables `fax1` and `fax2`. The third server
+    // keeps the table `fax`.
     let lines =
         ["fax1", "fax2", "fax"].map(|server| servers[server]["lines"].as_integer().unwrap());
     assert_eq!(lines, [4, 4, 3]);
@@ -109,6 +113,8 @@ fn a_scenario_of_five_lines_runs_compares_plans_and_traces() {
 
 #[test]
 fn short_scenario_may_refer_to_implicit_defaults() {
+    // `remote`, `clients`, `lan` and `letter` are the default fax machine, terminals, LAN and
+    // document.
     for scenario in [
         "[servers.n]\ncount = 2\n[terminals.a]\nserver = \"n1\"\n[[traffic]]\nrate = \"9 /h\"\n",
         "[servers.n]\n[terminals.a]\n[[traffic]]\nfrom = \"remote\"\nto = \"a\"\nrate = \"9 /h\"\n",
@@ -131,6 +137,7 @@ fn one_command_generates_a_trunk_site_with_two_way_traffic() {
     let site = explain(&dir, "my.toml");
     assert_eq!(site["trunks"]["trunk"]["channels"].as_integer(), Some(30));
     assert_eq!(site["servers"]["fax"]["lines"].as_integer(), Some(30));
+    // The generated scenario must not use the patent's policy, which is named `seed`.
     assert_ne!(site["rules"].as_str(), Some("seed"));
     let run_output = dir.faxsim("run my.toml").expect_success();
     assert!(run_output.contains("\nTrunks ") && run_output.contains("\nreceived "), "{run_output}");
@@ -158,10 +165,10 @@ fn sizing_guide_commands_print_the_documented_output() {
             .expect_success();
     }
     let documented = guide.split("```text\n").skip(1).filter_map(|block| block.split("```").next());
-    let mut lines = documented.flat_map(str::lines).peekable();
-    assert!(lines.peek().is_some());
+    let mut documented_lines = documented.flat_map(str::lines).peekable();
+    assert!(documented_lines.peek().is_some());
     // An ellipsis marks omitted lines.
-    for line in lines.filter(|&line| line != "...") {
-        assert!(printed.lines().any(|it| it == line), "{line}\n{printed}");
+    for line in documented_lines.filter(|&line| line != "...") {
+        assert!(printed.lines().any(|printed_line| printed_line == line), "{line}\n{printed}");
     }
 }

@@ -1,4 +1,9 @@
 //! Tests output folders that are missing, empty, mount points, the working directory, or read-only.
+//! Also tests the cleanup after a signal, and that `faxsim test` skips output folders.
+//!
+//! A study is the output of `faxsim compare`, and `seed` is the name of the patent's policy. Exit
+//! code 2 means invalid input, 4 that there was nothing to evaluate, and 6 that output could not be
+//! written.
 
 use std::fs;
 use std::process::{Command, Stdio};
@@ -31,6 +36,7 @@ fn existing_folder_keeps_its_inode() {
     use std::os::unix::fs::MetadataExt as _;
     let dir = TestDir::new(OFFICE);
     let inode = || fs::metadata(dir.path("out")).unwrap().ino();
+    // A mount point has a `lost+found` folder, which must be left alone.
     fs::create_dir_all(dir.path("out/lost+found")).unwrap();
     let before = inode();
     let run = |options: &[&str]| {
@@ -55,11 +61,12 @@ fn existing_folder_keeps_its_inode() {
 fn a_killed_run_cleans_up() {
     let dir = TestDir::new(&endless_office());
     fs::create_dir(dir.path("there")).unwrap();
-    // The folder `new` does not exist yet, and `there` does.
+    // The output folder `new` does not exist yet, and the output folder `there` does.
     for (out, signal) in [("new", "-TERM"), ("there", "-TERM"), ("there", "-HUP")] {
         let mut command = dir.command(["run", "office.toml", "--out", out]);
         let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-        // Wait until the run has started to write its output.
+        // Wait until the run has started to write its output: a new entry appears either next to
+        // `office.toml` and `there`, or inside `there`.
         while dir.file_names().len() == 2 && file_names(&dir.path("there")).is_empty() {
             std::thread::yield_now();
         }
@@ -89,8 +96,8 @@ fn finished_study_is_shown_from_a_read_only_folder() {
     let chmod = |path, mode| fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
     chmod(dir.path(""), 0o755);
     chmod(dir.path("study"), 0o555);
-    let run = |line: &str| {
-        let mut command = dir.command_for(&program, line.split_whitespace());
+    let run = |command_line: &str| {
+        let mut command = dir.command_for(&program, command_line.split_whitespace());
         if fs::metadata(dir.path("study")).unwrap().uid() == 0 {
             command.uid(65_534);
         }
@@ -123,7 +130,8 @@ fn scenarios_in_output_folders_are_not_tested() {
     dir.faxsim(&format!("{compare} studies/one/study")).expect_success();
     assert!(dir.path("studies/one/study/office.toml").exists());
     assert_eq!(dir.faxsim("test").expect_success().lines().last(), Some("1 passed"));
-    // An output folder is still tested if it is named explicitly. Its copy of the scenario is
-    // invalid, because the relative path of the log does not resolve from there.
+    // An output folder is still tested if it is named explicitly. The result is "invalid", because
+    // the folder's copy of the scenario refers to `../calls.csv`, which does not resolve from
+    // there.
     dir.faxsim("test studies/one/study").expect_verdict(2);
 }

@@ -19,8 +19,8 @@ pages = ["bill", "itu1"]
 at = "0 s"
 "#;
 
-/// Returns a PBM file with two pages: a white one of 10 scan lines and a black one of 2,000. Each
-/// scan line has 1,728 pixels, or 216 bytes.
+/// Returns a PBM image of a bill (an invoice) with two pages: a white one of 10 scan lines and a
+/// black one of 2,000. Each scan line has 1,728 pixels, or 216 bytes.
 fn bill_pbm() -> Vec<u8> {
     let (white, black) = (vec![0; 10 * 216], vec![0xFF; 2_000 * 216]);
     [b"P4 1728 10\n".as_slice(), &white, b"P4 1728 2000\n", &black].concat()
@@ -40,7 +40,7 @@ fn explain_reports_encoded_page_sizes() {
     let stdout = dir.faxsim("explain bill.pbm").expect_success();
     assert!(stdout.starts_with("bill.pbm has 2 pages. "), "{stdout}");
     let rows: Vec<Vec<_>> = stdout.lines().map(|line| line.split_whitespace().collect()).collect();
-    let octets = |resolution: &str, encoding: &str| -> u64 {
+    let reported_octets = |resolution: &str, encoding: &str| -> u64 {
         let row = rows.iter().find(|row| row.starts_with(&[resolution, encoding])).unwrap();
         row[2].parse().unwrap()
     };
@@ -50,15 +50,17 @@ fn explain_reports_encoded_page_sizes() {
     // A black scan line takes 8 bits for a leading white run of length zero, 13 for the make-up
     // code and 10 for the terminating code.
     let (white_line_bits, black_line_bits) = (9 + 8, 8 + 13 + 10);
+    // The white page is read as standard resolution and the black one as fine. Converting to the
+    // other resolution doubles or halves the scan lines.
     assert_eq!(
-        octets("standard", "MH"),
+        reported_octets("standard", "MH"),
         page_octets(10, white_line_bits) + page_octets(1_000, black_line_bits)
     );
     assert_eq!(
-        octets("fine", "MH"),
+        reported_octets("fine", "MH"),
         page_octets(20, white_line_bits) + page_octets(2_000, black_line_bits)
     );
-    assert!(octets("fine", "MMR") < octets("fine", "MR"));
+    assert!(reported_octets("fine", "MMR") < reported_octets("fine", "MR"));
 
     let stderr = dir.faxsim("explain bill.pbm --seed 2").expect_error(2);
     assert_eq!(stderr, "error: --seed and --set do not apply to an image file; remove them\n");
@@ -92,16 +94,18 @@ fn image_file_is_equivalent_to_explicit_page_sizes() {
     };
     let bill = bill_pbm();
     let (first_page, second_page) = bill.split_at("P4 1728 10\n".len() + 10 * 216);
+    // The white page has only 10 scan lines of 216 bytes, not 1,000.
     let first_page_table = page_table("one", first_page).replace("216000", "2160");
-    let explicit = OFFICE
+    let explicit_scenario = OFFICE
         .replace(
             "[pages.bill]\nfile = \"bill.pbm\"\n",
             &(first_page_table + &page_table("other", second_page)),
         )
         .replace("\"bill\"", "\"one\", \"other\"");
-    fs::write(dir.path("office.toml"), explicit).unwrap();
+    fs::write(dir.path("office.toml"), explicit_scenario).unwrap();
     assert_eq!(dir.faxsim("run office.toml --out hand").expect_success(), image_file_output);
-    let jobs = |out: &str| fs::read_to_string(dir.path(out).join("jobs.csv")).unwrap();
+    let jobs =
+        |out_folder: &str| fs::read_to_string(dir.path(out_folder).join("jobs.csv")).unwrap();
     assert_eq!(jobs("own"), jobs("hand"));
 }
 
@@ -118,7 +122,8 @@ fn study_folder_keeps_the_page_sizes() {
     let snippet = "6 | file = \"bill.pbm\"\n  |        ^^^^^^^^^^\n";
     let message = "file not found; name a TIFF or PBM file, relative to the scenario file";
     assert_eq!(stderr, format!("office.toml:6:8: {message}\n{snippet}"));
-    // Different page images make it a different study.
+    // With different page images, the same command counts as a different study, so it cannot reuse
+    // the folder.
     fs::write(dir.path("bill.pbm"), b"P1 1 1 1").unwrap();
     let study =
         "compare office.toml --vary load=1 --rules conventional --replications 2 --out study";

@@ -1,4 +1,5 @@
-//! End-to-end tests of `faxsim plan`.
+//! End-to-end tests of `faxsim plan`, which finds the number of lines or channels that meets a
+//! target. Exit code 1 means that no value meets it, 2 invalid input, and 5 an inconclusive result.
 
 use std::fs;
 
@@ -9,8 +10,8 @@ fn busy_office() -> String {
     endless_office().replace("\"36500 d\"", "\"12 h\"").replace("20 /h", "300 /h")
 }
 
-/// Runs `faxsim plan` to size the lines of `server14` in [`busy_office`] for `target`. The remote
-/// lines and the disk are made large enough not to be the limit.
+/// Runs `faxsim plan` to size the lines of `server14` in [`busy_office`] for `target`. The
+/// recipient gets enough lines, and the server enough disk space, that neither is the limit.
 fn plan_lines(dir: &TestDir, target: &str, options: &[&str]) -> CommandOutput {
     let mut arguments = vec!["plan", "office.toml", "--target", target];
     arguments.extend(["--choose", "server14.lines=1..16", "--set", "rules=conventional"]);
@@ -44,6 +45,7 @@ fn unreachable_target_fails() {
 #[test]
 fn too_few_replications_are_inconclusive() {
     let dir = TestDir::new(&busy_office());
+    // The limit equals the expected number of faxes: 300 an hour for 12 hours.
     let output = plan_lines(&dir, "offered < 3600", &["--replications", "3"]);
     let message = "error: it is inconclusive whether the largest value meets the target; increase --replications\n";
     assert_eq!((output.code, output.stderr.as_str()), (5, message));
@@ -54,6 +56,7 @@ fn finished_runs_are_kept() {
     let dir = TestDir::new(&busy_office());
     let options = ["--out", "out", "--replications", "20", "--jobs", "1"];
     let text = plan_lines(&dir, "outgoing.delivery_time.mean < 3 min", &options).expect_success();
+    // The journal is the file in which each finished run is saved.
     let journal = dir.path("out/journal-0-of-1.csv");
     let before = fs::read_to_string(&journal).unwrap();
     assert_eq!(
@@ -75,8 +78,8 @@ fn invalid_target_is_rejected() {
     assert_eq!(stderr, "error: --target lat < 3: unknown metric `lat`; did you mean `late`?\n");
 }
 
-/// When lines are the only constraint, the result equals Erlang B. This is reference case O05,
-/// which reuses the scenario of case O02.
+/// When lines are the only constraint, the result equals the Erlang B line count. This is case O05
+/// of the reference cases in `tests/scenarios/reference`, and it reuses the scenario of case O02.
 #[test]
 fn result_matches_erlang_b_where_it_is_exact() {
     let office = include_str!("../scenarios/reference/O02-erlang-b-5-lines.toml");
@@ -92,7 +95,8 @@ fn result_matches_erlang_b_where_it_is_exact() {
 }
 
 /// Creates a test directory with one server `s` whose only constraint is its lines. Call durations
-/// are exponential with a mean of one minute, and the facsimiles always answer.
+/// are exponential with a mean of one minute, and the remote fax machine always answers. `traffic`
+/// holds the TOML keys that say when faxes are submitted.
 fn line_limited_dir(length: &str, traffic: &str) -> TestDir {
     TestDir::new(&format!(
         r#"
@@ -160,7 +164,8 @@ fn calls_concentrated_in_8_hours_need_12_lines() {
     assert!(text.contains("\nErlang C in the busy hour, s alone     12\n"), "{text}");
 }
 
-/// Erlang B for 10.417 erlangs is 1.6 % with 17 lines and 0.985 % with 18.
+/// 625 one-minute calls an hour are 10.417 erlangs. Erlang B then gives a blocking probability of
+/// 1.6 % with 17 lines and 0.985 % with 18, which is very close to the target of 1 %.
 #[test]
 fn borderline_values_are_reported_as_inconclusive() {
     let dir = line_limited_dir("2 h", "rate = \"625 /h\"");
@@ -202,7 +207,7 @@ fn limiting_target_is_named() {
     let targets = ["offered > 100", "outgoing.within(5 min) >= 90 %", "s.not_answered <= 0"];
     let text = run_plan(&dir, "s.lines=1..8", &targets, "--out out").expect_success();
     insta::assert_snapshot!(text);
-    // The runs for all three targets are reused for the first target alone.
+    // The saved runs (the journal) for all three targets are reused for the first target alone.
     let journal = || fs::read_to_string(dir.path("out/journal-0-of-1.csv")).unwrap();
     let before = journal();
     let options = "--out out --replications 10";
@@ -210,17 +215,17 @@ fn limiting_target_is_named() {
     assert!(journal().starts_with(&before));
 }
 
-/// The formula uses the traffic offered after the warm-up, not the traffic that too few lines
-/// carry.
+/// The formula uses the traffic that is offered after the warm-up. It must not use the carried
+/// traffic, which is lower when there are too few lines.
 #[test]
 fn erlang_formula_uses_offered_traffic() {
     let dir = line_limited_dir("1 h", "rate = \"3 /min\"");
     let options = "--set call.holding-time=10min --set warm-up=30min --set s.waiting-room=0 --replications 10";
     let output = run_plan(&dir, "s.lines=10..20:10", &["blocked < 1 %"], options);
     assert_eq!(output.code, 1, "{}", output.stderr);
-    let offered = "Offered traffic: 30.00 erlangs and 3.00 pages per minute to s, 30.00 erlangs to all servers. Mean \
+    let expected = "Offered traffic: 30.00 erlangs and 3.00 pages per minute to s, 30.00 erlangs to all servers. Mean \
                    call duration: 10 min 00 s.\n";
-    assert!(output.stdout.contains(offered), "{}", output.stdout);
+    assert!(output.stdout.contains(expected), "{}", output.stdout);
     assert!(output.stdout.contains("\nErlang B, s alone                42\n"), "{}", output.stdout);
 }
 
@@ -295,7 +300,8 @@ fn report_states_whether_the_lines_are_enough() {
 }
 
 /// Three callers arrive together in each one-hour run, so each line up to the third saves ten faxes
-/// in ten hours. Those faxes are worth 20, so a line pays off at a price of 19 but not at 21.
+/// in ten hours. At 2 per fax, those faxes are worth 20. So a line pays off if it costs 19 for ten
+/// hours, but not if it costs 21.
 #[test]
 fn cheapest_line_count_is_found() {
     let dir = TestDir::new(

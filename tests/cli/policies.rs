@@ -1,6 +1,7 @@
 //! End-to-end tests of selection strategies that a scenario defines under `[policies]`. A selection
-//! strategy is an expression that ranks the peers that could take over a fax. `hardened/NAME` is
-//! the `hardened` policy with the strategy `NAME`.
+//! strategy is an expression that ranks the peers that could take over a fax, and its variables are
+//! called facts. `hardened/NAME` is the `hardened` policy with the strategy `NAME`, and `seed/NAME`
+//! is the patent's policy with that strategy.
 
 use std::fs;
 
@@ -17,8 +18,8 @@ fn policy_can_be_defined_and_compared_in_one_command() {
                    hardened/by-idle-share,hardened/most-free --set";
     let text = dir.run(command.split_whitespace().chain([strategy])).expect_success();
     assert!(text.contains("\nCompared with hardened/by-idle-share, "), "{text}");
-    let plots = fs::read_to_string(dir.path("found/01-takeovers-means.svg")).unwrap();
-    assert!(plots.contains("hardened/by-idle-share"), "{plots}");
+    let plot = fs::read_to_string(dir.path("found/01-takeovers-means.svg")).unwrap();
+    assert!(plot.contains("hardened/by-idle-share"), "{plot}");
     let stderr = dir.faxsim("compare office.toml --rules hardened/by-idle-share").expect_error(2);
     assert!(
         stderr.contains("there is no such policy; define a selection strategy with --set"),
@@ -81,28 +82,29 @@ fn check_and_fuzz_logs_include_the_policy_definition() {
         "{stderr}"
     );
     assert_eq!(dir.faxsim(&format!("{check_command} --policies office.toml")).code, 1);
-    let log = "found/seed-by-idle-share-every-job-comes-to-an-end.log";
-    let text = fs::read_to_string(dir.path(log)).unwrap();
+    let log_path = "found/seed-by-idle-share-every-job-comes-to-an-end.log";
+    let text = fs::read_to_string(dir.path(log_path)).unwrap();
     let header = "rules = \"seed/by-idle-share\"\n\
                  policies.by-idle-share.highest = \"idle_lines * 1000 / lines\"\n";
     assert!(text.starts_with(header), "{text}");
     fs::remove_file(dir.path("office.toml")).unwrap();
-    let replayed = dir.faxsim(&format!("replay {log}"));
+    let replayed = dir.faxsim(&format!("replay {log_path}"));
     assert!(replayed.stderr.contains("every job completes"), "{replayed:?}");
     fs::write(dir.path("office.toml"), OFFICE).unwrap();
-    let rules = ["--set", "rules=seed/mine", "--set", "policies.mine.lowest=load"];
+    let strategy_options = ["--set", "rules=seed/mine", "--set", "policies.mine.lowest=load"];
     let fuzz = ["fuzz", "office.toml", "--runs", "10", "--out", "by-chance"];
-    assert_eq!(dir.run(fuzz.into_iter().chain(rules)).code, 1);
+    assert_eq!(dir.run(fuzz.into_iter().chain(strategy_options)).code, 1);
     let written = file_names(&dir.path("by-chance"));
-    let log = written
+    let log_name = written
         .iter()
         .find(|name| name.contains(".log"))
         .expect("the fuzzer wrote a counterexample log");
-    assert_eq!(dir.faxsim(&format!("replay by-chance/{log}")).code, 1);
+    assert_eq!(dir.faxsim(&format!("replay by-chance/{log_name}")).code, 1);
 }
 
-/// By default, only servers with an idle line are candidates. Their queues are all empty, so the
-/// two strategies that rank by `waiting` make the same choices.
+/// By default, only servers with an idle line are candidates to take over a fax. Their queues are
+/// all empty, so ranking them by the shortest or by the longest queue (`waiting`) gives the same
+/// choices.
 #[test]
 fn identical_policies_get_a_hint_on_the_distinguishing_setting() {
     let dir = TestDir::new(

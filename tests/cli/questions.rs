@@ -22,12 +22,12 @@ struct Question {
     wording: String,
     /// The correct answer in words. It is only shown when the test fails.
     answer: String,
-    /// How the answer is known, independently of faxsim.
+    /// How the answer was derived without using faxsim.
     #[allow(dead_code, reason = "only documents the TOML file")]
     known_by: String,
     /// The shell command, run in a folder that has the scenario as `site.toml`.
     command: String,
-    /// Regular expressions that must all match the output.
+    /// Regular expressions that must all match the command's stdout and stderr together.
     #[serde(rename = "says")]
     patterns: Vec<String>,
     /// The content of the file `log`, for scenarios that read one.

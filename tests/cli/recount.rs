@@ -1,6 +1,6 @@
-//! Checks the findings (the JSON summary of a run) for randomly generated sites: every count must
-//! equal a recount from `jobs.csv`, and a single fault must be named as the cause. A fax is harmed
-//! if it is lost, fails or is late.
+//! Checks the findings (the JSON summary of a run) for randomly generated sites. The counts must
+//! equal a recount from `jobs.csv`, and if there is only one fault, it must be named as the cause
+//! of any harm. A fax is harmed if it is lost, fails or is late.
 //!
 //! These tests do not use the faxsim library, so the recount is independent.
 
@@ -16,11 +16,12 @@ use serde_json::{Value, json};
 
 use super::TestDir;
 
-/// The policies to sample from. A repeated entry is sampled twice as often.
+/// The policies to sample from; `seed` is the patent's. A repeated entry is sampled twice as often.
 const POLICIES: [&str; 7] =
     ["conventional", "seed", "static-proxy", "hardened", "hardened", "shared-queue", "ideal-pool"];
 /// The components that a random fault can hit: servers and their parts (`unit` is the fax modem),
-/// trunks, LANs, the bridge and the remote fax machine.
+/// the trunks `east` and `west`, the LANs `one` and `two`, the bridge, and the remote fax machine
+/// `far`. A repeated entry is sampled twice as often.
 const PARTS: [&str; 13] = [
     "s1",
     "s1",
@@ -38,9 +39,9 @@ const PARTS: [&str; 13] = [
 ];
 /// The run length in seconds.
 const LENGTH_S: f64 = 10_800.0;
-/// The `late-after` setting in seconds.
+/// The `late-after` setting: a fax is late if its delivery takes more than this many seconds.
 const LATE_AFTER_S: f64 = 900.0;
-/// Outage delays shorter than this are not counted.
+/// A fax counts as delayed by an outage only if the delay is at least this many seconds.
 const MIN_DELAY_S: f64 = 10.0;
 
 /// Generates a scenario with three servers, two LANs and two trunks. If `is_healthy`, every
@@ -107,10 +108,15 @@ struct JobRow {
     outcome: String,
     /// The earliest time at which the fax may be sent. Lateness counts from then.
     due_s: f64,
+    /// When an incoming fax was completely on its server's disk.
     stored_s: Option<f64>,
+    /// Why the fax was harmed.
     reason: Option<String>,
+    /// The component whose failure is blamed for the harm.
     failed_part: Option<String>,
+    /// The part of the fax's delay that is attributed to outages.
     outage_delay_s: f64,
+    /// The component whose outage delayed the fax.
     delayed_by: Option<String>,
 }
 
@@ -121,7 +127,7 @@ impl JobRow {
 
     /// Returns the time at which the fax reached the remote machine (outgoing) or its server's disk
     /// (incoming).
-    fn delivery_time(&self) -> Option<f64> {
+    fn delivered_at_s(&self) -> Option<f64> {
         if self.direction == "outgoing" {
             self.ended_s.filter(|_| self.outcome == "delivered")
         } else {
@@ -134,7 +140,7 @@ impl JobRow {
         match &*self.outcome {
             "lost" => Some("lost"),
             _ if self.has_failed() => Some("failed"),
-            _ => (self.delivery_time().unwrap_or(LENGTH_S) - self.due_s > LATE_AFTER_S)
+            _ => (self.delivered_at_s().unwrap_or(LENGTH_S) - self.due_s > LATE_AFTER_S)
                 .then_some("late"),
         }
     }
@@ -156,10 +162,10 @@ fn as_array(value: &Value) -> &[Value] {
 /// returned `true`. A check returns `false` if its run gave it nothing to verify.
 fn check_seeds(seeds: std::ops::Range<u64>, check: fn(u64) -> bool) -> usize {
     std::thread::scope(|scope| {
-        let half = |first| seeds.clone().skip(first).step_by(2);
-        let halves = [half(0), half(1)]
-            .map(|seeds| scope.spawn(move || seeds.filter(|it| check(*it)).count()));
-        halves.into_iter().map(|half| half.join().unwrap()).sum()
+        let every_other_seed = |first| seeds.clone().skip(first).step_by(2);
+        let halves = [every_other_seed(0), every_other_seed(1)]
+            .map(|seeds| scope.spawn(move || seeds.filter(|seed| check(*seed)).count()));
+        halves.into_iter().map(|every_other_seed| every_other_seed.join().unwrap()).sum()
     })
 }
 
@@ -174,9 +180,10 @@ fn check_run_counts(seed: u64) -> bool {
     let context = format!("seed {seed}\n{scenario}");
     let count =
         |is_counted: &dyn Fn(&JobRow) -> bool| jobs.iter().filter(|job| is_counted(job)).count();
-    // Counts the unfinished faxes that are, or are not, stored and waiting to be read.
+    // Counts the unfinished faxes: with `true`, those that are stored and waiting to be read; with
+    // `false`, the others.
     let in_flight = |is_stored| {
-        count(&|job| job.outcome == "in_flight" && job.delivery_time().is_some() == is_stored)
+        count(&|job| job.outcome == "in_flight" && job.delivered_at_s().is_some() == is_stored)
     };
     let [lost, failed, late] =
         ["lost", "failed", "late"].map(|harm| count(&|job| job.harm() == Some(harm)));
@@ -309,7 +316,8 @@ fn check_single_fault_attribution(seed: u64) -> bool {
         "{context}"
     );
     // Faxes must not spend much longer waiting for healthy resources than they do without the
-    // fault. The margin of 30 s allows for the burst of work after a repair.
+    // fault. The margin of 30 s allows for the burst of work after a repair. `times` has one entry
+    // per direction, with the mean seconds by cause.
     for times in as_array(&findings["times"]) {
         let healthy_times = as_array(&healthy_findings["times"])
             .iter()
@@ -329,10 +337,10 @@ fn single_fault_is_reported_as_the_cause() {
     assert!(check_seeds(0..100, check_single_fault_attribution) > 30);
 }
 
-/// Adds a fault to an overloaded first-in, first-out server. Checks that the delay attributed
-/// ("charged") to the fault is not much more than the delay that the fault really adds. Returns
-/// whether any delay was attributed to it.
-fn check_charged_delay(seed: u64) -> bool {
+/// Adds a fault to an overloaded first-in, first-out server. Checks that the delay attributed to
+/// the fault is not much more than the delay that the fault really adds. Returns whether any delay
+/// was attributed to it.
+fn check_attributed_delay(seed: u64) -> bool {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
     let lines: u32 = rng.random_range(1..=4);
     let send_at = if rng.random_bool(0.3) { "send-at = \"10:00\"\n" } else { "" };
@@ -342,44 +350,45 @@ fn check_charged_delay(seed: u64) -> bool {
          [[traffic]]\nto = \"far\"\nrate = \"{} /h\"\nexpires-after = \"1 d\"\n{send_at}",
         lines * rng.random_range(35..50),
     );
-    let minutes: u32 = rng.random_range(1..20);
+    let fault_minutes: u32 = rng.random_range(1..20);
     let fault = match ["fax", "sip", "slow"].choose(&mut rng).unwrap() {
         &"slow" => "part = \"fax.imaging\"\nslows-to = 0.9".to_owned(),
         part => format!("part = \"{part}\""),
     };
     let scenario = format!(
-        "{without_fault}[[faults]]\n{fault}\nat = \"09:30\"\nrepair-after = \"{minutes} min\"\n"
+        "{without_fault}[[faults]]\n{fault}\nat = \"09:30\"\nrepair-after = \"{fault_minutes} min\"\n"
     );
-    let [before, after] = [&without_fault, &scenario].map(|scenario| {
+    let [jobs_without_fault, jobs_with_fault] = [&without_fault, &scenario].map(|scenario| {
         let mut jobs = simulate(scenario, seed).1;
         jobs.sort_by(|a, b| a.arrived_s.total_cmp(&b.arrived_s));
         jobs
     });
     // For each fax that ends in both runs: (delay really added, delay attributed to the fault).
-    let pairs = before.iter().zip(&after).filter_map(|(before, after)| {
-        Some((after.ended_s? - before.ended_s?, after.outage_delay_s))
-    });
-    let pairs: Vec<_> = pairs.collect();
+    let delays =
+        jobs_without_fault.iter().zip(&jobs_with_fault).filter_map(|(baseline_job, faulty_job)| {
+            Some((faulty_job.ended_s? - baseline_job.ended_s?, faulty_job.outage_delay_s))
+        });
+    let delays: Vec<_> = delays.collect();
     let mean =
-        |field: fn(&(f64, f64)) -> f64| pairs.iter().map(field).sum::<f64>() / pairs.len() as f64;
-    let [added, charged] = [mean(|it| it.0), mean(|it| it.1)];
+        |field: fn(&(f64, f64)) -> f64| delays.iter().map(field).sum::<f64>() / delays.len() as f64;
+    let [added, attributed] = [mean(|it| it.0), mean(|it| it.1)];
     // Retries and dropped calls account for a few minutes of difference.
     assert!(
-        charged <= 1.5 * added.max(0.0) + 300.0,
-        "{charged} s charged, {added} s added; seed {seed}\n{scenario}"
+        attributed <= 1.5 * added.max(0.0) + 300.0,
+        "{attributed} s charged, {added} s added; seed {seed}\n{scenario}"
     );
     // A slight slowdown, or a fault that ends before the faxes may be sent, must not be blamed.
     let is_harmless = !send_at.is_empty() || fault.contains("slows-to");
     assert!(
-        !is_harmless || after.iter().all(|job| job.failed_part.is_none()),
+        !is_harmless || jobs_with_fault.iter().all(|job| job.failed_part.is_none()),
         "seed {seed}\n{scenario}"
     );
-    charged > 0.0
+    attributed > 0.0
 }
 
 #[test]
 fn overload_is_not_blamed_on_an_outage() {
-    assert!(check_seeds(0..60, check_charged_delay) > 15);
+    assert!(check_seeds(0..60, check_attributed_delay) > 15);
 }
 
 #[test]
@@ -387,6 +396,6 @@ fn overload_is_not_blamed_on_an_outage() {
 fn counts_and_causes_are_right_on_many_sites() {
     assert!(check_seeds(1_000..4_000, check_run_counts) > 1_500);
     assert!(check_seeds(1_000..1_300, check_plan_counts) > 150);
-    assert!(check_seeds(1_000..2_000, check_charged_delay) > 250);
+    assert!(check_seeds(1_000..2_000, check_attributed_delay) > 250);
     assert!(check_seeds(1_000..4_000, check_single_fault_attribution) > 900);
 }

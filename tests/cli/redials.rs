@@ -1,6 +1,6 @@
-//! Tests that output about `blocked` also reports `calls.busy` when callers redial. `blocked` is a
-//! fraction of faxes and `calls.busy` a fraction of call attempts, so redials make them differ.
-//! Also tests the Erlang B sizing of a trunk.
+//! Tests that output about `blocked` also reports `calls.busy` when callers redial. `blocked` is
+//! the fraction of faxes that never get through, and `calls.busy` is the fraction of call attempts
+//! that get a busy signal. Redials make the two differ. Also tests the Erlang B sizing of a trunk.
 
 use super::TestDir;
 
@@ -32,6 +32,7 @@ fn plan_suggests_calls_busy_when_callers_redial() {
     assert!(text.contains(expected), "{text}");
     let text = plan_for("calls.busy < 60 %");
     assert!(text.starts_with("fax.lines = 2 ") && !text.contains("Callers"), "{text}");
+    // The prefix `in` restricts a metric to the traffic source of that name.
     let text = plan_for("in.blocked < 60 %");
     assert!(text.contains(" --target \"in.calls.busy < 60 %\"."), "{text}");
     let no_redials = [plan.as_slice(), &["blocked < 60 %", "--set", "in.redials=0"]].concat();

@@ -1,7 +1,11 @@
 //! End-to-end tests of `faxsim replay` with counterexample logs from `faxsim check`.
 //!
 //! In the logs, `s0` is a server, `t0` a terminal and `f0` a remote fax machine. Single letters
-//! such as `m` are the codes of message types. `seed` is the name of the patent's policy.
+//! such as `m` are the codes of message types. `seed` is the name of the patent's policy, and
+//! `room` is the disk capacity in pages.
+//!
+//! Exit code 1 means a violated invariant, 2 invalid input, and 4 that the replay proves nothing
+//! because actions were skipped.
 
 use std::fs;
 use std::io::pipe;
@@ -9,21 +13,22 @@ use std::io::pipe;
 use super::{CommandOutput, OFFICE, TestDir};
 use crate::searches::invariants;
 
-/// The log of the first violation that `faxsim check` finds in the `seed` policy.
-const LOG: &str = "found/seed-every-job-comes-to-an-end.log";
+/// The path of a counterexample log for the `seed` policy. In its seven actions, `s0` sends a fax,
+/// and the message that tells the client the result is lost.
+const LOG_PATH: &str = "found/seed-every-job-comes-to-an-end.log";
 
-/// Runs `faxsim check` on the `seed` policy with `options`, asserts that it finds `violations`
-/// violations, and returns the directory with their logs.
-fn dir_with_logs(options: &str, violations: usize) -> TestDir {
+/// Runs `faxsim check` on the `seed` policy with `options`, asserts that it finds `violation_count`
+/// violations, and returns the test directory. The logs are in its folder `found`.
+fn dir_with_logs(options: &str, violation_count: usize) -> TestDir {
     let dir = TestDir::new(OFFICE);
     let output = dir.faxsim(&format!("check --rules seed --out found {options}"));
-    let expected = match violations {
+    let expected = match violation_count {
         1 => "error: an invariant is violated\n".to_owned(),
-        _ => format!("error: {violations} invariants are violated\n"),
+        _ => format!("error: {violation_count} invariants are violated\n"),
     };
     assert_eq!((output.code, output.stderr), (1, expected));
     let logs = super::file_names(&dir.path("found"));
-    assert_eq!(logs.len(), violations);
+    assert_eq!(logs.len(), violation_count);
     for log in logs {
         assert!(
             output.stdout.contains(&format!("\nfaxsim replay found/{log}\n")),
@@ -34,7 +39,7 @@ fn dir_with_logs(options: &str, violations: usize) -> TestDir {
     dir
 }
 
-/// Returns a test directory that contains [`LOG`].
+/// Returns a test directory that contains the log at [`LOG_PATH`].
 fn dir_with_log() -> TestDir {
     dir_with_logs("--faults 0 --room 1", 1)
 }
@@ -48,9 +53,9 @@ impl CommandOutput {
     }
 }
 
-/// Writes `edited.log`, a copy of [`LOG`] with `change` applied to its text.
+/// Writes `edited.log`, a copy of the log at [`LOG_PATH`] with `change` applied to its text.
 fn write_edited_log(dir: &TestDir, change: impl Fn(&str) -> String) {
-    let text = fs::read_to_string(dir.path(LOG)).unwrap();
+    let text = fs::read_to_string(dir.path(LOG_PATH)).unwrap();
     fs::write(dir.path("edited.log"), change(&text)).unwrap();
 }
 
@@ -66,8 +71,8 @@ fn replay_reproduces_each_violation_found_by_check() {
     }
 }
 
-/// A `shared-queue` server assumes reliable sessions and never retransmits, so a lost message is a
-/// violation.
+/// A `shared-queue` server assumes reliable sessions and never retransmits, so a lost message leads
+/// to a violation. With a single server `s0`, the queue is `s1`.
 #[test]
 fn shared_queue_counterexample_chart_includes_the_queue() {
     let dir = TestDir::new(OFFICE);
@@ -87,36 +92,36 @@ fn edited_log_is_not_overwritten() {
     let dir = dir_with_log();
     let rerun_check =
         || dir.faxsim("check --rules seed --faults 0 --room 1 --out found").expect_exit(1).0;
-    assert!(rerun_check().contains(&format!("\nfaxsim replay {LOG}\n")));
-    fs::write(dir.path(LOG), "# mine\n").unwrap();
-    let second_log = LOG.replace(".log", "-2.log");
+    assert!(rerun_check().contains(&format!("\nfaxsim replay {LOG_PATH}\n")));
+    fs::write(dir.path(LOG_PATH), "# mine\n").unwrap();
+    let second_log = LOG_PATH.replace(".log", "-2.log");
     // The second iteration finds an identical `-2.log` and reuses it.
     for _ in 0..2 {
         assert!(rerun_check().contains(&format!("\nfaxsim replay {second_log}\n")));
     }
-    assert_eq!(fs::read_to_string(dir.path(LOG)).unwrap(), "# mine\n");
+    assert_eq!(fs::read_to_string(dir.path(LOG_PATH)).unwrap(), "# mine\n");
     assert_eq!(super::file_names(&dir.path("found")).len(), 2);
 }
 
 #[test]
 fn summary_reports_actions_and_the_violation() {
-    let (text, stderr) = dir_with_log().faxsim(&format!("replay {LOG}")).expect_exit(1);
+    let (text, stderr) = dir_with_log().faxsim(&format!("replay {LOG_PATH}")).expect_exit(1);
     assert_eq!(
         text,
         "7 actions replayed, none skipped\n0 actions during recovery, with all faults repaired\n"
     );
-    let invariant = "every job completes. Job 1 has no result at its client";
+    let violation = "every job completes. Job 1 has no result at its client";
     assert_eq!(
         stderr,
-        format!("error: an invariant is violated in the final state: {invariant}\n")
+        format!("error: an invariant is violated in the final state: {violation}\n")
     );
     let dir = dir_with_logs("--losses 0 --room 1", 2);
     let log = "found/seed-no-document-is-doubled-without-a-doubt.log";
     let (text, stderr) = dir.faxsim(&format!("replay {log}")).expect_exit(1);
     assert_eq!(text, "9 actions replayed, none skipped\n");
-    let invariant = "no undetected duplicates. Job 1 was delivered twice";
+    let violation = "no undetected duplicates. Job 1 was delivered twice";
     let location = "at line 18, `confirm s0 job 1`";
-    assert_eq!(stderr, format!("error: an invariant is violated {location}: {invariant}\n"));
+    assert_eq!(stderr, format!("error: an invariant is violated {location}: {violation}\n"));
 }
 
 #[test]
@@ -213,7 +218,8 @@ fn malformed_log_is_rejected_with_its_location() {
 fn replay_supports_the_trace_formats() {
     let dir = dir_with_log();
     let replay_as = |format: &str| {
-        let (text, stderr) = dir.faxsim(&format!("replay {LOG} --format {format}")).expect_exit(1);
+        let (text, stderr) =
+            dir.faxsim(&format!("replay {LOG_PATH} --format {format}")).expect_exit(1);
         assert!(stderr.starts_with("error: an invariant is violated "), "{stderr}");
         text
     };
@@ -240,10 +246,10 @@ Violated: every job completes. Job 1 has no result at its client.
     let svg = replay_as("svg");
     assert_eq!(svg.matches("class=\"cross\"").count(), 1, "{svg}");
     let (text, stderr) =
-        dir.faxsim(&format!("replay {LOG} --format letters --job 2")).expect_exit(1);
+        dir.faxsim(&format!("replay {LOG_PATH} --format letters --job 2")).expect_exit(1);
     assert_eq!(text, "");
     assert!(stderr.starts_with("job 2 exchanged no message\nerror: an invariant is"), "{stderr}");
-    let stderr = dir.faxsim(&format!("replay {LOG} --format log --job 1")).expect_error(2);
+    let stderr = dir.faxsim(&format!("replay {LOG_PATH} --format log --job 1")).expect_error(2);
     assert!(stderr.starts_with("error: --job "), "{stderr}");
     // The log that `replay` prints reproduces the violation.
     fs::write(dir.path("again.log"), replay_as("log")).unwrap();
@@ -256,8 +262,8 @@ fn broken_pipe_does_not_hide_the_violation() {
     for format in ["text", "story", "letters", "json", "svg", "mermaid", "log"] {
         let (reader, writer) = pipe().unwrap();
         drop(reader);
-        let line = format!("replay {LOG} --format {format}");
-        let output = dir.command(line.split(' ')).stdout(writer).output().unwrap();
+        let command_line = format!("replay {LOG_PATH} --format {format}");
+        let output = dir.command(command_line.split(' ')).stdout(writer).output().unwrap();
         let (_, stderr) = CommandOutput::from(output).expect_exit(1);
         assert!(stderr.starts_with("error: an invariant is violated "), "{stderr}");
     }
@@ -269,18 +275,18 @@ fn random_tail_is_deterministic_and_can_be_saved() {
     let dir = dir_with_log();
     write_edited_log(&dir, |log| log.replace("lose", "# lose"));
     let replay_with_tail = |seed: u32| {
-        let line = format!("replay edited.log --tail {seed} --steps 30 --format log");
-        let output = dir.faxsim(&line);
+        let command_line = format!("replay edited.log --tail {seed} --steps 30 --format log");
+        let output = dir.faxsim(&command_line);
         (output.code, output.stdout)
     };
-    let tails: Vec<_> = (0..20).map(replay_with_tail).collect();
-    assert_eq!(replay_with_tail(7), tails[7]);
-    assert!(tails.iter().any(|tail| tail != &tails[7]));
-    // Some tails violate an invariant and some do not. Their saved logs give the same result
-    // without `--tail`.
+    let results: Vec<_> = (0..20).map(replay_with_tail).collect();
+    assert_eq!(replay_with_tail(7), results[7]);
+    assert!(results.iter().any(|result| result != &results[7]));
+    // Some tails violate an invariant (exit code 1) and some do not (0). Their saved logs give the
+    // same result without `--tail`.
     for code in [0, 1] {
         let (_, log) =
-            tails.iter().find(|tail| tail.0 == code).expect("some tail has this exit code");
+            results.iter().find(|result| result.0 == code).expect("some tail has this exit code");
         fs::write(dir.path("tail.log"), log).unwrap();
         assert!(log.contains("\n# Random actions:\n"), "{log}");
         let (text, _) = dir.faxsim("replay tail.log").expect_exit(code);
@@ -302,7 +308,7 @@ budget = { losses = 6, stops = 2, deaths = 1, failures = 3, storages = 1 }
 ---
 ";
 
-/// Each message is delivered or lost in the step whose log line says so.
+/// In the JSON trace, each message is delivered or lost in the same step as in the action log.
 #[test]
 fn message_delivery_and_loss_steps_match_the_log() {
     let dir = TestDir::new(OFFICE);
@@ -310,8 +316,9 @@ fn message_delivery_and_loss_steps_match_the_log() {
     let (mut arrived_count, mut lost_count) = (0, 0);
     for seed in 0..10 {
         let replay_as = |format: &str| {
-            let line = format!("replay three.log --tail {seed} --steps 150 --format {format}");
-            dir.faxsim(&line).stdout
+            let command_line =
+                format!("replay three.log --tail {seed} --steps 150 --format {format}");
+            dir.faxsim(&command_line).stdout
         };
         let log = replay_as("log");
         let lines: Vec<_> = log.lines().filter(|line| !line.starts_with('#')).collect();

@@ -17,10 +17,10 @@ fn outline(command: &str, code: i32) -> String {
     // This page exists only in builds with the `what-if` feature.
     files.retain(|name| name != "what-if.html");
     let page = fs::read_to_string(dir.path("report/index.html")).unwrap();
-    let heading = Regex::new("(?s)<h[12][^>]*>(.*?)</h[12]>").unwrap();
-    let tags = Regex::new("<[^>]*>").unwrap();
-    let headings = heading.captures_iter(&page).map(|captures| {
-        format!("- {}", tags.replace_all(&captures[1], "").trim().replace('\u{a0}', " "))
+    let heading_pattern = Regex::new("(?s)<h[12][^>]*>(.*?)</h[12]>").unwrap();
+    let tag_pattern = Regex::new("<[^>]*>").unwrap();
+    let headings = heading_pattern.captures_iter(&page).map(|captures| {
+        format!("- {}", tag_pattern.replace_all(&captures[1], "").trim().replace('\u{a0}', " "))
     });
     let lines: Vec<_> = std::iter::once(files.join(" ")).chain(headings).collect();
     Regex::new("[0-9][0-9.,]*[0-9]|[0-9]").unwrap().replace_all(&lines.join("\n"), "#").into_owned()
@@ -48,14 +48,15 @@ fn plan_report() {
     insta::assert_snapshot!(outline("plan office.toml --replications 400", 0));
 }
 
-/// The report of `faxsim test`. The name cannot start with `test_`, because `insta` strips that
-/// prefix from snapshot names.
+/// The report of `faxsim test`, not of `faxsim check`. This function is not named after the
+/// command, because `insta` strips the prefix `test_` from snapshot names.
 #[test]
 fn check_results_report() {
     insta::assert_snapshot!(outline("test office.toml", 0));
 }
 
-/// The report of `faxsim check`, the model checker.
+/// The report of `faxsim check`, the model checker. It finds a violation here, so the exit code
+/// is 1.
 #[test]
 fn check_report() {
     insta::assert_snapshot!(outline("check --rules conventional --servers 1", 1));

@@ -1,4 +1,7 @@
 //! End-to-end tests of `faxsim run`: tables, output folders, exit codes and interrupts.
+//!
+//! Exit code 2 means invalid input, 4 a vacuous run (no fax was offered), 6 that output could not
+//! be written, and 130 an interrupt.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -55,8 +58,8 @@ fn invalid_scenario_is_reported_with_its_location() {
 #[test]
 fn invalid_command_line_is_a_usage_error() {
     let dir = TestDir::new(OFFICE);
-    for line in ["", "walk", "run", "run office.toml --seed x", "run office.toml --force"] {
-        dir.faxsim(line).expect_error(2);
+    for command_line in ["", "walk", "run", "run office.toml --seed x", "run office.toml --force"] {
+        dir.faxsim(command_line).expect_error(2);
     }
 }
 
@@ -108,6 +111,7 @@ fn output_folder_contains_the_result_files() {
         text.lines().map(str::to_owned).collect::<Vec<_>>()
     };
     let metrics = read_lines("metrics.csv");
+    // `server15.helped` counts the handovers to `server15`. The unit `1` marks a plain number.
     for line in ["name,value,unit", "offered,3,1", "server15.helped,1,1"] {
         assert!(metrics.iter().any(|metric| metric == line), "{line}");
     }
@@ -119,17 +123,19 @@ fn output_folder_contains_the_result_files() {
     assert_eq!(jobs.len(), 1 + 3);
     assert!(jobs[3].starts_with("3,incoming,pc52,server14,1,600.0,"), "{}", jobs[3]);
     assert_eq!(read_lines("servers.csv").len(), 1 + 2);
+    // `server14` (the asker) had no free line, so it handed one fax over the LAN to `server15` (the
+    // helper).
     assert_eq!(
         read_lines("takeovers.csv"),
         ["asker,helper,cause,way,count", "server14,server15,line,lan,1"]
     );
     let calls = read_lines("xferfaxlog");
-    let sent =
+    let sent_row_start =
         "01/01/01 00:00\tSEND\t000000001\tserver14.line1\t1\t\"\"\tpc52\t\"fax57\"\t\"fax57\"\t";
     assert_eq!(calls.len(), 3);
-    assert!(calls[0].starts_with(sent), "{}", calls[0]);
-    let received = "01/01/01 00:10\tRECV\t000000003\tserver14.line1\tfax000000003.tif\t";
-    assert!(calls[2].starts_with(received), "{}", calls[2]);
+    assert!(calls[0].starts_with(sent_row_start), "{}", calls[0]);
+    let received_row_start = "01/01/01 00:10\tRECV\t000000003\tserver14.line1\tfax000000003.tif\t";
+    assert!(calls[2].starts_with(received_row_start), "{}", calls[2]);
     let provenance: serde_json::Value = serde_json::from_slice(&files["origin.json"]).unwrap();
     assert_eq!(provenance["command"]["words"][1], "office.toml");
     let hash = blake3::hash(OFFICE.as_bytes()).to_hex();
@@ -173,18 +179,19 @@ fn report_is_self_contained_and_comes_with_its_data() {
     assert!(page.contains("and asks server15 (i, round 1)"), "the slow job's story is shown");
     // The mean of each time series equals the corresponding metric.
     let series_mean = |series: &str| {
-        let rows = read_text("over-time.csv");
-        let data_files = rows.lines().filter(|row| row.starts_with(&format!("{series},")));
-        let data_files =
-            data_files.map(|row| row.rsplit(',').next().unwrap().parse::<f64>().unwrap());
-        let data_files: Vec<_> = data_files.collect();
-        assert_eq!(data_files.len(), 360);
-        data_files.iter().sum::<f64>() / 360.0
+        let csv_text = read_text("over-time.csv");
+        let series_rows = csv_text.lines().filter(|row| row.starts_with(&format!("{series},")));
+        let samples =
+            series_rows.map(|row| row.rsplit(',').next().unwrap().parse::<f64>().unwrap());
+        let samples: Vec<_> = samples.collect();
+        // Each series divides the run into 360 intervals.
+        assert_eq!(samples.len(), 360);
+        samples.iter().sum::<f64>() / 360.0
     };
     let metric_value = |metric: &str| {
-        let rows = read_text("metrics.csv");
+        let csv_text = read_text("metrics.csv");
         let row =
-            rows.lines().find(|row| row.starts_with(&format!("{metric},"))).unwrap().to_owned();
+            csv_text.lines().find(|row| row.starts_with(&format!("{metric},"))).unwrap().to_owned();
         row.split(',').nth(1).unwrap().parse::<f64>().unwrap()
     };
     for (series, metric) in [
@@ -217,6 +224,8 @@ fn skipped_log_records_are_noted() {
 
 #[test]
 fn faults_and_drains_after_the_end_are_noted() {
+    // The run lasts from 08:00 to 08:20. The first fault (07:00 the next day) and the first drain
+    // start after its end.
     let faults_and_drains = "[[faults]]\npart = \"server15\"\nat = \"07:00\"\n\
                 [[faults]]\npart = \"server15\"\nat = \"08:01\"\nrepair-after = \"1 min\"\n\
                 [[drains]]\nserver = \"server14\"\nat = \"21 min\"\nfor = \"1 h\"\n\
@@ -315,7 +324,8 @@ fn unwritable_folder_has_its_own_exit_code() {
 #[test]
 #[cfg(target_os = "linux")]
 fn a_file_that_cannot_be_written_leaves_no_folder() {
-    // Limit files to 4 KiB and ignore SIGXFSZ (signal 25), so that the write fails instead.
+    // Limit files to 4 KiB, and ignore SIGXFSZ (signal 25). Writing past the limit then fails with
+    // an error instead of killing the process.
     let script = r#"trap "" 25; ulimit -f 8; exec "$0" run office.toml --out out"#;
     let dir = TestDir::new(&endless_office());
     // This command is never run. It only supplies the program's path and the working directory.
@@ -332,9 +342,9 @@ fn a_file_that_cannot_be_written_leaves_no_folder() {
 #[cfg(target_os = "linux")]
 fn stdout_write_error_is_reported() {
     let dir = TestDir::new(OFFICE);
-    for line in ["run office.toml", "trace office.toml", "metrics", "--help"] {
+    for command_line in ["run office.toml", "trace office.toml", "metrics", "--help"] {
         let full_device = fs::File::create("/dev/full").unwrap();
-        let output = dir.command(line.split(' ')).stdout(full_device).output().unwrap();
+        let output = dir.command(command_line.split(' ')).stdout(full_device).output().unwrap();
         let stderr = CommandOutput::from(output).expect_error(6);
         assert!(stderr.starts_with("error: cannot write to standard output"), "{stderr}");
     }
@@ -343,11 +353,13 @@ fn stdout_write_error_is_reported() {
 #[test]
 fn broken_pipe_is_not_an_error() {
     let dir = TestDir::new(OFFICE);
-    for line in ["run office.toml", "explain office.toml", "metrics", "schema", "new", "--help"] {
+    for command_line in
+        ["run office.toml", "explain office.toml", "metrics", "schema", "new", "--help"]
+    {
         let (reader, writer) = pipe().unwrap();
         drop(reader);
-        let output = dir.command(line.split(' ')).stdout(writer).output().unwrap();
-        assert_eq!(CommandOutput::from(output).expect_success(), "", "{line}");
+        let output = dir.command(command_line.split(' ')).stdout(writer).output().unwrap();
+        assert_eq!(CommandOutput::from(output).expect_success(), "", "{command_line}");
     }
 }
 

@@ -1,4 +1,8 @@
 //! End-to-end tests of `faxsim test`: how expectations are evaluated and reported.
+//!
+//! A check is one thing that `faxsim test` evaluates, such as an expectation. In `OFFICE`, a peer
+//! takes over one of the three faxes, so `takeovers` is 1. In `rules`, `seed` is the name of the
+//! patent's policy; elsewhere it is the random seed.
 
 use std::fs;
 use std::process::Stdio;
@@ -12,7 +16,7 @@ pub(super) fn busy_office() -> String {
 
 /// Returns `office` with one `[[expect]]` table for each table body in `expectations`.
 pub(super) fn with_expectations(office: &str, expectations: &[&str]) -> String {
-    let tables = expectations.iter().map(|expect| format!("\n[[expect]]\n{expect}\n"));
+    let tables = expectations.iter().map(|body| format!("\n[[expect]]\n{body}\n"));
     format!("{office}{}", tables.collect::<String>())
 }
 
@@ -33,8 +37,12 @@ impl CommandOutput {
 }
 
 /// Runs `faxsim` with additional environment variables.
-pub(super) fn run_with_env(dir: &TestDir, variables: &[(&str, &str)], line: &str) -> CommandOutput {
-    let mut command = dir.command(line.split_whitespace());
+pub(super) fn run_with_env(
+    dir: &TestDir,
+    variables: &[(&str, &str)],
+    command_line: &str,
+) -> CommandOutput {
+    let mut command = dir.command(command_line.split_whitespace());
     CommandOutput::from(command.envs(variables.iter().copied()).output().unwrap())
 }
 
@@ -107,8 +115,8 @@ fn mean_is_checked_by_confidence_interval_and_names_worst_seed() {
     assert!(metrics.contains(&format!("\noffered,{value},1\n")), "{worst}\n{metrics}");
     // With the mean itself as the limit, the result is inconclusive.
     let mean = failure_report.split("seen      ").nth(1).unwrap().split(',').next().unwrap();
-    let inconclusive = format!("that = \"offered < {mean}\"\nreplications = 10");
-    let dir = TestDir::new(&with_expectations(&busy_office(), &[&inconclusive]));
+    let inconclusive_expectation = format!("that = \"offered < {mean}\"\nreplications = 10");
+    let dir = TestDir::new(&with_expectations(&busy_office(), &[&inconclusive_expectation]));
     let text = dir.faxsim("test office.toml").expect_verdict(5);
     assert!(text.starts_with("NOT DECIDED  office.toml: "), "{text}");
     assert!(text.contains("\n  fix       raise `replications`"), "{text}");
@@ -117,8 +125,8 @@ fn mean_is_checked_by_confidence_interval_and_names_worst_seed() {
 
 #[test]
 fn exact_value_must_lie_in_the_confidence_interval() {
-    // 20 faxes an hour for 4 hours make 80. The operator `~` states the exact expected value of a
-    // mean.
+    // 20 faxes an hour for 4 hours make 80. An expectation with `~` states the exact theoretical
+    // mean of a metric.
     let expectation = "that = [\"offered ~ 80\", \"offered ~ 120\"]\nreplications = 20";
     let office = with_expectations(&busy_office(), &[expectation]);
     let dir = TestDir::new(&office);
@@ -130,6 +138,8 @@ fn exact_value_must_lie_in_the_confidence_interval() {
     assert!(text.contains(&failure_heading), "{text}");
     assert!(text.ends_with("\n1 passed, 1 failed\n"), "{text}");
     assert!(!text.contains("sampling error"), "the miss is too large for sampling error: {text}");
+    // `allowance` is how far the exact value may lie outside the interval, as a fraction of that
+    // value.
     let with_allowance = expectation.replace("replications", "allowance = 0.4\nreplications");
     let dir = TestDir::new(&with_expectations(&busy_office(), &[&with_allowance]));
     dir.faxsim("test office.toml").expect_verdict(0);
@@ -137,13 +147,15 @@ fn exact_value_must_lie_in_the_confidence_interval() {
 
 #[test]
 fn full_option_uses_longer_runs_for_exact_values() {
+    // `offered ~ 160` holds only for the 8 h of `[full]`. `within` is the maximum half-width of the
+    // confidence interval, as a fraction of the exact value.
     let expectation = "that = \"offered ~ 160\"\nreplications = 5\nwithin = 0.2\n\n[full]\nlength = \"8 h\"\nreplications = 20";
     let dir = TestDir::new(&with_expectations(&busy_office(), &[expectation]));
     dir.faxsim("test office.toml").expect_verdict(1);
     let text = dir.faxsim("test office.toml --full").expect_verdict(0);
     assert!(text.starts_with("ok    office.toml: offered ~ 160, mean of 20 runs: "), "{text}");
-    let narrow = expectation.replace("within = 0.2", "within = 0.0001");
-    let dir = TestDir::new(&with_expectations(&busy_office(), &[&narrow]));
+    let strict_expectation = expectation.replace("within = 0.2", "within = 0.0001");
+    let dir = TestDir::new(&with_expectations(&busy_office(), &[&strict_expectation]));
     let text = dir.faxsim("test office.toml --full").expect_verdict(5);
     assert!(text.contains(
         "  fix       use more or longer runs: the confidence interval must be within 0.016"
@@ -272,6 +284,7 @@ fn rerun_failed_repeats_only_the_failed_checks() {
     let dir = TestDir::new(&with_expectations(OFFICE, &expectations));
     let stderr = dir.faxsim("test --rerun-failed").expect_error(4);
     assert!(stderr.contains("omit --rerun-failed"), "{stderr}");
+    // The failed checks are recorded in `.faxsim-failed`, except under CI.
     run_with_env(&dir, &[("CI", "true")], "test").expect_verdict(1);
     assert_eq!(dir.file_names(), ["office.toml"]);
     dir.faxsim("test").expect_verdict(1);
@@ -398,7 +411,7 @@ fn broken_pipe_does_not_change_the_verdict() {
 
 #[test]
 fn failing_metric_names_an_example_fax() {
-    // The facsimile has one line, which the first document occupies for more than a minute.
+    // The remote fax machine has one line, which the first fax occupies for more than a minute.
     let office = OFFICE.replace("lines = 2", "lines = 1");
     for (condition, expected_job) in [
         ("delivery_time.max < 1 s", Some(3)),
@@ -428,6 +441,8 @@ fn failing_metric_names_an_example_fax() {
 
 #[test]
 fn set_option_applies_to_all_scenarios() {
+    // With the golden record (the stored results of a run) that `--bless` writes, there are two
+    // checks. `--set` skips the golden one.
     let dir = TestDir::new(&with_expectations(OFFICE, &["that = \"takeovers == 0\""]));
     dir.faxsim("test office.toml --filter golden --bless").expect_verdict(0);
     assert!(dir.faxsim("test").expect_verdict(1).ends_with("\n1 passed, 1 failed\n"));
@@ -440,11 +455,12 @@ fn set_option_applies_to_all_scenarios() {
     dir.faxsim("test --set rules=hardened --bless").expect_error(2);
 }
 
-/// A message is given by its one-letter type from the patent, or in full as "sender receiver letter
-/// medium".
+/// An expectation names a message either by its one-letter type code from the patent, or in full as
+/// "sender receiver letter medium".
 #[test]
 fn message_expectation_requires_the_given_order() {
-    let dir_expecting = |messages: &str| TestDir::new(&with_expectations(OFFICE, &[messages]));
+    let dir_expecting =
+        |expectation: &str| TestDir::new(&with_expectations(OFFICE, &[expectation]));
     for messages in ["[\"a\", \"m\"]", "\"k\"", "[\"i\", \"server15 server14 j lan\", \"m\"]"] {
         dir_expecting(&format!("messages = {messages}")).faxsim("test").expect_verdict(0);
     }
@@ -477,7 +493,7 @@ fn message_expectation_requires_the_given_order() {
     }
 }
 
-/// A file named `-x.toml` must appear as `./-x.toml`.
+/// In a suggested command, a file named `-x.toml` must appear as `./-x.toml`.
 #[test]
 fn suggested_commands_do_not_mistake_files_for_options() {
     let dir = TestDir::new("");
@@ -500,15 +516,16 @@ fn the_sample_workflows_work() {
         [("docs/scenarios.yml", 4), ("docs/scenarios.gitlab-ci.yml", 4)]
     {
         let workflow = fs::read_to_string(workflow_path).unwrap();
-        // Repository variables are empty in builds of a fork's branch.
+        // A workflow must not rely on repository variables, because they are empty in builds of a
+        // fork's branch.
         assert!(!workflow.contains("vars."), "{workflow_path}");
         let faxsim_lines = workflow.lines().filter_map(|line| {
             let line = line.trim().trim_start_matches("- ").trim_start_matches("run: ");
             line.strip_prefix("bin/").unwrap_or(line).strip_prefix("faxsim ")
         });
-        let before = commands.len();
+        let previous_count = commands.len();
         commands.extend(faxsim_lines.map(str::to_owned));
-        assert_eq!(commands.len() - before, command_count, "{commands:?}");
+        assert_eq!(commands.len() - previous_count, command_count, "{commands:?}");
     }
     for command in commands {
         // Run a cheaper version of the command.

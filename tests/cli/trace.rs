@@ -1,5 +1,12 @@
 //! End-to-end tests of `faxsim trace`. A letter is the patent's one-character code for a message
 //! type, and a story is the event log in sentences.
+//!
+//! Most tests use `OFFICE`, which has three jobs (faxes). Jobs 1 and 2 are outgoing, submitted to
+//! server 14 at 0 s and 1 s. Server 14 sends job 1 itself and hands job 2 over to server 15. Job 3
+//! is incoming, at 600 s. A run has 14 messages.
+//!
+//! Exit code 2 means that the command was rejected, and 4 that its result is vacuous: there is
+//! nothing to show.
 
 use std::fs;
 use std::io::{BufRead, BufReader};
@@ -69,8 +76,8 @@ fn single_job_story_omits_other_jobs() {
     assert!(story.contains("  server15 begins to send fax57 job 2 (k).\n"), "{story}");
 }
 
-/// Faults that end before the job starts, or start after it ends, are omitted. Job 3 arrives at 600
-/// s, so only the second and third faults overlap it.
+/// A fault is omitted if it ends before the job starts, or starts after the job ends. Job 3 starts
+/// at 600 s, so only the second and third faults overlap it.
 #[test]
 fn single_job_story_covers_only_the_job_lifetime() {
     let fault = |part: &str, at: u32, duration: u32| {
@@ -110,10 +117,10 @@ fn ongoing_imaging_slowdown_is_reported() {
     // In the Chrome trace format, phase `b` begins a span and `e` ends it.
     for (name, phase) in [("slow", "b"), ("failed", "b"), ("failed", "e"), ("slow", "e")] {
         let event = format!("\"name\":\"imaging {name}\"");
-        let is_present = chrome
+        let has_event = chrome
             .lines()
             .any(|line| line.contains(&event) && line.contains(&format!("\"ph\":\"{phase}\"")));
-        assert!(is_present, "{name} {phase}: {chrome}");
+        assert!(has_event, "{name} {phase}: {chrome}");
     }
 }
 
@@ -139,8 +146,9 @@ fn drain_is_reported_only_while_it_lasts() {
     let start_line = "     2.000 s  server14 is to be taken out of use and gets no new jobs.\n";
     let end_line = "     4.000 s  server14 is no longer to be taken out of use.\n";
     assert!(first.contains(&format!("{start_line}{end_line}")), "{first}");
+    // Both sentences about the drain end in "out of use". Job 3 starts long after the drain.
     assert!(!story_of(3).contains("use"), "{}", story_of(3));
-    // The server drained, stopped and restarted before this job arrives.
+    // In this scenario, server 14 has drained, stopped and restarted before job 5 arrives.
     let drained = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/hardened/drain.toml");
     let later = dir.faxsim(&format!("trace {drained} --job 5 --format story")).expect_success();
     assert!(!later.contains("server14 stops"), "{later}");
@@ -178,7 +186,7 @@ fn chart_fits_the_screen_or_falls_back_to_a_list() {
     };
     let max_width =
         |columns| trace_at_width(columns).lines().map(|line| line.chars().count()).max().unwrap();
-    // Wider screens have wider gaps between names, up to a comfortable width.
+    // The chart widens with the screen, up to a maximum of 93 columns.
     assert_eq!(["80", "84", "100", "200"].map(max_width), [80, 84, 93, 93]);
     let list = trace_at_width("79");
     let first = list.lines().next().unwrap();
@@ -254,7 +262,8 @@ fn chrome_format_has_calls_per_line_and_messages() {
     let events: serde_json::Value = serde_json::from_str(&text).unwrap();
     let events = events.as_array().unwrap();
     // In the Chrome trace format, phase `X` is a span and `i` an instant. Times are in
-    // microseconds.
+    // microseconds. Here a process (`pid`) is a server or other machine, and a call's thread
+    // (`tid`) stands for its line.
     let calls: Vec<_> = events.iter().filter(|event| event["ph"] == "X").collect();
     assert_eq!(calls.len(), 3);
     let first = calls[0];
@@ -302,18 +311,25 @@ fn long_run_is_rejected_for_animation() {
 fn scenario_text_is_escaped_in_the_animation_page() {
     let dir = TestDir::new(&OFFICE.replace("An office", "</script><script>alert(1)</script>"));
     dir.faxsim("trace office.toml --report film").expect_success();
+    // `film.html` is the report's animation player.
     let read = |name: &str| fs::read_to_string(dir.path(name)).unwrap();
-    let page = read("film/film.html");
-    assert_eq!(page.matches("</script>").count(), 2, "only the data and player scripts: {page}");
+    let animation_page = read("film/film.html");
+    assert_eq!(
+        animation_page.matches("</script>").count(),
+        2,
+        "only the data and player scripts: {animation_page}"
+    );
     assert!(read("film/index.html").contains("href=\"film.html\""));
 }
 
+/// The folder of the patent's own scenarios. `seed` is the older name for the patent.
 const PATENT_SCENARIOS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/seed/");
 
 #[test]
 fn chart_shows_events_besides_messages() {
     let dir = TestDir::new(OFFICE);
     let text = dir.faxsim(&format!("trace {PATENT_SCENARIOS}embodiment-2.toml")).expect_success();
+    // A `*` marks an event that is not a message.
     let event_rows: Vec<_> = text.lines().filter(|line| line.contains('*')).collect();
     assert_eq!(event_rows.len(), 2, "{text}");
     assert!(event_rows[0].starts_with("00:00:00.000    |           *             |"), "{text}");
@@ -329,7 +345,7 @@ fn chart_shows_events_besides_messages() {
 }
 
 #[test]
-fn a_chart_shows_timers_of_jobs_and_a_story_does_not() {
+fn chart_shows_job_timers_and_story_does_not() {
     let dir = TestDir::new(OFFICE);
     let options = "--set fax57.busy=1 --job 1";
     let trace_as = |format: &str| {
@@ -338,13 +354,15 @@ fn a_chart_shows_timers_of_jobs_and_a_story_does_not() {
     let timer_text = "The timer of server14 for the next dial of job 1 runs out.";
     let chart = trace_as("text");
     let line = chart.lines().find(|line| line.ends_with(timer_text)).expect("a timer");
+    // An `o` marks a timer in the text chart.
     assert!(line.contains(" o "), "{chart}");
     let svg = trace_as("svg");
     assert!(svg.contains("class=\"timer\"") && svg.contains(timer_text), "{svg}");
     assert!(!trace_as("story").contains("The timer of"));
 }
 
-/// A call hold is a server keeping a remote fax machine waiting, with the T.30 signal RNR.
+/// In a call hold, a server keeps a remote fax machine waiting with the T.30 signal RNR (receive
+/// not ready).
 #[test]
 fn chart_omits_a_call_hold_that_ends_at_once() {
     let dir = TestDir::new(OFFICE);
@@ -405,7 +423,7 @@ fn chart_is_limited_to_a_thousand_rows() {
 
 /// XML forbids control characters, and a browser does not render a file that contains one.
 #[test]
-fn a_title_may_have_any_character() {
+fn control_characters_in_a_title_stay_out_of_svg_and_html() {
     let dir = TestDir::new(&OFFICE.replace("An office", "An\\u0007 <office>\\u001b"));
     dir.faxsim("run office.toml --report page").expect_success();
     dir.faxsim("trace office.toml --report trace").expect_success();
@@ -447,6 +465,8 @@ fn report_shows_the_chart_and_the_expected_sequence() {
     assert!(page.contains("faxsim trace office.toml --report DIR"), "{page}");
     assert!(!page.contains("expected sequence"), "{page}");
 
+    // A `.letters` file next to the scenario holds the expected sequence. `#` starts a comment in
+    // it.
     let letters = dir.faxsim("trace office.toml --format letters").expect_success();
     fs::write(dir.path("office.letters"), letters.replacen('\n', " # at first\n", 1)).unwrap();
     let stderr = dir.faxsim("trace office.toml --report page").expect_error(2);
@@ -475,6 +495,7 @@ fn single_job_report_omits_other_jobs() {
     assert!(!page.contains("expected sequence"), "the expected sequence covers all jobs: {page}");
     dir.faxsim("trace office.toml --job 4 --report none").expect_error(4);
     assert!(!dir.path("none").exists());
+    // This expected sequence is malformed: its line lacks the medium.
     fs::write(dir.path("office.letters"), "pc52 server14 a\n").unwrap();
     let stderr = dir.faxsim("trace office.toml --report wrong").expect_error(2);
     assert!(stderr.starts_with("error: office.letters: line 1: "), "{stderr}");

@@ -10,7 +10,8 @@ fn office_with_failing_check() -> String {
     format!("{OFFICE}\n[[expect]]\nthat = [\"lost == 0\", \"delivered == 7\"]\n")
 }
 
-fn is_log(name: &str) -> bool {
+/// Returns whether the file `name` is an action log: a counterexample that `faxsim replay` can run.
+fn is_action_log(name: &str) -> bool {
     Path::new(name).extension().is_some_and(|extension| extension == "log")
 }
 
@@ -44,6 +45,8 @@ fn report_of_faxsim_test_leads_with_the_failed_checks() {
     assert_eq!(dir.faxsim("test office.toml --filter lost --report page --force").code, 0);
 }
 
+/// `--bless` stores a run's results as the scenario's golden record, with which later runs are
+/// compared.
 #[test]
 fn golden_mismatch_gets_a_sequence_chart() {
     let dir = TestDir::new(OFFICE);
@@ -72,15 +75,18 @@ fn exact_values_are_plotted() {
     assert!(row.starts_with("office.toml,\"offered ~ 7.7, mean of 3 runs\",7.7,"), "{row}");
 }
 
+/// The policy `seed` is the patent's protocol, which violates invariants. The `marks` files show
+/// the fuzzer's coverage.
 #[test]
 fn fuzz_report_includes_counterexamples() {
     let dir = TestDir::new(OFFICE);
     let command_line = "fuzz office.toml --set rules=seed --runs 60";
     let output = dir.faxsim(&format!("{command_line} --report page"));
     assert_eq!(output.code, 1, "{output:?}");
+    // Without `--report`, counterexamples go to the folder `found`.
     assert!(!dir.path("found").exists(), "all files belong in the report folder");
     let files = file_names(&dir.path("page"));
-    let log = files.iter().find(|name| is_log(name)).expect("a log");
+    let log = files.iter().find(|name| is_action_log(name)).expect("a log");
     let stem = log.strip_suffix(".log").unwrap();
     for expected in [format!("{stem}.toml"), "marks.csv".to_owned(), "marks.svg".to_owned()] {
         assert!(files.contains(&expected), "{expected}: {files:?}");
@@ -94,6 +100,7 @@ fn fuzz_report_includes_counterexamples() {
     }
     let coverage = fs::read_to_string(dir.path("page/marks.csv")).unwrap();
     assert!(coverage.contains("\ndocument accepted,"), "{coverage}");
+    // `--report` and `--out` cannot be combined.
     assert_eq!(dir.faxsim(&format!("{command_line} --report page --out other")).code, 2);
 }
 
@@ -107,13 +114,14 @@ fn time_limited_fuzz_report_states_the_run_count() {
     assert!(page.contains(&hint), "{hint}: {page}");
 }
 
+/// The patent's protocol (`seed`) violates three invariants, and each gets one log.
 #[test]
 fn check_report_includes_shortest_counterexamples() {
     let dir = TestDir::new(OFFICE);
     let output = dir.faxsim("check --rules seed --report page");
     assert_eq!(output.code, 1, "{output:?}");
     let files = file_names(&dir.path("page"));
-    let logs: Vec<_> = files.iter().filter(|name| is_log(name)).collect();
+    let logs: Vec<_> = files.iter().filter(|name| is_action_log(name)).collect();
     assert_eq!(logs.len(), 3, "{files:?}");
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
     for expected in ["2 servers, 1 fax", "A fax can get stuck", "Shortest counterexample: 5 steps"]
@@ -133,8 +141,8 @@ fn check_report_includes_shortest_counterexamples() {
     assert_eq!(state_count_in_last_row, printed_state_count, "the last row has all states");
 }
 
-/// An invariant that the report does not know gets a generic heading, which contains the word
-/// "invariant".
+/// The report has a specific heading for each invariant that it knows. Any other invariant gets a
+/// generic heading, and only that heading contains the word "invariant".
 #[test]
 fn each_known_invariant_has_a_specific_heading() {
     use faxsim::report::origin::Command;
@@ -161,7 +169,7 @@ fn each_known_invariant_has_a_specific_heading() {
             story: Vec::new(),
             files: Vec::new(),
         };
-        let search = search::SearchSummary {
+        let summary = search::SearchSummary {
             system: "",
             states: 1,
             transitions: 0,
@@ -171,7 +179,7 @@ fn each_known_invariant_has_a_specific_heading() {
             never: Vec::new(),
         };
         let command = Command::new(["check".to_owned()], None);
-        let page = search::html(&search, &[counterexample], &[], (&command, &[]));
+        let page = search::html(&summary, &[counterexample], &[], (&command, &[]));
         page.split("<h1>").nth(1).unwrap().split("</h1>").next().unwrap().to_owned()
     };
     assert_eq!(heading_for("another"), "An invariant can be violated: another.");

@@ -1,6 +1,7 @@
-//! Keeps the figures quoted in the README, the docs and `reports/` up to date. Tests named
-//! `published_...` measure the figures and compare them with the committed text.
-//! `reports/regenerate` runs the same tests with `FAXSIM_BLESS=1`, which rewrites the text instead.
+//! Keeps the numbers, tables and images in the README, the docs and `reports/` up to date. Tests
+//! named `published_...` generate them afresh and compare them with the committed versions.
+//! `reports/regenerate` runs the same tests with `FAXSIM_BLESS=1`, which rewrites the committed
+//! versions instead.
 
 use std::sync::{Mutex, PoisonError};
 use std::{env, fs};

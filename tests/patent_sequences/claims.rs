@@ -1,7 +1,14 @@
-//! Variants of embodiment 5 and of claims 4 and 5: several shortages in one run, servers that help
-//! each other at the same time, and a LAN that is congested from the start. The three shortages are
-//! a full disk, a busy line and a failed fax unit. Setting a server's `low-water` mark to 20 MiB
-//! makes its disk count as full.
+//! Variants of the scenarios for the patent's embodiment 5 and claims 4 and 5:
+//!
+//! - In embodiment 5, server 14 has three shortages in turn: a full disk, a busy line and a failed
+//!   fax unit (modem).
+//! - In claim 4, two servers help each other: server 15 stores a fax for server 14, while server 14
+//!   sends one for server 15.
+//! - In claim 5, the LAN is congested from the start, so the servers talk over the PSTN.
+//!
+//! Setting a server's `low-water` mark to 20 MiB, the default disk size, makes its disk count as
+//! full. The faults named `telephone14` and `telephone15` make a line busy, and `unit14` fails a
+//! fax unit. Setting a fault's `part` moves it to another server.
 
 use super::golden::sequences;
 
@@ -36,8 +43,8 @@ sequences! {
             [[faults]]\npart = \"server16.line\"\nat = \"8 min\"",
         detects: [EveryAnswerPositive, HelpsWithoutUnit, HelpsWithoutLine],
     }
-    /// The whole incoming document fits on server 14's own disk. The outgoing documents wait for
-    /// the repair.
+    /// The whole incoming document fits on server 14's own disk. The outgoing documents wait until
+    /// its own line or fax unit is repaired.
     server_14_copes_alone_when_no_peer_can_help {
         scenario: "embodiment-5", change: "nobody-free",
         set: ["server15.low-water=20 MiB", "server16.low-water=20 MiB"],
@@ -92,8 +99,8 @@ sequences! {
             \"itu1\", \"itu1\", \"itu1\", \"itu1\", \"itu1\", \"itu1\", \"itu1\"]",
         detects: [LastOfferTaken, WaitingPageNotRelayed],
     }
-    /// Server 15's outgoing document waits for disk space at server 14. Server 15's answer about
-    /// its own disk overtakes the document.
+    /// Server 15's outgoing document waits for disk space at server 14. Meanwhile server 14 asks
+    /// server 15 for disk space, and the answer overtakes the waiting document.
     control_messages_overtake_a_document_waiting_for_space {
         scenario: "claim-4", change: "document-waits",
         set: [r#"documents.letter.pages=["itu1","itu1","itu1","itu1","itu1","itu1","itu1","itu1",
@@ -137,7 +144,8 @@ sequences! {
             "server14.low-water=352 KiB"],
         detects: [ControlStaysOnLan, ImageStaysOnLan],
     }
-    /// The incoming call occupies the only line.
+    /// The incoming call occupies server 14's only line, so it cannot reach its peers over the
+    /// PSTN.
     lan_is_used_when_the_only_line_is_busy {
         scenario: "claim-5", change: "own-line-taken", set: ["server14.lines=1"],
         detects: [OwnLineNotDiagnosed],

@@ -1,6 +1,7 @@
 //! The harness for golden message sequences. Runs a variant of a patent scenario through
 //! `faxsim trace` and compares the message letters (the patent's labels for its messages, such as
-//! **a**) with a golden file. `FAXSIM_BLESS=1` rewrites the files, except under CI.
+//! **a**) with a golden file. `FAXSIM_BLESS=1` rewrites the files, except under CI. In folder
+//! names, `seed` means the patent.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -9,8 +10,9 @@ use std::{env, fs};
 /// A bug in `src/protocol` that a sequence guards against. Each has been introduced by hand and
 /// seen to fail the tests that list it.
 ///
-/// A server that cannot handle a fax notifies its peers. Each peer runs a diagnosis (a check of its
-/// own disk, line or fax unit) and answers. A peer that takes over the fax is a helper.
+/// A server that cannot handle a fax, the requester, notifies its peers. Each peer runs a diagnosis
+/// (a check of its own disk, line or fax modem, which the patent calls the fax unit) and answers. A
+/// positive answer is an offer, and the peer that takes over the fax is the helper.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Regression {
     /// The peers are notified in reverse order.
@@ -27,8 +29,8 @@ pub(crate) enum Regression {
     NotEncodedFirst,
     /// A helper that refuses to receive the document over a phone line is treated as having agreed.
     RefusalIgnored,
-    /// After one helper refuses a transfer by phone line, the LAN is used, and the next helper is
-    /// not asked.
+    /// After one helper refuses a transfer by phone line, the requester falls back to the LAN
+    /// instead of asking the next helper.
     NextHelperNotAsked,
     /// The server does not check its own line before asking a helper for a transfer by phone line.
     OwnLineNotDiagnosed,
@@ -42,23 +44,27 @@ pub(crate) enum Regression {
     NoImageReceived,
     /// A helper does not report that it has transferred the image to the terminal (**h**).
     NoTransferComplete,
-    /// A page that is waiting when the handover starts is not relayed.
+    /// An incoming page that is waiting for disk space when the handover starts is not relayed to
+    /// the helper.
     WaitingPageNotRelayed,
     /// The peers are asked for disk space only once per document, instead of again for later pages.
     StorageAskedForOnce,
-    /// A helper ignores the request for an image (**g**).
+    /// A helper ignores a terminal's request for an image, which the requester has forwarded to it
+    /// (**g**).
     ForwardedRequestIgnored,
     /// No result (**m**) is reported.
     ResultNotReported,
-    /// Image data stays on a congested LAN.
+    /// Image data goes over a congested LAN instead of the PSTN.
     ImageStaysOnLan,
-    /// Control messages stay on a congested LAN.
+    /// Control messages go over a congested LAN instead of the PSTN.
     ControlStaysOnLan,
-    /// Control messages bypass a congested LAN even with `when-congested = "image"`.
+    /// Control messages go over the PSTN even with `when-congested = "image"`, which should divert
+    /// only image data from a congested LAN.
     EverythingLeavesLan,
     /// A freed line is not given to the job that is waiting for one.
     WaitingJobGetsNoLine,
-    /// A fax unit failure during a call is reported to the client, and no peer is asked.
+    /// When the fax unit fails during a call, the server reports failure to the client instead of
+    /// asking its peers for help.
     UnitFailureReported,
     /// A helper asks its own peers about a job that was handed over to it.
     HelperAsksItsPeers,
@@ -160,7 +166,8 @@ pub(crate) fn trace_letters(scenario: &str, set: &[&str], append: &str) -> Strin
     String::from_utf8(output.stdout).expect("letters are UTF-8")
 }
 
-/// Panics with a side-by-side comparison if the sequences differ.
+/// Panics if the sequences differ, with a side-by-side comparison and the regressions that the test
+/// `detects`.
 pub(crate) fn assert_sequence(name: &str, actual: &str, golden: &str, detects: &[Regression]) {
     if actual == golden {
         return;

@@ -1,7 +1,10 @@
-//! The patent's message sequences: its figures as published, and variants that the patent calls for
-//! ("in every direction") or leaves open. These are black-box tests of the output of
+//! Tests of the patent's message sequences. They cover its figures as published, and variants in
+//! which the servers swap roles (the patent says that help works "in every direction") or in which
+//! the patent specifies no behaviour. These are black-box tests of the output of
 //! `faxsim trace --format letters`. Each line of that output holds a message's sender, its
 //! receiver, the letter by which the patent labels it, and the medium (`lan` or `pstn`).
+//! `docs/protocols.md` lists the letters. The numbers in names such as `server14` are the patent's
+//! reference numerals.
 //!
 //! Each test lists the regressions in `src/protocol` that it detects: see [`golden::Regression`].
 
@@ -12,7 +15,7 @@ mod storage;
 
 use golden::{Regression, assert_sequence, sequences, trace_letters};
 
-/// Figures 6 and 7: no peers.
+/// Figures 6 and 7 of the patent: a standalone server, without peers.
 #[test]
 fn conventional_server_sends_and_reports() {
     let expected = "pc52 server58 a lan | server58 fax57 k pstn | server58 pc52 m lan";
@@ -51,7 +54,8 @@ fn embodiment_2_the_line_is_busy() {
     assert_figure("embodiment-2", expected, &detects);
 }
 
-/// Figure 4. The patent calls the fax unit "FAX communication control".
+/// Figure 4. The fax unit is the server's modem, which the patent calls "FAX communication
+/// control".
 #[test]
 fn embodiment_3_the_fax_unit_has_failed() {
     let expected = "pc52 server14 a lan | server14 server15 n lan | server14 server16 n lan
@@ -74,9 +78,9 @@ fn embodiment_4_the_lan_is_congested() {
     assert_figure("embodiment-4", expected, &detects);
 }
 
-/// Claim 5: the questions and answers about disk space and lines, the image data and the request
-/// for the image (**g**) bypass the congested LAN. Messages **d**, **e**, **f** and **h**, and all
-/// traffic to the terminal, stay on the LAN.
+/// Claim 5: the questions and answers about disk space and lines, the image data for the peer, and
+/// the forwarded request for the image (**g**) bypass the congested LAN. The peer's confirmations
+/// (**d** and **h**) and all traffic to and from the terminal still use the LAN.
 #[test]
 fn claim_5_everything_goes_over_the_pstn() {
     let expected = "fax57 server14 a pstn | server14 server15 b pstn | server14 server16 b pstn
@@ -91,8 +95,8 @@ fn claim_5_everything_goes_over_the_pstn() {
     );
 }
 
-/// Asserts that the built-in `scenario` prints exactly `expected`, whose lines are separated by
-/// `|`.
+/// Asserts that tracing the built-in `scenario` prints exactly `expected`, whose lines are
+/// separated by `|`.
 fn assert_figure(scenario: &str, expected: &str, detects: &[Regression]) {
     let lines: Vec<_> = expected.split('|').map(str::trim).collect();
     assert_sequence(
@@ -103,6 +107,7 @@ fn assert_figure(scenario: &str, expected: &str, detects: &[Regression]) {
     );
 }
 
+// The built-in scenarios without changes (`as-shipped`), compared with golden files.
 sequences! {
     embodiment_5_all_three_diagnoses_in_sequence {
         scenario: "embodiment-5", change: "as-shipped", set: [],

@@ -1,6 +1,10 @@
-//! Variants of embodiments 2 and 3: the line is busy, or the fax unit has failed, when a document
-//! is to be sent. The requester asks its peers, and one of them, the helper, sends the document
-//! instead. Most variants model a busy line as a line fault.
+//! Variants of the patent's embodiments 2 and 3: when a server is to send a document, its line is
+//! busy or its fax unit (modem) has failed. This server, the requester, asks its peers, and one of
+//! them, the helper, sends the document instead.
+//!
+//! Most variants model a busy line as a line fault. In embodiment 2, the faults `telephone14` and
+//! `telephone16` take out the lines of servers 14 and 16. In embodiment 3, `unit14` and `unit16`
+//! fail their fax units. Setting a fault's `part` moves it to another server.
 
 use super::golden::sequences;
 

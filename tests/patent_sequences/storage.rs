@@ -1,6 +1,10 @@
-//! Variants of embodiments 1 and 4: the disk fills up while a document is being received, and the
-//! document is handed over to a peer (the helper) through the LAN or the PSTN. Setting a server's
-//! `low-water` mark to 20 MiB makes its disk count as full.
+//! Variants of the patent's embodiments 1 and 4: a server's disk fills up while it is receiving a
+//! document, and it hands the document over to a peer (the helper). In embodiment 1 the document
+//! goes over the LAN. In embodiment 4 the LAN is congested, so the server first sends the helper a
+//! line request, which asks it to take the document over the PSTN.
+//!
+//! In both scenarios, server 14 receives the document and server 16's disk is already full. Setting
+//! a server's `low-water` mark to 20 MiB, the default disk size, makes its disk count as full.
 
 use super::golden::sequences;
 
@@ -28,15 +32,15 @@ sequences! {
         append: "[servers.server17]\nlan = \"lan12\"",
         detects: [EveryAnswerPositive, FirstAnswerConcludes],
     }
-    /// The server asks its peers again for every incoming page. The first page that does not fit
-    /// stalls the caller until it gives up. The caller retries once.
+    /// The server asks its peers again for every incoming page. At the first page that does not
+    /// fit, the caller is kept waiting until it gives up. It then retries once.
     caller_is_stalled_when_all_servers_are_full {
         scenario: "embodiment-1", change: "nobody-free",
         set: ["server15.low-water=20 MiB", "received.redials=1"],
         detects: [EveryAnswerPositive, StorageAskedForOnce],
     }
-    /// Ten more pages follow those already received. Only after them does the helper confirm
-    /// reception (**d**).
+    /// The handover starts after two of the twelve pages. The helper confirms reception (**d**)
+    /// only after the other ten.
     remaining_pages_are_relayed_to_the_helper {
         scenario: "embodiment-1", change: "long-document",
         set: [r#"documents.letter.pages=["itu1","itu1","itu1","itu1","itu1","itu1","itu1","itu1",
@@ -94,7 +98,7 @@ sequences! {
         append: "[[faults]]\npart = \"server15.unit\"\nat = \"0 s\"",
         detects: [HelpsWithoutUnit, ImageStaysOnLan],
     }
-    /// The incoming call occupies the only line.
+    /// The incoming call occupies server 14's only line, so it cannot call the helper.
     the_lan_is_used_when_the_only_line_is_busy {
         scenario: "embodiment-4", change: "own-line-taken", set: ["server14.lines=1"],
         detects: [OwnLineNotDiagnosed],

@@ -1,14 +1,15 @@
 //! Publishes the sample reports that are committed under `reports/`. A freshly generated report is
-//! checked in a browser. It is not compared with the committed one, which `reports/regenerate`
-//! replaces.
+//! checked in a browser, but is not compared with the committed one. Running `reports/regenerate`
+//! replaces the committed reports.
 
 use std::fs;
 use std::path::Path;
 
 use super::{browser, doc_figures};
 
-/// Checks the report in `generated`. With `FAXSIM_BLESS=1`, also copies it to `committed`, except
-/// for the journals (a study's raw results of each run).
+/// Checks the report in the folder `generated`, and that the folder `committed` holds a report.
+/// With `FAXSIM_BLESS=1`, first replaces `committed` with a copy of `generated`. The copy omits the
+/// journals, in which a study records the raw results of each run.
 pub(super) fn publish(generated: &Path, committed: &str) {
     browser::assert_readable(generated);
     let committed = Path::new(committed);
