@@ -388,7 +388,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
         match event {
             SimEvent::Arrival { flow } => self.on_flow_arrival(flow),
             SimEvent::Lan(event) => {
-                self.with_lan_model(|lans, now, sink| lans.handle(now, event, sink))
+                self.with_lan_model(|lans, now, sink| lans.handle(now, event, sink));
             }
             SimEvent::BackgroundTraffic { lan, stage } => self.on_background_traffic(lan, stage),
             SimEvent::CallStep { call } => self.on_call_step(call),

@@ -119,6 +119,7 @@ pub(super) enum Task {
 
 /// State of a fax to be sent to a remote fax machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(super) struct OutboundState {
     pub(super) to: FacsimileId,
     #[serde(rename = "coded")]

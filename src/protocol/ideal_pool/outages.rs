@@ -208,7 +208,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                     match outbound.phase {
                         OutboundPhase::Notifying(..) => continue,
                         OutboundPhase::Calling(assigned_server) => {
-                            self.put(assigned_server, Output::HangUp(id))
+                            self.put(assigned_server, Output::HangUp(id));
                         }
                         OutboundPhase::WaitingToRedial(assigned_server) => {
                             self.put(assigned_server, Output::Disarm(Timer::Redial(id)));

@@ -615,7 +615,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
                 }
                 WorkerJob::Receiving { .. } => self.discard(id),
                 WorkerJob::Uploading { info: document, .. } if document.is_submitted => {
-                    self.discard(id)
+                    self.discard(id);
                 }
                 WorkerJob::Downloading => {
                     self.server.jobs.remove(&id);

@@ -173,12 +173,8 @@ pub fn draw_sized(
         let title_style = text_style(12, PALE, HPos::Left, VPos::Top);
         draw_text_lines(area, &y_and_x_titles[0], (scaled(8), scaled(8)), &title_style);
         let middle = if size.is_narrow() { scaled(width / 2) } else { i32::midpoint(left, right) };
-        draw_text_lines(
-            area,
-            &y_and_x_titles[1],
-            (middle, plot_bottom + scaled(25)),
-            &text_style(12, PALE, HPos::Center, VPos::Top),
-        );
+        let centred = text_style(12, PALE, HPos::Center, VPos::Top);
+        draw_text_lines(area, &y_and_x_titles[1], (middle, plot_bottom + scaled(25)), &centred);
         let legend_style = text_style(12, INK, HPos::Left, VPos::Center);
         for (index, curve) in curves.iter().enumerate() {
             // There are seven styles. The last is reserved for the idealised reference policy.

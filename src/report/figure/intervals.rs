@@ -139,12 +139,8 @@ pub fn draw_sized(
         }
         stroke(vec![(left, plot_bottom), (right, plot_bottom)], line_style(PALE, 1.0));
         let style = text_style(12, PALE, HPos::Center, VPos::Top);
-        draw_text_lines(
-            area,
-            &x_title_lines,
-            (scaled(width / 2), plot_bottom + scaled(25)),
-            &style,
-        );
+        let x_title_origin = (scaled(width / 2), plot_bottom + scaled(25));
+        draw_text_lines(area, &x_title_lines, x_title_origin, &style);
         let mut y = TOP_MARGIN;
         for (group_name, dots) in groups {
             let heading = heading_lines(group_name);

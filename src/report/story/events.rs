@@ -29,18 +29,12 @@ pub(crate) fn sentence_for_event<'s>(
         TraceEvent::Repaired { part, line } => {
             return network_sentence(NetworkEvent::Works(to_component(scenario, part, line)));
         }
-        TraceEvent::GoesSlow(id) => {
-            return network_sentence(NetworkEvent::GoesSlow(name(id)));
-        }
-        TraceEvent::SlowNoMore(id) => {
-            return network_sentence(NetworkEvent::SlowNoMore(name(id)));
-        }
+        TraceEvent::GoesSlow(id) => return network_sentence(NetworkEvent::GoesSlow(name(id))),
+        TraceEvent::SlowNoMore(id) => return network_sentence(NetworkEvent::SlowNoMore(name(id))),
         TraceEvent::DrainBegins(id) => {
             return network_sentence(NetworkEvent::DrainBegins(name(id)));
         }
-        TraceEvent::DrainEnds(id) => {
-            return network_sentence(NetworkEvent::DrainEnds(name(id)));
-        }
+        TraceEvent::DrainEnds(id) => return network_sentence(NetworkEvent::DrainEnds(name(id))),
         TraceEvent::Drained(id) => return network_sentence(NetworkEvent::Drained(name(id))),
         TraceEvent::Reach { server: id, peer, way: medium, .. } => {
             return network_sentence(NetworkEvent::Reach(

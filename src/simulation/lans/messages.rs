@@ -77,7 +77,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.abort_handover_to(peer, server, id);
             }
             Node::Server(peer) => {
-                self.send_over_lan(from, to, self.full_stored_size(peer, id), payload)
+                self.send_over_lan(from, to, self.full_stored_size(peer, id), payload);
             }
             _ => {
                 let octets = self.faxes.get(id).raw_size(&self.scenario.documents);
@@ -234,7 +234,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let (from_lan, to_lan) = (self.lan_of(from), self.lan_of(to));
         self.with_lan_model(|lans, now, sink| {
-            lans.start(now, token, from_lan, to_lan, octets, sink)
+            lans.start(now, token, from_lan, to_lan, octets, sink);
         });
     }
 
