@@ -73,10 +73,13 @@ impl SlurmCluster {
         let daemon_pid = fs::read_to_string(self.path("slurm").join(node).join("pid")).unwrap();
         let mut pids = vec![daemon_pid.trim().to_owned()];
         let node_marker = format!("\0SLURMD_NODENAME={node}\0");
+        // Another cluster on this machine may have a node of the same name.
+        let cluster_marker = format!("SLURM_CONF={}\0", self.path("slurm/slurm.conf").display());
         for entry in fs::read_dir("/proc").unwrap() {
             let path = entry.unwrap().path();
             let environment = fs::read(path.join("environ")).unwrap_or_default();
-            if String::from_utf8_lossy(&environment).contains(&node_marker) {
+            let environment = String::from_utf8_lossy(&environment);
+            if environment.contains(&node_marker) && environment.contains(&cluster_marker) {
                 pids.push(path.file_name().unwrap().to_string_lossy().into_owned());
                 // Kill the task's parent too, or it would report the task's exit to the controller.
                 let stat = fs::read_to_string(path.join("stat")).unwrap_or_default();
