@@ -67,6 +67,14 @@ impl<O: Observer> Simulation<'_, O> {
             awaits_second_copy
                 .then(|| self.failure_to_reach_some_peer(server).or(job.attribution.affected_by))?
         });
+        // After a LAN or bridge is repaired, a server still sees congestion for a while, and sends
+        // the copy over the PSTN, which is too slow for the waiting caller.
+        let failed = failed.or_else(|| {
+            let mut handovers = job.handovers().iter();
+            handovers.find(|it| it.header().purpose == HandoverPurpose::Mirror)?.call?;
+            let part = self.outages.any_down_since(job.arrived)?;
+            matches!(part, Part::Lan(_) | Part::Bridge(_)).then_some(part)
+        });
         let obstacle = match failed {
             _ if awaits_second_copy => Obstacle::SecondCopy,
             Some(part) => Obstacle::Outage(part),
