@@ -174,9 +174,13 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
             // The other two wrappers prevent some or all heartbeat batching. Unbatched heartbeats
             // are separate events, which can reorder simultaneous messages. The event count and the
             // hashes of the messages and their timing (`digest[1]` and `digest[2]`) may therefore
-            // differ. The hashes of the outcomes and of the random draws must be equal, as must all
-            // metrics.
+            // differ. The hash of the random draws (`digest[3]`) depends on their order, so it may
+            // differ too, but only if messages were reordered. The hash of the outcomes must be
+            // equal, as must all metrics.
             wrapped.events = expected.events;
+            if wrapped.digest[1] != expected.digest[1] {
+                wrapped.digest[3] = expected.digest[3];
+            }
             wrapped.digest[1..3].copy_from_slice(&expected.digest[1..3]);
         }
         assert_eq!(wrapped, expected, "{wrapper} around {policy}, seed {seed:?}:\n{text}");
