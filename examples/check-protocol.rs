@@ -76,13 +76,14 @@ fn main() {
             faxes: 1,
             services: false, // no deferred or internal faxes
             room: 2,         // disk capacity in pages
-            // At most one failure of a server or component, and one lost or duplicated message,
-            // broken transfer or failed call.
+            // At most one failure of a server or component, and one lost, delayed or duplicated
+            // message, broken transfer or failed call.
             faults: 1,
             losses: 1,
             reductions: Reductions::ALL,
         };
         let limits = Limits { states: 1_000_000, threads: NonZeroUsize::MIN };
+        // The closure receives progress reports; returning `false` would stop the search.
         let report = check(&system, &limits, |_| true);
 
         println!("{settings}: searched {} states", report.states);

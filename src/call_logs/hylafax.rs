@@ -12,7 +12,8 @@ use super::values::{self, CallStatus};
 use crate::units::{Date, Span};
 
 const MIN_FIELDS: usize = 14;
-/// Record types, apart from `SUBMIT`, that do not describe a fax sent or received by this server.
+/// The known record types other than `SEND`, `RECV` and `SUBMIT`. None describes a fax sent or
+/// received by this server.
 const OTHER_KINDS: [&str; 6] = ["CALL", "POLL", "PAGE", "UNSENT", "PROXY", "KILLED"];
 /// The label under which rows of an unknown record type are counted as skipped.
 const UNKNOWN_KIND: &str = "others";
@@ -29,6 +30,7 @@ mod field {
     pub(super) const NUMBER: usize = 7;
     pub(super) const REMOTE_STATION_ID: usize = 8;
     pub(super) const PAGES: usize = 10;
+    /// `jobtime`: the duration of the attempt, including dialling.
     pub(super) const JOB_TIME: usize = 11;
     pub(super) const CONNECTION_TIME: usize = 12;
     pub(super) const REASON: usize = 13;
@@ -49,7 +51,8 @@ pub(super) enum Row<'l> {
 /// An attempt to send or receive a fax.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Attempt<'l> {
-    /// The start time, to the minute, if the row has one.
+    /// The start time, if the row has one. HylaFAX logs it to the minute; other programs may add
+    /// seconds.
     pub(super) start: Option<Date>,
     pub(super) direction: Direction,
     pub(super) modem: &'l str,
@@ -356,7 +359,8 @@ mod tests {
 
     #[test]
     fn reason_determines_outcome() {
-        // The row is also changed to have zero pages transferred and the given connection time.
+        // Returns the outcome of a row with this reason and connection time, and no pages
+        // transferred.
         let outcome = |reason: &str, connection_time: &str| {
             parse_attempt(
                 &with_field(14, reason)

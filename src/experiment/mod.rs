@@ -44,7 +44,7 @@ pub struct Effort {
 }
 
 /// The `expect` message for runs that cannot be cancelled.
-const NOT_CANCELLED: &str = "nobody stops it";
+const NOT_CANCELLED: &str = "the run cannot be cancelled";
 
 /// A metric's value in every replication, in seed order; `None` where a run had no observations.
 #[derive(Clone, Debug, PartialEq)]

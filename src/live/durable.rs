@@ -13,7 +13,7 @@ pub(super) fn replace(path: &Path, contents: &[u8]) -> io::Result<()> {
     file.sync_all()?;
     drop(file);
     fs::rename(temporary, path)?;
-    sync_entry(path)
+    sync_directory_entry(path)
 }
 
 /// Creates a folder and any missing parents.
@@ -21,13 +21,13 @@ pub(super) fn create_folder(path: &Path) -> io::Result<()> {
     let is_missing = |it: &&Path| !it.as_os_str().is_empty() && !it.exists();
     let missing: Vec<_> = path.ancestors().take_while(is_missing).collect();
     fs::create_dir_all(path)?;
-    missing.into_iter().try_for_each(sync_entry)
+    missing.into_iter().try_for_each(sync_directory_entry)
 }
 
 /// Syncs the directory entry of `path` by syncing its parent folder, because syncing a file does
 /// not sync its name (`fsync(2)`). Does nothing on Windows, where [`File::open`] cannot open a
 /// folder.
-pub(super) fn sync_entry(path: &Path) -> io::Result<()> {
+pub(super) fn sync_directory_entry(path: &Path) -> io::Result<()> {
     if cfg!(windows) {
         return Ok(());
     }

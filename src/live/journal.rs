@@ -56,9 +56,10 @@ impl JournalEntry {
 pub(super) struct Journal(File);
 
 impl Journal {
-    /// An incomplete (torn) last line was being written when the server crashed, so the server has
-    /// not acted on it. The line is removed unless `keep_torn_line` is set, which simulates a bug
-    /// for testing.
+    /// Opens the journal at `path` and returns it with its entries. The file must exist if
+    /// `is_restart` is set; otherwise it is created. An incomplete (torn) last line was being
+    /// written when the server crashed, so the server has not acted on it. The line is removed
+    /// unless `keep_torn_line` is set, which simulates a bug for testing.
     pub(super) fn open(
         path: &Path,
         is_restart: bool,
@@ -76,7 +77,7 @@ impl Journal {
         }
         file.seek(SeekFrom::End(0)).map_err(|error| with_path(&error))?;
         if !is_restart {
-            durable::sync_entry(path).map_err(|error| with_path(&error))?;
+            durable::sync_directory_entry(path).map_err(|error| with_path(&error))?;
         }
         Ok((Self(file), entries))
     }

@@ -8,10 +8,11 @@
 //! - `server` is one such process, with a single thread that owns the protocol state machine. The
 //!   server writes each input to its `journal` before acting on it, keeps pages in its `store`, and
 //!   receives messages through its `mailbox`.
-//! - `exchange` carries the calls between servers.
+//! - `exchange` is the telephone exchange: a TCP proxy that connects PSTN calls between servers.
 //! - `wire` defines the format in which the processes communicate.
 //!
-//! This module must not depend on the meaning of protocol messages.
+//! This module must not depend on the meaning of protocol messages, except to recognise documents
+//! and heartbeats.
 
 mod durable;
 mod exchange;
@@ -59,7 +60,7 @@ impl OriginalPages<'_> {
     }
 
     /// Returns the original of a job's `page` (zero-based), given the job's document kind and page
-    /// kinds.
+    /// kinds. `page_kinds` has one entry for each page of the job.
     fn page(
         &mut self,
         job: JobId,

@@ -1,6 +1,7 @@
 //! The interface between a server's state machine and its driver (the simulator, the model checker
 //! or the live server): the events that the state machine handles ([`Input`]) and the actions it
-//! requests ([`Output`]).
+//! requests ([`Output`]). A *step* is the handling of one input. A job's *owner* is the server that
+//! deals with its client.
 //!
 //! A *job* is one fax. A *part* is a component of a server that can be unusable, and a *diagnosis*
 //! checks parts. A *helper* is a peer that takes over work on a job. A *round* number identifies
@@ -99,9 +100,10 @@ pub enum RequestTopic {
 impl RequestTopic {
     /// Returns the parts that this server needs in order to answer the request positively.
     ///
-    /// A line and the modem are always checked together. The patent's embodiment 5 diagnoses all
-    /// parts at once, so its positive answers **j** (line available) and **p** (part usable) both
-    /// mean that a line and the modem are usable.
+    /// A line and the modem are always checked together, and a request about the image processor
+    /// requires both as well. This follows the patent's embodiment 5, which diagnoses all parts at
+    /// once: either positive answer, **j** (line available) or **p** (part usable), implies a
+    /// usable line and modem.
     pub(super) fn required_parts(self) -> Parts {
         match self {
             Self::Trouble(Part::Storage) => Parts::of(&[Part::Storage]),
@@ -124,7 +126,8 @@ pub struct DiagnosisResult {
     pub fits: bool,
     /// The free capacity, as reported in the positive answers **c**, **j** and **p**.
     pub free: FreeCapacity,
-    /// The size of the job's document received so far, including the pending page.
+    /// The size received so far, including the pending page, of the document of the job that the
+    /// diagnosis concerns.
     pub size: Octets,
 }
 
@@ -270,7 +273,7 @@ pub enum Input {
         from: ServerId,
         /// The document's job.
         job: JobId,
-        /// The handover ID, assigned by the sender.
+        /// The round number that identifies the handover, assigned by the sender.
         round: HandoverId,
     },
     /// A document transfer to or from a peer has ended.
@@ -282,7 +285,7 @@ pub enum Input {
         peer: ServerId,
         /// The document's job.
         job: JobId,
-        /// The handover ID, assigned by the sender.
+        /// The round number that identifies the handover, assigned by the sender.
         round: HandoverId,
         /// This server's side of the transfer.
         side: HandoverSide,
@@ -519,9 +522,9 @@ impl Output {
     /// the output is lost.
     ///
     /// Some effects are durable as soon as the state after the step has been saved to the journal.
-    /// A page is written to disk before the journal, although its confirmation is lost. Deletions
-    /// are completed on restart. The other outputs listed only record facts that the journal also
-    /// contains.
+    /// A page is written to disk before the journal, so it survives, but its confirmation is not
+    /// sent. Deletions are completed on restart. The other outputs listed only record facts that
+    /// the journal also contains.
     pub(crate) const fn durable_effect(self) -> Option<Self> {
         match self {
             Self::Store { job, .. } => Some(Self::Store { job, confirm: false }),
@@ -558,7 +561,7 @@ impl Output {
 
     /// Whether this output sends a message, a reply or a page confirmation, which a client, a
     /// calling fax machine or a peer can observe.
-    pub(crate) const fn is_externally_visible(&self) -> bool {
+    pub(crate) const fn sends_message_or_confirmation(&self) -> bool {
         matches!(
             self,
             Self::Send { .. }

@@ -13,8 +13,8 @@ use crate::units::Span;
 pub struct ServerSetup {
     /// The server's own ID.
     pub id: ServerId,
-    /// The server's peers, in the order in which it asks them for help. The connections between
-    /// servers are established in advance (patent \[0022\]).
+    /// The server's peers, in the order in which it asks them to take over a fax. The connections
+    /// between servers are established in advance (patent \[0022\]).
     pub peers: Vec<ServerId>,
     /// The peers that are on the same LAN as this server.
     pub near: Vec<ServerId>,
@@ -31,7 +31,8 @@ pub struct ServerSetup {
 }
 
 impl Hash for ServerSetup {
-    /// Hashes only the ID, because the other fields never change.
+    /// Hashes only the ID. A setup never changes, so the ID is enough to tell the servers' setups
+    /// apart.
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.id.hash(state);
     }

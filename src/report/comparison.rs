@@ -1,6 +1,7 @@
 //! Renders the findings of a study as tables, CSV and JSON. A finding is the mean of one metric in
 //! one variation under one policy, with its difference from the baseline policy. Its field `at`
-//! holds the indices `[variation, policy, metric]`. The plan's field `rules` lists the policies.
+//! holds the indices `[variation, policy, metric]`. The plan's field `rules` lists the policies. A
+//! variation is one combination of parameter values.
 //!
 //! Intervals and verdicts are reported as given, never recomputed.
 

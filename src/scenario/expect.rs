@@ -126,9 +126,10 @@ impl MetricClaim {
         matches!(self.comparison, Comparison::Less | Comparison::AtMost)
     }
 
-    /// Returns an error message if the claim is trivial: it holds for every possible value of the
-    /// metric, for all values but one, or for none. The usual cause is a percentage written without
-    /// `%`, so the message points that out where it applies.
+    /// Returns an error message if the claim is a trivial bound: every possible value of the metric
+    /// meets it, or none does, or the metric is a fraction and only 0 % or only 100 % fails it. The
+    /// usual cause is a percentage written without `%`, so the message points that out where it
+    /// applies.
     pub(crate) fn triviality_error(&self) -> Option<String> {
         let Self { measure: metric, comparison, limit, limit_text, .. } = self;
         let max_value = if metrics::is_fraction(metric) { 1.0 } else { f64::INFINITY };
@@ -148,10 +149,10 @@ impl MetricClaim {
         let mut message = format!("{verdict} {self}");
         if *limit >= 1.0 && !limit_text.ends_with('%') {
             let percent = limit * 100.0;
-            let percent_text = if limit_text == "1" { "one" } else { limit_text };
+            let limit_in_prose = if limit_text == "1" { "one" } else { limit_text };
             let _ = write!(
                 message,
-                ": {limit_text} means {percent} %; for {percent_text} per cent, write `{limit_text} %`"
+                ": {limit_text} means {percent} %; for {limit_in_prose} per cent, write `{limit_text} %`"
             );
         }
         Some(message)
@@ -331,8 +332,8 @@ fn percentage_limit_message(metric: &str, limit: &str, reader: &ScenarioReader) 
     let (prefix, suffix) = metric.rsplit_once('.').unwrap_or(("", metric));
     let suggestion = match (prefix, suffix) {
         ("", "late") => {
-            // `late` counts the faxes that have no result within `late-after`, which defaults to 30
-            // minutes.
+            // `late` counts the faxes whose outcome is still unknown after `late-after`, which
+            // defaults to 30 minutes.
             let late_after = reader.root.get("late-after").and_then(|node| match &node.value {
                 Value::Text(text) => text.parse::<Span>().ok(),
                 _ => None,

@@ -17,7 +17,8 @@
 //! - `logs` caches the logs that traffic sources refer to. A log is either call detail records,
 //!   which `replay` turns into traffic, or a CSV table of faxes, which `fax_table` parses.
 //!   `stand_ins` maps the parties in a log to the scenario's clients and remote fax machines.
-//! - `page_files` reads the image files that page types refer to.
+//! - `page_files` reads the image files that page types (the kinds of page that documents consist
+//!   of) refer to.
 //! - `from_log` fits a scenario to a site's call log, replacing its records with rates and
 //!   distributions.
 //! - `protocol_settings` reads protocol settings, including those of user-defined protocols.
@@ -166,7 +167,8 @@ impl LoadedScenario {
         self.inlined.as_ref().map_or(&self.source.text, |(text, _)| text)
     }
 
-    /// Returns the tree that corresponds to [`Self::text`].
+    /// Returns the TOML tree with overrides and defaults applied, and with page files inlined as in
+    /// [`Self::text`].
     fn root(&self) -> &Table {
         self.inlined.as_ref().map_or(&self.root, |(_, root)| root)
     }
@@ -268,7 +270,7 @@ pub fn parse(
         let message = "the scenario is empty; `faxsim new` creates a starter scenario";
         return Err(ScenarioError::new(format!("{name}:1:1"), message));
     }
-    policy_names::normalize_patent_alias(&mut root, &source)?;
+    policy_names::rename_patent_settings_to_seed(&mut root, &source)?;
     names::assign_default_names(&mut root);
     queues::add_default_queue(&mut root);
     defaults::add_missing_entities(&mut root);

@@ -73,7 +73,7 @@ pub(crate) fn display_policy_name(name: &str) -> Cow<'_, str> {
 }
 
 /// Renames `settings.patent` to `settings.seed`. Fails if the file has both.
-pub(super) fn normalize_patent_alias(
+pub(super) fn rename_patent_settings_to_seed(
     root: &mut Table,
     source: &ScenarioSource,
 ) -> Result<(), ScenarioError> {

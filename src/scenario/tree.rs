@@ -31,9 +31,9 @@ pub(super) enum Value {
 /// A TOML table that keeps its keys in file order.
 #[derive(Clone, Debug)]
 pub(super) struct Table {
-    /// The name in the table's `[header]`, or the whole table if it is inline. An element of an
-    /// array of tables is located at its `[[header]]`, and the root table at the empty range
-    /// `0..0`.
+    /// The location of the name in the table's `[header]`, or of the whole table if it is inline.
+    /// An element of an array of tables is located at its `[[header]]`, and the root table at the
+    /// empty range `0..0`.
     pub(super) location: SourceLocation,
     pub(super) entries: Vec<Entry>,
 }
@@ -138,8 +138,8 @@ impl Table {
         Self { location, entries: Vec::new() }
     }
 
-    /// Formats the table as the text of a TOML file. Tables in the first two levels get headers;
-    /// deeper ones are inline.
+    /// Formats the table as the text of a TOML file. Top-level tables, their direct subtables and
+    /// the elements of top-level arrays of tables get headers; deeper ones are inline.
     pub(super) fn to_toml_file(&self) -> String {
         let (mut top_level, mut sections) = (String::new(), String::new());
         for Entry { key, node, .. } in &self.entries {

@@ -9,8 +9,8 @@ use super::tree::quote_string;
 
 /// The column at which comments wrap.
 const COMMENT_WIDTH: usize = 100;
-/// The column at which notes (trailing comments) start. A long value moves the notes of adjacent
-/// keys further right.
+/// The column at which notes (trailing comments) start. A long line with a note moves the notes of
+/// adjacent keys further right.
 const MIN_NOTE_COLUMN: usize = 24;
 
 /// Builds the text of a scenario file.

@@ -610,7 +610,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// it. Does nothing under protocols whose nodes are not told how their transfers and calls
     /// ended.
     pub(super) fn pin_journal_jobs(&mut self, server: ServerId) {
-        if self.has_session_feedback() && self.sites[server.index()].journal_pin.is_none() {
+        if self.reports_how_transfers_end() && self.sites[server.index()].journal_pin.is_none() {
             self.sites[server.index()].journal_pin = Some(self.faxes.pin_for_journal());
         }
     }

@@ -315,7 +315,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
     /// Whether nodes get session feedback: they are told how their transfers and calls ended. See
     /// [`Assumptions::sessions_tell`]. Without this feedback, a partly received document counts as
     /// stored.
-    const fn has_session_feedback(&self) -> bool {
+    const fn reports_how_transfers_end(&self) -> bool {
         self.assumptions.sessions_tell
     }
 

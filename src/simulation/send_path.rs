@@ -111,7 +111,7 @@ impl<O: Observer> Simulation<'_, O> {
     pub(super) fn accept_submission(&mut self, server: ServerId, id: JobId) {
         if self.faxes.get(id).submission() == SubmissionState::ReceivedBy(server) {
             if self.faxes.get(id).time_account.cause() == Cause::SecondCopy {
-                self.set_time_cause(id, Cause::Transfer);
+                self.charge_time_to(id, Cause::Transfer);
             }
             self.mark_accepted(server, id);
             self.release_client_copy(id);
@@ -480,7 +480,7 @@ impl<O: Observer> Simulation<'_, O> {
             (CallKind::Outgoing, Some(job), _) => {
                 self.emit_call_record(&call, end);
                 self.detach_call(call_id, job);
-                self.attribute_call(&call, end);
+                self.record_call_failure_cause(&call, end);
                 if end == CallEnd::Complete {
                     self.emit_call_complete(server, job);
                 } else {

@@ -170,13 +170,13 @@ impl TestSuite {
             if !expectation.messages.is_empty() {
                 let replications = expectation.replications;
                 let to_kind = |variant| {
-                    let (expectation, claim, full) = (index, 0, false);
+                    let (expectation, claim) = (index, 0);
                     CaseKind::Messages(CheckSpec {
                         expectation,
                         claim,
                         variant,
                         replications,
-                        limits_interval_width: full,
+                        limits_interval_width: false,
                     })
                 };
                 let kind = self
@@ -190,6 +190,7 @@ impl TestSuite {
             }
             // `that` holds the claims, and `claim` is an index into it.
             for (claim, assertion) in expectation.that.iter().enumerate() {
+                // Only comparisons with an exact value from theory (`~`) use the `[full]` table.
                 let full = full && assertion.comparison == Comparison::Agrees;
                 let full_replications = scenario.full.replications.filter(|_| full);
                 let replications = full_replications.or(expectation.replications);
@@ -262,7 +263,7 @@ impl TestSuite {
             return self.overrides.clone();
         };
         let length = full.then(|| format!("length={}", scenario.length));
-        // The variant's policy overrides one from the command line.
+        // If the variant sets a policy, omit any policy set on the command line.
         let sets_policy = set.iter().any(|option| option.starts_with("rules="));
         let from_command_line =
             self.overrides.iter().filter(|it| !(sets_policy && it.starts_with("rules=")));
@@ -270,10 +271,10 @@ impl TestSuite {
     }
 }
 
-/// Keeps only the checks that meet two conditions: the name contains `filter`, and it is in
-/// `failed`, the names of the checks that failed last time. A condition is skipped if its argument
-/// is `None`. Drops suites that have no checks left. Returns the names of all checks before
-/// filtering.
+/// Keeps only the checks whose name contains `filter` and is listed in `failed` (the checks that
+/// failed last time). `None` disables either condition. `failed` is ignored for a file if it names
+/// a check that the file no longer has. Drops suites that have no checks left. Returns the names of
+/// all checks before filtering.
 pub(crate) fn filter_checks(
     suites: &mut Vec<TestSuite>,
     filter: Option<&str>,

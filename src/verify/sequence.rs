@@ -54,8 +54,8 @@ impl Observer for SequenceMatcher<'_> {
         for SequenceProgress { expected, matched, best } in &mut self.sequences {
             let count = matched.get(&job).copied().unwrap_or(0);
             let Some(next) = expected.get(count) else { continue };
-            // An expected message is either just its one-letter type code or a full
-            // `from to letter route` line.
+            // An expected message is either its one-letter type code alone, or a full line `<from>
+            // <to> <letter> <route>`, where the route is `lan` or `pstn`.
             let is_next = match next.len() {
                 1 => next.starts_with(departure.message.letter()),
                 _ => *next == letters::format_line(self.scenario, departure),

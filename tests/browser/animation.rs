@@ -26,8 +26,9 @@ use super::{find_browser, render_page};
 /// - `most`: the largest number of tokens (moving symbols) on screen at once.
 const DRIVER: &str = include_str!("drive.js");
 
-/// A script that drives animation frames from a timer, because under virtual time the browser may
-/// not paint for a long while. It ends with `</head>`, the tag that it replaces.
+/// A script that drives animation frames from a timer, because when its clock is fast-forwarded
+/// (`--virtual-time-budget`) the browser may not paint for a long while. It ends with `</head>`,
+/// the tag that it replaces.
 const TIMER_FRAMES_SCRIPT: &str = "<script>requestAnimationFrame = draw => setTimeout(() => draw(performance.now()), 16);</script></head>";
 
 /// Runs `subcommand` with `--report` and returns the path of the animation page.

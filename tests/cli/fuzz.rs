@@ -1,5 +1,6 @@
 //! End-to-end tests of `faxsim fuzz` and of the counterexample files that it writes to the folder
-//! `found`: a log of the actions, and a scenario. Exit code 1 means that an invariant is violated.
+//! `found`: a log of the actions, a scenario and, if one can be drawn, a chart. Exit code 1 means
+//! that an invariant is violated.
 
 use std::fs;
 use std::process::Stdio;
@@ -106,8 +107,8 @@ fn interrupt_keeps_counterexamples_found_so_far() {
     assert_eq!((output.code, output.stderr.as_str()), (130, "interrupted\n"));
     assert!(output.stdout.starts_with("FAIL  "), "{}", output.stdout);
     assert!(output.stdout.contains("\nto continue: --seed "), "{}", output.stdout);
-    let finish_hint = "\n  finish   faxsim fuzz office.toml --seed ";
-    assert!(output.stdout.contains(finish_hint), "{}", output.stdout);
+    let rerun_hint = "\n  finish   faxsim fuzz office.toml --seed ";
+    assert!(output.stdout.contains(rerun_hint), "{}", output.stdout);
     assert!(file_names(&dir.path("found")).len() >= 3);
 }
 

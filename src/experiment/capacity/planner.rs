@@ -19,7 +19,7 @@ pub(super) const MIN_CURVE_RUNS: u32 = 10;
 /// Approximate number of points on a curve.
 const CURVE_POINTS: u32 = 12;
 /// The default search range ends at this multiple of the current capacity, scaled by any growth in
-/// load.
+/// load. It extends at least 8 beyond the current capacity, subject to `MAX_CAPACITY`.
 const MAX_CAPACITY_FACTOR: u32 = 4;
 /// The default search range never goes beyond this many lines or channels, unless the current
 /// capacity does.
@@ -83,8 +83,10 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         candidates.iter().copied().filter(|capacity| *capacity >= min_capacity).collect()
     }
 
-    /// Evaluates the situation at `index`: its verdict and required capacity and, where they apply,
-    /// its remedy, curve and headroom.
+    /// Evaluates the situation at `index`: whether the current capacity meets the targets, and what
+    /// capacity is required. Where they apply, also finds the remedy (what to change if more
+    /// capacity does not help), the curve of a metric against capacity, and the headroom (how far
+    /// the load can grow before a target is missed).
     pub(super) fn evaluate_situation(&mut self, index: usize) -> Result<SituationResult, E> {
         let (request, current) = (self.request, self.current_capacity);
         let situation = &request.situations[index];

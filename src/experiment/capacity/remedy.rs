@@ -10,8 +10,9 @@ use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
 use crate::scenario::Scenario;
 
-/// Returns the bottleneck that keeps `target` from being met in the trial's worst case (scenario
-/// variant), or `None` if the runs do not reveal one.
+/// Returns the bottleneck that keeps the target with index `target` from being met, or `None` if
+/// the runs do not reveal one. Examines only the case (scenario variant) with the worst result for
+/// that target.
 pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottleneck> {
     let (case, _) = trial.sequential_test.worst_for_target(target)?;
     let (runs, scenario) =
@@ -36,8 +37,7 @@ pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottle
             None => totals.push((obstacle, count.into())),
         }
     }
-    let (dominant, dominant_count) =
-        totals.iter().copied().max_by_key(|(_, dominant_count)| *dominant_count)?;
+    let (dominant, dominant_count) = totals.iter().copied().max_by_key(|(_, count)| *count)?;
     // A full disk may be only a symptom: the faxes that fill it may be waiting for lines or
     // channels. So blame the lines or channels instead if they affected at least a quarter as many
     // faxes as the disk did.
@@ -52,7 +52,7 @@ pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottle
 /// Returns whether an obstacle that affects `subject` (an inbound call or a fax) makes `metric`
 /// worse.
 fn affects_metric(subject: Affected, metric: &str) -> bool {
-    const SERVICE_METRICS: [&str; 9] = [
+    const DELAY_OR_FAILURE_KEYWORDS: [&str; 9] = [
         "within",
         "delivery_time",
         "wait.",
@@ -68,7 +68,7 @@ fn affects_metric(subject: Affected, metric: &str) -> bool {
         // `engaged` metrics count outgoing calls to a busy number, which are unrelated to
         // unanswered inbound calls.
         _ if metric.contains("calls.") => subject == Affected::Call && !metric.contains("engaged"),
-        _ if !SERVICE_METRICS.iter().any(|word| metric.contains(word)) => false,
+        _ if !DELAY_OR_FAILURE_KEYWORDS.iter().any(|word| metric.contains(word)) => false,
         Affected::Call => direction.is_none_or(|measured| measured == Direction::Incoming),
         Affected::Fax(fax_direction) => direction.is_none_or(|measured| measured == fax_direction),
     }
@@ -118,8 +118,8 @@ pub(super) fn is_sized_resource(
     }
 }
 
-/// Returns the resource that relieves `bottleneck`, if a single number sizes it: the lines of
-/// identical servers, or the channels of one trunk.
+/// Returns the resource that relieves `bottleneck`, if a single number sizes it: the lines per
+/// server, if all servers have the same number,, or the channels of one trunk.
 pub(super) fn resource_for(bottleneck: &Bottleneck, scenario: &Scenario) -> Option<SizedResource> {
     match bottleneck {
         Bottleneck::Lines(_) => {

@@ -19,7 +19,7 @@ fn has_tiffcp() -> bool {
     let is_installed = Command::new("tiffcp").arg("-h").output().is_ok();
     if !is_installed {
         assert!(std::env::var_os("CI").is_none(), "libtiff's tiffcp must be installed in CI");
-        eprintln!("skipped: no tiffcp is here (Debian's libtiff-tools)");
+        eprintln!("skipped: tiffcp is not installed (Debian's libtiff-tools)");
     }
     is_installed
 }

@@ -33,6 +33,8 @@ impl<O: Outbox> StepContext<'_, O> {
         if !self.is_mirroring() || !job.is_owner {
             return None;
         }
+        // The job is on hold, is being claimed from a former owner, or is still linked to the peer
+        // that handed it over.
         let is_in_transition =
             job.suspended || job.claimed_from.is_some() || job.delegator.is_some();
         let helper = job.helper_link().map(|link| link.peer);
@@ -136,8 +138,9 @@ impl<O: Outbox> StepContext<'_, O> {
         self.send_copy_to(id, peer, 0);
     }
 
-    /// Makes a former mirror the job's helper. Called when the local document is lost before a new
-    /// mirror has stored it. Returns whether a former mirror exists.
+    /// Makes the former mirror that still has a confirmed copy (`former_copy`) the job's helper.
+    /// Called when the local document is lost before a new mirror has stored it. Returns `false` if
+    /// there is no such copy.
     pub(super) fn try_assign_to_former_mirror(&mut self, id: JobId) -> bool {
         let Some(link) = self.job(id).and_then(|job| job.former_copy.take()) else { return false };
         self.cancel_inquiry(id);
@@ -194,25 +197,27 @@ impl<O: Outbox> StepContext<'_, O> {
             job.aborted_copies += u8::from(!transferred);
         }
         if let Some(peer) = replacement {
-            // If the replacement refuses, the search should try the other peers before it returns
-            // to the former mirror. A former mirror that is unreachable on the LAN is ranked after
-            // them anyway.
-            let are_equally_ranked = self.peer(peer).is_some_and(|peer| peer.is_slow)
+            // If the replacement refuses, `send_copy` continues its search for a mirror at
+            // `next_position`. It tries normal peers, then slow ones, then those reachable only
+            // over the PSTN. If the replacement and the former mirror are both in the slow group,
+            // continue after the replacement, so that the search does not return to the former
+            // mirror before it has tried the others.
+            let are_both_in_slow_group = self.peer(peer).is_some_and(|peer| peer.is_slow)
                 && self.peer(link.peer).is_some_and(|mirror| mirror.is_on_lan());
             let next_position =
-                if are_equally_ranked { self.position_after_slow_peer(peer) } else { 0 };
+                if are_both_in_slow_group { self.position_after_slow_peer(peer) } else { 0 };
             if let Some(peer) = self.peer(peer) {
-                // The replacement counts as slow until it confirms, so that another peer is tried
-                // next if it refuses.
+                // After an aborted transfer, the replacement counts as slow until it confirms, so
+                // that another peer is tried next if it refuses.
                 peer.is_slow |= !transferred;
             }
             self.drop_copy(id);
             self.send_copy_to(id, peer, next_position);
         } else {
-            // Resend, because the copy may have been lost in a crash. A status request would not be
-            // enough, because unlike a copy it does not carry the term (the ownership epoch). Two
-            // servers that took the job over from each other need the term to decide which is the
-            // owner, and would otherwise deadlock.
+            // Resend the copy, which may have been lost in a crash. A status request would not do,
+            // because only a copy carries the term (the ownership epoch). If two servers have each
+            // taken the job over from the other, they need the term to decide which is the owner,
+            // and would deadlock without it.
             self.send_copy_to(id, link.peer, next_position);
         }
     }

@@ -28,8 +28,8 @@ use job::{JobTask, OutboundPhase, PoolJob};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Dispatcher {
     servers: Vec<PoolServer>,
-    /// The home server of each terminal, indexed by terminal ID. A terminal uses its home server
-    /// while that server is up.
+    /// The home server of each terminal (client PC), indexed by terminal ID. A terminal uses its
+    /// home server while that server is up.
     homes: Vec<ServerId>,
     jobs: BTreeMap<JobId, PoolJob>,
     /// The faxes currently being received, each with the server that answered the call.
@@ -48,7 +48,7 @@ struct PoolServer {
     is_up: bool,
     /// Whether the server is being drained. It then places no calls, and its documents move to
     /// other disks.
-    is_drained: bool,
+    is_draining: bool,
     /// Whether the server may have an idle line. Stays set until a dial attempt shows otherwise.
     may_have_line: bool,
     processor: ProcessorHealth,
@@ -83,7 +83,8 @@ impl Protocol for Dispatcher {
         vec![Self::new(layout.servers, layout.homes.to_vec())]
     }
 
-    /// Handles `input` as if it had occurred at the first server. `step_for` takes the server's ID.
+    /// Handles `input` as if it had occurred at the first server. Use `step_for` to specify the
+    /// server.
     fn step(&mut self, (): &(), input: Input, out: &mut impl Outbox) {
         self.handle_input(ServerId(0), input, out);
     }
@@ -124,7 +125,7 @@ impl Dispatcher {
         let new_server = |setup: &ServerSetup| PoolServer {
             retries: setup.retries,
             is_up: true,
-            is_drained: false,
+            is_draining: false,
             may_have_line: true,
             processor: ProcessorHealth::Healthy,
             converting: None,
@@ -173,8 +174,10 @@ impl Dispatcher {
             Input::Elapsed(Timer::Redial(job)) => step.on_redial_timer(job),
             Input::Elapsed(Timer::Expiry(job)) => step.on_expired(job),
             Input::Restarted => step.on_restarted(server_id),
-            Input::Drain(is_drained) => step.set_drained(server_id, is_drained),
-            // The pool uses no messages between servers and no diagnoses.
+            Input::Drain(is_draining) => step.set_draining(server_id, is_draining),
+            // The dispatcher sees every server's state directly, so it ignores these inputs, which
+            // concern cooperation between servers, their self-checks, and events and timers that
+            // only other policies use.
             Input::Received { .. }
             | Input::Diagnosed { .. }
             | Input::Arriving { .. }

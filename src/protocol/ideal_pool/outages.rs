@@ -182,7 +182,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
             Part::Storage => {
                 self.retry_pending_pages();
                 let id_if_drained = |(index, server): (usize, &super::PoolServer)| {
-                    (server.is_up && server.is_drained).then(|| ServerId::from(index))
+                    (server.is_up && server.is_draining).then(|| ServerId::from(index))
                 };
                 let servers = self.pool.servers.iter().enumerate();
                 for from in servers.filter_map(id_if_drained).collect::<Vec<_>>() {
@@ -193,9 +193,9 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     }
 
     /// Starts draining a server, or returns it to service.
-    pub(super) fn set_drained(&mut self, server_id: ServerId, is_drained: bool) {
-        self.pool.servers[server_id.index()].is_drained = is_drained;
-        if is_drained {
+    pub(super) fn set_draining(&mut self, server_id: ServerId, is_draining: bool) {
+        self.pool.servers[server_id.index()].is_draining = is_draining;
+        if is_draining {
             self.evacuate(server_id);
         }
     }

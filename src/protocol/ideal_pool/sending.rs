@@ -134,7 +134,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
 
     fn can_dial(&self, server: ServerId) -> bool {
         let server = &self.pool.servers[server.index()];
-        server.is_up && !server.is_drained && server.may_have_line
+        server.is_up && !server.is_draining && server.may_have_line
     }
 
     fn dial(&mut self, server: ServerId, id: JobId) {
@@ -153,7 +153,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         pool_server.may_have_line = first_queued.is_none();
         if let Some(id) = first_queued
             && pool_server.is_up
-            && !pool_server.is_drained
+            && !pool_server.is_draining
         {
             self.dial(server, id);
         }

@@ -41,7 +41,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
 
     /// Handles the result of a diagnosis, the check of the parts (such as the disk or a line) that
     /// a fax needs. A pending page is stored if it fits; otherwise it stays pending, which stalls
-    /// the calling fax machine. If the fax lacks a part, returns its ID and that part.
+    /// the calling fax machine. If a part that the fax needs is unusable, returns its ID and that
+    /// part.
     pub(super) fn on_diagnosed(
         &mut self,
         id: JobId,
@@ -71,8 +72,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         (!has_space).then_some((id, Part::Storage))
     }
 
-    /// Handles the end of a call in either direction. If an outgoing call failed for lack of a
-    /// part, returns the fax's ID and that part.
+    /// Handles the end of a call in either direction. If an outgoing call failed because a line or
+    /// the fax modem was unavailable, returns the fax's ID and that part.
     pub(super) fn on_call_ended(&mut self, id: JobId, end: CallEnd) -> Option<(JobId, Part)> {
         let keeps_complete_fax = self.config.tolerates_lost_replies;
         let fax = self.fax(id)?;
@@ -91,7 +92,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     }
 
     /// Notifies the terminal of a received fax (message **e**), provided that the notify policy
-    /// covers received faxes, the fax is complete, and no handover is in progress.
+    /// covers received faxes, the fax is complete, it did not come from a peer, and no handover is
+    /// in progress.
     pub(in crate::protocol) fn notify_received(&mut self, id: JobId) {
         if self.config.notify != NotifyPolicy::ResultsOnly
             && let Some(fax) = self.fax(id).filter(|fax| fax.is_ready_for_pickup())
@@ -148,6 +150,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
             let (client, requester) = (fax.client(), fax.requester);
             self.remove(id);
             if requester.is_some() {
+                // `round` identifies a handover. Rounds count from 1, so 0 means none.
                 self.send(client, Message::TransferComplete { job: id, round: 0 });
             }
             self.out.put(Output::Discard(id));

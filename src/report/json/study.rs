@@ -1,7 +1,8 @@
 //! Renders the results of `faxsim compare` as JSON.
 //!
-//! A finding is the result for one metric in one variation under one policy. The policies are
-//! listed in `plan.rules`.
+//! A study runs each variation (a set of overrides to the scenario file) under each policy. A
+//! finding is the result for one metric in one variation under one policy. The policies are listed
+//! in `plan.rules`.
 
 use serde_json::{Value as Json, json};
 
@@ -17,7 +18,8 @@ pub(crate) fn render(revision: u32, plan: &StudyPlan, findings: &[Finding]) -> S
     pretty_print(&build_document(revision, plan, findings))
 }
 
-/// Like [`render`], but adds the study's conclusion under the key `findings`.
+/// Like [`render`], but adds the study's conclusion. Despite its name, the key `findings` holds the
+/// conclusion; the findings themselves are under `found`.
 pub(crate) fn render_with_conclusion(
     revision: u32,
     plan: &StudyPlan,

@@ -33,7 +33,9 @@ pub(crate) fn html(recording: &Recording<'_>) -> String {
     };
     // `SCRIPT` finds the elements by their ids, and fills in the empty ones. `stage` holds the
     // maps, `at` is the time slider and `marks` its markers, and `whom` describes the selected fax
-    // or server. The class `n` marks a numeric cell.
+    // or server. The class `n` marks a numeric cell. Each map in `stage` has the class `of`. `now`
+    // describes the current event, and `story` lists recent events, or all events of the selected
+    // fax. `legend` is the key to the slider's markers. `back` and `on` step between messages.
     let body = html! {
         (page_header(&context_line, title, &format!("An animation of the run. Idle periods are fast-forwarded.{truncation_note}"), &[]))
         (svg::render_legend(&map_legend()))

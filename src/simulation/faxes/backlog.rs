@@ -31,7 +31,12 @@ pub(crate) struct Backlog {
 impl<O: Observer> Simulation<'_, O> {
     /// Updates the backlog of `server` when a call for job `id` is about to release its line after
     /// `holding_time`.
-    pub(crate) fn add_to_backlog(&mut self, server: ServerId, id: JobId, holding_time: Span) {
+    pub(crate) fn update_outage_delay_estimate(
+        &mut self,
+        server: ServerId,
+        id: JobId,
+        holding_time: Span,
+    ) {
         let job = self.faxes.get(id);
         // If an outage affected this fax, its whole call counts as extra work (a fraction of 1).
         let displacing_part_and_fraction = job.attribution.affected_by.map(|part| (part, 1.0));

@@ -12,7 +12,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Attributes the job's time from now on to `cause`. If a failed part (a component such as a
     /// server, disk or line) blocks the job, the time is attributed to that part instead. Does
     /// nothing if the job already has an outcome.
-    pub(crate) fn set_time_cause(&mut self, id: JobId, cause: Cause) {
+    pub(crate) fn charge_time_to(&mut self, id: JobId, cause: Cause) {
         let job = self.faxes.get(id);
         if job.outcome.is_some() {
             return;
@@ -33,10 +33,10 @@ impl<O: Observer> Simulation<'_, O> {
         job.time_account.switch_cause(self.now, cause, blocker);
     }
 
-    /// Like [`Self::set_time_cause`], and makes `server` responsible for the job's next step.
+    /// Like [`Self::charge_time_to`], and makes `server` responsible for the job's next step.
     pub(crate) fn set_time_cause_at(&mut self, server: ServerId, id: JobId, cause: Cause) {
         self.faxes.get_mut(id).attribution.server = server;
-        self.set_time_cause(id, cause);
+        self.charge_time_to(id, cause);
     }
 
     /// Records that a fax is ready to dial but lacks a line or trunk channel. The shared queue has
@@ -76,7 +76,7 @@ impl<O: Observer> Simulation<'_, O> {
             _ => false,
         };
         if lacks_resource {
-            self.set_time_cause(id, Cause::Peers);
+            self.charge_time_to(id, Cause::Peers);
         }
     }
 
@@ -87,7 +87,7 @@ impl<O: Observer> Simulation<'_, O> {
         let is_second_copy =
             message.header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror);
         if !is_second_copy && self.faxes.get(id).call.is_none() {
-            self.set_time_cause(id, cause);
+            self.charge_time_to(id, cause);
         }
     }
 

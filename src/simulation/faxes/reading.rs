@@ -27,7 +27,7 @@ impl<O: Observer> Simulation<'_, O> {
         // attributes the fax's time to the wait for its recipient's request.
         match (self.assumptions.clients_look, terminal_polls) {
             (true, false) => self.notify_terminal(id, None),
-            (true, true) => self.set_time_cause(id, Cause::Reader),
+            (true, true) => self.charge_time_to(id, Cause::Reader),
             (false, _) => {}
         }
     }
@@ -76,7 +76,7 @@ impl<O: Observer> Simulation<'_, O> {
             }
             _ => return,
         }
-        self.set_time_cause(id, Cause::Reader);
+        self.charge_time_to(id, Cause::Reader);
         let terminal = self.faxes.get(id).terminal;
         let read_delay = &self.scenario.terminals[terminal.index()].read_after;
         let mut stream = self.faxes.job_streams.reading.at(u64::from(id.0), 0);

@@ -66,7 +66,7 @@ impl<O: Observer> Simulation<'_, O> {
     fn reattribute_waits(&mut self, filter: &dyn Fn(&Job) -> bool) {
         let jobs = self.faxes.iter().filter(|job| job.outcome.is_none() && filter(job));
         for (id, cause) in jobs.map(|job| (job.id, job.time_account.cause())).collect::<Vec<_>>() {
-            self.set_time_cause(id, cause);
+            self.charge_time_to(id, cause);
         }
     }
 

@@ -400,7 +400,7 @@ impl<O: Observer> Simulation<'_, O> {
             let job = self.faxes.get(id);
             let partial_holder = job.receiver.filter(|server| !job.holders.contains(server));
             if let Some(server) =
-                partial_holder.filter(|_| caller_resumes && !self.has_session_feedback())
+                partial_holder.filter(|_| caller_resumes && !self.reports_how_transfers_end())
             {
                 // Discard the partial document, since the remaining pages will never arrive.
                 // Without session feedback, the server is not told how calls end, so it would not

@@ -215,7 +215,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns whether transfers to `server` fail immediately because it is down. Applies only to
     /// protocols that are told about session errors, which the patent's protocol is not.
     fn refuses_connections(&self, server: ServerId) -> bool {
-        self.has_session_feedback() && !self.sites[server.index()].is_up()
+        self.reports_how_transfers_end() && !self.sites[server.index()].is_up()
     }
 
     /// Starts the next transfer in a session, unless one is already in transit.

@@ -236,7 +236,7 @@ impl<O: Observer> Simulation<'_, O> {
         };
         // With session feedback (the protocol is told how transfers end), drop a retry if the same
         // message is still waiting in the session.
-        let is_duplicate = self.has_session_feedback()
+        let is_duplicate = self.reports_how_transfers_end()
             && self.lans.sessions().contains_message(Node::Server(from), to, message);
         if !was_sent_by_call && !is_duplicate {
             self.send_over_lan(

@@ -25,7 +25,7 @@ impl<O: Observer> Simulation<'_, O> {
         message: Message,
         medium: Medium,
     ) {
-        let has_feedback = self.has_session_feedback();
+        let has_feedback = self.reports_how_transfers_end();
         // The new handover replaces any of this job's that has the same sender and receiver.
         // Without session feedback, it replaces all of the job's handovers.
         self.abort_handovers(id, |other| !has_feedback || other.from == from && other.to == to);
@@ -82,7 +82,7 @@ impl<O: Observer> Simulation<'_, O> {
         let stored_size = self.full_stored_size(from, id);
         let is_internal = job.direction == Direction::Internal;
         match message {
-            _ if self.has_session_feedback() && job.holders.contains(&from) || is_internal => {
+            _ if self.reports_how_transfers_end() && job.holders.contains(&from) || is_internal => {
                 (stored_size, Payload::Document(message))
             }
             Message::CodedData { .. } => (job.encoded_size(documents), Payload::Document(message)),
@@ -196,7 +196,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.emit_if_counted(counted, TraceEvent::TransferBroken { from, to, job: id });
         // `false` means that the transfer is not complete.
         self.send_session_feedback(handover.transfer_key(id).end_inputs(arriving, false));
-        if self.has_session_feedback() {
+        if self.reports_how_transfers_end() {
             self.dispatch_event(from, Event::HandoverAborted(id));
         }
     }
@@ -241,7 +241,7 @@ impl<O: Observer> Simulation<'_, O> {
         from: Option<ServerId>,
         octets: Octets,
     ) -> bool {
-        let (fits, event) = if self.has_session_feedback() {
+        let (fits, event) = if self.reports_how_transfers_end() {
             (
                 self.storage(server).fits_incoming((id, from), octets),
                 Event::ChunkReceived((id, from), octets),
@@ -263,7 +263,7 @@ impl<O: Observer> Simulation<'_, O> {
         id: JobId,
         from: Option<ServerId>,
     ) {
-        if self.has_session_feedback() {
+        if self.reports_how_transfers_end() {
             self.dispatch_event(server, Event::TransferAborted((id, from)));
         } else if !self.faxes.get(id).holders.contains(&server) {
             self.execute_output(server, Output::Discard(id));
@@ -272,7 +272,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Queues transfer-status `inputs`, unless the protocol gets no session feedback.
     fn send_session_feedback(&mut self, inputs: impl IntoIterator<Item = (ServerId, Input)>) {
-        if self.has_session_feedback() {
+        if self.reports_how_transfers_end() {
             inputs.into_iter().for_each(|(server, input)| self.enqueue_input(server, input));
         }
     }

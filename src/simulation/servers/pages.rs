@@ -80,7 +80,7 @@ impl<O: Observer> Simulation<'_, O> {
             self.queue.cancel(key);
             if std::mem::take(&mut call.hold_reported) {
                 let (server, job) = (call.server, call.job());
-                self.set_time_cause(job, Cause::Call);
+                self.charge_time_to(job, Cause::Call);
                 self.emit_for_job(job, TraceEvent::HeldNoMore { server, job });
             }
         }
@@ -88,7 +88,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Drops a call whose sender has timed out waiting for a page confirmation.
     pub(crate) fn on_confirmation_timeout(&mut self, call_id: u32) {
-        self.attribute_drop(call_id);
+        self.record_drop_cause(call_id);
         self.drop_call(call_id, CallEnd::Broken);
     }
 
@@ -146,7 +146,7 @@ impl<O: Observer> Simulation<'_, O> {
             && job.call.is_none()
             && job.receiver == Some(server)
             && !job.holders.contains(&server)
-            && !self.has_session_feedback()
+            && !self.reports_how_transfers_end()
             && self.caller_can_resume(id)
     }
 
@@ -156,13 +156,13 @@ impl<O: Observer> Simulation<'_, O> {
         let fax = self.faxes.get_mut(job);
         let previous_receiver = fax.receiver.replace(server);
         if let Some(previous_receiver) = previous_receiver
-            .filter(|_| !self.has_session_feedback() && self.caller_can_resume(job))
+            .filter(|_| !self.reports_how_transfers_end() && self.caller_can_resume(job))
         {
             self.execute_output(previous_receiver, Output::Discard(job));
         }
         let fax = self.faxes.get_mut(job);
         fax.pages_stored = 0;
-        if self.has_session_feedback() && !self.faxes.get(job).holders.contains(&server) {
+        if self.reports_how_transfers_end() && !self.faxes.get(job).holders.contains(&server) {
             self.execute_output(server, Output::Discard(job));
         }
     }

@@ -17,7 +17,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// are made only if the protocol is told how transfers end.
     pub(super) fn shared_store_of(&self, server: ServerId) -> Option<ServerId> {
         let store = self.scenario.queue_id();
-        (self.assumptions.has_queue && self.has_session_feedback() && server != store)
+        (self.assumptions.has_queue && self.reports_how_transfers_end() && server != store)
             .then_some(store)
     }
 

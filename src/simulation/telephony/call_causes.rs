@@ -14,7 +14,7 @@ use crate::units::Time;
 impl<O: Observer> Simulation<'_, O> {
     /// Records the failed or full part, if any, that prevents a newly dialled call from being
     /// answered.
-    pub(super) fn attribute_dial(&mut self, call_id: u32) {
+    pub(super) fn record_dial_obstacle(&mut self, call_id: u32) {
         let call = &self.telephony[call_id];
         let (server, job) = (call.server, self.faxes.get(call.job()));
         let trunks = self.telephony.trunks();
@@ -36,7 +36,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Records the failed part, if any, that made a call overflow to `answering` from an earlier
     /// server in the hunt group.
-    pub(super) fn attribute_overflow(&mut self, id: JobId, answering: ServerId) {
+    pub(super) fn record_overflow_cause(&mut self, id: JobId, answering: ServerId) {
         if self.outages.down().is_empty() {
             return;
         }
@@ -50,7 +50,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Records why the server could not store an incoming fax whose call is being dropped. Ignores
     /// other calls.
-    pub(crate) fn attribute_drop(&mut self, call_id: u32) {
+    pub(crate) fn record_drop_cause(&mut self, call_id: u32) {
         let Some(call) =
             self.telephony.call(call_id).filter(|call| call.kind == CallKind::Incoming)
         else {
@@ -85,7 +85,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Records why a finished call failed, or clears the cause if it succeeded.
-    pub(crate) fn attribute_call(&mut self, call: &Call, end: CallEnd) {
+    pub(crate) fn record_call_failure_cause(&mut self, call: &Call, end: CallEnd) {
         let job = self.faxes.get_mut(call.job());
         if end == CallEnd::Complete {
             job.failure_reason = None;
@@ -128,7 +128,7 @@ impl<O: Observer> Simulation<'_, O> {
             _ => (FailureReason::CallerDown, None),
         };
         self.faxes.get_mut(id).attribution.record_call(failed, saturated_part);
-        self.set_time_cause(id, Cause::Caller);
+        self.charge_time_to(id, Cause::Caller);
         self.set_failure_reason(id, failure_reason);
         self.annotate_unanswered_call(id, (first_server, outcome), self.now, obstacle);
     }

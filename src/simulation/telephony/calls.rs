@@ -47,10 +47,11 @@ pub(crate) struct Call {
     /// The point at which the call will drop at random, if it will.
     pub(crate) drop_point: Option<DropPoint>,
     pub(crate) pages_confirmed: u32,
-    /// The number of pages in `pages_confirmed` that were transmitted by earlier calls.
+    /// For an answered incoming call, the number of pages in `pages_confirmed` that earlier calls
+    /// transmitted. Always 0 for other calls.
     pub(crate) pages_from_earlier_calls: u32,
-    /// Whether the call carries a complete document that the recipient already has from an earlier
-    /// call.
+    /// Whether this incoming call has carried the whole of a fax of which the client was already
+    /// notified. Set when the last page arrives.
     pub(crate) is_duplicate: bool,
     /// The scheduled event that ends the current stage.
     stage_event: Option<EventKey>,
@@ -228,6 +229,7 @@ impl<O: Observer> Simulation<'_, O> {
         let first_stage_time =
             holding_time.map_or(first_stage_time, |total| first_stage_time.min(total));
         let encoding = capabilities.coding;
+        // Use the less compact of the document's encoding and the best that the call supports.
         let encoding = job.map_or(encoding, |job| self.faxes.get(job).coding.min(encoding));
         let mut times = CallTimes::new(Capabilities { coding: encoding, ..capabilities });
         if let (Some(total), Some(job)) = (holding_time, job) {
@@ -276,7 +278,9 @@ impl<O: Observer> Simulation<'_, O> {
         if let (CallKind::Incoming | CallKind::Outgoing, Some(job)) = (kind, job) {
             self.faxes.get_mut(job).call = Some(call_id);
             self.emit_dial(job, server, remote.dial_outcome());
-            self.attribute_dial(call_id);
+            self.record_dial_obstacle(call_id);
+            // If the call has a fixed length and is not simulated page by page, annotate the trace
+            // now. The departure itself is reported only when that time has passed.
             if times.upfront_duration().is_some() {
                 self.annotate(
                     job,
@@ -297,7 +301,7 @@ impl<O: Observer> Simulation<'_, O> {
             _ => matches!(kind, CallKind::Control(_)),
         };
         if let Some(job) = job.filter(|&job| !is_off_critical_path(job)) {
-            self.set_time_cause(job, Cause::Call);
+            self.charge_time_to(job, Cause::Call);
         }
         self.schedule_call_step(call_id, first_stage_time);
         call_id
@@ -372,7 +376,7 @@ impl<O: Observer> Simulation<'_, O> {
         let facsimile = self.faxes.get(id).facsimile;
         let is_off = self.telephony.facsimiles[facsimile.index()].is_off;
         if is_off {
-            self.set_time_cause(id, Cause::Caller);
+            self.charge_time_to(id, Cause::Caller);
         }
         if is_off || !self.telephony.facsimiles[facsimile.index()].seize_line() {
             return self.telephony.facsimiles[facsimile.index()].waiting.push_back(id);
@@ -392,7 +396,7 @@ impl<O: Observer> Simulation<'_, O> {
             site::facsimile_capabilities(&self.scenario.facsimiles[facsimile.index()]),
         );
         self.faxes.get_mut(id).coding = capabilities.coding;
-        self.attribute_overflow(id, server);
+        self.record_overflow_cause(id, server);
         self.start_call(CallKind::Incoming, Some(id), capabilities, (server, line), remote);
     }
 
@@ -432,14 +436,14 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Drops the call between `server` and a facsimile for `job`, or cancels the job's dial if it
-    /// is waiting for its send window.
+    /// is waiting for the hours in which sending is allowed.
     pub(crate) fn hang_up(&mut self, server: ServerId, job: JobId) {
         let is_target = |call: &Call| {
             let with_facsimile = matches!(call.kind, CallKind::Incoming | CallKind::Outgoing);
             with_facsimile && call.server == server && call.try_job() == Some(job)
         };
         if let Some(&call) = self.telephony.calls.ids_of_server_where(server, is_target).first() {
-            self.attribute_drop(call);
+            self.record_drop_cause(call);
             self.drop_call(call, CallEnd::Broken);
         }
         self.cancel_postponed_dial(server, job, CallEnd::Broken);
@@ -468,7 +472,9 @@ impl<O: Observer> Simulation<'_, O> {
         let all_pages_sent = matches!(call.stage, CallStage::Closing { .. });
         let end = match (is_complete, call.kind, end) {
             (true, ..) => CallEnd::Complete,
-            (false, CallKind::Outgoing, _) if all_pages_sent && self.has_session_feedback() => {
+            (false, CallKind::Outgoing, _)
+                if all_pages_sent && self.reports_how_transfers_end() =>
+            {
                 CallEnd::Unconfirmed
             }
             (false, CallKind::Outgoing, _) => end,
@@ -492,7 +498,11 @@ impl<O: Observer> Simulation<'_, O> {
         if matches!(call.kind, CallKind::Incoming | CallKind::Outgoing)
             && call.answered_at.is_some()
         {
-            self.add_to_backlog(call.server, call.job(), self.now.since(call.dialled_at));
+            self.update_outage_delay_estimate(
+                call.server,
+                call.job(),
+                self.now.since(call.dialled_at),
+            );
         }
         self.release_line(call.server, call.line, call_id);
         self.release_remote_line(call.remote, call_id);
@@ -544,15 +554,16 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn on_incoming_call_ended(&mut self, call_id: u32, call: &Call, end: CallEnd) {
         let (server, job) = (call.server, call.job());
         self.detach_call(call_id, job);
-        self.attribute_call(call, end);
+        self.record_call_failure_cause(call, end);
         if call.stage != CallStage::Unanswered {
             self.enqueue_input(server, Input::CallEnded { job, end });
         }
         let is_complete = end == CallEnd::Complete;
-        self.set_time_cause(job, if is_complete { Cause::Transfer } else { Cause::Caller });
+        self.charge_time_to(job, if is_complete { Cause::Transfer } else { Cause::Caller });
         if end == CallEnd::Complete {
             self.emit_call_complete(server, job);
             self.on_document_received(job);
+            // The caller has got through, so it no longer keeps the job alive.
             self.faxes.get_mut(job).origin_ref = None;
         } else {
             self.emit_for_job(job, TraceEvent::CallBroken { server, job, end });

@@ -489,7 +489,7 @@ fn crash_points(world: &World, action: Action, then: Option<Action>) -> Vec<Acti
             };
             for output in outputs {
                 *output_count += 1;
-                if output.is_externally_visible() {
+                if output.sends_message_or_confirmation() {
                     add_point_before(*output_count);
                 }
             }

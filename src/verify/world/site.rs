@@ -1,5 +1,5 @@
-//! A server in the untimed model: its station (protocol node plus resources), and the operations in
-//! progress on its parts (components such as the disk and the fax modem).
+//! A server in the model checker's untimed model: its station (protocol node plus resources), and
+//! the operations in progress on its parts (components such as the disk and the fax modem).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,11 +32,12 @@ pub struct Diagnosis {
     pub reserve: Option<u32>,
 }
 
-/// A server with its parts, or the shared queue with its disk.
+/// A server with its parts. Under the `shared-queue` policy, the central queue and its disk are
+/// also a `Site`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Site {
-    /// The real server implementation. On its disk, a page takes one octet and a job's header (its
-    /// metadata) takes none.
+    /// The server's protocol node and resources, with the same code that the simulator runs. On its
+    /// disk, a page takes one octet and a job's header (its metadata) takes none.
     pub(crate) station: Station,
     /// Whether the server is up, down or permanently failed.
     pub state: RunState,
