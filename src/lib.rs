@@ -174,9 +174,9 @@
 //!
 //! Many items had other names in earlier releases, such as `scenario::Problem` for
 //! [`scenario::ScenarioError`]. The old names are hidden from this documentation but still compile;
-//! a renamed method gives a deprecation warning that names its replacement. Public fields, enum
-//! variants and trait methods keep their names, so `rules` means a policy, for example, and
-//! `doubled` counts duplicates.
+//! a renamed method gives a deprecation warning that names its replacement, and `src/compat/mod.rs`
+//! lists the other old and new names. Public fields, enum variants and trait methods keep their
+//! names, so `rules` means a policy, for example, and `doubled` counts duplicates.
 
 #![cfg_attr(
     not(feature = "cli"),
