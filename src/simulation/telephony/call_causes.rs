@@ -71,9 +71,17 @@ impl<O: Observer> Simulation<'_, O> {
         // the copy over the PSTN, which is too slow for the waiting caller.
         let failed = failed.or_else(|| {
             let mut handovers = job.handovers().iter();
-            handovers.find(|it| it.header().purpose == HandoverPurpose::Mirror)?.call?;
-            let part = self.outages.any_down_since(job.arrived)?;
-            matches!(part, Part::Lan(_) | Part::Bridge(_)).then_some(part)
+            let copy = handovers.find(|it| it.header().purpose == HandoverPurpose::Mirror)?;
+            copy.call?;
+            let [from, to] = [copy.from, copy.to].map(|end| self.sites[end.index()].lan);
+            let direct_bridge = self.scenario.bridges.iter().position(|bridge| {
+                let joins = |lan| bridge.joins.iter().any(|it| it.id() == lan);
+                from != to && joins(from) && joins(to)
+            });
+            [Part::Lan(from), Part::Lan(to)]
+                .into_iter()
+                .chain(direct_bridge.map(|index| Part::Bridge(index.into())))
+                .find(|&part| self.outages.was_impaired_since(part, job.arrived))
         });
         let obstacle = match failed {
             _ if awaits_second_copy => Obstacle::SecondCopy,
