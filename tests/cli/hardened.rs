@@ -331,3 +331,34 @@ fn check_gives_a_verdict_with_three_faults() {
     // Exit code 5 means that the search reached its state limit.
     assert!([0, 5].contains(&output.code), "{}{}", output.stdout, output.stderr);
 }
+
+/// A second copy that goes over the PSTN takes so long that the waiting caller hangs up.
+#[test]
+fn dropped_call_is_blamed_only_on_a_lan_that_its_second_copy_needs() {
+    // The call's last page arrives after about 1,922 s. `annex` has no servers.
+    const SCENARIO: &str = r#"
+rules = "hardened"
+length = "2 h"
+settings.hardened.copies = 2
+bridges.bridge.joins = ["east", "west", "annex"]
+servers.s1 = { lan = "east", lines = 4 }
+servers.s2 = { lan = "west", lines = 4 }
+terminals.pc = { lan = "west", server = "s2" }
+facsimiles.far = {}
+documents.long.pages = ["itu1", "itu1", "itu1", "itu1", "itu1", "itu1"]
+traffic = [{ from = "far", to = "pc", documents = "long", at = "30 min", redials = 0 }]
+"#;
+    let blamed_part = |fault: &str, west_keys: &str| {
+        let dir = TestDir::new(&format!(
+            "{SCENARIO}faults = [{{ {fault} }}]\n[lans.east]\n[lans.annex]\n[lans.west]\n{west_keys}"
+        ));
+        let result = dir.faxsim("run office.toml --json").json();
+        let harm = &result["harms"][0];
+        assert_eq!(harm["reason"], "caller_not_stored", "{fault}");
+        harm["failed_part"].as_str().map(str::to_owned)
+    };
+    let just_repaired = r#"part = "west", at = "1 min", repair-after = "1860 s""#;
+    assert_eq!(blamed_part(just_repaired, "").as_deref(), Some("west"));
+    let congestion = r#"other-traffic = [{ at = "0 s", load = 0.99 }]"#;
+    assert_eq!(blamed_part(r#"part = "annex", at = "1 min""#, congestion), None);
+}
