@@ -70,8 +70,8 @@ pub(crate) const OTHER_CALLS: &str = "other calls";
 /// How many lines at the start of a file are checked for a HylaFAX row.
 const DETECTION_LINES: usize = 20;
 
-/// What a HylaFAX log records about its calls. The duration in a `SEND` row starts at dialling, and
-/// that in a `RECV` row at the answer.
+/// The call details that a HylaFAX log records. The duration in a `SEND` row starts at dialling,
+/// and that in a `RECV` row at the answer.
 const HYLAFAX_CAPABILITIES: LogCapabilities = LogCapabilities {
     has_seconds: false,
     has_durations: true,

@@ -36,9 +36,9 @@ pub struct KeyedStreams {
 
 /// One stream of random numbers: `ChaCha` with 8 rounds, bit-identical on every machine.
 ///
-/// It implements the generator traits of [`rand`](https://docs.rs/rand/0.10), so it works with that
-/// ecosystem, such as the distributions of `rand_distr`. The simulator itself samples from
-/// [`Distribution`](super::Distribution), which is also bit-identical on every machine.
+/// A stream implements the generator traits of [`rand`](https://docs.rs/rand/0.10), so it works
+/// with that ecosystem, such as the distributions of `rand_distr`. The simulator itself samples
+/// from [`Distribution`](super::Distribution), which is also bit-identical on every machine.
 #[derive(Clone, Debug)]
 pub struct RandomStream {
     generator: ChaCha8Rng,

@@ -99,7 +99,7 @@ pub(crate) struct SituationResult {
     pub(crate) limiting_target: usize,
     /// Pairs of a capacity and the value of the limiting target's metric at that capacity.
     pub(crate) curve: Vec<(u32, f64)>,
-    /// What must change besides the capacity, if no capacity is enough.
+    /// The change that is needed besides capacity, if no capacity is enough.
     pub(crate) remedy: Option<Remedy>,
     /// How far the inputs can change before the verdict does.
     pub(crate) headroom: Vec<Headroom>,

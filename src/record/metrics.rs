@@ -94,7 +94,7 @@ enum Accessor {
     Traffic(fn(MetricSource<'_, TrafficRecord>) -> Option<f64>),
 }
 
-/// What a metric is read from: the record of a run or of one of its parts (`base`), and the
+/// The source of a metric's value: the record of a run or of one of its parts (`base`), and the
 /// corresponding extended metrics.
 #[derive(Clone, Copy, Debug)]
 struct MetricSource<'a, T> {

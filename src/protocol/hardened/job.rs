@@ -149,7 +149,7 @@ pub(super) struct OutboundState {
     pub(super) has_queued: bool,
 }
 
-/// What an outbound job is doing or waiting for.
+/// The phase of an outbound job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum SendPhase {
     /// Waiting for the second copy, without which the job is not accepted.

@@ -128,7 +128,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Handles the diagnosis of a job's parts. If one is unusable, asks the peers for help, unless
-    /// they have already been asked in vain.
+    /// an earlier request found no helper.
     pub(super) fn on_job_diagnosed(&mut self, id: JobId, diagnosis: DiagnosisResult) {
         let Some(job) = self.job(id).filter(|job| !job.suspended) else { return };
         job.size = diagnosis.size;

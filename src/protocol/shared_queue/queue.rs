@@ -1,7 +1,7 @@
 //! The node that holds the shared queue and the document store.
 //!
-//! It keeps each document until the terminal (the client PC) has acknowledged the result or fetched
-//! the image. All its state is journalled (saved to disk after each step), so a crash loses
+//! The queue keeps each document until the terminal (the client PC) has acknowledged the result or
+//! fetched the image. All its state is journalled (saved to disk after each step), so a crash loses
 //! nothing.
 //!
 //! Each assignment of a job to a server has a unique number, its round, by which stale replies are
