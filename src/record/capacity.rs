@@ -26,11 +26,37 @@ pub(crate) enum SituationKind {
     Outage(OutageSpec),
     /// These values of the scenario file are overridden.
     Overrides(Vec<String>),
+    /// Several changes at once: at most one each of `Overrides`, `HigherLoad` and `Outage`, in
+    /// that order.
+    Combined(Vec<Self>),
 }
 
 impl SituationKind {
-    pub(crate) const fn outage(&self) -> Option<&OutageSpec> {
-        if let Self::Outage(outage) = self { Some(outage) } else { None }
+    /// Returns the single changes that make up this situation.
+    pub(crate) fn changes(&self) -> &[Self] {
+        if let Self::Combined(changes) = self { changes } else { std::slice::from_ref(self) }
+    }
+
+    pub(crate) fn outage(&self) -> Option<&OutageSpec> {
+        self.changes().iter().find_map(|change| match change {
+            Self::Outage(outage) => Some(outage),
+            _ => None,
+        })
+    }
+
+    /// Returns the fax volume as a multiple of the baseline's, if the situation changes it.
+    pub(crate) fn load_factor(&self) -> Option<f64> {
+        self.changes().iter().find_map(|change| match change {
+            Self::HigherLoad(factor) | Self::BusyDay(factor) => Some(*factor),
+            _ => None,
+        })
+    }
+
+    pub(crate) fn overrides(&self) -> Option<&[String]> {
+        self.changes().iter().find_map(|change| match change {
+            Self::Overrides(overrides) => Some(&overrides[..]),
+            _ => None,
+        })
     }
 }
 
@@ -54,6 +80,51 @@ pub(crate) enum OutageSubject {
     EachTrunk,
     /// A part for which the scenario already defines a fault.
     Scripted(Component),
+    /// Named parts, or several parts at once.
+    Selection(PartSelection),
+}
+
+impl OutageSubject {
+    /// Returns whether several cases are tried, of which the worst counts.
+    pub(crate) const fn has_worst_case(&self) -> bool {
+        match self {
+            Self::EachServer | Self::EachTrunk => true,
+            Self::Scripted(_) => false,
+            Self::Selection(selection) => selection.servers + selection.trunks > 0,
+        }
+    }
+}
+
+/// Parts that fail together.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct PartSelection {
+    /// The names of parts and of groups of parts, as in `[[faults]]`.
+    pub(crate) names: Vec<String>,
+    /// The parts that `names` stand for.
+    pub(crate) named: Vec<Component>,
+    /// The number of further servers that fail. Every combination is tried.
+    pub(crate) servers: usize,
+    /// The same for trunks.
+    pub(crate) trunks: usize,
+}
+
+/// The parts that are down in one case of an outage. Never empty.
+pub(crate) type FailedParts = Vec<Component>;
+
+/// A trunk whose channels are being sized, in a scenario with several trunks.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct SizedTrunk {
+    pub(crate) name: String,
+    /// The channels that the trunk keeps even if the capacity is lower. This is 0 for the smallest
+    /// trunks, and the present size for the others.
+    pub(crate) floor: u32,
+}
+
+impl SizedTrunk {
+    /// Returns the trunk's channels at `capacity`.
+    pub(crate) fn channels(&self, capacity: u32) -> u32 {
+        capacity.max(self.floor)
+    }
 }
 
 /// The result of capacity planning for all situations.
@@ -63,6 +134,8 @@ pub(crate) struct CapacityPlan {
     pub(crate) resource: &'static str,
     /// If capacities are stated per server, the number of servers. 1 if they are stated in total.
     pub(crate) servers: u32,
+    /// If there are several trunks, those being sized. A capacity is then that of the smallest.
+    pub(crate) trunks: Vec<SizedTrunk>,
     /// The capacity in the scenario file.
     pub(crate) current: u32,
     /// The result for each situation. The baseline comes first.
@@ -123,8 +196,8 @@ pub(crate) struct Assessment {
     pub(crate) verdict: TargetVerdict,
     /// The result for each target, in the case that is worst for that target.
     pub(crate) targets: Vec<TargetResult>,
-    /// The part that is down in the worst case.
-    pub(crate) failed_part: Option<Component>,
+    /// The parts that are down in the worst case.
+    pub(crate) failed_part: Option<FailedParts>,
     /// The busy hours that lie within the outage. The targets are evaluated over each of them, as
     /// well as over the whole outage.
     pub(crate) busy_hours: Vec<Window>,
@@ -163,7 +236,7 @@ pub(crate) struct BlindSpot {
     pub(crate) fraction: f64,
     /// The outage period in which `fraction` was measured, or `None` for the whole run.
     pub(crate) window: Option<Window>,
-    pub(crate) failed_part: Option<Component>,
+    pub(crate) failed_part: Option<FailedParts>,
 }
 
 /// The reason why a target is missed.
@@ -230,7 +303,7 @@ pub(crate) struct TargetResult {
     pub(crate) metric: String,
     /// The time window in which the metric was measured, or `None` for the whole run.
     pub(crate) window: Option<Window>,
-    pub(crate) failed_part: Option<Component>,
+    pub(crate) failed_part: Option<FailedParts>,
 }
 
 /// The outcome of the search for the smallest sufficient capacity.

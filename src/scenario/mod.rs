@@ -99,6 +99,7 @@ mod tree;
 mod trunks;
 mod v34;
 mod validation;
+mod variants;
 mod writer;
 
 pub use action_log::{ActionLog, LogBudget, LogHeader, LogLine, NetworkHeader};

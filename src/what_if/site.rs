@@ -140,12 +140,12 @@ impl Site {
             (resource, axis.values.iter().filter_map(|value| unquote(value).parse().ok()).collect())
         } else {
             // If no single number describes the site's capacity, size the first trunk or server.
-            let resource =
-                SizedResource::from_scenario(scenario).unwrap_or_else(|_| {
-                    match &scenario.trunks[..] {
-                        [] => SizedResource::Lines(vec![0]),
-                        _ => SizedResource::Channels(0),
-                    }
+            let resource = SizedResource::from_scenario(scenario)
+                .ok()
+                .filter(|it| !matches!(it, SizedResource::Trunks(_)))
+                .unwrap_or_else(|| match &scenario.trunks[..] {
+                    [] => SizedResource::Lines(vec![0]),
+                    _ => SizedResource::Channels(0),
                 });
             (resource, Vec::new())
         };
@@ -165,6 +165,7 @@ impl Site {
             (SizedResource::Channels(trunk), None) => {
                 vec![format!("{}.channels", scenario.trunks[*trunk].name)]
             }
+            (SizedResource::Trunks(trunks), None) => vec![format!("{}.channels", trunks[0].name)],
             (SizedResource::Lines(servers), None) => servers
                 .iter()
                 .map(|server| format!("{}.lines", scenario.servers[*server].name))
@@ -177,7 +178,7 @@ impl Site {
         let choices =
             capacities.iter().map(|capacity| (capacity.to_string(), change_for(capacity)));
         let label = match &resource {
-            SizedResource::Channels(_) => "Channels".to_owned(),
+            SizedResource::Channels(_) | SizedResource::Trunks(_) => "Channels".to_owned(),
             SizedResource::Lines(servers) if servers.len() > 1 => "Lines per server".to_owned(),
             SizedResource::Lines(_) if scenario.servers.len() == 1 => "Lines".to_owned(),
             SizedResource::Lines(servers) => {

@@ -76,6 +76,37 @@ impl Plan {
         check_conclusive(&answer)
     }
 
+    /// Returns the baseline and the situations of `--also` and `--survive-server`, each with its
+    /// targets.
+    pub(super) fn situations(
+        &self,
+        loaded: &LoadedScenario,
+        targets: &Targets,
+    ) -> Result<Vec<(SituationKind, Targets)>, Failure> {
+        let mut situations = vec![(SituationKind::Baseline, targets.clone())];
+        for text in &self.also {
+            let invalid = |message: String| usage(format_args!("--also \"{text}\": {message}"));
+            let (kind, target_texts) = situations::parse(text, loaded).map_err(invalid)?;
+            let claims: Vec<_> = target_texts
+                .into_iter()
+                .map(|target| parse_target(target, loaded))
+                .collect::<Result<_, _>>()?;
+            let situation_targets = if claims.is_empty() {
+                targets.clone()
+            } else {
+                Targets { claims, are_default: false }
+            };
+            situations.push((kind, situation_targets));
+        }
+        if let Some(duration) = self.survive_server {
+            let (subject, scenario) = (OutageSubject::EachServer, &loaded.scenario);
+            let outage =
+                situations::schedule_outage(subject, None, duration, scenario).map_err(usage)?;
+            situations.push((SituationKind::Outage(outage), targets.clone()));
+        }
+        Ok(situations)
+    }
+
     fn build_request(
         &self,
         loaded: &LoadedScenario,
@@ -94,28 +125,9 @@ impl Plan {
             })?,
             None => SizedResource::from_scenario(scenario).map_err(usage)?,
         };
-        let mut situations = vec![(SituationKind::Baseline, targets.clone())];
-        let busy_day = scenario.busy_day_factor().map(SituationKind::BusyDay);
-        situations.extend(busy_day.map(|kind| (kind, targets.clone())));
-        for text in &self.also {
-            let invalid = |message: String| usage(format_args!("--also \"{text}\": {message}"));
-            let (kind, target_texts) = situations::parse(text, scenario).map_err(invalid)?;
-            let claims: Vec<_> = target_texts
-                .into_iter()
-                .map(|target| parse_target(target, loaded))
-                .collect::<Result<_, _>>()?;
-            let situation_targets = if claims.is_empty() {
-                targets.clone()
-            } else {
-                Targets { claims, are_default: false }
-            };
-            situations.push((kind, situation_targets));
-        }
-        if let Some(duration) = self.survive_server {
-            let outage =
-                situations::schedule_outage(OutageSubject::EachServer, None, duration, scenario)
-                    .map_err(usage)?;
-            situations.push((SituationKind::Outage(outage), targets.clone()));
+        let mut situations = self.situations(loaded, targets)?;
+        if let Some(factor) = scenario.busy_day_factor() {
+            situations.insert(1, (SituationKind::BusyDay(factor), targets.clone()));
         }
         let max_runs = self.replications.unwrap_or(DEFAULT_REPLICATIONS);
         let request =
@@ -151,9 +163,9 @@ fn check_conclusive(answer: &CapacityPlan) -> Result<(), Failure> {
         .filter(|needed| needed.min_sufficient.is_none());
     let noun = answer.resource;
     if let Some(needed) = unresolved.clone().find(|needed| needed.is_out_of_reach()) {
-        let per_server = if answer.servers > 1 { " per server" } else { "" };
+        let scope = capacity::capacity_scope(answer);
         let message =
-            format_args!("a target is missed even with {} {noun}{per_server}", needed.max_tried);
+            format_args!("a target is missed even with {} {noun}{scope}", needed.max_tried);
         return Err(Failure::new(Exit::CheckFailed, message));
     }
     if unresolved.next().is_some() {

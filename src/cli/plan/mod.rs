@@ -52,7 +52,8 @@ pub(super) struct Plan {
     #[arg(long, value_name = "PATH=VALUES")]
     choose: Option<String>,
     /// Another situation to check: "40 % more", "server down at 10:00 for 4 h", "provider down for 30 min" (a carrier
-    /// outage), or changed scenario values such as remote.busy=0.2. Its own targets can follow a colon: "server down:
+    /// outage), "2 servers down", named parts as in "fax1 and sip down", or changed scenario values such as
+    /// remote.busy=0.2. Join several with "and". Its own targets can follow a colon: "server down:
     /// outgoing.within(1 h) >= 95 %". An outage is evaluated over its duration and in its busy hour. Can be repeated
     #[arg(long, value_name = "SITUATION")]
     also: Vec<String>,

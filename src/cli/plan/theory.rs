@@ -39,7 +39,7 @@ pub(super) fn estimates(
             (Some(trunk), (0..scenario.servers.len()).filter(uses_trunk).collect())
         }
         Some(SizedResource::Lines(servers)) => (None, servers),
-        None => (None, Vec::new()),
+        Some(SizedResource::Trunks(_)) | None => (None, Vec::new()),
     };
     let Some(first_server) = sized_servers.first() else { return Ok(None) };
     // The servers of a trunk share its channels, so they form one group. Otherwise each server's

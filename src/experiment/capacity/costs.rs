@@ -19,8 +19,7 @@ impl<E> Planner<'_, '_, E> {
         let measured_length = scenario.length.saturating_sub(scenario.warm_up);
         // Converts a count per run to a count per price period.
         let runs_per_period = prices.period.as_secs_f64() / measured_length.as_secs_f64();
-        let capacity_cost =
-            |capacity: u32| prices.per_line * f64::from(capacity * resource.server_count());
+        let capacity_cost = |capacity: u32| prices.per_line * f64::from(resource.total(capacity));
         let noun = resource.noun();
         // Search for the first index at which the step to the next capacity does not pay off. The
         // last candidate has no next capacity, so it is left out. With a single candidate, the loop

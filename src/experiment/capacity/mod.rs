@@ -5,6 +5,7 @@
 
 mod blind_spots;
 mod costs;
+mod failure_sets;
 pub(crate) mod formula;
 mod headroom;
 pub(crate) mod incremental;
@@ -157,7 +158,7 @@ pub(crate) mod tests {
         };
         let mut situations = vec![(SituationKind::Baseline, targets.clone())];
         for text in extra_situations {
-            let (kind, own_targets) = situations::parse(text, baseline).unwrap();
+            let (kind, own_targets) = situations::parse(text, &loaded).unwrap();
             situations.push((
                 kind,
                 if own_targets.is_empty() {

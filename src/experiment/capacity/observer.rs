@@ -47,12 +47,12 @@ pub(super) enum Affected {
 
 /// The settings of an observer: which faxes it counts, which day it records, and when a fax is
 /// late.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct ObservationScope {
     /// The outage, or the whole measured period if there is none.
     pub(super) window: Window,
-    /// The component, such as a server or trunk, that is down during the outage.
-    pub(super) failed_part: Option<Part>,
+    /// The components, such as servers or trunks, that are down during the outage.
+    pub(super) failed_parts: Vec<Part>,
     /// The start of the day for which hourly usage is recorded.
     pub(super) day_start: Time,
     /// A fax that takes longer than this to reach its destination counts as late.
@@ -114,6 +114,11 @@ impl CapacityObserver {
             in_use: in_use.collect(),
             obstacles: self.obstacles,
         }
+    }
+
+    /// Returns whether `part` is one of those that the outage takes down.
+    fn is_failed(&self, part: Option<Part>) -> bool {
+        part.is_some_and(|part| self.scope.failed_parts.contains(&part))
     }
 
     fn count_if(&mut self, counter: Counter, condition: bool) {
@@ -316,7 +321,7 @@ impl Observer for CapacityObserver {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        let ObservationScope { window, failed_part: down_part, .. } = self.scope;
+        let window = self.scope.window;
         match annotation.0 {
             AnnotationKind::Unanswered(call) => {
                 self.counts.add(Counter::Unanswered, 1.0);
@@ -327,7 +332,7 @@ impl Observer for CapacityObserver {
             AnnotationKind::Duplicate { is_result_only: false, failed_part, .. } => {
                 self.count_if(
                     Counter::Duplicates,
-                    window.contains(now) || down_part.is_some() && failed_part == down_part,
+                    window.contains(now) || self.is_failed(failed_part),
                 );
             }
             AnnotationKind::Turnaround(turnaround) if self.sizes_lines => {
@@ -351,10 +356,10 @@ impl Observer for CapacityObserver {
         let is_undelivered =
             job.outcome.map_or(line_wait >= MIN_NOTICEABLE_DELAY, |it| it != Outcome::Delivered);
         self.count_if(Counter::Undelivered, is_undelivered);
-        let ObservationScope { window, failed_part: down_part, deadline, .. } = self.scope;
+        let ObservationScope { window, deadline, .. } = self.scope;
         let is_in_window = window.contains(job.arrived) || window.contains(breakdown.due);
         let blamed_parts = [breakdown.failed_part, breakdown.outage.map(|outage| outage.part)];
-        if is_in_window || down_part.is_some() && blamed_parts.contains(&down_part) {
+        if is_in_window || blamed_parts.into_iter().any(|part| self.is_failed(part)) {
             self.count_failure_or_delay(job, breakdown);
         }
         if is_in_window {

@@ -70,12 +70,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         let CapacityRequest { candidates, resource, situations, .. } = self.request;
         let min_capacity = resource.min_capacity(situations[0].scenario());
         if candidates.is_empty() {
-            let growth = match kind {
-                SituationKind::HigherLoad(factor) | SituationKind::BusyDay(factor) => {
-                    factor.ceil() as u32
-                }
-                _ => 1,
-            };
+            let growth = kind.load_factor().map_or(1, |factor| factor.ceil() as u32);
             let max_capacity = self
                 .current_capacity
                 .saturating_mul(MAX_CAPACITY_FACTOR)

@@ -107,7 +107,8 @@ pub(super) fn is_sized_resource(
 ) -> bool {
     match (bottleneck, resource) {
         (Bottleneck::Lines(None), SizedResource::Lines(_))
-        | (Bottleneck::Channels(None), SizedResource::Channels(_)) => true,
+        | (Bottleneck::Channels(None), SizedResource::Channels(_))
+        | (Bottleneck::Channels(_), SizedResource::Trunks(_)) => true,
         (Bottleneck::Lines(Some(name)), SizedResource::Lines(servers)) => {
             servers.iter().any(|&server| scenario.servers[server].name == *name)
         }
@@ -119,7 +120,7 @@ pub(super) fn is_sized_resource(
 }
 
 /// Returns the resource that relieves `bottleneck`, if a single number sizes it: the lines per
-/// server, if all servers have the same number,, or the channels of one trunk.
+/// server, if all servers have the same number, or the channels of one trunk.
 pub(super) fn resource_for(bottleneck: &Bottleneck, scenario: &Scenario) -> Option<SizedResource> {
     match bottleneck {
         Bottleneck::Lines(_) => {

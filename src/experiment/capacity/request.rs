@@ -46,7 +46,7 @@ impl CapacityRequest {
         max_runs: u32,
     ) -> Result<Self, String> {
         let build_situation = |(kind, targets): (SituationKind, Targets)| {
-            let (scenario, resource) = if let SituationKind::Overrides(overrides) = &kind {
+            let (scenario, resource) = if let Some(overrides) = kind.overrides() {
                 let set = set.iter().chain(overrides).cloned().collect();
                 let changed =
                     parse_with_overrides(source, set).map_err(|problem| problem.to_string())?;
@@ -107,16 +107,21 @@ impl CapacityRequest {
         let has_fixed_times = |it: &Traffic| matches!(it.arrivals, Arrivals::At { .. });
         // The load has a peak if the busy hour is more than 5 % above the mean.
         let has_peak = busiest_hour.ratio > 1.05 && !active().any(has_fixed_times);
+        let trunks = match &self.resource {
+            SizedResource::Trunks(trunks) => trunks.clone(),
+            SizedResource::Channels(_) | SizedResource::Lines(_) => Vec::new(),
+        };
+        // No formula covers the overflow between trunks.
+        let formula = trunks.is_empty().then(|| {
+            let claims = &baseline_situation.criteria.claims;
+            formula::analytic_estimate(baseline, &self.resource, claims, &situations[0])
+        });
         CapacityPlan {
             resource: self.resource.noun(),
+            trunks,
             servers: self.resource.server_count(),
             current: self.current_capacity(),
-            formula: formula::analytic_estimate(
-                baseline,
-                &self.resource,
-                &baseline_situation.criteria.claims,
-                &situations[0],
-            ),
+            formula: formula.flatten(),
             situations,
             busy_hours: if has_peak { busy_periods(baseline) } else { Vec::new() },
             has_constant_rate: active().all(has_rate) && busiest_hour.ratio <= 1.05,

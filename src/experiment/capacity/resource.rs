@@ -1,8 +1,9 @@
-//! The resource that capacity planning sizes: the channels of a trunk, or the lines of servers.
+//! The resource that capacity planning sizes: the channels of trunks, or the lines of servers.
 
 use crate::experiment::Source;
 use crate::experiment::design::parse_with_overrides;
 use crate::experiment::offered::UNLIMITED_LINES;
+use crate::record::capacity::SizedTrunk;
 use crate::scenario::{Axis, Scenario};
 
 /// A channel count larger than any real trunk's, used to detect which trunk a varied scenario key
@@ -16,31 +17,43 @@ pub(crate) enum SizedResource {
     Channels(usize),
     /// The lines of the servers with these indices. Each server gets the same number.
     Lines(Vec<usize>),
+    /// The channels of all of several trunks. The capacity is the size of the smallest. Larger
+    /// trunks keep their size until the capacity reaches it, and then grow with it, so the
+    /// scenario as written is always one of the candidates.
+    Trunks(Vec<SizedTrunk>),
 }
 
 impl SizedResource {
-    /// Returns the resource that limits the site's calls: the trunk if all servers share a single
-    /// one, or the servers' lines if there is no trunk and all servers have equally many. In any
-    /// other case, returns an error message that asks the user what to size.
+    /// Returns the resource that limits the site's calls: the trunks if every server has one, or
+    /// the servers' lines if there is no trunk and all servers have equally many. In any other
+    /// case, returns an error message that asks the user what to size.
     pub(crate) fn from_scenario(scenario: &Scenario) -> Result<Self, String> {
         let servers = 0..scenario.servers.len();
         let lines = |server: usize| scenario.servers[server].lines;
         let example = |name: &str, key: &str, current: u32| {
             format!("specify what to size, such as --choose {name}.{key}=1..{}", 2 * current)
         };
-        match &scenario.trunks[..] {
-            [] if servers.clone().all(|server| lines(server) == lines(0)) => {
+        let without_trunk = servers.clone().find(|it| scenario.trunk_of((*it).into()).is_none());
+        match (&scenario.trunks[..], without_trunk) {
+            ([], _) if servers.clone().all(|server| lines(server) == lines(0)) => {
                 Ok(Self::Lines(servers.collect()))
             }
-            [] => Err(format!(
+            ([], _) => Err(format!(
                 "the servers have different numbers of lines; {}",
                 example(&scenario.servers[0].name, "lines", lines(0))
             )),
-            [_] if servers.clone().all(|server| scenario.trunk_of(server.into()) == Some(0)) => {
-                Ok(Self::Channels(0))
+            ([_], None) => Ok(Self::Channels(0)),
+            (trunks, None) => {
+                let smallest = trunks.iter().map(|trunk| trunk.channels).min();
+                let sized = trunks.iter().map(|trunk| SizedTrunk {
+                    name: trunk.name.clone(),
+                    floor: if Some(trunk.channels) == smallest { 0 } else { trunk.channels },
+                });
+                Ok(Self::Trunks(sized.collect()))
             }
-            [first, ..] => Err(format!(
-                "the servers do not share a single trunk; {}",
+            ([first, ..], Some(server)) => Err(format!(
+                "some servers have a trunk, but {} has none; {}",
+                scenario.servers[server].name,
                 example(&first.name, "channels", first.channels)
             )),
         }
@@ -90,7 +103,9 @@ impl SizedResource {
             }
             _ => self.clone(),
         };
-        if resource.capacity(changed) != self.capacity(baseline) {
+        let sizes = |it: &Scenario| it.trunks.iter().map(|it| it.channels).collect::<Vec<_>>();
+        let resizes_trunk = matches!(self, Self::Trunks(_)) && sizes(changed) != sizes(baseline);
+        if resizes_trunk || resource.capacity(changed) != self.capacity(baseline) {
             let noun = self.noun();
             return Err(format!(
                 "a situation cannot change the number of {noun}, which is the value being sized"
@@ -104,6 +119,7 @@ impl SizedResource {
         match self {
             Self::Channels(trunk) => scenario.trunks[*trunk].channels,
             Self::Lines(servers) => scenario.servers[servers[0]].lines,
+            Self::Trunks(_) => scenario.trunks.iter().map(|it| it.channels).min().unwrap_or(0),
         }
     }
 
@@ -118,6 +134,10 @@ impl SizedResource {
             Self::Lines(servers) => {
                 servers.iter().map(|server| scenario.servers[*server].own_lines).max().unwrap_or(0)
             }
+            Self::Trunks(sized) => {
+                let smallest = scenario.trunks.iter().zip(sized).filter(|(_, it)| it.floor == 0);
+                smallest.map(|(it, _)| it.incoming_only + it.outgoing_only).max().unwrap_or(0)
+            }
         };
         reserved.max(1)
     }
@@ -131,6 +151,11 @@ impl SizedResource {
                     scenario.servers[*server].spec.lines = capacity;
                 }
             }
+            Self::Trunks(sized) => {
+                for (trunk, sized) in scenario.trunks.iter_mut().zip(sized) {
+                    trunk.spec.channels = sized.channels(capacity);
+                }
+            }
         }
     }
 
@@ -139,22 +164,30 @@ impl SizedResource {
         match self {
             Self::Channels(trunk) => scenario.trunk_of(server.into()) == Some(*trunk),
             Self::Lines(servers) => servers.contains(&server),
+            Self::Trunks(_) => scenario.trunk_of(server.into()).is_some(),
         }
     }
 
-    /// Returns the number of servers whose lines are being sized, or 1 for a trunk. Multiplying the
-    /// capacity by this gives the total number of lines or channels.
+    /// Returns the number of servers whose lines are being sized, or 1 for channels.
     pub(crate) const fn server_count(&self) -> u32 {
         match self {
-            Self::Channels(_) => 1,
+            Self::Channels(_) | Self::Trunks(_) => 1,
             Self::Lines(servers) => servers.len() as u32,
+        }
+    }
+
+    /// Returns the number of lines or channels of all sized servers or trunks at `capacity`.
+    pub(crate) fn total(&self, capacity: u32) -> u32 {
+        match self {
+            Self::Trunks(sized) => sized.iter().map(|trunk| trunk.channels(capacity)).sum(),
+            Self::Channels(_) | Self::Lines(_) => capacity * self.server_count(),
         }
     }
 
     /// Returns the plural noun for messages.
     pub(crate) const fn noun(&self) -> &'static str {
         match self {
-            Self::Channels(_) => "channels",
+            Self::Channels(_) | Self::Trunks(_) => "channels",
             Self::Lines(_) => "lines",
         }
     }

@@ -1,61 +1,109 @@
-//! Parses what-if situations, such as "40 % more faxes", "server down at 10:00 for 4 h", "provider
-//! down" or `key=value` overrides, and expands them into scenarios.
+//! Parses what-if situations, such as "40 % more faxes", "fax1 and sip down at 10:00 for 4 h" or
+//! `key=value` overrides, and expands them into scenarios.
 
+use super::failure_sets::{failure_sets, select_parts};
 use crate::experiment::busy_hour::busy_hour;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
-use crate::scenario::{Arrivals, Fault, FaultSchedule, Part, Scenario, Traffic};
+use crate::scenario::{Arrivals, Fault, FaultSchedule, LoadedScenario, Part, Scenario, Traffic};
 use crate::units::{Span, Time};
 
-/// The hint in the error for an unknown situation.
-const EXAMPLES: &str = "use a form such as \"40 % more\", \"server down\", \"server down at 10:00 for 4 h\", \"provider down for \
-                        30 min\" or \"remote.busy=0.2\"";
+/// The error for a situation that cannot be parsed.
+pub(super) const UNKNOWN: &str = "unknown situation; use a form such as \"40 % more\", \"server down\", \
+    \"fax1 and sip down at 10:00 for 4 h\", \"2 servers down\", \"provider down for 30 min\" or \
+    \"remote.busy=0.2\", or join several with \"and\"";
 
 /// Parses `SITUATION` or `SITUATION: TARGET, TARGET`, where a target is a service target such as
 /// `calls.busy <= 2 %`. Returns the situation and the texts of its own targets, if it has any.
 pub(crate) fn parse<'t>(
     text: &'t str,
-    baseline: &Scenario,
+    baseline: &LoadedScenario,
 ) -> Result<(SituationKind, Vec<&'t str>), String> {
     let (description, targets) = text.split_once(": ").unwrap_or((text, ""));
     let targets = targets.split(", ").map(str::trim).filter(|target| !target.is_empty());
     Ok((parse_kind(description.trim(), baseline)?, targets.collect()))
 }
 
-/// Parses a situation without its targets. A change in load is always a `HigherLoad`, with a factor
-/// below 1 for a decrease.
-fn parse_kind(description: &str, baseline: &Scenario) -> Result<SituationKind, String> {
-    if description.contains('=') {
-        return Ok(SituationKind::Overrides(
-            description.split(" and ").map(|option| option.trim().to_owned()).collect(),
-        ));
+/// Parses a situation without its targets: one change, or several that are joined by "and".
+fn parse_kind(description: &str, baseline: &LoadedScenario) -> Result<SituationKind, String> {
+    let (mut overrides, mut factor, mut outage_clauses) = (Vec::new(), None, Vec::new());
+    for clause in description.split(" and ").map(str::trim) {
+        if clause.contains('=') {
+            overrides.push(clause.to_owned());
+        } else if !clause.contains('%') {
+            outage_clauses.push(clause);
+        } else if factor.replace(parse_load_factor(clause).ok_or(UNKNOWN)?).is_some() {
+            return Err("the volume changes twice; give one percentage".to_owned());
+        }
     }
-    let unknown = || format!("unknown situation; {EXAMPLES}");
-    if let Some((percent, rest)) = description.split_once('%') {
-        let percent: f64 = percent.trim().parse().map_err(|_| unknown())?;
-        let factor = match rest.split_whitespace().next() {
-            Some("more") if percent.is_finite() && percent > 0.0 => 1.0 + percent / 100.0,
-            Some("fewer" | "less") if percent > 0.0 && percent < 100.0 => 1.0 - percent / 100.0,
-            _ => return Err(unknown()),
-        };
-        return Ok(SituationKind::HigherLoad(factor));
-    }
-    let mut words =
-        description.split_whitespace().filter(|word| !["a", "one", "the", "is"].contains(word));
-    let outage_target = match words.next() {
-        Some("server") => OutageSubject::EachServer,
-        Some("provider" | "trunk") => OutageSubject::EachTrunk,
-        _ => return Err(unknown()),
+    // Overrides may add servers or move the busy hour, so they apply before the outage is read.
+    let outage = match (&outage_clauses[..], &overrides[..]) {
+        ([], _) => None,
+        (clauses, []) => Some(parse_outage(clauses, baseline)?),
+        (clauses, overrides) => {
+            let changed = baseline.with_overrides(overrides).map_err(|it| it.to_string())?;
+            Some(parse_outage(clauses, &changed)?)
+        }
     };
-    if words.next() != Some("down") {
-        return Err(unknown());
+    let changes = [
+        (!overrides.is_empty()).then_some(SituationKind::Overrides(overrides)),
+        factor.map(SituationKind::HigherLoad),
+        outage.map(SituationKind::Outage),
+    ];
+    let mut changes: Vec<_> = changes.into_iter().flatten().collect();
+    Ok(if changes.len() == 1 { changes.remove(0) } else { SituationKind::Combined(changes) })
+}
+
+/// Parses "40 % more" or "20 % fewer faxes" into a multiple of the volume.
+fn parse_load_factor(clause: &str) -> Option<f64> {
+    let (percent, rest) = clause.split_once('%')?;
+    let percent: f64 = percent.trim().parse().ok()?;
+    // Further words are ignored, but an outage among them must not be.
+    if rest.split_whitespace().any(|word| word == "down") {
+        return None;
     }
+    match rest.split_whitespace().next()? {
+        "more" if percent.is_finite() && percent > 0.0 => Some(1.0 + percent / 100.0),
+        "fewer" | "less" if percent > 0.0 && percent < 100.0 => Some(1.0 - percent / 100.0),
+        _ => None,
+    }
+}
+
+/// Parses the clauses of an outage, such as "fax1, fax2" and "sip down at 10:00". The last one must
+/// contain "down".
+fn parse_outage(clauses: &[&str], loaded: &LoadedScenario) -> Result<OutageSpec, String> {
+    let (mut subjects, mut timing, mut is_complete) = (Vec::new(), None, false);
+    for clause in clauses {
+        let words: Vec<_> = clause.split_whitespace().collect();
+        let down = words.iter().rposition(|word| *word == "down");
+        let subject = words[..down.unwrap_or(words.len())].join(" ");
+        let list = subject.split(',').map(str::trim).filter(|it| !it.is_empty());
+        subjects.extend(list.map(str::to_owned));
+        is_complete = down.is_some();
+        let timing_words = down.map_or(&[][..], |down| &words[down + 1..]);
+        if !timing_words.is_empty() {
+            let parsed = parse_timing(timing_words)?;
+            if *timing.get_or_insert(parsed) != parsed {
+                return Err("the parts of a situation fail together, so give the time once; for \
+                            outages at different times, add [[faults]] to the scenario"
+                    .to_owned());
+            }
+        }
+    }
+    if !is_complete || subjects.is_empty() {
+        return Err(UNKNOWN.to_owned());
+    }
+    let (at, duration) = timing.unwrap_or_default();
+    schedule_outage(select_parts(&subjects, loaded)?, at, duration, &loaded.scenario)
+}
+
+/// Parses the words of "at 10:00 for 4 h" into the time of day and the duration. Either may be
+/// absent.
+fn parse_timing(words: &[&str]) -> Result<(Option<Span>, Option<Span>), String> {
     let (mut at, mut duration) = (None, None);
-    let mut words = words.peekable();
+    let mut words = words.iter().copied().peekable();
     while let Some(word) = words.next() {
         match word {
-            "at" => {
-                at = Some(parse_time_of_day(words.next().unwrap_or_default()).ok_or_else(unknown)?);
-            }
+            "at" => at = Some(words.next().and_then(parse_time_of_day).ok_or(UNKNOWN)?),
             "for" => {
                 let mut text = words.next().unwrap_or_default().to_owned();
                 while let Some(continuation) = words.next_if(|word| *word != "at") {
@@ -63,10 +111,10 @@ fn parse_kind(description: &str, baseline: &Scenario) -> Result<SituationKind, S
                 }
                 duration = Some(text.parse::<Span>().map_err(|error| error.explain::<Span>())?);
             }
-            _ => return Err(unknown()),
+            _ => return Err(UNKNOWN.to_owned()),
         }
     }
-    schedule_outage(outage_target, at, duration, baseline).map(SituationKind::Outage)
+    Ok((at, duration))
 }
 
 /// Parses a time such as "10:00" into the time since midnight.
@@ -121,8 +169,8 @@ pub(crate) fn schedule_outage(
 #[derive(Clone, Debug)]
 pub(super) struct Case {
     pub(super) scenario: Scenario,
-    /// The server, trunk or other component that fails in this case, if the situation is an outage.
-    pub(super) failed: Option<Part>,
+    /// The parts that fail in this case. Empty unless the situation has an outage.
+    pub(super) failed: Vec<Part>,
 }
 
 /// Returns whether `traffic` has an arrival rate that can be scaled.
@@ -130,56 +178,43 @@ pub(super) const fn has_rate(traffic: &Traffic) -> bool {
     matches!(traffic.arrivals, Arrivals::Poisson { .. })
 }
 
-/// Returns the cases of a situation: one for each server or trunk that can fail in it, or else a
-/// single case.
+/// Returns the cases of a situation: one for each set of parts that can fail in it, or else a
+/// single case. `scenario` must already have the situation's overrides.
 pub(super) fn expand_cases(
     kind: &SituationKind,
     mut scenario: Scenario,
 ) -> Result<Vec<Case>, String> {
-    let OutageSpec { part: outage_target, at, duration, .. } = match kind {
-        SituationKind::Outage(outage) => outage,
-        SituationKind::Baseline | SituationKind::BusyDay(_) | SituationKind::Overrides(_) => {
-            return Ok(vec![Case { scenario, failed: None }]);
+    for change in kind.changes() {
+        let SituationKind::HigherLoad(factor) = change else { continue };
+        if let Some(unscalable) = scenario.traffic.iter().find(|it| it.active && !has_rate(it)) {
+            return Err(format!(
+                "the traffic {} has no `rate` that could be scaled; `faxsim new --from-log` turns a log into a \
+                 model with rates",
+                unscalable.name
+            ));
         }
-        SituationKind::HigherLoad(factor) => {
-            if let Some(unscalable) = scenario.traffic.iter().find(|it| it.active && !has_rate(it))
-            {
-                return Err(format!(
-                    "the traffic {} has no `rate` that could be scaled; `faxsim new --from-log` turns a log into a \
-                     model with rates",
-                    unscalable.name
-                ));
-            }
-            scenario.load *= factor;
-            return Ok(vec![Case { scenario, failed: None }]);
-        }
-    };
-    let parts: Vec<_> = match outage_target {
-        OutageSubject::Scripted(component) => {
-            return Ok(vec![Case { scenario, failed: Some(component.part) }]);
-        }
-        OutageSubject::EachServer => {
-            (0..scenario.servers.len()).map(|it| Part::Server(it.into())).collect()
-        }
-        OutageSubject::EachTrunk => {
-            (0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())).collect()
-        }
-    };
-    if parts.is_empty() {
-        return Err("the scenario has no trunk that could fail; add [trunks.NAME]".to_owned());
+        scenario.load *= factor;
     }
-    let case_with_failed = |part: Part| {
+    let Some(OutageSpec { part: subject, at, duration, .. }) = kind.outage() else {
+        return Ok(vec![Case { scenario, failed: Vec::new() }]);
+    };
+    if let OutageSubject::Scripted(component) = subject {
+        return Ok(vec![Case { scenario, failed: vec![component.part] }]);
+    }
+    let case_with_failed = |failed: Vec<Part>| {
         let mut scenario = scenario.clone();
-        scenario.faults.push(Fault {
-            name: format!("{} stops", part.owner(&scenario)),
+        // Faults of the same name are one failure, which one crew repairs.
+        let name = format!("{} stops", failed[0].owner(&scenario));
+        scenario.faults.extend(failed.iter().map(|&part| Fault {
+            name: name.clone(),
             part,
             active: true,
             when: FaultSchedule::At { instants: vec![*at], repair_after: *duration },
             lines: 1,
             hangs: false,
             slows_to: None,
-        });
-        Case { scenario, failed: Some(part) }
+        }));
+        Case { scenario, failed }
     };
-    Ok(parts.into_iter().map(case_with_failed).collect())
+    Ok(failure_sets(subject, &scenario)?.into_iter().map(case_with_failed).collect())
 }

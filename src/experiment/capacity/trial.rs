@@ -119,7 +119,7 @@ impl Situation {
             .unwrap_or(DEFAULT_DEADLINE);
         let scope = ObservationScope {
             window,
-            failed_part: self.cases[run.case].failed,
+            failed_parts: self.cases[run.case].failed.clone(),
             day_start: self.day_start,
             deadline,
         };
@@ -134,10 +134,10 @@ impl Situation {
         Some(observer.finish(scenario.measured_window().until, values))
     }
 
-    /// Returns the component that is down in the case at index `case`, if any.
-    pub(super) fn failed_part(&self, case: usize) -> Option<Component> {
+    /// Returns the components that are down in the case at index `case`, if any.
+    pub(super) fn failed_part(&self, case: usize) -> Option<Vec<Component>> {
         let Case { scenario, failed } = &self.cases[case];
-        failed.map(|part| scenario.component(part))
+        (!failed.is_empty()).then(|| failed.iter().map(|part| scenario.component(*part)).collect())
     }
 }
 
@@ -342,7 +342,7 @@ impl<'s> Trial<'s> {
             Counter::WAITS.into_iter().max_by(|a, b| counts.get(*a).total_cmp(&counts.get(*b)))?;
         let (_, scenario) = &self.cases[0];
         let total_capacity =
-            self.situation.resource.as_ref().map(|it| it.capacity(scenario) * it.server_count());
+            self.situation.resource.as_ref().map(|it| it.total(it.capacity(scenario)));
         // The first value of `peak_use` is the highest hourly mean of the lines or channels in use.
         let is_saturated = total_capacity
             .is_some_and(|total| assessment.peak_use()[0] >= SATURATED * f64::from(total));

@@ -2,7 +2,7 @@
 //! lines or channels), and a table of nearby capacities.
 
 use super::target::spell_out_span;
-use super::{format_approx, format_capacity, format_money};
+use super::{capacity_scope, format_approx, format_capacity, format_money};
 use crate::record::capacity::{CapacityPlan, CostAnalysis, CostEstimate};
 
 /// Returns a sentence that names the number of lines or channels with the lowest total cost. If the
@@ -35,9 +35,9 @@ pub(crate) fn heading(costs: &CostAnalysis) -> String {
 /// Returns the column headings of the cost table.
 pub(crate) fn columns(plan: &CapacityPlan) -> [String; 5] {
     let noun = plan.resource;
-    let per_server = if plan.servers > 1 { " per server" } else { "" };
+    let scope = capacity_scope(plan);
     let cost_heading = format!("cost of {noun}");
-    [&format!("{noun}{per_server}"), &cost_heading, "lost faxes", "cost of lost faxes", "total"]
+    [&format!("{noun}{scope}"), &cost_heading, "lost faxes", "cost of lost faxes", "total"]
         .map(str::to_owned)
 }
 

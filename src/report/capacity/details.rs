@@ -6,16 +6,17 @@
 //! current capacity meets the targets. Figures for a situation describe its worst case at the
 //! current capacity.
 
-use super::{RunClock, TargetLabels, days, format_approx, rate_period, spell_out_span};
+use super::{
+    RunClock, TargetLabels, days, format_approx, name_parts, rate_period, spell_out_span, trunks,
+};
 use crate::record::capacity::{
-    Assessment, CapacityPlan, Counter, Headroom, OutageSubject, PlanningInput, SituationKind,
-    SituationResult, TargetResult,
+    Assessment, CapacityPlan, Counter, Headroom, PlanningInput, SituationKind, SituationResult,
+    TargetResult,
 };
 use crate::record::causes::FailureReason;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
-use crate::report::headline::component_name;
 
 /// The smallest fraction of calls worth mentioning.
 const MIN_REPORTED_FRACTION: f64 = 0.005;
@@ -39,6 +40,7 @@ pub(crate) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Str
     if let SituationKind::BusyDay(factor) = situation.kind {
         notes.push(days::define_busy_day(factor));
     }
+    notes.extend(trunks::notes(plan, situation));
     notes.extend(unsent_fax_notes(assessment));
     if situation.kind == SituationKind::Baseline {
         let call_blocking =
@@ -66,10 +68,11 @@ pub(crate) fn outage_notes(
 ) -> Vec<String> {
     let Assessment { failed_part, busy_hours, counts, .. } = assessment;
     let mut sentences = Vec::new();
-    if let (Some(part), Some(OutageSubject::EachServer | OutageSubject::EachTrunk)) =
-        (failed_part, kind.outage().map(|it| &it.part))
+    if let Some(parts) = failed_part
+        && kind.outage().is_some_and(|outage| outage.part.has_worst_case())
     {
-        sentences.push(format!("Worst case: {} fails.", component_name(part)));
+        let verb = if parts.len() == 1 { "fails" } else { "fail" };
+        sentences.push(format!("Worst case: {} {verb}.", name_parts(parts)));
     }
     let hours: Vec<_> = busy_hours.iter().map(|hour| clock.format_window(*hour)).collect();
     sentences.push(match &hours[..] {
@@ -242,8 +245,9 @@ pub(crate) fn describe_main_wait(situation: &SituationResult) -> Option<String> 
     let Assessment { counts, main_wait, failed_part, .. } = &situation.at_current_capacity;
     (counts.get(Counter::OutboundOffered) > 0.0).then(|| match (main_wait, failed_part) {
         (None, _) => "Outgoing faxes rarely have to wait".to_owned(),
-        (Some(Counter::WaitedForOutage), Some(part)) => {
-            format!("Outgoing faxes mostly wait because {} is down", component_name(part))
+        (Some(Counter::WaitedForOutage), Some(parts)) => {
+            let verb = if parts.len() == 1 { "is" } else { "are" };
+            format!("Outgoing faxes mostly wait because {} {verb} down", name_parts(parts))
         }
         (Some(Counter::WaitedForOutage), None) => {
             "Outgoing faxes mostly wait because of an outage".to_owned()

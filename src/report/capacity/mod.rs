@@ -9,6 +9,7 @@
 //!   capacity does not help.
 //! - `details`: the figures that support a verdict, such as lost faxes, waits and headroom.
 //! - `days`: the average day and the busy day.
+//! - `trunks`: the meaning of a capacity if there are several trunks.
 //! - `target` and `costs`: labels for targets and prices.
 //! - `terminal`: the plain-text layout for the console.
 
@@ -17,6 +18,7 @@ pub(crate) mod days;
 pub(crate) mod details;
 mod target;
 mod terminal;
+pub(crate) mod trunks;
 pub(crate) mod verdict;
 
 use self::target::format_percent;
@@ -25,8 +27,10 @@ pub(crate) use self::terminal::render_text;
 use super::format::{self, capitalise};
 use super::headline::component_name;
 use crate::record::capacity::{
-    CapacityPlan, CostAnalysis, OutageSpec, OutageSubject, SituationKind, SituationResult,
+    CapacityPlan, CostAnalysis, OutageSpec, OutageSubject, PartSelection, SituationKind,
+    SituationResult,
 };
+use crate::record::findings::Component;
 use crate::record::window::Window;
 use crate::units::{Span, Time};
 
@@ -68,10 +72,24 @@ fn format_money(amount: f64, highest: f64) -> String {
 fn format_capacity(plan: &CapacityPlan, count: u32) -> String {
     let noun = plan.resource;
     let noun = if count == 1 { noun.trim_end_matches('s') } else { noun };
-    match plan.servers {
-        1 => format!("{count} {noun}"),
-        _ => format!("{count} {noun} per server"),
+    format!("{count} {noun}{}", capacity_scope(plan))
+}
+
+/// Returns the words that follow a capacity to say where it applies, such as " per server". Empty
+/// if the capacity is a total.
+pub(crate) fn capacity_scope(plan: &CapacityPlan) -> String {
+    match &plan.trunks[..] {
+        [] if plan.servers > 1 => " per server".to_owned(),
+        [] => String::new(),
+        [trunk] => format!(" on {}", trunk.name),
+        trunks if trunks.iter().all(|trunk| trunk.floor == 0) => " per trunk".to_owned(),
+        _ => " on the smallest trunk".to_owned(),
     }
+}
+
+/// Names `parts` in a sentence, such as "server fax1 and trunk sip".
+fn name_parts(parts: &[Component]) -> String {
+    format::join_with_and(&parts.iter().map(component_name).collect::<Vec<_>>())
 }
 
 const fn is_or_are(count: u32) -> &'static str {
@@ -123,24 +141,38 @@ pub(crate) fn situation_label(plan: &CapacityPlan, situation: &SituationResult) 
         SituationKind::Baseline if plan.busy_day_factor.is_some() => {
             ["Average over all days".to_owned(), String::new()]
         }
-        SituationKind::BusyDay(factor) => ["Busy day".to_owned(), days::describe_excess(*factor)],
-        SituationKind::Baseline => ["Baseline".to_owned(), String::new()],
         SituationKind::HigherLoad(_) => [
             capitalise(&describe_change(&situation.kind)),
             format_volume_without_noun(plan, situation),
         ],
-        SituationKind::Outage(OutageSpec { part, window, .. }) => {
-            let [from, until] =
-                [window.from, window.until].map(|at| RunClock::for_plan(plan).format_instant(at));
-            let name = match part {
-                OutageSubject::EachServer => "Server outage".to_owned(),
-                OutageSubject::EachTrunk => "Carrier outage".to_owned(),
-                OutageSubject::Scripted(_) => capitalise(&describe_change(&situation.kind)),
-            };
-            [name, format!("{from} to {until}")]
-        }
-        SituationKind::Overrides(overrides) => [overrides.join(", "), String::new()],
+        kind => kind_label(RunClock::for_plan(plan), kind),
     }
+}
+
+/// Like [`situation_label`], but without the details that only a capacity plan has.
+fn kind_label(clock: RunClock, kind: &SituationKind) -> [String; 2] {
+    let name = match kind {
+        SituationKind::BusyDay(factor) => {
+            return ["Busy day".to_owned(), days::describe_excess(*factor)];
+        }
+        SituationKind::Baseline => "Baseline".to_owned(),
+        SituationKind::Overrides(overrides) => overrides.join(", "),
+        SituationKind::Outage(OutageSpec { part: OutageSubject::EachServer, .. }) => {
+            "Server outage".to_owned()
+        }
+        SituationKind::Outage(OutageSpec { part: OutageSubject::EachTrunk, .. }) => {
+            "Carrier outage".to_owned()
+        }
+        SituationKind::Outage(OutageSpec { part: OutageSubject::Scripted(_), .. }) => {
+            capitalise(&describe_change(kind))
+        }
+        // These start with a number, or with a name whose case must not change.
+        _ => describe_change(kind),
+    };
+    let times = kind.outage().map(|OutageSpec { window, .. }| {
+        format!("{} to {}", clock.format_instant(window.from), clock.format_instant(window.until))
+    });
+    [name, times.unwrap_or_default()]
 }
 
 /// Returns both texts of `situation_label` on one line.
@@ -179,7 +211,7 @@ fn format_volume_without_noun(plan: &CapacityPlan, situation: &SituationResult) 
 }
 
 /// Describes how a situation differs from the baseline.
-fn describe_change(kind: &SituationKind) -> String {
+pub(crate) fn describe_change(kind: &SituationKind) -> String {
     match kind {
         SituationKind::Baseline => "the baseline".to_owned(),
         SituationKind::BusyDay(_) => "a busy day".to_owned(),
@@ -198,21 +230,36 @@ fn describe_change(kind: &SituationKind) -> String {
         SituationKind::Outage(OutageSpec { part: OutageSubject::Scripted(part), .. }) => {
             format!("{} down", component_name(part))
         }
+        SituationKind::Outage(OutageSpec { part: OutageSubject::Selection(selection), .. }) => {
+            format!("{} down", describe_selection(selection))
+        }
         SituationKind::Overrides(overrides) => overrides.join(" and "),
+        SituationKind::Combined(changes) => {
+            format::join_with_and(&changes.iter().map(describe_change).collect::<Vec<_>>())
+        }
     }
+}
+
+/// Returns a phrase such as "fax1, sip and 2 servers".
+fn describe_selection(PartSelection { names, servers, trunks, .. }: &PartSelection) -> String {
+    let counted = [(*servers, "server"), (*trunks, "trunk")].map(|(count, noun)| match count {
+        0 => None,
+        1 => Some(format!("a {noun}")),
+        _ => Some(format!("{count} {noun}s")),
+    });
+    let subjects: Vec<_> = names.iter().cloned().chain(counted.into_iter().flatten()).collect();
+    format::join_with_and(&subjects)
 }
 
 /// Describes a situation as a phrase, such as "with a server down from 10:00 to 14:00".
 pub(crate) fn describe_condition(clock: RunClock, kind: &SituationKind) -> String {
-    match kind {
-        SituationKind::Baseline => "in the baseline".to_owned(),
-        SituationKind::BusyDay(_) => format!("on {}", describe_change(kind)),
-        SituationKind::Outage(outage) => {
+    match (kind, kind.outage()) {
+        (SituationKind::Baseline, _) => "in the baseline".to_owned(),
+        (SituationKind::BusyDay(_), _) => format!("on {}", describe_change(kind)),
+        (_, Some(outage)) => {
             format!("with {} {}", describe_change(kind), clock.format_window(outage.window))
         }
-        SituationKind::HigherLoad(_) | SituationKind::Overrides(_) => {
-            format!("with {}", describe_change(kind))
-        }
+        (_, None) => format!("with {}", describe_change(kind)),
     }
 }
 

@@ -7,7 +7,8 @@ use std::fmt::Write as _;
 use anstyle::Style;
 
 use super::{
-    TargetLabels, costs, details, format_approx, has_baseline_targets, situation_name, verdict,
+    TargetLabels, capacity_scope, costs, details, format_approx, has_baseline_targets,
+    situation_name, verdict,
 };
 use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult, TargetResult};
 use crate::report::text_table::render_table;
@@ -74,7 +75,9 @@ fn situation_table(plan: &CapacityPlan) -> String {
         let needed = if difference.is_empty() { needed } else { format!("{needed}, {difference}") };
         [situation_name(plan, situation), needed].into_iter().chain(values).collect()
     });
-    let columns = ["", plan.resource].into_iter().chain(headings.iter().map(String::as_str));
+    let scope = if plan.trunks.is_empty() { String::new() } else { capacity_scope(plan) };
+    let resource = format!("{}{scope}", plan.resource);
+    let columns = ["", &resource].into_iter().chain(headings.iter().map(String::as_str));
     // The closure selects the columns to align to the right.
     render_table(columns, |column| column > 1, rows, None)
 }
@@ -96,7 +99,11 @@ fn situation_notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Stri
     }
     notes.extend(details::describe_peak_hours(plan).map(|peak_hours| {
         let [mean_in_use, max_in_use] = situation.at_current_capacity.peak_use().map(format_approx);
-        let scope = if plan.servers > 1 { ", across all servers" } else { "" };
+        let scope = match (plan.servers, plan.trunks.len()) {
+            (2.., _) => ", across all servers",
+            (_, 2..) => ", across all trunks",
+            _ => "",
+        };
         let noun =
             if mean_in_use == "1" { plan.resource.trim_end_matches('s') } else { plan.resource };
         format!(

@@ -4,7 +4,8 @@
 //! outage.
 
 use super::{
-    RunClock, TargetLabels, costs, describe_condition, format_capacity, format_volume, is_or_are,
+    RunClock, TargetLabels, capacity_scope, costs, describe_condition, format_capacity,
+    format_volume, is_or_are, name_parts,
 };
 use crate::record::capacity::{
     Assessment, BlindSpot, Bottleneck, CapacityPlan, Remedy, RequiredCapacity, SituationKind,
@@ -253,7 +254,7 @@ fn describe_remedy(
                 "{description}, and then {} {}{} are needed",
                 format_range(range),
                 plan.resource,
-                if plan.servers > 1 { " per server" } else { "" }
+                capacity_scope(plan)
             )
         }
         Bottleneck::Lines(_) => {
@@ -323,8 +324,9 @@ pub(crate) fn blind_spot_warnings(
 ) -> Vec<String> {
     let sentence = |BlindSpot { metric, fraction, window, failed_part }: &BlindSpot| {
         let context = match (kind, failed_part, window) {
-            (SituationKind::Outage(_), Some(part), Some(window)) => {
-                format!("with {} down {}", component_name(part), clock.format_window(*window))
+            (SituationKind::Combined(_), Some(_), _) => describe_condition(clock, kind),
+            (SituationKind::Outage(_), Some(parts), Some(window)) => {
+                format!("with {} down {}", name_parts(parts), clock.format_window(*window))
             }
             (_, _, Some(window)) => {
                 format!(

@@ -5,17 +5,21 @@ use serde_json::{Value as Json, json};
 use super::{interval_json, pretty_print, round_portably};
 use crate::record::capacity::{
     Assessment, BlindSpot, Bottleneck, BusyDaySizing, CapacityPlan, CostAnalysis, Counter,
-    Headroom, PlanningInput, Remedy, RequiredCapacity, SituationKind, SituationResult,
-    TargetResult,
+    FailedParts, Headroom, OutageSubject, PlanningInput, Remedy, RequiredCapacity, SituationKind,
+    SituationResult, TargetResult,
 };
 use crate::record::findings::Component;
 use crate::record::revision::REVISION;
 use crate::record::sizing::{Sizing, SizingTrial, TargetVerdict};
 use crate::record::window::Window;
+use crate::report::capacity::describe_change;
 
 /// Renders the capacity assessment of a scenario's lines or channels in each situation. A situation
 /// is the scenario as written (the baseline) or a variant of it, such as one with an outage.
 pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
+    let channels_by_trunk = |capacity: u32| {
+        plan.trunks.iter().map(|it| (it.name.clone(), it.channels(capacity))).collect::<Json>()
+    };
     let situation_with_capacity_json = |situation: &SituationResult| {
         let mut object = situation_json(
             &situation.kind,
@@ -23,6 +27,10 @@ pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
             situation.remedy.as_ref().map(|it| &it.bottleneck),
         );
         object["needed"] = required_capacity_json(&situation.needed);
+        if !plan.trunks.is_empty() {
+            object["needed"]["trunks"] =
+                json!(situation.needed.min_sufficient.map(channels_by_trunk));
+        }
         object["headroom"] = situation.headroom.iter().map(headroom_json).collect();
         // A remedy is the change that is needed when more lines or channels do not help.
         if let Some(Remedy {
@@ -42,7 +50,7 @@ pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
     let (busy_day, situations): (Vec<_>, Vec<_>) =
         plan.situations.iter().partition(|it| matches!(it.kind, SituationKind::BusyDay(_)));
     let busy_day = busy_day.first().map(|it| situation_with_capacity_json(it));
-    let findings = json!({
+    let mut findings = json!({
         "revision": REVISION,
         "resource": plan.resource,
         "capacity": plan.current,
@@ -51,6 +59,9 @@ pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
         "formula": formula.map(|it| json!({ "name": it.name, "erlangs": round_portably(it.erlangs()), "needed": it.required })),
         "costs": plan.costs.as_ref().map(costs_json),
     });
+    if !plan.trunks.is_empty() {
+        findings["trunks"] = channels_by_trunk(plan.current);
+    }
     finish(findings, busy_day, &plan.caveats)
 }
 
@@ -138,26 +149,44 @@ fn situation_json(
     ];
     let counts =
         counts.map(|(name, counter)| (name, round_portably(assessment.counts.get(counter))));
-    json!({
+    let mut object = json!({
         "kind": match kind {
             SituationKind::Baseline => "baseline",
             SituationKind::HigherLoad(_) => "load",
             SituationKind::BusyDay(_) => "busy_day",
             SituationKind::Outage(_) => "outage",
             SituationKind::Overrides(_) => "change",
+            SituationKind::Combined(_) => "combined",
         },
         "verdict": verdict_name(assessment.verdict),
-        "load_factor": if let SituationKind::HigherLoad(factor) | SituationKind::BusyDay(factor) = kind { Some(round_portably(*factor)) } else { None },
-        "set": if let SituationKind::Overrides(overrides) = kind { Some(overrides) } else { None },
+        "load_factor": kind.load_factor().map(round_portably),
+        "set": kind.overrides(),
         "window_s": kind.outage().map(|outage| window_json(outage.window)),
         "busy_hours_s": assessment.busy_hours.iter().copied().map(window_json).collect::<Json>(),
-        "failed_part": assessment.failed_part.as_ref().map(Component::path),
+        "failed_part": null,
         "runs": assessment.runs,
         "targets": assessment.targets.iter().map(target_json).collect::<Json>(),
         "blind_spots": assessment.blind_spots.iter().map(blind_spot_json).collect::<Json>(),
         "counts": counts.into_iter().collect::<Json>(),
         "remedy": bottleneck.map(bottleneck_json),
-    })
+    });
+    // The other fields identify any other situation.
+    let has_selection =
+        kind.outage().is_some_and(|it| matches!(it.part, OutageSubject::Selection(_)));
+    if has_selection || kind.changes().len() > 1 {
+        object["name"] = json!(describe_change(kind));
+    }
+    with_failed_parts(object, assessment.failed_part.as_ref())
+}
+
+/// Sets `failed_part` in `object` if one part is down, or adds `failed_parts` if several are.
+fn with_failed_parts(mut object: Json, failed: Option<&FailedParts>) -> Json {
+    match failed.map(Vec::as_slice) {
+        None => {}
+        Some([part]) => object["failed_part"] = json!(part.path()),
+        Some(parts) => object["failed_parts"] = parts.iter().map(Component::path).collect(),
+    }
+    object
 }
 
 /// Returns a time window as `[start, end]`, in seconds since the start of the run.
@@ -166,28 +195,30 @@ fn window_json(Window { from, until }: Window) -> Json {
 }
 
 fn target_json(result: &TargetResult) -> Json {
-    json!({
+    let object = json!({
         "target": format!("{} {}", result.target.metric, result.target.text),
         "verdict": result.applies.then_some(verdict_name(result.verdict)),
         "metric": result.metric,
         "window_s": result.window.map(window_json),
-        "failed_part": result.failed_part.as_ref().map(Component::path),
+        "failed_part": null,
         "mean": result.mean.map(|it| round_portably(it.value)),
         "interval": interval_json(result.mean.and_then(|it| it.interval)),
         "margin": result.margin.map(round_portably),
-    })
+    });
+    with_failed_parts(object, result.failed_part.as_ref())
 }
 
 /// Renders a blind spot: poor service that none of the user's targets measures.
 fn blind_spot_json(spot: &BlindSpot) -> Json {
-    json!({
+    let object = json!({
         "metric": spot.metric,
         // `spot.fraction` is the fraction of calls or faxes that were served poorly. The metric
         // measures the successful ones, so it is the complement.
         "mean": round_portably(1.0 - spot.fraction),
         "window_s": spot.window.map(window_json),
-        "failed_part": spot.failed_part.as_ref().map(Component::path),
-    })
+        "failed_part": null,
+    });
+    with_failed_parts(object, spot.failed_part.as_ref())
 }
 
 fn bottleneck_json(bottleneck: &Bottleneck) -> Json {

@@ -24,8 +24,8 @@ use crate::report::capacity::details::{
 };
 use crate::report::capacity::verdict::{describe_needed, headline, warnings};
 use crate::report::capacity::{
-    TargetLabels, costs, format_approx, format_questions, format_volume, has_baseline_targets,
-    situation_label, situation_name, spell_out_span,
+    TargetLabels, capacity_scope, costs, format_approx, format_questions, format_volume,
+    has_baseline_targets, situation_label, situation_name, spell_out_span, trunks,
 };
 use crate::report::format::{self, capitalise};
 use crate::report::origin::Command;
@@ -91,12 +91,8 @@ pub(crate) fn html(
     };
     let head = html! { style { (PreEscaped(STYLE)) } };
     let current = plan.current;
-    let per_server = if plan.servers > 1 { " per server" } else { "" };
-    render_page_with_head(
-        &format!("Are {current} {resource}{per_server} enough? {title}"),
-        &head,
-        &body,
-    )
+    let scope = capacity_scope(plan);
+    render_page_with_head(&format!("Are {current} {resource}{scope} enough? {title}"), &head, &body)
 }
 
 /// Encodes `text` as a `data:` URL.
@@ -128,7 +124,7 @@ fn situations_table(plan: &CapacityPlan) -> Markup {
             thead { tr {
                 td {}
                 th scope="col" {
-                    (capitalise(resource)) " needed " (legend_swatch("need")) " and to spare " (legend_swatch("spare"))
+                    (capitalise(resource)) @if !plan.trunks.is_empty() { (capacity_scope(plan)) } " needed " (legend_swatch("need")) " and to spare " (legend_swatch("spare"))
                     @if max_needed > plan.current { ", too few " (legend_swatch("miss")) }
                 }
                 @for result in targets {
@@ -314,11 +310,7 @@ pub(super) fn target_chart(plan: &CapacityPlan) -> Markup {
         "1" => "Mean".to_owned(),
         unit => format!("Mean ({unit})"),
     };
-    let x_title = if plan.servers > 1 {
-        format!("{} per server", capitalise(resource))
-    } else {
-        capitalise(resource)
-    };
+    let x_title = capitalise(resource) + &capacity_scope(plan);
     let format_tick = |value: f64| {
         if is_fraction {
             format!("{}", round_to_thousandths(value * 100.0))
@@ -413,7 +405,7 @@ pub(super) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
         return None;
     }
     let resource = plan.resource;
-    let total_capacity = f64::from(plan.current * plan.servers);
+    let total_capacity = f64::from(trunks::current_total(plan));
     let y_max = baseline.in_use.iter().map(|hour| hour[1]).fold(total_capacity, f64::max);
     let tick_step = round_up_to_1_2_5(y_max / 3.0, 1.0);
     let x = |hour: f64| {

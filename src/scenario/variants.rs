@@ -1,0 +1,34 @@
+//! Derives variants of a loaded scenario, so that names on the command line mean exactly what they
+//! would mean in its file.
+
+use super::logs::LogCache;
+use super::root::RootTable;
+use super::section::Section as _;
+use super::tree::{Node, Value, quote_string};
+use super::{LoadedScenario, Overrides, Part, ScenarioError, build_reader, groups, parse};
+
+impl LoadedScenario {
+    /// Loads the scenario again with the further `--set` options in `set`.
+    pub(crate) fn with_overrides(&self, set: &[String]) -> Result<Self, ScenarioError> {
+        let set = self.source.set_options.iter().chain(set).cloned().collect();
+        parse(&self.source.name, self.text(), &Overrides { seed: None, set })
+    }
+
+    /// Returns the parts that a `[[faults]]` table with `part = name` takes down: one, or all the
+    /// members of a group.
+    pub(crate) fn parts_named(&self, name: &str) -> Result<Vec<Part>, ScenarioError> {
+        let mut root = self.root().clone();
+        let mut faults = root.get("faults").cloned().unwrap_or_else(|| Node::parse_default("[]"));
+        if let Value::List(faults) = &mut faults.value {
+            let part = quote_string(name);
+            let fault = format!(r#"{{ name = "part-lookup", part = {part}, at = "0 s" }}"#);
+            faults.push(Node::parse_default(&fault));
+        }
+        root.set("faults", faults);
+        let (expanded, groups) = groups::expand(&root);
+        let logs = LogCache::default();
+        let reader = build_reader(&self.source, &expanded, groups, &logs)?;
+        let faults = RootTable::read(&expanded, &reader)?.faults;
+        Ok(faults.iter().skip(self.scenario.faults.len()).map(|fault| fault.part).collect())
+    }
+}
