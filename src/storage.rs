@@ -135,6 +135,7 @@ impl Storage {
     }
 
     /// Returns whether a document of `job` is stored, even in part, or is being received.
+    #[inline]
     pub fn has_or_is_receiving(&self, job: JobId) -> bool {
         let is_receiving = || {
             let mut incoming = self.incoming.range((job, None)..=(job, Some(ServerId(u32::MAX))));

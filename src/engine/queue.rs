@@ -2,7 +2,9 @@
 //! insertion, except that priority events precede all others at the same time.
 //!
 //! The queue is a radix heap (Ahuja, Mehlhorn, Orlin, Tarjan 1990) keyed by nanoseconds of
-//! simulated time. It therefore requires that no event is scheduled in the past.
+//! simulated time. It therefore requires that no event is scheduled in the past. Once the
+//! earliest bucket is small, it is sorted instead of being split further, as in a ladder queue
+//! (Tang, Goh, Thng 2005).
 
 use std::collections::VecDeque;
 
@@ -29,6 +31,12 @@ const MIN_CANCELLED_FOR_SWEEP: usize = 64;
 /// The number of buckets, one for each bit of a time. See `EventQueue::later`.
 const BUCKETS: usize = 64;
 
+/// The largest bucket that is sorted rather than split.
+const MAX_BUCKET_TO_SORT: usize = 16;
+
+/// The length at which `EventQueue::sorted` is given up, because insertion takes linear time.
+const MAX_SORTED: usize = 32;
+
 #[derive(Clone, Copy, Debug)]
 struct Entry<E> {
     /// The event's time, in nanoseconds.
@@ -36,6 +44,13 @@ struct Entry<E> {
     key: EventKey,
     has_priority: bool,
     event: E,
+}
+
+impl<E> Entry<E> {
+    /// Returns whether this entry must be popped before `other`, which was pushed earlier.
+    const fn overtakes(&self, other: &Self) -> bool {
+        self.at < other.at || (self.at == other.at && self.has_priority && !other.has_priority)
+    }
 }
 
 /// The pending events and the current time, which is the time of the last event popped. Events are
@@ -51,12 +66,19 @@ struct Entry<E> {
 /// An entry is in the bucket of the highest bit in which its time differs from `now`, so all
 /// entries with the same time are always in the same bucket. Pushes append to a bucket. When a
 /// bucket is redistributed, it is read from front to back, and the lower buckets that receive its
-/// entries start out empty. Two entries with the same time therefore never overtake each other.
+/// entries start out empty. Sorting a bucket is stable. Two entries with the same time therefore
+/// never overtake each other.
 #[derive(Clone, Debug)]
 pub struct EventQueue<E> {
     /// The current time, in nanoseconds.
     now: u64,
-    /// Entries due at `now`: priority entries at index 0, all others at index 1.
+    /// The entries whose time, XORed with `now`, is below `sorted_span`, latest first.
+    sorted: Vec<Entry<E>>,
+    /// The width in nanoseconds of the bucket that was sorted last, or zero while `sorted` is not
+    /// in use.
+    sorted_span: u64,
+    /// Entries due at `now` while `sorted` is not in use: priority entries at index 0, all others
+    /// at index 1.
     due: [VecDeque<Entry<E>>; 2],
     /// The buckets of entries due after `now`. An entry is in `later[b]` if `b` is the highest bit
     /// in which its time differs from `now`.
@@ -68,7 +90,7 @@ pub struct EventQueue<E> {
     free_slots: Vec<u32>,
     /// The number of pending entries that have not been cancelled.
     live_count: usize,
-    /// The number of cancelled entries still stored in `due` or `later`.
+    /// The number of cancelled entries still stored.
     cancelled_count: usize,
 }
 
@@ -77,6 +99,8 @@ impl<E: Copy> EventQueue<E> {
     pub fn new() -> Self {
         Self {
             now: 0,
+            sorted: Vec::new(),
+            sorted_span: 0,
             due: [const { VecDeque::new() }; 2],
             later: [const { Vec::new() }; BUCKETS],
             occupied: 0,
@@ -122,14 +146,18 @@ impl<E: Copy> EventQueue<E> {
         key
     }
 
+    #[inline]
     fn new_key(&mut self) -> EventKey {
-        let slot = self.free_slots.pop().unwrap_or_else(|| {
-            let slot = u32::try_from(self.generations.len()).expect("fewer than 2^32 slots");
-            assert!(slot != NO_SLOT, "too many cancellable events pending");
-            self.generations.push(0);
-            slot
-        });
+        let slot = self.free_slots.pop().unwrap_or_else(|| self.add_slot());
         EventKey { slot, generation: self.generations[slot as usize] }
+    }
+
+    #[cold]
+    fn add_slot(&mut self) -> u32 {
+        let slot = u32::try_from(self.generations.len()).expect("fewer than 2^32 slots");
+        assert!(slot != NO_SLOT, "too many cancellable events pending");
+        self.generations.push(0);
+        slot
     }
 
     /// Cancels the event identified by `key`. Returns whether the event was still pending.
@@ -149,38 +177,92 @@ impl<E: Copy> EventQueue<E> {
 
     /// Pops the earliest event if it is due at or before `limit`, and advances the clock to its
     /// time. Otherwise leaves the clock unchanged.
+    #[inline]
     pub fn pop_until(&mut self, limit: Time) -> Option<(Time, E)> {
         let limit = limit.as_nanos();
-        if limit < self.now {
-            return None;
-        }
         loop {
-            let [priority, others] = &mut self.due;
-            while let Some(entry) = priority.pop_front().or_else(|| others.pop_front()) {
-                if is_live(&self.generations, &entry) {
-                    return Some(self.finish_pop(&entry));
+            let Some(&entry) = self.sorted.last() else {
+                if self.refill_sorted(limit) {
+                    continue;
                 }
-                self.cancelled_count -= 1;
-            }
-            if self.occupied == 0 {
                 return None;
-            }
-            let bucket = self.occupied.trailing_zeros() as usize;
-            let Some(earliest_index) = self.prune_and_find_earliest(bucket) else { continue };
-            let entry = self.later[bucket][earliest_index];
+            };
             if entry.at > limit {
                 return None;
             }
-            // Fast path: a bucket with a single entry needs no redistribution. This is the common
-            // case when few events are pending.
-            if self.later[bucket].len() == 1 {
-                self.later[bucket].clear();
-                self.occupied &= !(1 << bucket);
+            self.sorted.pop();
+            if is_live(&self.generations, &entry) {
+                if entry.key.slot != NO_SLOT {
+                    self.release_slot(entry.key.slot);
+                }
+                self.live_count -= 1;
                 self.now = entry.at;
-            } else {
-                self.advance(bucket, earliest_index);
+                return Some((Time::from_nanos(entry.at), entry.event));
             }
-            return Some(self.finish_pop(&entry));
+            self.cancelled_count -= 1;
+        }
+    }
+
+    /// Fills the empty `sorted` so that it ends with the next live entry. Returns `false`, and
+    /// leaves it empty, if no such entry is due by `limit`.
+    #[inline(never)]
+    fn refill_sorted(&mut self, limit: u64) -> bool {
+        if limit < self.now {
+            return false;
+        }
+        self.sorted_span = 0;
+        let [priority, others] = &mut self.due;
+        while let Some(entry) = priority.pop_front().or_else(|| others.pop_front()) {
+            if is_live(&self.generations, &entry) {
+                self.sorted.push(entry);
+                return true;
+            }
+            self.cancelled_count -= 1;
+        }
+        while self.occupied != 0 {
+            let bucket = self.occupied.trailing_zeros() as usize;
+            if self.later[bucket].len() <= MAX_BUCKET_TO_SORT {
+                self.sort_bucket(bucket);
+                let Some(earliest) = self.sorted.last() else { continue };
+                if earliest.at > limit {
+                    self.abandon_sorted();
+                    return false;
+                }
+                self.sorted_span = 1 << bucket;
+                return true;
+            }
+            self.prune(bucket);
+            let Some(earliest) = self.later[bucket].iter().map(|entry| entry.at).min() else {
+                continue;
+            };
+            if earliest > limit {
+                return false;
+            }
+            self.split_bucket(bucket, earliest);
+            return self.refill_sorted(limit);
+        }
+        false
+    }
+
+    /// Moves the live entries of `bucket` into the empty `sorted`.
+    fn sort_bucket(&mut self, bucket: usize) {
+        self.occupied &= !(1 << bucket);
+        for entry in &self.later[bucket] {
+            if is_live(&self.generations, entry) {
+                insert_sorted(&mut self.sorted, *entry);
+            } else {
+                self.cancelled_count -= 1;
+            }
+        }
+        self.later[bucket].clear();
+    }
+
+    /// Returns the entries of `sorted` to their buckets, which are empty.
+    #[cold]
+    fn abandon_sorted(&mut self) {
+        self.sorted_span = 0;
+        while let Some(entry) = self.sorted.pop() {
+            self.place_entry(entry);
         }
     }
 
@@ -192,56 +274,45 @@ impl<E: Copy> EventQueue<E> {
                 entries.filter(|it| is_live(&self.generations, it) && predicate(&it.event));
             matching.map(|entry| entry.at).min()
         };
-        let due = earliest(&mut self.due.iter().flatten());
+        let due = earliest(&mut self.sorted.iter().chain(self.due.iter().flatten()));
         // Times in a lower bucket are earlier.
         due.or_else(|| self.later.iter().find_map(|bucket| earliest(&mut bucket.iter())))
             .map(Time::from_nanos)
     }
 
-    /// Drops the cancelled entries of `bucket`. Returns the index of the remaining entry that must
-    /// be popped first. If none remains, marks the bucket as unoccupied and returns `None`.
-    fn prune_and_find_earliest(&mut self, bucket: usize) -> Option<usize> {
-        let (entries, generations) = (&mut self.later[bucket], &self.generations);
+    /// Drops the cancelled entries of `bucket`, and marks it as unoccupied if no others remain.
+    fn prune(&mut self, bucket: usize) {
+        let entries = &mut self.later[bucket];
         if self.cancelled_count > 0 {
-            // Fast path: most buckets have one entry.
-            if let [entry] = entries[..] {
-                if is_live(generations, &entry) {
-                    return Some(0);
-                }
-                entries.clear();
-                self.cancelled_count -= 1;
-            } else {
-                let len_before = entries.len();
-                entries.retain(|entry| is_live(generations, entry));
-                self.cancelled_count -= len_before - entries.len();
-            }
+            self.cancelled_count -= drop_cancelled(&self.generations, entries);
         }
-        let Some(&(mut earliest)) = entries.first() else {
+        if entries.is_empty() {
             self.occupied &= !(1 << bucket);
-            return None;
-        };
-        let mut earliest_index = 0;
-        for (index, entry) in entries.iter().enumerate().skip(1) {
-            // At equal times, a priority entry wins, and otherwise the entry that was pushed first.
-            if entry.at < earliest.at
-                || (entry.at == earliest.at && entry.has_priority && !earliest.has_priority)
-            {
-                (earliest, earliest_index) = (*entry, index);
-            }
         }
-        Some(earliest_index)
     }
 
     /// Adds a new event to the queue.
+    #[inline]
     fn insert(&mut self, at: Time, key: EventKey, has_priority: bool, event: E) {
         let at = at.as_nanos();
-        assert!(at >= self.now, "event at {at} ns is in the past: it is already {} ns", self.now);
-        self.place_entry(Entry { at, key, has_priority, event });
+        if at < self.now {
+            panic_in_the_past(at, self.now);
+        }
         self.live_count += 1;
+        let entry = Entry { at, key, has_priority, event };
+        if at ^ self.now < self.sorted_span {
+            insert_sorted(&mut self.sorted, entry);
+            if self.sorted.len() > MAX_SORTED {
+                self.abandon_sorted();
+            }
+        } else {
+            self.place_entry(entry);
+        }
     }
 
     /// Stores a new or redistributed entry in `due` or in the bucket for its time. Does not update
     /// `live_count`.
+    #[inline]
     fn place_entry(&mut self, entry: Entry<E>) {
         let difference = entry.at ^ self.now;
         if difference == 0 {
@@ -253,35 +324,24 @@ impl<E: Copy> EventQueue<E> {
         }
     }
 
-    /// Removes the earliest pending entry, which is at `earliest_index` in `bucket`, the lowest
-    /// occupied one. Advances the clock to its time and redistributes the rest of the bucket.
-    /// Entries in higher buckets stay where they are, because the highest bit in which their time
-    /// differs from `now` does not change.
-    fn advance(&mut self, bucket: usize, earliest_index: usize) {
+    /// Advances the clock to `earliest`, the earliest time in `bucket`, which is the lowest
+    /// occupied one, and redistributes that bucket. Entries in higher buckets stay where they are,
+    /// because the highest bit in which their time differs from `now` does not change.
+    fn split_bucket(&mut self, bucket: usize, earliest: u64) {
         self.occupied &= !(1 << bucket);
         let mut entries = std::mem::take(&mut self.later[bucket]);
-        self.now = entries[earliest_index].at;
-        for (index, &entry) in entries.iter().enumerate() {
-            if index != earliest_index {
-                self.place_entry(entry);
-            }
+        self.now = earliest;
+        for &entry in &entries {
+            self.place_entry(entry);
         }
         // All entries moved to lower buckets. Put the empty `Vec` back to reuse its capacity.
         entries.clear();
         self.later[bucket] = entries;
     }
 
-    /// Invalidates the key of a popped entry and returns the entry's time and event.
-    fn finish_pop(&mut self, entry: &Entry<E>) -> (Time, E) {
-        if entry.key.slot != NO_SLOT {
-            self.release_slot(entry.key.slot);
-        }
-        self.live_count -= 1;
-        (Time::from_nanos(entry.at), entry.event)
-    }
-
     /// Makes all keys of `slot` stale. A slot that has used up its generations is retired, so that
     /// an old key is never mistaken for a new one.
+    #[inline]
     fn release_slot(&mut self, slot: u32) {
         let generation = &mut self.generations[slot as usize];
         *generation += 1;
@@ -292,7 +352,9 @@ impl<E: Copy> EventQueue<E> {
 
     /// Drops all cancelled entries. Runs only when more than half of the entries are cancelled, so
     /// the amortised cost is at most two entries visited per cancellation.
+    #[cold]
     fn sweep(&mut self) {
+        self.cancelled_count -= drop_cancelled(&self.generations, &mut self.sorted);
         for due in &mut self.due {
             let len_before = due.len();
             due.retain(|entry| is_live(&self.generations, entry));
@@ -300,8 +362,7 @@ impl<E: Copy> EventQueue<E> {
         }
         let mut unswept = self.occupied;
         while unswept != 0 {
-            // Only the pruning is needed here.
-            self.prune_and_find_earliest(unswept.trailing_zeros() as usize);
+            self.prune(unswept.trailing_zeros() as usize);
             unswept &= unswept - 1;
         }
     }
@@ -313,9 +374,35 @@ impl<E: Copy> Default for EventQueue<E> {
     }
 }
 
+#[cold]
+fn panic_in_the_past(at: u64, now: u64) -> ! {
+    panic!("event at {at} ns is in the past: it is already {now} ns")
+}
+
+/// Inserts `entry` into `sorted`, which has the latest entry first.
+#[inline]
+fn insert_sorted<E: Copy>(sorted: &mut Vec<Entry<E>>, entry: Entry<E>) {
+    sorted.push(entry);
+    let entries = sorted.as_mut_slice();
+    let mut index = entries.len() - 1;
+    while index > 0 && !entry.overtakes(&entries[index - 1]) {
+        entries[index] = entries[index - 1];
+        index -= 1;
+    }
+    entries[index] = entry;
+}
+
+/// Removes the cancelled entries from `entries`, and returns their number.
+fn drop_cancelled<E>(generations: &[u32], entries: &mut Vec<Entry<E>>) -> usize {
+    let len_before = entries.len();
+    entries.retain(|entry| is_live(generations, entry));
+    len_before - entries.len()
+}
+
 /// Returns whether `entry` has not been cancelled.
 fn is_live<E>(generations: &[u32], entry: &Entry<E>) -> bool {
-    entry.key.slot == NO_SLOT || generations[entry.key.slot as usize] == entry.key.generation
+    // `NO_SLOT` is out of range.
+    generations.get(entry.key.slot as usize).is_none_or(|&current| current == entry.key.generation)
 }
 
 #[cfg(test)]

@@ -41,7 +41,13 @@ pub struct KeyedStreams {
 /// from [`Distribution`](super::Distribution), which is also bit-identical on every machine.
 #[derive(Clone, Debug)]
 pub struct RandomStream {
-    generator: ChaCha8Rng,
+    key: [u8; 32],
+    /// The generator's stream number.
+    item: u64,
+    /// The index of the next 32-bit word.
+    position: u64,
+    /// Created at the first draw, because many keyed streams are never drawn from.
+    generator: Option<ChaCha8Rng>,
 }
 
 impl RandomStreams {
@@ -52,7 +58,7 @@ impl RandomStreams {
 
     /// Returns the stream called `name`, positioned at its start.
     pub fn stream(&self, name: &str) -> RandomStream {
-        RandomStream { generator: ChaCha8Rng::from_seed(self.derive_key(b'n', name)) }
+        RandomStream { key: self.derive_key(b'n', name), item: 0, position: 0, generator: None }
     }
 
     /// Returns the per-item streams called `name`. They are independent of the
@@ -77,19 +83,37 @@ impl RandomStreams {
 impl KeyedStreams {
     /// Returns the stream of `item` (such as a job), positioned at the start of the numbers
     /// reserved for `attempt` (such as one try at sending that job).
+    #[inline]
     pub fn at(&self, item: u64, attempt: u32) -> RandomStream {
-        let mut generator = ChaCha8Rng::from_seed(self.key);
-        generator.set_stream(item);
-        generator.set_word_pos(u128::from(attempt) << LOG2_WORDS_PER_ATTEMPT);
-        RandomStream { generator }
+        let position = u64::from(attempt) << LOG2_WORDS_PER_ATTEMPT;
+        RandomStream { key: self.key, item, position, generator: None }
     }
 }
 
 impl RandomStream {
+    /// Returns the generator, from which the caller must draw `words` 32-bit words.
+    #[inline]
+    fn generator_for(&mut self, words: u64) -> &mut ChaCha8Rng {
+        if self.generator.is_none() {
+            self.start_generator();
+        }
+        self.position = self.position.wrapping_add(words);
+        self.generator.as_mut().expect("the generator was started")
+    }
+
+    #[inline(never)]
+    fn start_generator(&mut self) {
+        let generator = self.generator.insert(ChaCha8Rng::from_seed(self.key));
+        generator.set_stream(self.item);
+        if self.position > 0 {
+            generator.set_word_pos(self.position.into());
+        }
+    }
+
     /// Returns the next 64 random bits.
     #[inline]
     pub fn next_u64(&mut self) -> u64 {
-        self.generator.next_u64()
+        self.generator_for(2).next_u64()
     }
 
     /// Returns a uniform sample from the open interval (0, 1). The result is an odd multiple of
@@ -121,18 +145,17 @@ impl RandomStream {
     /// Returns whether the stream has advanced past position zero. A keyed stream for an attempt
     /// other than 0 starts past zero, so it returns `true` even before its first draw.
     pub fn has_drawn(&self) -> bool {
-        self.generator.get_word_pos() > 0
+        self.position > 0
     }
 
     /// Folds the stream's state into `digest` at level [`DigestLevel::Draws`]. The key, the item
     /// and the position determine every draw so far, so folding them once is enough and individual
     /// draws need not be folded. Call this at the end of the run, or after an item's last draw.
     pub fn fold_into(&self, digest: &mut Digest) {
-        let key = self.generator.get_seed();
-        let key_prefix = key.first_chunk().expect("a key has 32 bytes");
+        let key_prefix = self.key.first_chunk().expect("a key has 32 bytes");
         digest.fold(DigestLevel::Draws, u64::from_le_bytes(*key_prefix));
-        digest.fold(DigestLevel::Draws, self.generator.get_stream());
-        digest.fold(DigestLevel::Draws, self.generator.get_word_pos() as u64);
+        digest.fold(DigestLevel::Draws, self.item);
+        digest.fold(DigestLevel::Draws, self.position);
     }
 }
 
@@ -141,17 +164,17 @@ impl TryRng for RandomStream {
 
     #[inline]
     fn try_next_u32(&mut self) -> Result<u32, Infallible> {
-        self.generator.try_next_u32()
+        self.generator_for(1).try_next_u32()
     }
 
     #[inline]
     fn try_next_u64(&mut self) -> Result<u64, Infallible> {
-        self.generator.try_next_u64()
+        self.generator_for(2).try_next_u64()
     }
 
     #[inline]
     fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), Infallible> {
-        self.generator.try_fill_bytes(bytes)
+        self.generator_for(bytes.len().div_ceil(4) as u64).try_fill_bytes(bytes)
     }
 }
 

@@ -15,7 +15,11 @@ pub struct TimeWeighted {
 
 impl TimeWeighted {
     /// Sets the level from `now` on.
+    #[inline]
     pub fn set(&mut self, now: Time, level: u64) {
+        if level == self.level {
+            return;
+        }
         self.integral = self.integral(now);
         self.changed_at = now;
         self.level = level;

@@ -5,6 +5,8 @@
 //! document. Each message is represented by an opaque number, its *token*. Sessions do not depend
 //! on the underlying network.
 
+use std::collections::hash_map::Entry;
+
 use smallvec::SmallVec;
 
 use crate::engine::FastMap;
@@ -54,16 +56,25 @@ impl Transport {
 
     /// Inserts `token` at the back of the queue, and moves it forward until it meets a token for
     /// which `can_overtake` is false. It never overtakes the first token, which may be in flight.
+    /// Returns whether the queue held other tokens.
     pub(crate) fn put_ahead_of(
         &mut self,
         direction: Direction,
         token: u32,
         can_overtake: impl Fn(u32) -> bool,
-    ) {
-        let queue = self.queues.entry(direction).or_default();
+    ) -> bool {
+        let queue = match self.queues.entry(direction) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => {
+                let tokens = SmallVec::from_buf_and_len([token; 4], 1);
+                entry.insert(SendQueue { tokens, head: 0, is_sending: false });
+                return false;
+            }
+        };
         let overtaken_count =
             queue.pending().iter().skip(1).rev().take_while(|&&other| can_overtake(other)).count();
         queue.tokens.insert(queue.tokens.len() - overtaken_count, token);
+        true
     }
 
     /// Returns the queued tokens in order.
@@ -75,6 +86,14 @@ impl Transport {
     pub fn ready(&self, direction: Direction) -> Option<u32> {
         let queue = self.queues.get(&direction)?;
         if queue.is_sending { None } else { queue.pending().first().copied() }
+    }
+
+    /// Marks the token that can be sent next, if any, as in flight and returns it.
+    #[inline]
+    pub(crate) fn send_next(&mut self, direction: Direction) -> Option<u32> {
+        let queue = self.queues.get_mut(&direction)?;
+        let was_sending = std::mem::replace(&mut queue.is_sending, true);
+        (!was_sending).then(|| queue.tokens[queue.head])
     }
 
     /// Marks the first token as in flight.
@@ -89,12 +108,16 @@ impl Transport {
 
     /// Removes the first token, which has arrived.
     pub fn mark_arrived(&mut self, direction: Direction) {
-        let queue = self.queues.get_mut(&direction).expect("the session has a queued token");
+        let Entry::Occupied(mut entry) = self.queues.entry(direction) else {
+            panic!("the session has a queued token");
+        };
+        let queue = entry.get_mut();
         assert!(queue.is_sending, "a token must be in flight");
-        queue.is_sending = false;
-        queue.pop();
-        if queue.tokens.is_empty() {
-            self.queues.remove(&direction);
+        if queue.head + 1 == queue.tokens.len() {
+            entry.remove();
+        } else {
+            queue.is_sending = false;
+            queue.pop();
         }
     }
 

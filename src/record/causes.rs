@@ -357,13 +357,23 @@ impl CauseTracker {
 
     /// Attributes the time from `now` on to `cause`, or to the outage of `blocked_by` if that is
     /// set.
+    #[inline]
     pub(crate) fn switch_cause(&mut self, now: Time, cause: Cause, blocked_by: Option<Part>) {
         self.accrue(now);
         (self.cause, self.blocked_by) = (cause, blocked_by);
     }
 
     /// Attributes the time since the last change to the current cause or outage.
+    #[inline]
     fn accrue(&mut self, now: Time) {
+        if self.blocked_by.is_some() {
+            return self.accrue_while_blocked(now);
+        }
+        self.spent.0[self.cause as usize] += now.since(std::mem::replace(&mut self.since, now));
+    }
+
+    #[inline(never)]
+    fn accrue_while_blocked(&mut self, now: Time) {
         // A wait for the second copy counts as an outage only if it is noticeably long. If the copy
         // was stored promptly, the peer's outage did not delay the fax.
         let blocked_by = self.blocked_by.filter(|_| {
@@ -425,6 +435,7 @@ impl CauseTracker {
     }
 
     /// Returns the time by cause up to `now`, and the delay caused by outages.
+    #[inline]
     pub(crate) fn totals_at(&self, now: Time) -> (TimeByCause, Option<OutageDelay>) {
         let mut tracker = *self;
         tracker.accrue(now);

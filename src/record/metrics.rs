@@ -7,6 +7,7 @@
 
 mod table;
 
+use std::borrow::Cow;
 use std::ops::Deref;
 
 use super::events::Direction;
@@ -273,14 +274,19 @@ impl Record {
     /// Returns every metric's value in this run, in the order of [`all`], part by part. Metrics
     /// that a record does not hold have no value; use [`Results::values`] for those.
     pub fn values(&self) -> Vec<MetricValue> {
-        collect_values(self, &ExtendedMetrics::default(), &[], &[])
+        collect_values(self, &ExtendedMetrics::default(), &[], &[], None)
     }
 }
 
 impl Results {
     /// Returns every metric's value in this run, in the order of [`all`], part by part.
     pub fn values(&self) -> Vec<MetricValue> {
-        collect_values(&self.record, &self.run, &self.servers, &self.traffic)
+        collect_values(&self.record, &self.run, &self.servers, &self.traffic, None)
+    }
+
+    /// Like [`Self::values`], but only for the metrics called `names`.
+    pub(crate) fn values_of(&self, names: &[&str]) -> Vec<MetricValue> {
+        collect_values(&self.record, &self.run, &self.servers, &self.traffic, Some(names))
     }
 }
 
@@ -289,16 +295,25 @@ fn collect_values(
     run: &ExtendedMetrics,
     servers: &[ExtendedMetrics],
     traffic: &[ExtendedMetrics],
+    wanted: Option<&[&str]>,
 ) -> Vec<MetricValue> {
     let empty = ExtendedMetrics::default();
     let mut values = Vec::new();
     // Adds the metrics of one scope, with `name` in place of `placeholder`. `get` returns `None`
     // for a metric of another scope, and `Some(None)` for a metric without a value.
     let mut add = |placeholder: &str, name: &str, get: &dyn Fn(Accessor) -> Option<Option<f64>>| {
+        if wanted.is_some_and(|names| !names.iter().any(|it| it.contains(name))) {
+            return;
+        }
         values.extend(METRICS.iter().filter_map(|spec| {
             let value = get(spec.accessor)?;
             let Metric { name: template, unit, .. } = spec.metric;
-            Some(MetricValue { name: template.replace(placeholder, name), unit, value })
+            let name: Cow<'_, str> = match placeholder {
+                "" => template.into(),
+                _ => template.replace(placeholder, name).into(),
+            };
+            let is_wanted = wanted.is_none_or(|names| names.contains(&&*name));
+            is_wanted.then(|| MetricValue { name: name.into_owned(), unit, value })
         }));
     };
     add("", "", &|accessor| match accessor {

@@ -19,6 +19,7 @@ pub(crate) struct SpanSample {
 const CDF_STEPS: usize = 200;
 
 impl SpanSample {
+    #[inline(never)]
     pub(crate) fn record(&mut self, span: Span) {
         self.sketch.add(span.as_nanos());
         self.total += u128::from(span.as_nanos());

@@ -110,7 +110,7 @@ pub(super) fn custom_protocol_keys() -> impl Iterator<Item = KeyDescription> {
             name: entry.name().to_owned(),
             doc: description.doc.clone(),
             presence: Presence::Default("{}"),
-            schema: description.schema(),
+            schema: serde_json::Value::Null,
             expected: "a table".to_owned(),
             content: KeyContent::Table(description),
         }

@@ -9,6 +9,7 @@ use serde_json::{Value as Json, json};
 
 use super::error::ScenarioError;
 use super::hints::key_for_field;
+use super::names::NAME_PATTERN;
 use super::parsers::ValueParser;
 use super::reader::ScenarioReader;
 use super::tree::{Node, Table};
@@ -49,7 +50,7 @@ pub(super) struct KeyDescription {
     /// User-facing documentation.
     pub(super) doc: String,
     pub(super) presence: Presence,
-    /// The JSON schema of the value.
+    /// The JSON schema of a plain value. That of nested sections follows from `content`.
     pub(super) schema: Json,
     /// Describes the valid values, such as "a whole number from 1 to 10".
     pub(super) expected: String,
@@ -80,6 +81,22 @@ pub(super) enum KeyContent {
     NamedTables(SectionDescription),
     /// An array of sections: `[[key]]`.
     TableArray(SectionDescription),
+}
+
+impl KeyContent {
+    /// Returns the JSON schema of nested sections, or `None` for a plain value.
+    pub(super) fn schema(&self) -> Option<Json> {
+        Some(match self {
+            Self::Value => return None,
+            Self::Table(section) => section.schema(),
+            Self::NamedTables(section) => json!({
+                "type": "object",
+                "propertyNames": { "pattern": NAME_PATTERN },
+                "additionalProperties": section.schema(),
+            }),
+            Self::TableArray(section) => json!({ "type": "array", "items": section.schema() }),
+        })
+    }
 }
 
 impl SectionDescription {
@@ -117,7 +134,10 @@ impl KeyDescription {
         _: PhantomData<S::Output>,
         parser: &S,
     ) -> Self {
-        Self::from_parts(presence, field, doc, parser.schema(), parser.expected(), parser.content())
+        let content = parser.content();
+        let schema =
+            if matches!(content, KeyContent::Value) { parser.schema() } else { Json::Null };
+        Self::from_parts(presence, field, doc, schema, parser.expected(), content)
     }
 
     /// The non-generic part of [`Self::new`], split off so that it is compiled only once.
@@ -152,7 +172,7 @@ impl KeyDescription {
 
     /// Returns the JSON schema of the value, including its documentation and default.
     fn full_schema(&self) -> Json {
-        let mut schema = self.schema.clone();
+        let mut schema = self.content.schema().unwrap_or_else(|| self.schema.clone());
         schema["description"] = self.doc.as_str().into();
         if let (Presence::Default(default), KeyContent::Value) = (self.presence, &self.content) {
             schema["default"] = Node::parse_default(default).to_json();

@@ -3,8 +3,6 @@
 
 use std::ops::{Index, IndexMut};
 
-use slab::Slab;
-
 use crate::ids::ServerId;
 
 /// A connection whose two ends never change.
@@ -16,7 +14,9 @@ pub(super) trait Connection {
 /// Connections indexed by ID and by server. The ID of a removed connection is reused.
 #[derive(Debug)]
 pub(super) struct ConnectionTable<T> {
-    slab: Slab<T>,
+    slots: Vec<Option<T>>,
+    /// The IDs of the empty slots. The last is reused first.
+    free_ids: Vec<u32>,
     /// For each server, the head of the doubly linked list of its connections, as an index into
     /// `links`.
     heads: Vec<u32>,
@@ -37,62 +37,81 @@ const NONE: u32 = u32::MAX;
 
 impl<T: Connection> ConnectionTable<T> {
     pub(super) fn new(server_count: usize) -> Self {
-        Self { slab: Slab::new(), heads: vec![NONE; server_count], links: Vec::new() }
+        Self {
+            slots: Vec::new(),
+            free_ids: Vec::new(),
+            heads: vec![NONE; server_count],
+            links: Vec::new(),
+        }
     }
 
     /// Returns the ID that the next added connection will get.
     pub(super) fn next_id(&self) -> u32 {
-        self.slab.vacant_key() as u32
+        self.free_ids.last().copied().unwrap_or(self.slots.len() as u32)
     }
 
     /// Adds `connection` and returns its ID.
+    #[inline]
     pub(super) fn add(&mut self, connection: T) -> u32 {
-        let server_ends = connection.server_ends();
-        let id = self.slab.insert(connection) as u32;
-        let link_count = 2 * (id as usize + 1);
-        if self.links.len() < link_count {
-            self.links.resize(link_count, ListLink { previous: NONE, next: NONE });
-        }
-        for (link, server) in (2 * id..).zip(server_ends) {
-            let Some(server) = server else { continue };
-            let next = std::mem::replace(&mut self.heads[server.index()], link);
-            self.links[link as usize] = ListLink { previous: NONE, next };
-            if next != NONE {
-                self.links[next as usize].previous = link;
-            }
-        }
+        let id = self.free_ids.pop().unwrap_or_else(|| self.add_slot());
+        let [first, second] = connection.server_ends();
+        self.slots[id as usize] = Some(connection);
+        self.link(2 * id, first);
+        self.link(2 * id + 1, second);
         id
     }
 
-    /// Removes the connection `id`. Panics if it does not exist.
-    pub(super) fn remove(&mut self, id: u32) -> T {
-        let connection = self.slab.remove(id as usize);
-        for (link, server) in (2 * id..).zip(connection.server_ends()) {
-            let Some(server) = server else { continue };
-            let ListLink { previous, next } = self.links[link as usize];
-            match previous {
-                NONE => self.heads[server.index()] = next,
-                _ => self.links[previous as usize].next = next,
-            }
-            if next != NONE {
-                self.links[next as usize].previous = previous;
-            }
+    #[cold]
+    fn add_slot(&mut self) -> u32 {
+        self.slots.push(None);
+        self.links.extend([ListLink { previous: NONE, next: NONE }; 2]);
+        self.slots.len() as u32 - 1
+    }
+
+    #[inline]
+    fn link(&mut self, link: u32, server: Option<ServerId>) {
+        let Some(server) = server else { return };
+        let next = std::mem::replace(&mut self.heads[server.index()], link);
+        self.links[link as usize] = ListLink { previous: NONE, next };
+        if let Some(next) = self.links.get_mut(next as usize) {
+            next.previous = link;
         }
-        connection
+    }
+
+    #[inline]
+    fn unlink(&mut self, link: u32, server: Option<ServerId>) {
+        let Some(server) = server else { return };
+        let ListLink { previous, next } = self.links[link as usize];
+        match self.links.get_mut(previous as usize) {
+            Some(previous) => previous.next = next,
+            None => self.heads[server.index()] = next,
+        }
+        if let Some(next) = self.links.get_mut(next as usize) {
+            next.previous = previous;
+        }
+    }
+
+    /// Removes the connection `id`. Panics if it does not exist.
+    #[inline]
+    pub(super) fn remove(&mut self, id: u32) -> T {
+        let [first, second] = self[id].server_ends();
+        self.unlink(2 * id, first);
+        self.unlink(2 * id + 1, second);
+        self.free_ids.push(id);
+        self.slots[id as usize].take().expect("the connection exists")
     }
 
     pub(super) fn get(&self, id: u32) -> Option<&T> {
-        self.slab.get(id as usize)
+        self.slots.get(id as usize)?.as_ref()
     }
 
     /// Returns the IDs of the connections that match `predicate`, in ascending order.
     pub(super) fn ids_where(&self, predicate: impl Fn(&T) -> bool) -> Vec<u32> {
-        let matching = self.slab.iter().filter(|(_, connection)| predicate(connection));
-        matching.map(|(id, _)| id as u32).collect()
+        (0..self.slots.len() as u32).filter(|&id| self.get(id).is_some_and(&predicate)).collect()
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = &T> {
-        self.slab.iter().map(|(_, connection)| connection)
+        self.slots.iter().flatten()
     }
 
     /// Iterates over the connections of `server` with their IDs, in unspecified order. A connection
@@ -102,7 +121,7 @@ impl<T: Connection> ConnectionTable<T> {
         let links = std::iter::successors(to_option(self.heads[server.index()]), move |&current| {
             to_option(self.links[current as usize].next)
         });
-        links.map(|link| (link / 2, &self.slab[link as usize / 2]))
+        links.map(|link| (link / 2, &self[link / 2]))
     }
 
     /// Returns the IDs of the connections of `server` that match `predicate`, in ascending order.
@@ -123,13 +142,13 @@ impl<T> Index<u32> for ConnectionTable<T> {
     type Output = T;
 
     fn index(&self, id: u32) -> &T {
-        &self.slab[id as usize]
+        self.slots[id as usize].as_ref().expect("the connection exists")
     }
 }
 
 impl<T> IndexMut<u32> for ConnectionTable<T> {
     fn index_mut(&mut self, id: u32) -> &mut T {
-        &mut self.slab[id as usize]
+        self.slots[id as usize].as_mut().expect("the connection exists")
     }
 }
 

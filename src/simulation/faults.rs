@@ -67,6 +67,10 @@ impl Faults {
         &mut self.stopped_by_drain[drain as usize]
     }
 
+    pub(super) fn has_crash_points(&self) -> bool {
+        !self.crash_points.is_empty()
+    }
+
     pub(super) const fn mid_step_crashes(&self) -> u32 {
         self.mid_step_crashes
     }

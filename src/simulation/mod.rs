@@ -395,6 +395,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
         true
     }
 
+    #[inline]
     fn handle_event(&mut self, event: SimEvent) {
         match event {
             SimEvent::Arrival { flow } => self.on_flow_arrival(flow),
@@ -441,7 +442,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
     fn run_follow_ups(&mut self) {
         loop {
             while let Some(follow_up) = self.follow_ups.pop_front() {
-                self.run_follow_up(follow_up);
+                self.run_follow_up(&follow_up);
             }
             if !self.faxes.has_unreferenced() {
                 return;
@@ -450,9 +451,10 @@ impl<'s, O: Observer> Simulation<'s, O> {
         }
     }
 
-    fn run_follow_up(&mut self, follow_up: FollowUp) {
-        match follow_up {
-            FollowUp::Step(server, input) => self.step_node(server, input),
+    #[inline]
+    fn run_follow_up(&mut self, follow_up: &FollowUp) {
+        match *follow_up {
+            FollowUp::Step(server, ref input) => self.step_node_with(server, input),
             FollowUp::Arrived(token) => match HeartbeatScheduler::group_for_token(token) {
                 Some(group) => self.on_group_heartbeat(group),
                 None => self.on_transfer_arrived(token),

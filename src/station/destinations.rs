@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::sorted_map::SortedMap;
 use crate::ids::{FacsimileId, JobId, ServerId};
 
 /// The calls in progress to each destination, and the documents waiting for one of those calls to
@@ -13,7 +14,7 @@ use crate::ids::{FacsimileId, JobId, ServerId};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct DestinationQueues<W = ServerId> {
     /// The number of calls in progress to each destination.
-    active_calls: BTreeMap<FacsimileId, u32>,
+    active_calls: SortedMap<FacsimileId, u32>,
     /// Waiting documents, keyed by destination, priority (lower goes first) and job. Older jobs
     /// have lower IDs.
     waiting: BTreeMap<(FacsimileId, u8, JobId), W>,
@@ -31,24 +32,24 @@ impl<W> Default for DestinationQueues<W> {
 impl<W> DestinationQueues<W> {
     /// Records the start of a call to `to`.
     pub fn start_call(&mut self, to: FacsimileId) {
-        *self.active_calls.entry(to).or_default() += 1;
+        self.active_calls.insert(to, self.calls(to) + 1);
     }
 
     /// Records the end of a call to `to`. Returns whether a document is waiting for that
     /// destination. Panics if no such call is in progress.
     pub fn end_call(&mut self, to: FacsimileId) -> bool {
         let calls =
-            self.active_calls.get_mut(&to).expect("a call to this destination is in progress");
+            self.active_calls.get_mut(to).expect("a call to this destination is in progress");
         *calls -= 1;
         if *calls == 0 {
-            self.active_calls.remove(&to);
+            self.active_calls.remove(to);
         }
-        self.waiting_for(to).next().is_some()
+        !self.waiting.is_empty() && self.waiting_for(to).next().is_some()
     }
 
     /// Returns the number of calls in progress to `to`.
     pub fn calls(&self, to: FacsimileId) -> u32 {
-        self.active_calls.get(&to).copied().unwrap_or_default()
+        self.active_calls.get(to).copied().unwrap_or_default()
     }
 
     /// Queues a document until a call to its destination ends, and stores the value `waiter` with

@@ -31,11 +31,11 @@ mod interface;
 mod outages;
 mod page;
 mod reservations;
+mod sorted_map;
 #[cfg(test)]
 mod tests;
 mod volatile;
 
-use std::collections::BTreeMap;
 use std::ops::Deref;
 
 pub use crate::storage::{IncomingKey, SpaceLevel, Storage};
@@ -57,6 +57,7 @@ use crate::ids::{JobId, ServerId};
 use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{CallEnd, DispatcherAction, Input, Mutant, Outbox, Output, Timer};
 use crate::systems::DynNode;
+use sorted_map::SortedMap;
 
 #[doc(hidden)]
 #[deprecated]
@@ -87,7 +88,7 @@ pub(crate) struct ServerState<K, H> {
     pub(crate) destinations: DestinationQueues<(ServerId, H)>,
     encodings: PendingEncodings<(JobId, H)>,
     /// Pages received from facsimiles and not yet confirmed.
-    pages: BTreeMap<JobId, page::PendingPage>,
+    pages: SortedMap<JobId, page::PendingPage>,
     pub(crate) is_up: bool,
     /// Whether the fax modem works ("FAX communication control", reference numeral 63 in the
     /// patent).
@@ -135,7 +136,7 @@ impl<K, H> Station<K, H> {
             volatile: VolatileState::with_mutant(mutant),
             destinations: DestinationQueues::default(),
             encodings: PendingEncodings::default(),
-            pages: BTreeMap::new(),
+            pages: SortedMap::default(),
             is_up: true,
             unit_works: true,
             has_unreported_loss: false,
@@ -190,7 +191,7 @@ impl<K, H> Station<K, H> {
             Event::RelayDelayed(job) => context.on_relay_delayed(job),
             Event::RelayComplete(job) => context.on_relay_complete(job),
             Event::HandoverAborted(job) => context.on_handover_aborted(job),
-            Event::InboundCallEnded(job) => _ = context.state.pages.remove(&job),
+            Event::InboundCallEnded(job) => _ = context.state.pages.remove(job),
 
             Event::EncodeForPool { job, is_encoded } => context.encode(job, Some(is_encoded)),
             Event::ImageReplaced(job, octets) => context.on_image_replaced(job, octets),

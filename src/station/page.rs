@@ -79,7 +79,7 @@ pub(super) struct PendingPage {
 impl<K, H> ServerState<K, H> {
     /// Returns the state of the job's pending page, if it has one.
     pub(crate) fn page_state(&self, job: JobId) -> Option<PageState> {
-        self.pages.get(&job).map(|pending| pending.state)
+        self.pages.get(job).map(|pending| pending.state)
     }
 
     /// Returns whether any facsimile is waiting for a confirmation.
@@ -96,7 +96,7 @@ impl<W: Environment> EventContext<'_, W> {
 
     /// Returns the size of the job's pending page, if that page still needs space.
     pub(super) fn unstored_page_size(&self, job: JobId) -> Option<Octets> {
-        let pending = self.state.pages.get(&job)?;
+        let pending = self.state.pages.get(job)?;
         let is_stored = pending.state == PageState::Stored && self.state.storage.has(job);
         (!is_stored && !self.env.has_page(job)).then_some(pending.octets)
     }
@@ -115,7 +115,7 @@ impl<W: Environment> EventContext<'_, W> {
     /// Stores the job's pending page, and confirms it if `confirm` is set. If the space has been
     /// used up since the protocol node checked it, the node is notified of the page again instead.
     pub(super) fn store_page(&mut self, job: JobId, confirm: bool) {
-        let Some(&pending) = self.state.pages.get(&job) else { return };
+        let Some(&pending) = self.state.pages.get(job) else { return };
         if let Some(octets) = self.unstored_page_size(job) {
             if !(self.check_shared_store_space(octets) && self.state.storage.fits(octets)) {
                 return self.notify_node(Input::Page { job, last: pending.last });
@@ -123,12 +123,17 @@ impl<W: Environment> EventContext<'_, W> {
             self.store_chunk(job, octets);
             self.emit(StationEffect::PageStored(job, octets));
         }
-        self.state.pages.insert(job, PendingPage { state: PageState::Stored, ..pending });
-        if confirm { self.confirm_page(job) } else { self.emit(StationEffect::HoldCaller(job)) }
+        if confirm {
+            self.state.pages.remove(job);
+            self.emit(StationEffect::Confirm { job, is_safe: true });
+        } else {
+            self.state.pages.insert(job, PendingPage { state: PageState::Stored, ..pending });
+            self.emit(StationEffect::HoldCaller(job));
+        }
     }
 
     pub(super) fn relay_page(&mut self, job: JobId, confirm: bool) {
-        if let Some(pending) = self.state.pages.get_mut(&job)
+        if let Some(pending) = self.state.pages.get_mut(job)
             && self.env.is_handing_over(job)
         {
             pending.state.relay(confirm);
@@ -149,7 +154,7 @@ impl<W: Environment> EventContext<'_, W> {
     /// its transfer and fits on the local disk, it is buffered there and confirmed now. Otherwise
     /// the facsimile is kept waiting.
     pub(super) fn on_relay_delayed(&mut self, job: JobId) {
-        let Some(&PendingPage { state, octets, .. }) = self.state.pages.get(&job) else { return };
+        let Some(&PendingPage { state, octets, .. }) = self.state.pages.get(job) else { return };
         if state == (PageState::Relaying { confirm: true }) && self.state.storage.fits(octets) {
             self.store_chunk(job, octets);
             self.confirm_page(job);
@@ -159,13 +164,13 @@ impl<W: Environment> EventContext<'_, W> {
     }
 
     pub(super) fn on_relay_complete(&mut self, job: JobId) {
-        if self.state.pages.get_mut(&job).is_some_and(|pending| pending.state.complete_relay()) {
+        if self.state.pages.get_mut(job).is_some_and(|pending| pending.state.complete_relay()) {
             self.notify_node(Input::Relayed(job));
         }
     }
 
     pub(super) fn on_handover_aborted(&mut self, job: JobId) {
-        if let Some(pending) = self.state.pages.get_mut(&job)
+        if let Some(pending) = self.state.pages.get_mut(job)
             && !self.env.is_handing_over(job)
         {
             pending.state.abort_relay();
@@ -173,7 +178,7 @@ impl<W: Environment> EventContext<'_, W> {
     }
 
     pub(super) fn confirm_page(&mut self, job: JobId) {
-        if let Some(pending) = self.state.pages.remove(&job) {
+        if let Some(pending) = self.state.pages.remove(job) {
             self.emit(StationEffect::Confirm { job, is_safe: pending.state.is_safe() });
         }
     }

@@ -12,6 +12,9 @@ pub use crate::compat::statistics_quantiles::*;
 /// stored ones are moved into buckets.
 pub const MAX_EXACT_VALUES: usize = 1 << 17;
 
+/// The number of quantiles up to which selecting each is faster than sorting all values.
+const MAX_SELECTIONS: usize = 4;
+
 /// The number of leading significant bits that determine a value's bucket.
 const SIGNIFICANT_BITS: u32 = 13;
 
@@ -85,11 +88,10 @@ impl QuantileSketch {
         let rank = |level: u32| (u128::from(count) * u128::from(level)).div_ceil(10_000) as u64;
         let mut sketch = self.clone();
         if sketch.buckets.is_empty() {
-            sketch.exact_values.sort_unstable();
-            return basis_points.map(|level| {
-                let index = rank(level).saturating_sub(1);
-                sketch.exact_values.get(index as usize).copied().unwrap_or_default()
-            });
+            let indices = basis_points.map(|level| rank(level).saturating_sub(1) as usize);
+            sort_positions(&mut sketch.exact_values, &indices);
+            return indices
+                .map(|index| sketch.exact_values.get(index).copied().unwrap_or_default());
         }
         sketch.flush_to_buckets();
         basis_points.map(|level| {
@@ -105,6 +107,20 @@ impl QuantileSketch {
                 sketch.buckets.values().find(contains_rank).expect("the rank is at most the count");
             bucket.interpolate(offset)
         })
+    }
+}
+
+/// Reorders `values` so that each of `indices` holds the value that it would hold after sorting.
+fn sort_positions(values: &mut [u64], indices: &[usize]) {
+    if indices.len() > MAX_SELECTIONS || !indices.is_sorted() {
+        return values.sort_unstable();
+    }
+    let mut start = 0;
+    for &index in indices {
+        if (start..values.len()).contains(&index) {
+            values[start..].select_nth_unstable(index - start);
+            start = index + 1;
+        }
     }
 }
 

@@ -129,6 +129,29 @@ proptest! {
 }
 
 #[test]
+fn order_holds_when_a_sorted_bucket_overflows() {
+    for spread in [1, 7, 1_000] {
+        let mut checked = CheckedQueue::default();
+        // The bucket of this event is sorted, and is wide enough for all that follow.
+        checked.apply(&Operation::Push { delay: 1 << 40 });
+        checked.apply(&Operation::Pop { horizon: u64::MAX });
+        for number in 0..4 * MAX_SORTED as u64 {
+            let delay = number * 37 % spread;
+            checked.apply(&match number % 5 {
+                0 => Operation::PushFirst { delay },
+                1 => Operation::Cancel { index: number as usize },
+                _ => Operation::PushCancellable { delay },
+            });
+        }
+        assert_eq!(checked.queue.sorted_span, 0, "the entries are back in the buckets");
+        while !checked.oracle.is_empty() {
+            checked.apply(&Operation::Pop { horizon: 1 });
+            checked.apply(&Operation::Pop { horizon: u64::MAX });
+        }
+    }
+}
+
+#[test]
 fn equal_times_pop_in_insertion_order() {
     let mut queue = EventQueue::new();
     queue.push(at(1_000), 0);
@@ -205,7 +228,8 @@ fn cancelled_timers_do_not_accumulate_memory() {
         assert!(queue.cancel(key));
         assert!(queue.pop_until(Time::MAX).is_some());
     }
-    let capacity = queue.due[1].capacity() + queue.later.iter().map(Vec::capacity).sum::<usize>();
+    let buckets = queue.later.iter().chain([&queue.sorted]);
+    let capacity = queue.due[1].capacity() + buckets.map(Vec::capacity).sum::<usize>();
     assert!(capacity <= 64 * MIN_CANCELLED_FOR_SWEEP, "{capacity} entries for one pending event");
     assert!(queue.generations.len() <= 1);
     assert!(queue.is_empty() && queue.cancelled_count < MIN_CANCELLED_FOR_SWEEP);

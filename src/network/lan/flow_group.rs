@@ -64,19 +64,28 @@ impl FlowGroup {
         let virtual_work = self.virtual_work_at(now);
         // A transfer can end partway through a nanosecond, but `virtual_work` advances by whole
         // nanoseconds. Subtract the work that this would credit to transfers after their end.
-        let finished =
-            self.transfers.iter().take_while(|transfer| transfer.finish_work < virtual_work);
-        let overshoot: u128 = finished
-            .map(|transfer| virtual_work - transfer.finish_work.max(self.virtual_work))
-            .sum();
+        let (mut overshoot, mut index) = (0, 0);
+        while let Some(transfer) = self.transfers.get(index)
+            && transfer.finish_work < virtual_work
+        {
+            overshoot += virtual_work - transfer.finish_work.max(self.virtual_work);
+            index += 1;
+        }
         (virtual_work - self.virtual_work) * self.transfers.len() as u128 - overshoot
     }
 
     /// Advances the transfers to `now` and returns the total work that they did.
+    #[inline]
     pub(super) fn advance(&mut self, now: Time) -> u128 {
         assert!(now >= self.updated_at, "time must not go backwards");
+        if self.is_empty() {
+            (self.virtual_work, self.updated_at) = (0, now);
+        }
+        if now == self.updated_at {
+            return 0;
+        }
         let progress = self.progress(now);
-        self.virtual_work = if self.is_empty() { 0 } else { self.virtual_work_at(now) };
+        self.virtual_work = self.virtual_work_at(now);
         self.updated_at = now;
         progress
     }
@@ -84,8 +93,13 @@ impl FlowGroup {
     /// Adds a transfer, which starts at the time of the last [`advance`](Self::advance).
     pub(super) fn start(&mut self, token: u32, sequence: u64, octets: Octets) {
         let finish_work = self.virtual_work + octets_to_work(octets);
-        let index = self.transfers.partition_point(|transfer| transfer.finish_work <= finish_work);
-        self.transfers.insert(index, Transfer { finish_work, sequence, token });
+        let transfer = Transfer { finish_work, sequence, token };
+        let ends_no_later = |other: &Transfer| other.finish_work <= finish_work;
+        if self.transfers.back().is_none_or(ends_no_later) {
+            self.transfers.push_back(transfer);
+        } else {
+            self.transfers.insert(self.transfers.partition_point(ends_no_later), transfer);
+        }
     }
 
     /// Returns when the first transfer completes, rounded up to a nanosecond, or `None` if the
@@ -95,8 +109,12 @@ impl FlowGroup {
         if self.rate == 0 {
             return None;
         }
-        let nanos = remaining.div_ceil(u128::from(self.rate));
-        Some(self.updated_at + Span::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX)))
+        // Division of 64 bits is much faster, and covers transfers of up to 2 GB.
+        let nanos = match u64::try_from(remaining) {
+            Ok(remaining) => remaining.div_ceil(self.rate),
+            Err(_) => u64::try_from(remaining.div_ceil(self.rate.into())).unwrap_or(u64::MAX),
+        };
+        Some(self.updated_at + Span::from_nanos(nanos))
     }
 
     /// Removes and returns the first transfer if it is complete.

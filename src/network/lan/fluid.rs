@@ -25,12 +25,11 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
-
 use slab::Slab;
 
 use super::congestion::CongestionMonitor;
 use super::flow_group::FlowGroup;
+use super::group_ends::GroupEnds;
 use super::paths::PathTable;
 use super::sharing::{SharedResource, octets_to_work, work_to_octets};
 use super::{BridgeConfig, LanConfig, LanEvent, LanEventSink, LanPath};
@@ -65,12 +64,10 @@ pub struct FluidNetwork<K> {
     groups: Vec<FlowGroup>,
     /// For each resource, the non-empty groups that cross it.
     groups_by_resource: Vec<Vec<u32>>,
-    /// The time at which each group's next transfer ends, as (time, group). Stalled groups have no
-    /// entry.
-    group_ends: BTreeSet<(Time, u32)>,
-    /// The times in `group_ends`, indexed by group.
-    end_by_group: Vec<Option<Time>>,
-    /// The resources whose bandwidth shares may have changed since the last rebalancing.
+    /// The time at which each group's next transfer ends. Stalled groups have no entry.
+    group_ends: GroupEnds,
+    /// The resources whose bandwidth shares may have changed since the last rebalancing, in
+    /// ascending order.
     dirty: Vec<u32>,
     /// The group of each running or stalled transfer.
     group_by_token: FastMap<u32, u32>,
@@ -154,8 +151,7 @@ impl<K: Copy> FluidNetwork<K> {
             monitors: lans.iter().enumerate().map(new_monitor).collect(),
             groups: vec![FlowGroup::default(); paths.len()],
             groups_by_resource: vec![Vec::new(); resources.len()],
-            group_ends: BTreeSet::new(),
-            end_by_group: vec![None; paths.len()],
+            group_ends: GroupEnds::new(paths.len()),
             // Start dirty, so that each congestion monitor gets an initial observation.
             dirty: (0..resources.len() as u32).collect(),
             group_by_token: FastMap::default(),
@@ -304,7 +300,7 @@ impl<K: Copy> FluidNetwork<K> {
         self.complete_due_transfers(now, sink);
         let available = self.lan_rates[lan.index()].available_payload(fraction);
         self.resources[lan.index()].set_capacity(available);
-        self.dirty.push(lan.0);
+        mark_dirty(&mut self.dirty, &[lan.0]);
         self.rebalance(now, sink);
     }
 
@@ -409,11 +405,11 @@ impl<K: Copy> FluidNetwork<K> {
             );
         }
         self.resources[resource].set_up(up);
-        self.dirty.push(resource as u32);
+        mark_dirty(&mut self.dirty, &[resource as u32]);
         for &group in &groups {
             let path = self.paths.get(group);
             acquire_shares(path, self.groups[group as usize].len(), &mut self.resources);
-            self.dirty.extend(&path.hops);
+            mark_dirty(&mut self.dirty, &path.hops);
         }
         self.groups_by_resource[resource] = groups;
         self.rebalance(now, sink);
@@ -464,7 +460,7 @@ impl<K: Copy> FluidNetwork<K> {
         self.next_sequence += 1;
         self.group_by_token.insert(token, path_index);
         acquire_shares(path, 1, &mut self.resources);
-        self.dirty.extend(&path.hops);
+        mark_dirty(&mut self.dirty, &path.hops);
     }
 
     /// Releases the bandwidth of a transfer that has been removed from its group.
@@ -472,48 +468,62 @@ impl<K: Copy> FluidNetwork<K> {
         self.group_by_token.remove(&token);
         let path = self.paths.get(path_index);
         release_shares(path, 1, &mut self.resources);
-        self.dirty.extend(&path.hops);
+        mark_dirty(&mut self.dirty, &path.hops);
         if self.groups[path_index as usize].is_empty() {
             for &hop in &path.hops {
-                self.groups_by_resource[hop as usize].retain(|&group| group != path_index);
+                let groups = &mut self.groups_by_resource[hop as usize];
+                // If several transfers of the group ended at once, the first has unlisted it.
+                if let Some(index) = groups.iter().position(|&group| group == path_index) {
+                    groups.swap_remove(index);
+                }
             }
-            self.set_end(path_index, None);
+            self.group_ends.clear(path_index);
         }
     }
 
     /// Schedules the arrivals of all fully transmitted transfers, in the order in which they were
     /// started.
+    #[inline]
     fn complete_due_transfers(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
-        let mut ended = std::mem::take(&mut self.ended);
-        while let Some(&(at, group)) = self.group_ends.first()
+        while let Some((at, group)) = self.group_ends.first()
             && at <= now
         {
-            self.set_end(group, None);
-            self.advance_group(group, now);
-            while let Some(transfer) = self.groups[group as usize].pop_done() {
-                ended.push((transfer.sequence, transfer.token, group));
-            }
+            self.collect_ended(group, now);
         }
-        ended.sort_unstable();
-        for (_, token, group) in ended.drain(..) {
+        if !self.ended.is_empty() {
+            self.schedule_ended(now, sink);
+        }
+    }
+
+    /// Moves the transfers of `group` that have ended by `now` to `ended`.
+    fn collect_ended(&mut self, group: u32, now: Time) {
+        self.group_ends.clear(group);
+        self.advance_group(group, now);
+        while let Some(transfer) = self.groups[group as usize].pop_done() {
+            self.ended.push((transfer.sequence, transfer.token, group));
+        }
+    }
+
+    fn schedule_ended(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
+        self.ended.sort_unstable();
+        for index in 0..self.ended.len() {
+            let (_, token, group) = self.ended[index];
             self.on_transfer_removed(token, group);
             schedule_arrival(&mut self.in_flight, now + self.paths.get(group).delay(), token, sink);
         }
-        self.ended = ended;
+        self.ended.clear();
     }
 
     /// Updates the rates of all groups that cross a dirty resource, then the next completion event
     /// and the congestion monitors.
     fn rebalance(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
-        let mut dirty = std::mem::take(&mut self.dirty);
-        dirty.sort_unstable();
-        dirty.dedup();
-        for &resource in &dirty {
+        for dirty_index in 0..self.dirty.len() {
+            let resource = self.dirty[dirty_index];
             for index in 0..self.groups_by_resource[resource as usize].len() {
                 self.update_rate(self.groups_by_resource[resource as usize][index], now);
             }
         }
-        let next_end = self.group_ends.first().map(|&(at, _)| at);
+        let next_end = self.group_ends.first().map(|(at, _)| at);
         if self.completion.map(|(at, _)| at) != next_end {
             if let Some((_, key)) = self.completion {
                 sink.cancel(key);
@@ -522,13 +532,12 @@ impl<K: Copy> FluidNetwork<K> {
         }
         // Only LANs have congestion monitors, and they precede the bridges in the sorted list.
         for &resource in
-            dirty.iter().take_while(|&&resource| (resource as usize) < self.lan_rates.len())
+            self.dirty.iter().take_while(|&&resource| (resource as usize) < self.lan_rates.len())
         {
             let new_transfer_rate = self.resources[resource as usize].new_transfer_rate();
             self.monitors[resource as usize].observe(now, new_transfer_rate, sink);
         }
-        dirty.clear();
-        self.dirty = dirty;
+        self.dirty.clear();
     }
 
     /// Recomputes the rate of `group` and the time at which its next transfer ends.
@@ -540,21 +549,9 @@ impl<K: Copy> FluidNetwork<K> {
             self.advance_group(group, now);
             self.groups[group as usize].set_rate(rate);
         }
-        self.set_end(group, self.groups[group as usize].next_end());
-    }
-
-    /// Records when the next transfer of `group` ends, keeping `group_ends` and `end_by_group` in
-    /// step.
-    fn set_end(&mut self, group: u32, end: Option<Time>) {
-        let previous = std::mem::replace(&mut self.end_by_group[group as usize], end);
-        if previous == end {
-            return;
-        }
-        if let Some(at) = previous {
-            self.group_ends.remove(&(at, group));
-        }
-        if let Some(at) = end {
-            self.group_ends.insert((at, group));
+        match self.groups[group as usize].next_end() {
+            Some(end) => self.group_ends.set(group, end),
+            None => self.group_ends.clear(group),
         }
     }
 
@@ -583,6 +580,18 @@ impl<K: Copy> FluidNetwork<K> {
         sink.cancel(key);
         self.in_flight.remove(slot);
         true
+    }
+}
+
+/// Adds `resources` to the sorted set `dirty`.
+#[inline]
+fn mark_dirty(dirty: &mut Vec<u32>, resources: &[u32]) {
+    for &resource in resources {
+        if dirty.last().is_none_or(|&last| last < resource) {
+            dirty.push(resource);
+        } else if let Err(index) = dirty.binary_search(&resource) {
+            dirty.insert(index, resource);
+        }
     }
 }
 

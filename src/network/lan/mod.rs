@@ -9,6 +9,7 @@
 mod congestion;
 mod flow_group;
 pub mod fluid;
+mod group_ends;
 mod paths;
 mod sharing;
 

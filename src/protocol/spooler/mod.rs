@@ -294,6 +294,7 @@ pub(super) struct SpoolerStep<'a, H, O> {
 
 impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// Handles one input. If a fax cannot proceed, returns its ID and the part that it lacks.
+    #[inline]
     pub(super) fn handle_input(&mut self, input: Input) -> Option<(JobId, Part)> {
         match input {
             Input::Received { from: Node::Terminal(_), message } if message.is_document() => {

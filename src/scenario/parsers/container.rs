@@ -6,9 +6,9 @@ use serde_json::{Value as Json, json};
 
 use super::ValueParser;
 use crate::scenario::error::ScenarioError;
-use crate::scenario::names::{NAME_PATTERN, Named};
+use crate::scenario::names::Named;
 use crate::scenario::reader::ScenarioReader;
-use crate::scenario::section::{KeyContent, Section, SectionDescription};
+use crate::scenario::section::{KeyContent, Section};
 use crate::scenario::tree::{Node, Value};
 
 /// Accepts a list whose items are read by `item`.
@@ -151,7 +151,7 @@ impl<S: Section> ValueParser for SectionParser<S, ByName> {
     type Output = Vec<Named<S::Output>>;
 
     fn schema(&self) -> Json {
-        named_sections_schema(&S::description())
+        self.content().schema().unwrap_or_default()
     }
 
     fn expected(&self) -> String {
@@ -187,7 +187,7 @@ impl<S: Section> ValueParser for SectionParser<S, Array> {
     type Output = Vec<S::Output>;
 
     fn schema(&self) -> Json {
-        json!({ "type": "array", "items": S::description().schema() })
+        self.content().schema().unwrap_or_default()
     }
 
     fn expected(&self) -> String {
@@ -210,19 +210,10 @@ impl<S: Section> ValueParser for SectionParser<S, Array> {
     }
 }
 
-// The following helpers are not generic, so that they are compiled only once.
-
+/// Not generic, so that it is compiled only once.
 fn list_schema(item: &Json, min_len: usize, allow_single: bool) -> Json {
     // The name of a group (a table with a `count`) expands to several items, so a list with one
     // item may satisfy a larger `min_len`. `minItems` is therefore never more than 1.
     let list = json!({ "type": "array", "items": item, "minItems": min_len.min(1) });
     if allow_single { json!({ "anyOf": [item, list] }) } else { list }
-}
-
-fn named_sections_schema(section: &SectionDescription) -> Json {
-    json!({
-        "type": "object",
-        "propertyNames": { "pattern": NAME_PATTERN },
-        "additionalProperties": section.schema(),
-    })
 }

@@ -13,10 +13,24 @@ impl<O: Observer> Simulation<'_, O> {
     /// server, disk or line) blocks the job, the time is attributed to that part instead. Does
     /// nothing if the job already has an outcome.
     pub(crate) fn charge_time_to(&mut self, id: JobId, cause: Cause) {
-        let job = self.faxes.get(id);
+        let job = self.faxes.get_mut(id);
         if job.outcome.is_some() {
             return;
         }
+        if self.outages.down().is_empty()
+            && job.attribution.failed.is_none()
+            && job.time_account.blocked_by().is_none()
+        {
+            job.time_account.switch_cause(self.now, cause, None);
+        } else {
+            self.charge_time_around_outage(id, cause);
+        }
+    }
+
+    /// The part of [`Self::charge_time_to`] for a job that is, or may become, blocked.
+    #[inline(never)]
+    fn charge_time_around_outage(&mut self, id: JobId, cause: Cause) {
+        let job = self.faxes.get(id);
         let nothing_has_failed = self.outages.down().is_empty() && job.attribution.failed.is_none();
         let blocker = if nothing_has_failed { None } else { self.blocking_part(job, cause) };
         let job = self.faxes.get_mut(id);

@@ -1,14 +1,13 @@
 //! The true state of each job (one fax), independent of what the servers believe.
 //!
 //! Jobs are numbered in order of creation and looked up by ID without hashing. A job is removed
-//! once nothing refers to it, so memory use is proportional to the number of live jobs, plus four
-//! bytes for each job newer than the oldest live one.
+//! once nothing refers to it, so memory use is proportional to the number of live jobs, plus at most
+//! eight bytes for each job newer than the oldest live one.
 //!
 //! Bold letters such as **m** are the short names of protocol messages; see [`Message`].
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 
-use slab::Slab;
 use smallvec::SmallVec;
 
 use super::attribution::Attribution;
@@ -300,7 +299,8 @@ impl Job {
 
     /// Returns the size of the uncompressed bitmap.
     pub(crate) fn raw_size(&self, documents: &[Named<DocumentSpec>]) -> Octets {
-        (0..self.page_count()).map(|page| self.page_sizes(documents, page).raw).sum()
+        let page_types = &documents[self.document as usize].pages[..];
+        self.pages.iter().map(|&page_type| page_types[page_type as usize].raw).sum()
     }
 
     /// Returns the size of the bitmap delivered to the terminal. Each page is scaled to the
@@ -324,9 +324,12 @@ impl Job {
     /// the patent says only that image processing scales the image.
     pub(crate) fn imaging_work(&self, scenario: &Scenario) -> Octets {
         let raw_size = self.raw_size(&scenario.documents);
+        let is_scaled = scenario.terminals[self.terminal.index()].resolution.is_some();
         match self.direction {
-            Direction::Outgoing => raw_size,
-            Direction::Incoming | Direction::Internal => raw_size.max(self.image_size(scenario)),
+            Direction::Incoming | Direction::Internal if is_scaled => {
+                raw_size.max(self.image_size(scenario))
+            }
+            _ => raw_size,
         }
     }
 
@@ -342,10 +345,14 @@ impl Job {
 /// The live jobs, indexed by ID and by server.
 #[derive(Debug, Default)]
 pub(crate) struct JobTable {
-    slots: Slab<Job>,
+    /// A removed job stays in its slot until the slot is reused, which saves a check on each lookup.
+    slots: Vec<Job>,
+    free_slots: Vec<u32>,
     /// The index in `slots` of each job, or `REMOVED`. The first entry is for the ID
     /// `id_offset + 1`.
-    slot_by_id: VecDeque<u32>,
+    slot_by_id: Vec<u32>,
+    /// The number of entries at the start of `slot_by_id` that are `REMOVED`.
+    removed_prefix: usize,
     /// The number of oldest jobs that have been removed and dropped from `slot_by_id`.
     id_offset: u32,
     /// Jobs with a handover in progress, listed under both the sender and the receiver.
@@ -374,6 +381,8 @@ impl JobTable {
     pub(crate) fn add(&mut self, new: &NewJob) -> JobId {
         // IDs start at 1.
         let id = JobId(self.id_offset + self.slot_by_id.len() as u32 + 1);
+        let slot = self.free_slots.pop().map_or(self.slots.len(), |slot| slot as usize);
+        self.references.assign(slot, id);
         let job = Job {
             id,
             direction: new.direction,
@@ -387,7 +396,7 @@ impl JobTable {
             image_group: ImageGroup { first: id, count: 1 },
             circulation: Circulation::Inactive,
             expiry_event: None,
-            origin_ref: None,
+            origin_ref: Some(self.references.acquire(slot)),
             flow: new.flow,
             home: new.home,
             document: new.document,
@@ -430,34 +439,43 @@ impl JobTable {
             is_referred: false,
             notified_by: None,
         };
-        let slot = self.slots.insert(job);
-        self.slot_by_id.push_back(slot as u32);
-        self.references.assign(slot, id);
-        self.slots[slot].origin_ref = Some(self.references.acquire(slot));
+        match self.slots.get_mut(slot) {
+            Some(removed) => *removed = job,
+            None => self.slots.push(job),
+        }
+        self.slot_by_id.push(slot as u32);
         id
     }
 
+    #[inline]
     fn slot(&self, id: JobId) -> Option<usize> {
-        let index = id.0.checked_sub(self.id_offset + 1)? as usize;
-        self.slot_by_id.get(index).filter(|&&slot| slot != REMOVED).map(|&slot| slot as usize)
+        // An ID that is too low wraps around to an index that is too high.
+        let index = id.0.wrapping_sub(self.id_offset).wrapping_sub(1) as usize;
+        let slot = *self.slot_by_id.get(index)? as usize;
+        // This excludes `REMOVED`, and doubles as the bounds check of a lookup.
+        (slot < self.slots.len()).then_some(slot)
     }
 
+    #[inline]
     pub(crate) fn is_alive(&self, id: JobId) -> bool {
         self.slot(id).is_some()
     }
 
     /// Returns a live job. Panics if the job has been removed; a [reference](Self::reference)
     /// prevents that.
+    #[inline]
     pub(crate) fn get(&self, id: JobId) -> &Job {
         &self.slots[self.slot(id).expect("a referenced job is alive")]
     }
 
+    #[inline]
     pub(crate) fn get_mut(&mut self, id: JobId) -> &mut Job {
         let slot = self.slot(id).expect("a referenced job is alive");
         &mut self.slots[slot]
     }
 
     /// Returns a reference that keeps the job alive.
+    #[inline]
     pub(crate) fn reference(&self, id: JobId) -> JobRef {
         self.references.acquire(self.slot(id).expect("a referenced job is alive"))
     }
@@ -564,15 +582,18 @@ impl JobTable {
         while !self.get(id).handovers.is_empty() {
             self.end_handover(id, 0);
         }
-        let job = self.slots.remove(slot);
+        self.free_slots.push(slot as u32);
         assert!(
-            !self.references.is_referenced(slot) && job.outcome.is_some(),
+            !self.references.is_referenced(slot) && self.slots[slot].outcome.is_some(),
             "a removed job must be settled and unreferenced"
         );
         self.slot_by_id[(id.0 - self.id_offset - 1) as usize] = REMOVED;
-        while self.slot_by_id.front() == Some(&REMOVED) {
-            self.slot_by_id.pop_front();
-            self.id_offset += 1;
+        while self.slot_by_id.get(self.removed_prefix) == Some(&REMOVED) {
+            self.removed_prefix += 1;
+        }
+        if self.removed_prefix > self.slot_by_id.len() / 2 {
+            self.slot_by_id.drain(..self.removed_prefix);
+            self.id_offset += std::mem::take(&mut self.removed_prefix) as u32;
         }
     }
 

@@ -165,6 +165,7 @@ pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> Laten
 
 impl<O: Observer> Simulation<'_, O> {
     /// Sends `event` to the observer if `counted`, that is, if its job arrived after the warm-up.
+    #[inline]
     pub(crate) fn emit_if_counted(&mut self, counted: bool, event: TraceEvent) {
         if counted {
             self.observer.see(self.now, &event);

@@ -37,14 +37,21 @@ impl JobRef {
 }
 
 impl Drop for JobRef {
+    #[inline]
     fn drop(&mut self) {
         // A count of 2 means that this is the last reference: the other `Arc` belongs to
         // `JobRefCounts`.
         if Arc::strong_count(&self.0) == 2 {
-            let UnreferencedJobs { has_jobs, jobs } = &*self.0.unreferenced;
-            jobs.lock().unwrap_or_else(PoisonError::into_inner).push_back(self.id());
-            has_jobs.store(true, Relaxed);
+            self.0.unreferenced.push(self.id());
         }
+    }
+}
+
+impl UnreferencedJobs {
+    #[inline(never)]
+    fn push(&self, job: JobId) {
+        self.jobs.lock().unwrap_or_else(PoisonError::into_inner).push_back(job);
+        self.has_jobs.store(true, Relaxed);
     }
 }
 
@@ -84,6 +91,9 @@ impl JobRefCounts {
     /// references since.
     pub(crate) fn pop_unreferenced(&self) -> Option<JobId> {
         let UnreferencedJobs { has_jobs, jobs } = &*self.unreferenced;
+        if !has_jobs.load(Relaxed) {
+            return None;
+        }
         let mut jobs = jobs.lock().unwrap_or_else(PoisonError::into_inner);
         let next = jobs.pop_front();
         has_jobs.store(!jobs.is_empty(), Relaxed);

@@ -75,6 +75,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns the calls that the log has for `job`, if its row leaves any of them out.
+    #[inline]
     pub(crate) fn logged_calls(&self, job: JobId) -> Option<&LoggedCalls> {
         let job = self.faxes.get(job);
         let row = job.log_row? as usize;

@@ -49,6 +49,10 @@ impl AdmissionQueue {
         session.insert(index, (rank, token));
     }
 
+    pub(crate) fn is_empty(&self) -> bool {
+        self.heads.is_empty()
+    }
+
     /// Returns whether the session has a waiting document with `priority` or a more urgent one.
     pub(crate) fn has_at_least_as_urgent(&self, session_id: Direction, priority: u8) -> bool {
         let session = self.sessions.get(&session_id);

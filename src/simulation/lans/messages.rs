@@ -23,6 +23,7 @@ use crate::units::Octets;
 pub(crate) const CONTROL_MESSAGE_SIZE: Octets = Octets::new(128);
 
 impl<O: Observer> Simulation<'_, O> {
+    #[inline]
     fn lan_of(&self, node: Node) -> LanId {
         match node {
             Node::Server(server) => self.sites[server.index()].lan,
@@ -88,6 +89,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Admits a new transfer to its session, or queues it if it is a document that has to wait for
     /// space.
+    #[inline]
     fn admit_or_queue(&mut self, token: u32) {
         let &Transfer { from, to, octets, payload, session_id, .. } = self.lans.sessions.get(token);
         if let (Node::Server(server), true) = (to, payload.is_document()) {
@@ -169,6 +171,9 @@ impl<O: Observer> Simulation<'_, O> {
         session_id: Direction,
     ) -> bool {
         let queue = &self.sites[server.index()].admission_queue;
+        if queue.is_empty() {
+            return false;
+        }
         let transfer = self.lans.sessions.get(token);
         // A rank is `(is_from_terminal, priority, sequence number)`.
         let (priority, last_rank) = (transfer.priority(), (true, u8::MAX, u64::MAX));
@@ -531,8 +536,11 @@ impl<O: Observer> Simulation<'_, O> {
         }
         self.admit_queued_documents(server);
         self.wake_store_waiters(server);
-        for call in std::mem::take(&mut self.sites[server.index()].calls_awaiting_space) {
-            self.try_store_handover_page(call);
+        let waiting_calls = &mut self.sites[server.index()].calls_awaiting_space;
+        if !waiting_calls.is_empty() {
+            for call in std::mem::take(waiting_calls) {
+                self.try_store_handover_page(call);
+            }
         }
         if self.assumptions.one_dispatcher {
             self.on_pool_space_freed(server);

@@ -7,7 +7,8 @@
 //! The cost of an operation does not grow with the traffic in other sessions. This module does not
 //! depend on what the messages mean.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
+use std::collections::hash_map::Entry;
 
 use smallvec::SmallVec;
 
@@ -147,7 +148,7 @@ pub(crate) struct Sessions {
     transport: Transport,
     /// For each session and message, the number of such transfers that were admitted behind others
     /// (see `Transfer::was_queued`). Lets `contains_message` avoid scanning the session.
-    queued_counts: HashMap<(Direction, Message), u32>,
+    queued_counts: FastMap<(Direction, Message), u32>,
     /// The tokens of the transfers that carry each job's document.
     document_tokens: FastMap<JobId, SmallVec<[u32; 2]>>,
     /// The job and token of each submission that its server has not admitted.
@@ -162,7 +163,7 @@ impl Sessions {
             server_count: server_count as u32,
             transfers: ConnectionTable::new(server_count),
             transport: Transport::default(),
-            queued_counts: HashMap::new(),
+            queued_counts: FastMap::default(),
             document_tokens: FastMap::default(),
             unadmitted: BTreeSet::new(),
             created_count: 0,
@@ -183,6 +184,7 @@ impl Sessions {
     }
 
     /// Creates a transfer that is not yet admitted, and returns its token.
+    #[inline]
     pub(crate) fn add(
         &mut self,
         from: Node,
@@ -226,25 +228,23 @@ impl Sessions {
     /// waiting there.
     pub(crate) fn admit(&mut self, token: u32) {
         let transfer = &mut self.transfers[token];
-        if transfer.is_submission() {
+        if !self.unadmitted.is_empty() && transfer.is_submission() {
             self.unadmitted.remove(&(transfer.payload.job(), token));
         }
         transfer.is_admitted = true;
-        let (session_id, message) = (transfer.session_id, transfer.message());
-        if !self.transport.tokens(session_id).is_empty() {
+        let (session_id, transfers) = (transfer.session_id, &self.transfers);
+        let is_less_urgent = |other: u32| transfers[other].priority() > transfers[token].priority();
+        if self.transport.put_ahead_of(session_id, token, is_less_urgent) {
+            let transfer = &mut self.transfers[token];
             transfer.was_queued = true;
-            *self.queued_counts.entry((session_id, message)).or_default() += 1;
+            *self.queued_counts.entry((session_id, transfer.message())).or_default() += 1;
         }
-        let priority = self.transfers[token].priority();
-        let is_less_urgent = |other: u32| self.transfers[other].priority() > priority;
-        self.transport.put_ahead_of(session_id, token, is_less_urgent);
     }
 
     /// Marks the session's next transfer as in transit and returns its token, if one can start now.
+    #[inline]
     pub(crate) fn send_next(&mut self, session_id: Direction) -> Option<u32> {
-        let token = self.transport.ready(session_id)?;
-        self.transport.mark_sent(session_id);
-        Some(token)
+        self.transport.send_next(session_id)
     }
 
     pub(crate) fn set_write_event(&mut self, token: u32, event: EventKey) {
@@ -253,8 +253,11 @@ impl Sessions {
 
     /// Removes and returns a transfer that has been delivered.
     pub(crate) fn complete(&mut self, token: u32) -> Transfer {
-        self.transport.mark_arrived(self.transfers[token].session_id);
-        self.decrement_queued(token);
+        let Transfer { session_id, was_queued, .. } = self.transfers[token];
+        self.transport.mark_arrived(session_id);
+        if was_queued {
+            self.decrement_queued(token);
+        }
         self.remove(token)
     }
 
@@ -286,22 +289,22 @@ impl Sessions {
 
     /// Removes a transfer that is not in a session.
     pub(crate) fn remove(&mut self, token: u32) -> Transfer {
-        let transfer = self.transfers.remove(token);
+        let transfer = &self.transfers[token];
         if transfer.is_document() {
             let job = transfer.payload.job();
-            let tokens = self
-                .document_tokens
-                .get_mut(&job)
-                .expect("a document transfer is indexed by its job");
-            tokens.retain(|other| *other != token);
-            if tokens.is_empty() {
-                self.document_tokens.remove(&job);
+            let Entry::Occupied(mut tokens) = self.document_tokens.entry(job) else {
+                panic!("a document transfer is indexed by its job");
+            };
+            if tokens.get().len() == 1 {
+                tokens.remove();
+            } else {
+                tokens.get_mut().retain(|other| *other != token);
             }
-            if transfer.is_submission() {
+            if !self.unadmitted.is_empty() && transfer.is_submission() {
                 self.unadmitted.remove(&(job, token));
             }
         }
-        transfer
+        self.transfers.remove(token)
     }
 
     /// Returns whether an identical message is queued or in transit from `from` to `to`.

@@ -152,6 +152,7 @@ impl BlockingCounter {
         }
     }
 
+    #[inline(never)]
     pub(crate) fn record_dial(&mut self, now: Time, dial: &DialAttempt) {
         let Self {
             grouping,
@@ -231,6 +232,7 @@ struct DialCounts {
 }
 
 impl DialCounts {
+    #[inline]
     fn add(&mut self, outcome: DialOutcome) {
         self.made += 1;
         match outcome {

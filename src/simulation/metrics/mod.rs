@@ -19,7 +19,7 @@ pub(crate) mod windows;
 use std::collections::BTreeMap;
 
 use super::faxes::jobs::{Direction, Outcome};
-use super::observer::{Observer, Settlement, TraceEvent};
+use super::observer::{Observer, Settlement, Takeover, TraceEvent};
 use super::{FinishedRun, Simulation};
 use crate::engine::{Digest, DigestLevel};
 use crate::ids::{self, ServerId};
@@ -182,6 +182,7 @@ impl MetricsCollector {
         self.on_time.add(now, settlement);
     }
 
+    #[inline(never)]
     fn record_first_dial(&mut self, flow: u32, waited: Span) {
         self.first_dial_wait.record(waited);
         self.waited_too_long += u64::from(waited > self.acceptable_wait);
@@ -191,6 +192,24 @@ impl MetricsCollector {
         traffic.dialled += 1;
         traffic.waited += has_waited;
         traffic.wait_total += waited.as_secs_f64();
+    }
+
+    #[inline(never)]
+    fn record_takeover(&mut self, takeover: &Takeover) {
+        let key = (takeover.asker, takeover.helper, takeover.cause, takeover.way);
+        *self.takeovers.entry(key).or_default() += 1;
+        self.traffic[takeover.flow as usize].takeovers += 1;
+    }
+
+    /// Resets the metrics that are not tied to a counted job.
+    #[cold]
+    #[inline(never)]
+    fn discard_warm_up(&mut self) {
+        self.down_time = SpanSample::default();
+        self.detection_time = SpanSample::default();
+        self.messages = [0; 2];
+        self.help_request_messages = 0;
+        self.heartbeats = 0;
     }
 
     /// Records the wait of an outgoing fax that was settled, or is still waiting, without having
@@ -205,6 +224,7 @@ impl MetricsCollector {
         self.traffic[settlement.flow as usize].waited += has_waited;
     }
 
+    #[inline(never)]
     fn record_settlement(&mut self, now: Time, settlement: &Settlement) {
         self.on_time.add(now, settlement);
         if let (Direction::Incoming, Some(stored)) = (settlement.direction, settlement.stored) {
@@ -276,6 +296,8 @@ impl Observer for MetricsCollector {
         }
     }
 
+    // Most events only add to a counter. The longer arms are not inlined, so that those need not
+    // save any registers.
     fn see(&mut self, now: Time, event: &TraceEvent) {
         match *event {
             TraceEvent::Departure(departure) => {
@@ -300,11 +322,7 @@ impl Observer for MetricsCollector {
             TraceEvent::Shown(span) => self.reading_time.record(span),
             TraceEvent::Doubled(_) => self.duplicates += 1,
             TraceEvent::Settled(ref settlement) => self.record_settlement(now, settlement),
-            TraceEvent::Takeover(takeover) => {
-                let key = (takeover.asker, takeover.helper, takeover.cause, takeover.way);
-                *self.takeovers.entry(key).or_default() += 1;
-                self.traffic[takeover.flow as usize].takeovers += 1;
-            }
+            TraceEvent::Takeover(ref takeover) => self.record_takeover(takeover),
             TraceEvent::TakenOver(span) => self.takeover_time.record(span),
             TraceEvent::Asked { asker: requester, is_first, .. } => {
                 self.servers[requester.index()].help_requests += 1;
@@ -328,13 +346,7 @@ impl Observer for MetricsCollector {
             TraceEvent::Adopted { .. } => self.adopted += 1,
             TraceEvent::RunsAgain { after, .. } => self.down_time.record(after),
             TraceEvent::Missed { after, .. } => self.detection_time.record(after),
-            TraceEvent::WarmUpOver => {
-                self.down_time = SpanSample::default();
-                self.detection_time = SpanSample::default();
-                self.messages = [0; 2];
-                self.help_request_messages = 0;
-                self.heartbeats = 0;
-            }
+            TraceEvent::WarmUpOver => self.discard_warm_up(),
             // These events appear in traces but affect no metric.
             TraceEvent::Offered { .. }
             | TraceEvent::TurnedAway { .. }

@@ -6,7 +6,7 @@ use super::{MetricsCollector, ResourceMetrics};
 use crate::ids::{JobId, ServerId};
 use crate::record::causes::LatencyBreakdown;
 use crate::record::events::{Annotation, AnnotationKind, Takeover};
-use crate::record::metrics::{self, MetricValue};
+use crate::record::metrics::{self, MetricSpec, MetricValue};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
@@ -34,19 +34,12 @@ pub(crate) fn measure_probes(
         }
         Some(window) => MetricScope { window, earliest_arrival: window.from },
     };
-    let (template, mut collectors) =
-        (MetricsCollector::new(scenario), ScopedCollectors(Vec::new()));
-    let mut collector_index = |scope: MetricScope| {
-        collectors.0.iter().position(|scoped| scoped.scope == scope).unwrap_or_else(|| {
-            collectors.0.push(ScopedCollector {
-                scope,
-                jobs: None,
-                metrics: template.fresh(scenario),
-            });
-            collectors.0.len() - 1
-        })
-    };
-    let indices: Vec<_> = probes.iter().map(|probe| collector_index(scope_of(probe))).collect();
+    let template = MetricsCollector::new(scenario);
+    let mut collectors = ScopedCollectors { scoped: Vec::new(), needs_all_events: false };
+    let indices: Vec<_> = probes
+        .iter()
+        .map(|probe| collectors.add(scope_of(probe), &probe.metric, || template.fresh(scenario)))
+        .collect();
     let mut observers = (&mut collectors, observer);
     let mut simulation = Simulation::new(scenario, &mut observers as &mut dyn Observer);
     let mut resources = None;
@@ -61,15 +54,29 @@ pub(crate) fn measure_probes(
     let finished = simulation.run(progress)?;
     let (resources, events, digest) =
         (resources.unwrap_or(finished.parts), finished.events, finished.digest);
+    let names: Vec<&str> = probes.iter().map(|probe| &*probe.metric).collect();
     let metric_values_of = |scoped: &ScopedCollector| {
-        scoped.metrics.results(&resources, scenario, events, &digest).values()
+        scoped.metrics.results(&resources, scenario, events, &digest).values_of(&names)
     };
     let values_by_collector: Vec<Vec<MetricValue>> =
-        collectors.0.iter().map(metric_values_of).collect();
+        collectors.scoped.iter().map(metric_values_of).collect();
     let probe_value = |(probe, index): (&WindowedMetric, usize)| {
         values_by_collector[index].iter().find(|it| it.name == probe.metric)?.value
     };
     Some(probes.iter().zip(indices).map(probe_value).collect())
+}
+
+/// Returns whether `metric` follows from the offers, dials and outcomes of faxes alone. These are
+/// the metrics of the default capacity targets, so most runs of a plan can skip all other events.
+fn is_service_metric(metric: &str) -> bool {
+    let Some(spec) = MetricSpec::find(metric) else { return false };
+    let name = metrics::without_busy_hour(spec.metric.name);
+    match name.split_once("calls.") {
+        Some((_, rest)) => {
+            matches!(rest.trim_start_matches("incoming."), "made" | "busy" | "answered" | "engaged")
+        }
+        None => matches!(name.rsplit('.').next(), Some("offered" | "within(SPAN)")),
+    }
 }
 
 /// Selects events by two conditions. The event must occur at or after the start of `window`, and
@@ -98,6 +105,9 @@ struct ScopedCollector {
     /// arrival.
     jobs: Option<RangeInclusive<JobId>>,
     metrics: MetricsCollector,
+    /// Whether any of the metrics to be read is not a [service metric](is_service_metric). If none
+    /// is, all the other metrics stay incomplete.
+    needs_all_events: bool,
 }
 
 impl ScopedCollector {
@@ -139,28 +149,67 @@ impl ScopedCollector {
             let (first, last) = self.jobs.take().map_or((job, job), RangeInclusive::into_inner);
             self.jobs = Some(first.min(job)..=last.max(job));
         }
-        if self.is_in_scope(now, event) {
+        let is_in_scope = self.is_in_scope(now, event);
+        if is_in_scope && (self.needs_all_events || !matches!(event, TraceEvent::Settled(_))) {
             self.metrics.see(now, event);
         } else if let TraceEvent::Settled(job) = event
-            && self.scope.window.contains(self.metrics.on_time.due_time(job))
+            && (is_in_scope || self.scope.window.contains(self.metrics.on_time.due_time(job)))
         {
-            // The fax was offered outside the scope but became due inside the window. The on-time
-            // metrics select faxes by due time, so they still count it.
+            // The on-time metrics select faxes by due time, so they also count one that was offered
+            // outside the scope but became due inside the window.
             self.metrics.record_on_time_only(now, job);
         }
     }
 }
 
 /// Forwards the events of a run to several scoped collectors.
-struct ScopedCollectors(Vec<ScopedCollector>);
+struct ScopedCollectors {
+    scoped: Vec<ScopedCollector>,
+    /// Whether any of the collectors needs all events.
+    needs_all_events: bool,
+}
+
+impl ScopedCollectors {
+    /// Arranges for `metric` to be collected in `scope`, and returns the index of its collector.
+    fn add(
+        &mut self,
+        scope: MetricScope,
+        metric: &str,
+        new_collector: impl FnOnce() -> MetricsCollector,
+    ) -> usize {
+        let index = self.scoped.iter().position(|it| it.scope == scope).unwrap_or_else(|| {
+            let metrics = new_collector();
+            self.scoped.push(ScopedCollector {
+                scope,
+                jobs: None,
+                metrics,
+                needs_all_events: false,
+            });
+            self.scoped.len() - 1
+        });
+        if !is_service_metric(metric) {
+            (self.needs_all_events, self.scoped[index].needs_all_events) = (true, true);
+        }
+        index
+    }
+
+    #[inline(never)]
+    fn forward(&mut self, now: Time, event: &TraceEvent) {
+        self.scoped.iter_mut().for_each(|scoped| scoped.on_event(now, event));
+    }
+}
 
 impl Observer for ScopedCollectors {
+    #[inline]
     fn see(&mut self, now: Time, event: &TraceEvent) {
-        self.0.iter_mut().for_each(|scoped| scoped.on_event(now, event));
+        use TraceEvent::{Dialled, Offered, Settled};
+        if self.needs_all_events || matches!(event, Offered { .. } | Dialled(_) | Settled(_)) {
+            self.forward(now, event);
+        }
     }
 
     fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
-        for scoped in self.0.iter_mut().filter(|it| it.scope.window.contains(now)) {
+        for scoped in self.scoped.iter_mut().filter(|it| it.scope.window.contains(now)) {
             scoped.metrics.heartbeats(now, from, peers);
         }
     }
@@ -170,7 +219,7 @@ impl Observer for ScopedCollectors {
     }
 
     fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
-        for scoped in &mut self.0 {
+        for scoped in self.scoped.iter_mut().filter(|it| it.needs_all_events) {
             if scoped.is_in_scope(now, &TraceEvent::Settled(*job)) {
                 scoped.metrics.reckon(now, job, breakdown);
             }
@@ -179,8 +228,53 @@ impl Observer for ScopedCollectors {
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
         let AnnotationKind::Unanswered(call) = &annotation.0 else { return };
-        for scoped in self.0.iter_mut().filter(|it| it.scope.window.contains(call.dialled_at)) {
+        for scoped in self.scoped.iter_mut().filter(|it| it.scope.window.contains(call.dialled_at))
+        {
             scoped.metrics.annotate(now, annotation);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::{self, Overrides};
+
+    const BUSY_TRUNK: &str = r#"
+        length = "4 h"
+        warm-up = "10 min"
+        servers.fax = { count = 2, lines = 3 }
+        trunks.trunk.channels = 4
+        facsimiles.remote = { lines = 100, busy = 0.1 }
+        documents.letter.pages = ["itu1"]
+        traffic = [
+            { stages = [{ at = "0 h", rate = "50 /h" }, { at = "2 h", rate = "150 /h" }] },
+            { name = "received", from = "remote", rate = "100 /h" },
+        ]
+    "#;
+
+    #[test]
+    fn service_metrics_need_no_other_events() {
+        let loaded = scenario::parse("trunk.toml", BUSY_TRUNK, &Overrides::default());
+        let scenario = loaded.expect("the scenario is valid").scenario;
+        let probe = |metric: &str, window| WindowedMetric { metric: metric.to_owned(), window };
+        let measure = |probes: &[WindowedMetric]| {
+            measure_probes(&scenario, probes, None, &mut (), &mut |_| true).expect("not cancelled")
+        };
+        let run = crate::simulation::run(&scenario, &mut (), &mut |_| true).expect("not cancelled");
+        let mut values = run.results(&scenario).values();
+        values.retain(|it| is_service_metric(&it.name));
+        assert!(values.iter().any(|it| it.name == "calls.busy" && it.value > Some(0.0)));
+        assert!(values.iter().any(|it| it.name == "within(5 min)" && it.value > Some(0.0)));
+        let probes: Vec<_> = values.iter().map(|it| probe(&it.name, None)).collect();
+        assert_eq!(measure(&probes), values.iter().map(|it| it.value).collect::<Vec<_>>());
+
+        let at = |hours: u64| Time::ZERO + Span::from_secs(hours * 3_600);
+        let window = Some(Window { from: at(1), until: at(3) });
+        let mut probes: Vec<_> = values.iter().map(|it| probe(&it.name, window)).collect();
+        let alone = measure(&probes);
+        // A count and a time have different scopes, and each makes its collector see everything.
+        probes.extend([probe("delivered", window), probe("wait.mean", window)]);
+        assert_eq!(measure(&probes)[..alone.len()], alone);
     }
 }

@@ -161,7 +161,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Schedules the end of a diagnosis, in which a server checks the state of its own resources.
-    fn start_diagnosis(&mut self, server: ServerId, request: DiagnosisRequest) {
+    pub(super) fn start_diagnosis(&mut self, server: ServerId, request: DiagnosisRequest) {
         let site = &self.sites[server.index()];
         let (incarnation, at) = (site.incarnation, self.now + site.diagnosis_time);
         let job_ref = request.subject.job().map(|job| self.faxes.reference(job));
@@ -193,7 +193,13 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Sends `message`: as a document transfer if it carries an image, otherwise as a control
     /// message.
-    fn send_server_message(&mut self, from: ServerId, to: Node, message: Message, medium: Medium) {
+    pub(super) fn send_server_message(
+        &mut self,
+        from: ServerId,
+        to: Node,
+        message: Message,
+        medium: Medium,
+    ) {
         match (to, message) {
             // A document that is not yet encoded cannot be sent over the PSTN.
             (Node::Server(peer), Message::Image { job, request: Request::Send(_), .. }) => {

@@ -6,7 +6,9 @@ use crate::engine::{EventKey, RandomStream, RandomStreams};
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::imaging::ImageProcessor;
 use crate::network::pstn::TrunkGroup;
-use crate::protocol::{Assumptions, DiagnosisReason, DispatcherAction, Input, Output, Part, Timer};
+use crate::protocol::{
+    Assumptions, DiagnosisReason, DispatcherAction, Input, Outbox, Output, Part, Timer,
+};
 use crate::scenario::{Scenario, ServerBehaviour};
 use crate::simulation::Simulation;
 use crate::simulation::faxes::Faxes;
@@ -17,7 +19,7 @@ use crate::simulation::observer::Observer;
 use crate::simulation::telephony::Telephony;
 use crate::simulation::telephony::channel_waits::{DialPreparations, TurnaroundAdmission};
 use crate::simulation::telephony::schedules::next_window_opening;
-use crate::station::{DocumentInfo, Environment, Event, StationEffect};
+use crate::station::{DiagnosisRequest, DocumentInfo, Environment, Event, StationEffect};
 use crate::systems::DynNode;
 use crate::units::{Octets, Span, Time};
 
@@ -28,7 +30,7 @@ pub(crate) struct StepState {
     choice_streams: Vec<RandomStream>,
     /// The random choices of the last step, or `None` if the observer does not follow steps.
     recorded_choices: Option<Vec<u32>>,
-    /// The actions of the last step.
+    /// The actions being executed. Like `effects`, they form a stack.
     actions: Vec<DispatcherAction>,
     /// The effects being applied. They form a stack, because applying one effect can trigger a
     /// nested event. The effects of that event are applied before the remaining effects of the
@@ -57,6 +59,14 @@ impl StepState {
     /// Takes the random choices of the last step, if they are recorded.
     pub(crate) fn take_choices(&mut self) -> Option<Vec<u32>> {
         self.recorded_choices.as_mut().map(std::mem::take)
+    }
+
+    fn choose(&mut self, server: ServerId, n: u32) -> u32 {
+        let choice = self.choice_streams[server.index()].below(n);
+        if let Some(recorded) = &mut self.recorded_choices {
+            recorded.push(choice);
+        }
+        choice
     }
 
     /// Returns the random streams that have been used.
@@ -129,6 +139,23 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Passes `input` to the node of `server` and executes the resulting actions.
     pub(crate) fn step_node(&mut self, server: ServerId, input: Input) {
+        self.step_node_with(server, &input);
+    }
+
+    /// Like [`Self::step_node`], without copying the input.
+    #[inline]
+    pub(crate) fn step_node_with(&mut self, server: ServerId, input: &Input) {
+        let site = &self.sites[server.index()];
+        if site.is_responsive() && !site.reorders_dials && !self.assumptions.one_dispatcher {
+            self.run_step(server, input);
+        } else {
+            self.prepare_and_run_step(server, *input);
+        }
+    }
+
+    /// Steps a node that may be paused or down, reorder its dials, or be a dispatcher.
+    #[inline(never)]
+    fn prepare_and_run_step(&mut self, server: ServerId, input: Input) {
         if self.sites[server.index()].pause.is_some() && self.defer_input_if_paused(server, input) {
             return;
         }
@@ -136,57 +163,105 @@ impl<O: Observer> Simulation<'_, O> {
         if self.sites[server.index()].is_up() || self.assumptions.one_dispatcher {
             let reorders_dials = self.sites[server.index()].reorders_dials;
             let input = if reorders_dials { self.direct_line_offer(server, input) } else { input };
-            self.dispatch_event(server, Event::Input(&input));
-            let mut actions = std::mem::take(&mut self.step_state.actions);
-            self.execute_step(server, &input, &mut actions);
-            self.step_state.actions = actions;
-            if let Some(waiting) = self.node(server).waiting_for_line() {
-                self.sites[server.index()].waiting_for_line.set(self.now, waiting as u64);
+            if self.assumptions.one_dispatcher {
+                self.move_dispatcher_to(server);
             }
-            if reorders_dials && let Some(job) = input.job() {
-                self.index_line_waiter(server, job);
-            }
-            if self.sites[server.index()].behaviour.turnaround_before_dial > Span::ZERO {
-                self.start_advance_turnarounds(server);
-            }
-            // The node has checked its resources for this job. If a page is still unconfirmed, the
-            // node is withholding the confirmation.
-            if let Input::Diagnosed { subject: DiagnosisReason::Job(job), .. } = input {
-                self.report_if_page_held(server, job);
-            }
+            self.run_step(server, &input);
         }
+    }
+
+    /// Steps the node that the station of `server` holds, and executes its actions.
+    fn run_step(&mut self, server: ServerId, input: &Input) {
+        let first_action = self.step_state.actions.len();
+        let mut outbox = StepOutbox { server, step_state: &mut self.step_state };
+        self.sites[server.index()].station.node_mut().step_for(server, *input, &mut outbox);
+        if self.step_state.recorded_choices.is_some() || self.faults.has_crash_points() {
+            self.execute_watched_step(server, input, first_action);
+        } else {
+            for index in first_action..self.step_state.actions.len() {
+                self.execute_action(self.step_state.actions[index]);
+            }
+            self.step_state.actions.truncate(first_action);
+        }
+        let waiting = self.node(server).waiting_for_line();
+        let site = &mut self.sites[server.index()];
+        if let Some(waiting) = waiting {
+            site.waiting_for_line.set(self.now, waiting as u64);
+        }
+        let needs_turnarounds = (waiting != Some(0) || self.assumptions.has_queue)
+            && site.behaviour.turnaround_before_dial > Span::ZERO;
+        if site.reorders_dials
+            && let Some(job) = input.job()
+        {
+            self.index_line_waiter(server, job);
+        }
+        if needs_turnarounds {
+            self.start_advance_turnarounds(server);
+        }
+        // The node has checked its resources for this job. If a page is still unconfirmed, the
+        // node is withholding the confirmation.
+        if let Input::Diagnosed { subject: DiagnosisReason::Job(job), .. } = *input {
+            self.report_if_page_held(server, job);
+        }
+    }
+
+    /// Executes the actions from index `first` upwards, in a step that an observer follows or that
+    /// a crash may interrupt.
+    #[inline(never)]
+    fn execute_watched_step(&mut self, server: ServerId, input: &Input, first: usize) {
+        let mut actions = self.step_state.actions.split_off(first);
+        self.execute_step(server, input, &mut actions);
     }
 
     /// Lets the dispatcher act just before `part` of `server` fails. If `part` is `None`, the whole
     /// server is about to fail.
     pub(crate) fn step_dispatcher_before_fault(&mut self, server: ServerId, part: Option<Part>) {
+        let first_action = self.step_state.actions.len();
         self.dispatch_event(server, Event::FaultImminent(part));
         // This step is not reported to observers, so discard its random choices.
         self.step_state.take_choices();
-        let mut actions = std::mem::take(&mut self.step_state.actions);
+        let mut actions = self.step_state.actions.split_off(first_action);
         self.execute_actions(&mut actions);
     }
 
     /// Executes a node's actions in order, and clears `actions`.
     pub(crate) fn execute_actions(&mut self, actions: &mut Vec<DispatcherAction>) {
-        for action in &*actions {
-            match *action {
-                DispatcherAction::At(server, output) => self.execute_output(server, output),
-                DispatcherAction::Move { job, from } => self.move_document(job, from),
-            }
+        for &action in &*actions {
+            self.execute_action(action);
         }
         actions.clear();
+    }
+
+    #[inline]
+    fn execute_action(&mut self, action: DispatcherAction) {
+        match action {
+            DispatcherAction::At(server, ref output) => self.route_output(server, output),
+            DispatcherAction::Move { job, from } => self.move_document(job, from),
+        }
     }
 
     /// Passes `output` to the station of `server`, after intercepting the cases that exist only in
     /// the simulator.
     pub(crate) fn execute_output(&mut self, server: ServerId, output: Output) {
+        self.route_output(server, &output);
+    }
+
+    fn route_output(&mut self, server: ServerId, output: &Output) {
         // After a restart, a server may refer to a job that has long since been removed from
         // memory. Ignore such an output.
         if output.job().is_some_and(|job| !self.faxes.is_alive(job)) {
             return;
         }
-        match output {
+        match *output {
+            // The station would pass these three on unchanged, and they are the most frequent.
+            Output::Send { to, message, way: medium } => {
+                return self.send_server_message(server, to, message, medium);
+            }
+            Output::Diagnose { parts, subject } => {
+                return self
+                    .start_diagnosis(server, DiagnosisRequest { parts, subject, reserve: None });
+            }
+            Output::Answer(job) => return self.answer_call(job),
             Output::Code(job) => return self.request_encoding(server, job),
             Output::Store { job, .. } if self.assumptions.one_dispatcher => {
                 return self.store_page_in_pool(server, job);
@@ -195,7 +270,7 @@ impl<O: Observer> Simulation<'_, O> {
                 if !self.postpone_if_outside_window(server, job)
                     && !self.wait_for_preceding_fax(server, job)
                 {
-                    self.dispatch_event(server, Event::Output(&output));
+                    self.dispatch_event(server, Event::Output(output));
                 }
                 return self.release_holds_of(job);
             }
@@ -204,7 +279,27 @@ impl<O: Observer> Simulation<'_, O> {
             Output::Disarm(Timer::Heartbeat) => self.lans.heartbeats_mut().stop_sending(server),
             _ => {}
         }
-        self.dispatch_event(server, Event::Output(&output));
+        self.dispatch_event(server, Event::Output(output));
+    }
+}
+
+/// Collects a node's actions. A step needs no more than this of the [`SimEnvironment`].
+struct StepOutbox<'a> {
+    server: ServerId,
+    step_state: &'a mut StepState,
+}
+
+impl Outbox for StepOutbox<'_> {
+    fn put(&mut self, output: Output) {
+        self.step_state.actions.push(DispatcherAction::At(self.server, output));
+    }
+
+    fn choose(&mut self, n: u32) -> u32 {
+        self.step_state.choose(self.server, n)
+    }
+
+    fn act(&mut self, action: DispatcherAction) {
+        self.step_state.actions.push(action);
     }
 }
 
@@ -255,11 +350,7 @@ impl Environment for SimEnvironment<'_> {
     }
 
     fn choose(&mut self, n: u32) -> u32 {
-        let choice = self.step_state.choice_streams[self.server.index()].below(n);
-        if let Some(recorded) = &mut self.step_state.recorded_choices {
-            recorded.push(choice);
-        }
-        choice
+        self.step_state.choose(self.server, n)
     }
 
     fn server(&self) -> ServerId {
@@ -284,6 +375,7 @@ impl Environment for SimEnvironment<'_> {
         }
     }
 
+    #[inline]
     fn has_page(&self, job: JobId) -> bool {
         let job = self.faxes.get(job);
         job.call.is_some_and(|call| self.telephony[call].pages_confirmed < job.pages_stored)

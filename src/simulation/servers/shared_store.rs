@@ -16,9 +16,9 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns the ID of the shared queue if `server` must reserve space in its store. Reservations
     /// are made only if the protocol is told how transfers end.
     pub(super) fn shared_store_of(&self, server: ServerId) -> Option<ServerId> {
-        let store = self.scenario.queue_id();
-        (self.assumptions.has_queue && self.reports_how_transfers_end() && server != store)
-            .then_some(store)
+        (self.assumptions.has_queue && self.reports_how_transfers_end())
+            .then(|| self.scenario.queue_id())
+            .filter(|&store| server != store)
     }
 
     /// Returns `true` if the shared store has space for `octets`, or if `server` need not reserve
@@ -92,10 +92,10 @@ impl<O: Observer> Simulation<'_, O> {
     /// Lets the servers waiting for space in `store` retry. The order rotates, so that each gets to
     /// be first.
     pub(crate) fn wake_store_waiters(&mut self, store: ServerId) {
-        let mut waiters = std::mem::take(&mut self.sites[store.index()].store_waiters);
+        let waiters = &mut self.sites[store.index()].store_waiters;
         if !waiters.is_empty() {
             waiters.rotate_left(1);
-            self.follow_ups.extend(waiters.into_iter().map(FollowUp::SpaceFreed));
+            self.follow_ups.extend(waiters.drain(..).map(FollowUp::SpaceFreed));
         }
     }
 }

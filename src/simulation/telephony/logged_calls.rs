@@ -18,6 +18,7 @@ const RECHECK_INTERVAL: Span = Span::from_secs(10);
 impl<O: Observer> Simulation<'_, O> {
     /// Returns how attempt number `attempt` of `job` fails, counting from 1. A fax that was given
     /// up never succeeds.
+    #[inline]
     fn logged_failure(&self, job: JobId, attempt: u32) -> Option<FailedCall> {
         let calls = self.logged_calls(job)?;
         let last = calls.failed.last().filter(|_| calls.is_given_up);
@@ -25,6 +26,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns how the current attempt of `job` drops, if it does.
+    #[inline]
     pub(super) fn logged_drop(&self, job: JobId) -> Option<FailedCall> {
         let failure = self.logged_failure(job, self.faxes.get(job).dials);
         failure.filter(|failure| failure.result == CallResult::Broken)
@@ -91,6 +93,7 @@ impl<O: Observer> Simulation<'_, O> {
         is_pending
     }
 
+    #[inline]
     fn following_job(&self, job: JobId) -> Option<JobId> {
         self.job_of_row(self.faxes.get(job).flow, self.logged_calls(job)?.following?)
     }

@@ -60,7 +60,7 @@ pub(crate) struct TrunkTable {
     trunks: Vec<Trunk>,
     /// Each server's trunks, in the order in which its calls try them. Empty if the scenario has no
     /// trunks.
-    by_server: Vec<SmallVec<[TrunkId; 2]>>,
+    by_server: Vec<Vec<TrunkId>>,
     max_channels_per_call: u32,
     /// Servers whose trunks are all down while a peer can still call. They report no idle line, so
     /// that their faxes go to that peer. If no peer can call either, a server is not listed here:
@@ -117,6 +117,7 @@ pub(crate) struct TrunkMetrics {
 
 impl Trunk {
     /// Returns the number of channels available for `usage`.
+    #[inline]
     fn idle(&self, usage: ChannelUse) -> u32 {
         let [incoming, outgoing, background] = self.used;
         let [reserved_in, reserved_out] = self.reserved;
@@ -182,8 +183,8 @@ impl TrunkTable {
     }
 
     fn trunks_of(&self, server: ServerId) -> impl Iterator<Item = &Trunk> {
-        let trunks = self.by_server.get(server.index()).into_iter().flatten();
-        trunks.map(|trunk| &self.trunks[trunk.index()])
+        let trunks = self.by_server.get(server.index()).map_or(&[][..], Vec::as_slice);
+        trunks.iter().map(|trunk| &self.trunks[trunk.index()])
     }
 
     /// Whether `server` refrains from dialling when its trunks have no idle channel.
@@ -239,6 +240,7 @@ impl TrunkTable {
     }
 
     /// Selects a trunk of `server` for a call that needs `count` channels.
+    #[inline]
     fn route(&self, server: ServerId, usage: ChannelUse, count: u32) -> TrunkRoute {
         let Some(trunks) = self.by_server.get(server.index()) else { return TrunkRoute::NoTrunk };
         let has_capacity = |trunk: &&TrunkId| self.trunks[trunk.index()].idle(usage) >= count;
@@ -316,7 +318,10 @@ impl super::Telephony {
     /// Whether `server` knows that its trunks are too full for a call that needs `channels`
     /// channels.
     pub(crate) fn trunks_are_full(&self, server: ServerId, channels: u32) -> bool {
-        self.trunks.route(server, ChannelUse::Outgoing, channels) == TrunkRoute::Full
+        let is_full = |trunk: &Trunk| trunk.idle(ChannelUse::Outgoing) < channels;
+        // The first test is implied by the second, but is faster and usually decides.
+        self.trunks.trunks_of(server).next().is_some_and(is_full)
+            && self.trunks.route(server, ChannelUse::Outgoing, channels) == TrunkRoute::Full
     }
 }
 
@@ -386,8 +391,10 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Releases the channels of a finished call, and wakes any faxes that may be waiting for them.
     pub(crate) fn release_channels(&mut self, grants: [Option<ChannelGrant>; 2]) {
-        for grant in grants.into_iter().flatten() {
-            if self.telephony.trunks.release(self.now, grant) {
+        for grant in grants {
+            if let Some(grant) = grant
+                && self.telephony.trunks.release(self.now, grant)
+            {
                 self.follow_ups.push_back(FollowUp::ChannelIdle(grant.trunk));
             }
         }

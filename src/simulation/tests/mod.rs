@@ -155,7 +155,7 @@ impl<'s> ScriptedRun<'s> {
                         self.inputs.push((server, input));
                     }
                 }
-                other => self.sim.run_follow_up(other),
+                other => self.sim.run_follow_up(&other),
             }
         }
         self.sim.remove_unreferenced_jobs();
