@@ -21,6 +21,7 @@ mod fuzz;
 mod hardened_invariants;
 mod heartbeats;
 mod hylafax;
+mod kamailio;
 mod keys;
 mod layers;
 mod ledger;
@@ -32,6 +33,7 @@ mod patent_sequences;
 mod public_paths;
 #[cfg(unix)]
 mod readme;
+mod redundancy;
 mod reference;
 mod reports;
 mod revisions;

@@ -78,6 +78,7 @@ fn analytic_load(scenario: &Scenario, lines: u32) -> Option<AnalyticLoad> {
         && scenario.lans.iter().all(|lan| lan.ideal)
         && scenario.setup_time == Span::ZERO
         && !scenario.has_day_variation()
+        && !scenario.has_standby()
         && scenario.servers.iter().all(|it| it.diagnosis_time == Span::ZERO && it.own_lines == 0)
         // `busy` and `no_answer` are the probabilities that a call to a remote fax machine fails.
         && scenario.facsimiles.iter().all(|it| it.busy + it.no_answer == 0.0 && it.lines >= lines)

@@ -241,8 +241,18 @@ impl<'a> StudySummary<'a> {
             }
             Comparison::Identical => (
                 "All policies had the same results for these metrics in every run.".to_owned(),
-                vec!["A higher load or a fault may reveal a difference.".to_owned()],
+                vec![self.advice_for_identical_policies().to_owned()],
             ),
+        }
+    }
+
+    fn advice_for_identical_policies(&self) -> &'static str {
+        if self.plan.metrics.iter().all(|metric| metric.name.contains("calls.busy")) {
+            "Inbound calls are routed by their hunt group, not by the policy: to compare that, \
+             vary the group's `routing` and `overflow`. For outbound calls, a higher load or a \
+             fault may reveal a difference."
+        } else {
+            "A higher load or a fault may reveal a difference."
         }
     }
 

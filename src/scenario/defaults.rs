@@ -14,6 +14,7 @@ use super::error::SourceLocation;
 use super::groups::{self, COUNT_KEY};
 use super::kind::EntityKind;
 use super::names::declared_names;
+use super::standby::is_standby_table;
 use super::tree::{Entry, Node, Table, Value, quote_string};
 use crate::ordering::CollectByInsertion as _;
 
@@ -106,11 +107,29 @@ pub(super) fn has_entity(root: &Table, kind: EntityKind, name: &str) -> bool {
     entries.iter().any(|entry| entry.key == name) || groups::is_member(entries, name)
 }
 
-/// Adds one terminal for each server.
+/// Removes the default terminals of servers that an override has made standbys.
+pub(super) fn remove_clients_of_standbys(root: &mut Table) {
+    let standbys = standby_names(root);
+    let Some(terminals) = root.existing_table_mut(EntityKind::Terminal.key()) else { return };
+    terminals.entries.retain(|entry| {
+        let Value::Table(terminal) = &entry.node.value else { return true };
+        let server = terminal.get("server").and_then(|node| first_name(&node.value));
+        terminal.location != SourceLocation::Default
+            || standbys.iter().all(|standby| Some(standby.as_str()) != server)
+    });
+}
+
+fn standby_names(root: &Table) -> Vec<String> {
+    let standbys = entities(root, EntityKind::Server).filter(|(_, it)| is_standby_table(it));
+    standbys.map(|(name, _)| name.to_owned()).collect()
+}
+
+/// Adds one terminal for each server that is not a standby.
 fn add_clients(root: &mut Table) {
     let servers: Vec<_> =
         entities(root, EntityKind::Server).map(|(name, _)| name.to_owned()).collect();
-    for server in &servers {
+    let standbys = standby_names(root);
+    for server in servers.iter().filter(|server| !standbys.contains(server)) {
         let name = match servers.len() {
             1 => CLIENTS_NAME.to_owned(),
             _ => format!("{server}-{CLIENTS_NAME}"),

@@ -10,14 +10,18 @@ use std::marker::PhantomData;
 use super::caveats::FitWarnings;
 use super::day_variation::DayVariation;
 use super::error::ScenarioError;
+use super::failure_domains::{FailureDomain, FailureDomains};
 use super::kind::EntityKind;
+use super::load_balancers::LoadBalancers;
 use super::logged_calls::ReplayDetails;
+use super::names::Named;
 use super::notes::Notes;
 use super::reader::ScenarioReader;
 use super::replay;
 use super::root::Scenario;
 use super::section::{Extensible, Section, SectionDescription};
 use super::server_behaviour::{ServerBehaviour, WrongNumbers};
+use super::standby::{Standby, StandbyKeys};
 use super::tree::{Table, Value};
 use super::v34::{FacsimileV34, ServerV34, TrunkV34};
 
@@ -62,6 +66,10 @@ pub(crate) struct Extensions {
     pub(super) wrong_numbers: BTreeMap<String, WrongNumbers>,
     pub(super) trunk_v34: BTreeMap<String, TrunkV34>,
     pub(super) day_variation: BTreeMap<String, DayVariation>,
+    pub(super) load_balancers: LoadBalancers,
+    /// Has entries only for the servers that are standbys.
+    pub(super) standbys: BTreeMap<String, Standby>,
+    pub(super) failure_domains: Vec<Named<FailureDomain>>,
     /// Filled in once the extensions above have been read.
     pub(super) notes: Notes,
 }
@@ -81,8 +89,16 @@ impl Extensions {
             replays
                 .extend(replay::read_details(table, reader)?.map(|it| (traffic.name.clone(), it)));
         }
+        let mut standbys = BTreeMap::new();
+        for (name, table) in named_tables(root, EntityKind::Server) {
+            standbys
+                .extend(StandbyKeys::read_fields(table, reader)?.map(|it| (name.to_owned(), it)));
+        }
         Ok(Self {
             replays,
+            standbys,
+            load_balancers: LoadBalancers::read(scenario, root, reader)?,
+            failure_domains: FailureDomains::read_fields(root, reader)?.failure_domains,
             fit_warnings: FitWarnings::read_fields(root, reader)?.fit_warnings.unwrap_or_default(),
             server_behaviour: read_each(named_tables(root, EntityKind::Server), reader)?,
             server_v34: read_each(named_tables(root, EntityKind::Server), reader)?,

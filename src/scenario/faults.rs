@@ -6,6 +6,7 @@ use serde_json::{Value as Json, json};
 
 use super::Scenario;
 use super::error::ScenarioError;
+use super::failure_domains;
 use super::hints::{hint, quoted_list};
 use super::kind::EntityKind;
 use super::parsers::{
@@ -31,8 +32,8 @@ section! {
         /// The component that fails: a server, LAN, bridge, trunk or remote fax machine, or a server component:
         /// `server14.unit` (fax modem), `.line`, `.storage` (disk) or `.imaging` (rendering). With
         /// `.hook`, the next line to end a call stays busy until repaired. The queue and its
-        /// `.storage` fail only under a policy that has one.
-        part: Part = ComponentParser, required;
+        /// `.storage` fail only under a policy that has one. A failure domain fails all its parts.
+        part: Part = FaultTargetParser, required;
         /// Whether it is enabled.
         active: bool = boolean(), default "true";
         /// When the outage starts.
@@ -183,7 +184,7 @@ const SERVER_PARTS: [(&str, PartConstructor); 5] = [
 type PartConstructor = fn(ServerId) -> Part;
 
 /// Parses a component name such as `server14.unit`.
-struct ComponentParser;
+pub(super) struct ComponentParser;
 
 impl ValueParser for ComponentParser {
     type Output = Part;
@@ -208,18 +209,52 @@ impl ValueParser for ComponentParser {
     }
 }
 
+/// Parses the name of a component or of a failure domain.
+struct FaultTargetParser;
+
+impl ValueParser for FaultTargetParser {
+    type Output = Part;
+
+    fn schema(&self) -> Json {
+        ComponentParser.schema()
+    }
+
+    fn expected(&self) -> String {
+        format!("{}, or a failure domain", ComponentParser.expected())
+    }
+
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Part, ScenarioError> {
+        if let Some(index) = failure_domains::domain_index(node, reader) {
+            return failure_domains::first_part(index, reader);
+        }
+        ComponentParser.read(node, reader).map_err(|error| {
+            let domains = reader.names.of_kinds(&[EntityKind::FailureDomain]);
+            match &node.value {
+                Value::Text(text) if !domains.is_empty() && !text.contains('.') => {
+                    let kinds = [&WHOLE_PARTS[..], &[EntityKind::FailureDomain]].concat();
+                    let message = reader.names.resolve(text, &kinds).err();
+                    message.map_or(error, |message| reader.error_at(&node.location, message))
+                }
+                _ => error,
+            }
+        })
+    }
+}
+
+/// The kinds of entity that can fail as a whole.
+const WHOLE_PARTS: [EntityKind; 6] = [
+    EntityKind::Server,
+    EntityKind::Lan,
+    EntityKind::Bridge,
+    EntityKind::Queue,
+    EntityKind::Trunk,
+    EntityKind::Facsimile,
+];
+
 /// Returns the component that `text` names.
 fn resolve_part(text: &str, reader: &ScenarioReader) -> Result<Part, String> {
     let Some((server, part)) = text.split_once('.') else {
-        let kinds = [
-            EntityKind::Server,
-            EntityKind::Lan,
-            EntityKind::Bridge,
-            EntityKind::Queue,
-            EntityKind::Trunk,
-            EntityKind::Facsimile,
-        ];
-        let (kind, index) = reader.names.resolve(text, &kinds)?;
+        let (kind, index) = reader.names.resolve(text, &WHOLE_PARTS)?;
         return Ok(match kind {
             EntityKind::Lan => Part::Lan(index.into()),
             EntityKind::Bridge => Part::Bridge(index.into()),
@@ -249,6 +284,7 @@ fn resolve_fault(
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<Fault, ScenarioError> {
+    failure_domains::check_fault(table, reader)?;
     let schedule = resolve_schedule(&keys, table, reader)?;
     let FaultKeys { name, part, active, lines, hangs, slows_to, .. } = keys;
     if hangs.is_some() && !matches!(part, Part::Line(_) | Part::Server(_)) {

@@ -23,9 +23,10 @@ const GROUPABLE_KINDS: [EntityKind; 4] =
 const PAIRED_KEYS: [&str; 4] = ["lan", "server", "number", "proxy"];
 /// Keys that refer to several entities, by the kind of table that has them. A group name here
 /// expands to all its members.
-const LIST_KEYS: [(EntityKind, &[&str]); 6] = [
+const LIST_KEYS: [(EntityKind, &[&str]); 7] = [
     (EntityKind::Bridge, &["joins"]),
-    (EntityKind::Server, &["peers"]),
+    (EntityKind::Server, &["peers", "standby-for"]),
+    (EntityKind::FailureDomain, &["parts"]),
     (EntityKind::HuntGroup, &["servers"]),
     (EntityKind::Trunk, &["servers"]),
     (EntityKind::Traffic, &["from", "to", "terminals", "facsimiles", "other-numbers"]),
@@ -225,14 +226,14 @@ fn expand_references(node: &mut Node, keys: &[&str], own_name: &str, groups: &Gr
     let Value::Table(table) = &mut node.value else { return };
     for Entry { node, .. } in table.entries.iter_mut().filter(|it| keys.contains(&it.key.as_str()))
     {
-        let expand_name = |node: &Node| match &node.value {
-            Value::Text(name) if groups.contains_key(name) => {
-                let names = (1..=groups[name].count).map(|number| member_name(name, number));
-                let to_node =
-                    |name| Node { value: Value::Text(name), location: node.location.clone() };
-                names.filter(|name| name != own_name).map(to_node).collect()
-            }
-            _ => vec![node.clone()],
+        let expand_name = |node: &Node| {
+            let Value::Text(text) = &node.value else { return vec![node.clone()] };
+            // A failure domain may list a component of each server, as in `server.unit`.
+            let (name, suffix) = text.split_at(text.find('.').unwrap_or(text.len()));
+            let Some(group) = groups.get(name) else { return vec![node.clone()] };
+            let names = (1..=group.count).map(|number| member_name(name, number) + suffix);
+            let to_node = |name| Node { value: Value::Text(name), location: node.location.clone() };
+            names.filter(|name| name != own_name).map(to_node).collect()
         };
         match &node.value {
             Value::Text(name) if groups.contains_key(name) => {

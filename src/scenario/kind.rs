@@ -22,6 +22,8 @@ pub(super) enum EntityKind {
     Document,
     /// A traffic source.
     Traffic,
+    /// A set of parts that fail together.
+    FailureDomain,
     Fault,
     /// Planned downtime of a server.
     Drain,
@@ -31,7 +33,7 @@ pub(super) enum EntityKind {
 
 impl EntityKind {
     /// All kinds, in the order in which scenarios list them.
-    pub(super) const ALL: [Self; 15] = [
+    pub(super) const ALL: [Self; 16] = [
         Self::Lan,
         Self::Bridge,
         Self::Server,
@@ -47,6 +49,7 @@ impl EntityKind {
         Self::Fault,
         Self::Drain,
         Self::Disturbance,
+        Self::FailureDomain,
     ];
 
     /// Returns the top-level key under which entities of this kind are defined.
@@ -64,6 +67,7 @@ impl EntityKind {
             Self::Page => "pages",
             Self::Document => "documents",
             Self::Traffic => "traffic",
+            Self::FailureDomain => "failure-domains",
             Self::Fault => "faults",
             Self::Drain => "drains",
             Self::Disturbance => "disturbances",
@@ -85,6 +89,7 @@ impl EntityKind {
             Self::Page => "page type",
             Self::Document => "document",
             Self::Traffic => "traffic",
+            Self::FailureDomain => "failure domain",
             Self::Fault => "fault",
             Self::Drain => "drain",
             Self::Disturbance => "disturbance",

@@ -6,8 +6,8 @@
 //!   `traffic`, `faults`, `drains`, `disturbances`, `study` and `expect` declare the sections of a
 //!   file. Each key is declared once; parsing, printing and the schema all derive from that
 //!   declaration.
-//! - `extensions` adds the keys of `server_behaviour`, `v34` and `day_variation` to tables whose
-//!   public types cannot gain fields.
+//! - `extensions` adds the keys of `server_behaviour`, `v34`, `day_variation`, `load_balancers`,
+//!   `standby` and `failure_domains` to tables whose public types cannot gain fields.
 //! - `tree` holds the file as TOML values with their source locations. `overrides` applies
 //!   command-line overrides to the tree, and `groups` expands each table with a `count` into its
 //!   members.
@@ -59,6 +59,7 @@ mod error;
 mod expect;
 mod explain;
 mod extensions;
+mod failure_domains;
 mod faults;
 mod fax_table;
 mod file;
@@ -69,6 +70,7 @@ pub mod hours;
 mod inline_logs;
 mod keys;
 mod kind;
+mod load_balancers;
 mod logged_calls;
 mod logs;
 mod names;
@@ -91,6 +93,7 @@ mod server_behaviour;
 mod settings;
 mod source_edits;
 mod stand_ins;
+mod standby;
 mod strategy_names;
 mod study;
 mod topology;
@@ -114,6 +117,7 @@ pub(crate) use file::is_device;
 pub(crate) use from_log::{SiteLog, SiteSummary};
 pub(crate) use hints::{hint, quoted_list};
 pub use keys::{ScenarioKey, keys};
+pub(crate) use load_balancers::{LoadBalancer, Routing};
 pub(crate) use logged_calls::{CallsByRow, FailedCall, LoggedCalls};
 pub use names::{Name, Named};
 pub(crate) use notes::notes;
@@ -303,6 +307,7 @@ pub fn parse(
     defaults::add_missing_entities(&mut root);
     custom_strategies::add_tables_for_overrides(&mut root, overrides);
     overrides::apply(&mut root, &DESCRIPTION, overrides, &source)?;
+    defaults::remove_clients_of_standbys(&mut root);
     let logs = LogCache::default();
     logs.apply_defaults(&mut root, &source)?;
     groups::inherit_group_keys(&mut root, &source)?;

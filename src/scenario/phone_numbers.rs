@@ -8,13 +8,14 @@ use super::kind::EntityKind;
 use super::names::{NAME_PATTERN, Name};
 use super::parsers::{ValueParser, list, name, reject_duplicates};
 use super::reader::ScenarioReader;
+use super::root::HuntGroupTable;
 use super::section::{Section, section};
 use super::tree::{Node, Table, Value};
 use crate::ids::{ServerId, TerminalId};
 
 section! {
-    /// A PSTN number answered by the first available server: one that is up and not drained, with a
-    /// working fax modem and an idle line.
+    /// A PSTN number that several servers answer. By default a call goes to the first available
+    /// server: one that is up and not drained, with a working fax modem and an idle line.
     pub struct HuntGroupSpec => Self, check_hunt_group {
         /// The servers of the hunt group, in the order in which they are tried.
         servers: Vec<Name<ServerId>> = list(name::<ServerId>()).at_least(1), required;
@@ -83,7 +84,7 @@ impl ValueParser for PhoneNumberParser {
         let groups = reader.root.table(EntityKind::HuntGroup.key());
         let group = groups.and_then(|groups| groups.table(text));
         let group = group.expect("hunt groups are read before their names are used");
-        let servers = HuntGroupSpec::read(group, reader)?.servers;
+        let servers = HuntGroupTable::read(group, reader)?.servers;
         Ok(PhoneNumber { servers: servers.iter().map(Name::id).collect() })
     }
 }

@@ -9,7 +9,9 @@ use super::documents::{DocumentKeys, DocumentSpec, PageKeys, PageSpec};
 use super::drains::Drain;
 use super::expect::{Expectation, FullTestOverrides};
 use super::extensions::Extended;
+use super::failure_domains::FailureDomains;
 use super::faults::{Fault, FaultKeys};
+use super::load_balancers::LoadBalancer;
 use super::names::Named;
 use super::parsers::{
     boolean, clock, float, integer, named_tables, quantity, table, table_array, text,
@@ -20,6 +22,7 @@ use super::queues::QueueSpec;
 use super::section::section;
 use super::server_behaviour::{ServerBehaviour, WrongNumbers};
 use super::settings::Settings;
+use super::standby::StandbyKeys;
 use super::study::Study;
 use super::topology::{BridgeSpec, FacsimileSpec, LanSpec, ServerSpec, TerminalKeys, TerminalSpec};
 use super::traffic::{Arrivals, Traffic, TrafficKeys};
@@ -29,8 +32,10 @@ use super::validation;
 use crate::protocol::OfferRanking;
 use crate::units::{Date, Span, Time};
 
-pub(super) type RootTable = Extended<Scenario, FitWarnings>;
-type ServerTable = Extended<Extended<ServerSpec, ServerV34>, ServerBehaviour>;
+pub(super) type RootTable = Extended<Extended<Scenario, FitWarnings>, FailureDomains>;
+type ServerTable =
+    Extended<Extended<Extended<ServerSpec, ServerV34>, ServerBehaviour>, StandbyKeys>;
+pub(super) type HuntGroupTable = Extended<HuntGroupSpec, LoadBalancer>;
 type TrunkTable = Extended<TrunkSpec, TrunkV34>;
 type FacsimileTable = Extended<Extended<FacsimileSpec, FacsimileV34>, WrongNumbers>;
 type TrafficTable = Extended<TrafficKeys, DayVariation>;
@@ -88,7 +93,7 @@ section! {
         /// called `queue`.
         queues: Vec<Named<QueueSpec>> = named_tables::<QueueSpec>(), default "{}";
         /// Hunt groups, by name: PSTN numbers that several servers answer.
-        hunt_groups: Vec<Named<HuntGroupSpec>> = named_tables::<HuntGroupSpec>(), default "{}";
+        hunt_groups: Vec<Named<HuntGroupSpec>> = named_tables::<HuntGroupTable>(), default "{}";
         /// Trunks, by name: PSTN channels that several servers share.
         trunks: Vec<Named<TrunkSpec>> = named_tables::<TrunkTable>(), default "{}";
         /// Clients, by name. If there are none and traffic omits `from` or `to`, each server gets

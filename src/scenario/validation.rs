@@ -3,12 +3,14 @@
 
 use super::error::ScenarioError;
 use super::extensions::Extensions;
+use super::failure_domains;
 use super::faults::Part;
 use super::names::Named;
 use super::notes::Notes;
 use super::peers::{self, PeerTopology};
 use super::reader::ScenarioReader;
 use super::root::Scenario;
+use super::standby;
 use super::topology::{BridgeSpec, ServerSpec};
 use super::tree::Table;
 use crate::ids::LanId;
@@ -44,6 +46,8 @@ pub(super) fn check_scenario(
     check_queue(&scenario, table, reader)?;
     check_line_faults(&scenario, table, reader)?;
     check_connectivity(&scenario, table, reader)?;
+    standby::check_standbys(&scenario, table, reader)?;
+    failure_domains::expand_faults(&mut scenario, table, reader);
     Ok(scenario)
 }
 

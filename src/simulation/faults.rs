@@ -9,6 +9,8 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use smallvec::SmallVec;
+
 use super::availability::Availability;
 use super::observer::{Observer, Step, TraceEvent, is_crash_point};
 use super::{FollowUp, SimEvent, Simulation};
@@ -145,7 +147,12 @@ fn sample_exponential(mean: Span, stream: &mut RandomStream) -> Span {
 impl<O: Observer> Simulation<'_, O> {
     pub(super) fn schedule_faults(&mut self) {
         for (index, fault) in self.scenario.faults.iter().enumerate() {
-            if !fault.active || !self.has_part(fault.part) {
+            // The first of several joint faults stands for them all.
+            let mut joint = self.scenario.joint_faults(index);
+            if !fault.active
+                || joint.start != index
+                || !joint.any(|it| self.has_part(self.scenario.faults[it].part))
+            {
                 continue;
             }
             let index = index as u32;
@@ -187,6 +194,12 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    /// Returns the parts that fault `index` fails: its own, or all those of its failure domain.
+    fn failing_parts(&self, index: u32) -> SmallVec<[scenario::Part; 1]> {
+        let faults = &self.scenario.faults[self.scenario.joint_faults(index as usize)];
+        faults.iter().map(|fault| fault.part).filter(|&part| self.has_part(part)).collect()
+    }
+
     /// Fails the part of fault `index` and schedules its repair, unless the failure is permanent. A
     /// hook fault (a line stuck off-hook) is only noted here; it takes effect when a call next
     /// ends.
@@ -224,15 +237,25 @@ impl<O: Observer> Simulation<'_, O> {
                 self.outages.begin(self.now, fault.part, PartState::Slow);
                 self.update_imaging_speed(server);
             }
-            (part, _) => self.fail_part(part),
+            _ => {
+                for (position, part) in self.failing_parts(index).into_iter().enumerate() {
+                    // A central dispatcher acts just before each failure, so it must first have
+                    // handled the effects of the previous one.
+                    if position > 0 && self.assumptions.one_dispatcher {
+                        self.run_follow_ups();
+                    }
+                    self.fail_part(part);
+                }
+            }
         }
-        match (repair_after, fault.part) {
-            (Some(repair_time), _) => self.request_repair(index, repair_time),
-            (None, scenario::Part::Server(server)) => {
+        if let Some(repair_time) = repair_after {
+            return self.request_repair(index, repair_time);
+        }
+        for part in self.failing_parts(index) {
+            if let scenario::Part::Server(server) = part {
                 self.sites[server.index()].is_permanently_down = true;
                 self.unpin_journal_jobs(server);
             }
-            (None, _) => {}
         }
     }
 
@@ -291,7 +314,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.update_imaging_speed(server);
                 self.notify_if_imaging_healthy(server);
             }
-            (part, _) => self.repair_part(part),
+            _ => self.failing_parts(index).into_iter().for_each(|part| self.repair_part(part)),
         }
         self.schedule_next_failure(index);
     }

@@ -27,6 +27,7 @@ mod outages;
 mod pauses;
 mod send_path;
 mod servers;
+mod standby;
 mod telephony;
 #[cfg(test)]
 mod tests;
@@ -138,6 +139,8 @@ enum SimEvent {
     ReferClients { server: ServerId },
     /// A drain, which takes a server out of service gracefully, reaches `stage`.
     Drain { drain: u32, stage: drain::DrainStage },
+    /// The switchover time of a standby server has passed.
+    SwitchoverDue,
     /// The warm-up period ends.
     WarmUpOver,
 }
@@ -171,6 +174,8 @@ enum FollowUp {
     ChannelIdle(TrunkId),
     /// The fault with this index crashes a server in the middle of a node's step.
     Crash(u32),
+    /// An outage has started or ended, which may concern standbys and health checks.
+    ReviewRedundancy,
 }
 
 /// One run of a scenario, with an observer of type `O`.
@@ -196,6 +201,7 @@ pub struct Simulation<'s, O> {
     faxes: Faxes,
     faults: Faults,
     outages: Outages,
+    standbys: Vec<standby::StandbyState>,
     /// The number of events handled, excluding [`SimEvent::HeartbeatsDue`].
     event_count: u64,
     /// The run's fingerprint so far.
@@ -272,7 +278,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
         for (site, setup) in sites.iter_mut().zip(&setups) {
             site.set_behaviour(scenario.behaviour_of(setup.id));
             if rules.assumptions().copies > 1 {
-                let capacities = setup.peers.iter().map(|peer| specs[peer.index()].storage);
+                let peers = setup.peers.iter().filter(|&&peer| scenario.standby(peer).is_none());
+                let capacities = peers.map(|peer| specs[peer.index()].storage);
                 site.max_peer_capacity = capacities.max().unwrap_or_default();
             }
         }
@@ -297,6 +304,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             faxes: Faxes::new(scenario, &streams),
             faults: Faults::new(scenario, &streams),
             outages: Outages::default(),
+            standbys: Vec::new(),
             event_count: 0,
             digest: Digest::default(),
             observer,
@@ -319,6 +327,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
         for server in 0..simulation.sites.len() {
             simulation.enqueue_input(server.into(), Input::Restarted);
         }
+        simulation.park_standbys();
         simulation.run_follow_ups();
         simulation
     }
@@ -433,6 +442,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             SimEvent::PauseEnd { fault } => self.on_pause_end(fault),
             SimEvent::ReferClients { server } => self.refer_clients(server),
             SimEvent::Drain { drain, stage } => self.on_drain_stage(drain, stage),
+            SimEvent::SwitchoverDue => self.review_redundancy(),
             SimEvent::WarmUpOver => self.on_warm_up_over(),
         }
     }
@@ -464,6 +474,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             FollowUp::Resubmit(job) => self.resubmit_if_needed(job),
             FollowUp::JournalReplayed(server) if !self.sites[server.index()].is_up() => {}
             FollowUp::JournalReplayed(server) => self.unpin_journal_jobs(server),
+            FollowUp::ReviewRedundancy => self.review_redundancy(),
             FollowUp::Crash(fault) => self.on_fault(fault),
             FollowUp::DestinationFree(server, to) => {
                 self.dispatch_event(server, station::Event::DestinationAvailable(to));

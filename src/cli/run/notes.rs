@@ -86,7 +86,9 @@ fn note_skipped_input(scenario: &Scenario) {
     let traffic = traffic.filter_map(|traffic| Some((&traffic.name, traffic.arrivals.first()?)));
     let scheduled = faults.chain(drains).chain(disturbances).chain(traffic);
     let late = scheduled.filter(|(_, at)| *at > end);
-    let late: Vec<_> = late.map(|(name, _)| name.as_str()).collect();
+    let mut late: Vec<_> = late.map(|(name, _)| name.as_str()).collect();
+    // The fault of a failure domain appears once for each part.
+    late.dedup();
     if !late.is_empty() {
         let _ =
             writeln!(io::stderr(), "note: the run ends before the start of {}", late.join(", "));

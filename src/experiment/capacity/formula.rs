@@ -7,7 +7,10 @@ use crate::experiment::erlang_sizing::{ErlangTarget, LineGroup};
 use crate::record::capacity::{FormulaEstimate, SituationKind, SituationResult};
 use crate::record::metrics;
 use crate::record::window::Window;
-use crate::scenario::{Arrivals, Direction, FacsimileSpec, MetricClaim, Route, Scenario, Traffic};
+use crate::scenario::{
+    Arrivals, Direction, FacsimileSpec, LoadBalancer, MetricClaim, Route, Routing, Scenario,
+    Traffic,
+};
 use crate::units::Span;
 
 /// Returns the analytic estimate for the target that limits the capacity or, if that target has no
@@ -45,7 +48,8 @@ pub(super) fn analytic_estimate(
                 turnaround_secs,
             }
         };
-        streams.extend(calls_by_servers(scenario, traffic, hour).into_iter().map(stream));
+        streams
+            .extend(calls_by_servers(scenario, resource, traffic, hour)?.into_iter().map(stream));
     }
     let calls_per_hour: f64 = streams.iter().map(|stream| stream.calls_per_hour).sum();
     let mean_per_call = |seconds: fn(&CallStream) -> f64| {
@@ -102,33 +106,49 @@ fn mean_turnaround_secs(
 }
 
 /// Returns the expected calls of `traffic` in `window`, each count with the direction of the calls
-/// and the servers that can carry them.
+/// and the servers that can carry them. Returns `None` if that depends on the answer.
 fn calls_by_servers(
     scenario: &Scenario,
+    resource: &SizedResource,
     traffic: &Traffic,
     window: Window,
-) -> Vec<(Direction, Vec<usize>, f64)> {
+) -> Option<Vec<(Direction, Vec<usize>, f64)>> {
     let assumptions = scenario.rules_of(scenario.rules).map(|rules| rules.assumptions());
     let is_pool = assumptions.is_some_and(|it| it.one_dispatcher);
     let shares_lines = is_pool || assumptions.is_some_and(|it| it.knows_peers || it.has_queue);
     // An outgoing fax can use any server if the policy shares lines, and otherwise only its
     // client's first server. An incoming call can use any server in a centrally dispatched pool,
     // and otherwise only the servers behind the dialled number.
-    let usable_servers = |direction: Direction, terminal: usize| {
-        let terminal = &scenario.terminals[terminal];
-        match direction {
+    let usable_servers = |direction: Direction, index: usize| {
+        let terminal = &scenario.terminals[index];
+        let servers = match direction {
             Direction::Outgoing if !shares_lines => vec![terminal.servers[0].index()],
-            Direction::Incoming if !is_pool => {
-                terminal.number.servers.iter().map(|it| it.index()).collect()
-            }
-            _ => (0..scenario.servers.len()).collect(),
-        }
+            Direction::Incoming if !is_pool => match splitter(scenario, index) {
+                Some(balancer) => return split_calls(scenario, resource, balancer),
+                None => terminal.number.servers.iter().map(|it| it.index()).collect(),
+            },
+            _ => active_servers(scenario).collect(),
+        };
+        Some(vec![(servers, 1.0)])
     };
+    let mut streams = Vec::new();
+    for (direction, terminal, calls) in calls_by_terminal(scenario, traffic, window) {
+        let shares = usable_servers(direction, terminal)?.into_iter();
+        streams.extend(shares.map(|(servers, share)| (direction, servers, calls * share)));
+    }
+    Some(streams)
+}
+
+/// Returns the expected calls of `traffic` in `window`, each count with the direction of the calls
+/// and the index of their client.
+fn calls_by_terminal(
+    scenario: &Scenario,
+    traffic: &Traffic,
+    window: Window,
+) -> Vec<(Direction, usize, f64)> {
     if let Arrivals::Log(replay) = &traffic.arrivals {
         let rows = replay.rows.iter().filter(|row| window.contains(row.at));
-        return rows
-            .map(|row| (row.direction, usable_servers(row.direction, row.terminal.index()), 1.0))
-            .collect();
+        return rows.map(|row| (row.direction, row.terminal.index(), 1.0)).collect();
     }
     let (direction, terminals) = match route(traffic) {
         Some(Route::ToFacsimile(from, _) | Route::ToAll(_, from, _)) => (Direction::Outgoing, from),
@@ -138,10 +158,48 @@ fn calls_by_servers(
     let [arrivals_by_start, arrivals_by_end] =
         [window.from, window.until].map(|at| traffic.expected_arrivals_until(scenario.load, at));
     let per_terminal = (arrivals_by_end - arrivals_by_start) / terminals.len() as f64;
-    terminals
-        .iter()
-        .map(|terminal| (direction, usable_servers(direction, terminal.index()), per_terminal))
-        .collect()
+    terminals.iter().map(|terminal| (direction, terminal.index(), per_terminal)).collect()
+}
+
+/// Returns the servers that carry calls while nothing has failed, which are all but the standbys.
+fn active_servers(scenario: &Scenario) -> impl Iterator<Item = usize> + '_ {
+    (0..scenario.servers.len()).filter(|&server| scenario.standby(server.into()).is_none())
+}
+
+/// Returns the load balancer behind the number of `terminal`, if it offers each call to only one
+/// server.
+fn splitter(scenario: &Scenario, terminal: usize) -> Option<&LoadBalancer> {
+    let is_pool = || scenario.rules_of(scenario.rules).is_some_and(|it| it.are_ideal());
+    scenario.load_balancer(terminal.into()).filter(|it| !it.overflow && !is_pool())
+}
+
+/// Returns the sets of servers among which `balancer` splits its calls, each with its share.
+/// Returns `None` if the shares change with the number of lines being sized.
+fn split_calls(
+    scenario: &Scenario,
+    resource: &SizedResource,
+    balancer: &LoadBalancer,
+) -> Option<Vec<(Vec<usize>, f64)>> {
+    let servers: Vec<_> = balancer.servers.iter().map(|it| it.index()).collect();
+    let is_sized =
+        |server: &usize| matches!(resource, SizedResource::Lines(sized) if sized.contains(server));
+    let weights = match balancer.routing {
+        Routing::Ordered => vec![1],
+        // Among equal servers, the least busy one is full only if all are.
+        Routing::LeastBusy => return Some(vec![(servers, 1.0)]),
+        Routing::RoundRobin | Routing::Random => vec![1; servers.len()],
+        Routing::Weighted | Routing::WeightedRandom => {
+            if balancer.weights.is_some() || !servers.iter().any(is_sized) {
+                balancer.effective_weights(scenario)
+            } else {
+                // The weights are the lines, of which all sized servers get the same number.
+                servers.iter().all(is_sized).then(|| vec![1; servers.len()])?
+            }
+        }
+    };
+    let total = f64::from(weights.iter().sum::<u32>());
+    let shares = servers.into_iter().zip(weights);
+    Some(shares.map(|(server, weight)| (vec![server], f64::from(weight) / total)).collect())
 }
 
 /// Returns the groups of lines to size, with their traffic. Servers that share any traffic form one
@@ -157,7 +215,7 @@ fn line_groups(
         // use it.
         let single_group = vec![LineGroup::single(streams.iter().map(erlangs).sum())];
         let is_shared =
-            (0..scenario.servers.len()).all(|server| resource.is_used_by(scenario, server));
+            active_servers(scenario).all(|server| resource.is_used_by(scenario, server));
         return (is_shared && scenario.trunks.len() == 1).then_some(single_group);
     };
     // Find the connected groups: each server is labelled with a representative of its group.
@@ -199,7 +257,7 @@ fn broadcast_estimate(
 ) -> Option<FormulaEstimate> {
     let direction = if is_incoming(traffic) { Direction::Incoming } else { Direction::Outgoing };
     let servers: Vec<_> =
-        (0..scenario.servers.len()).filter(|&it| resource.is_used_by(scenario, it)).collect();
+        active_servers(scenario).filter(|&it| resource.is_used_by(scenario, it)).collect();
     let turnaround_seconds = mean_turnaround_secs(scenario, resource, direction, &servers);
     let calls = baseline.expected_faxes;
     let mean_call_secs = traffic.mean_call_secs(scenario)? + turnaround_seconds;
@@ -209,7 +267,7 @@ fn broadcast_estimate(
     let deadline =
         metrics::span(&target.metric).filter(|_| is_single_batch && !target.is_upper_bound)?;
     let lines = (calls * mean_call_secs * target.limit / deadline.as_secs_f64()).ceil() as u32;
-    let required = lines.div_ceil(resource.server_count());
+    let required = lines.div_ceil(resource.server_count().min(servers.len() as u32).max(1));
     let (deadline, ignored) = (Some(deadline), Vec::new());
     Some(FormulaEstimate {
         name: "Arithmetic",
@@ -230,7 +288,16 @@ fn ignored_features(scenario: &Scenario) -> Vec<&'static str> {
         |it: &FacsimileSpec| it.busy + it.no_answer + it.fails_before_page + it.fails_in_page > 0.0;
     let behaviours = || (0..scenario.servers.len()).map(|it| scenario.behaviour_of(it.into()));
     let has_single_numbers = scenario.facsimiles.iter().any(|it| it.lines == 1);
+    let routes_without_overflow = |rules: &[Routing]| {
+        let mut balancers = (0..scenario.terminals.len()).filter_map(|it| splitter(scenario, it));
+        has_incoming && balancers.any(|it| rules.contains(&it.routing))
+    };
     let features = [
+        (
+            routes_without_overflow(&[Routing::RoundRobin, Routing::Weighted]),
+            "the even spacing of calls that take turns",
+        ),
+        (routes_without_overflow(&[Routing::LeastBusy]), "least-busy routing to a full server"),
         (
             has_outgoing && has_single_numbers && behaviours().any(|it| it.faxes_per_call > 1),
             "faxes that share a call",

@@ -46,7 +46,11 @@ impl<O: Observer> Simulation<'_, O> {
         let answering_servers = &self.scenario.terminals[terminal.index()].number.servers;
         let (from, message) = (Node::Terminal(terminal), Message::Search(terminal));
         let others = answering_servers.iter().copied().filter(|&server| server != current_server);
-        for server in std::iter::once(current_server).chain(others).collect::<Vec<_>>() {
+        // A standby keeps the faxes that it received in its primary's place.
+        let standbys = answering_servers.iter().flat_map(|&it| self.scenario.standbys_for(it));
+        for server in
+            std::iter::once(current_server).chain(others).chain(standbys).collect::<Vec<_>>()
+        {
             let to = Node::Server(server);
             if !self.lans.sessions().contains_message(from, to, message) {
                 self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(message));

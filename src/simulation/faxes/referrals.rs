@@ -110,7 +110,7 @@ impl<O: Observer> Simulation<'_, O> {
         if octets <= self.max_document_size(server) || !self.sites[server.index()].accepts_jobs() {
             return server;
         }
-        let peers = self.peers.peers_of(server).into_iter();
+        let peers = self.peers.peers_of(server).into_iter().filter(|&it| !self.is_idle_standby(it));
         let large_peers = peers.filter(|&peer| octets <= self.max_document_size(peer));
         large_peers.min_by_key(|&peer| !self.sites[peer.index()].accepts_jobs()).unwrap_or(server)
     }

@@ -32,6 +32,7 @@ impl<O: Observer> Simulation<'_, O> {
         let previous = self.outages.failing.replace(part);
         apply_failure(self);
         self.outages.failing = previous;
+        self.request_redundancy_review();
         // A facsimile (a remote fax machine) affects only calls, so its failure cannot block any
         // other wait.
         if !matches!(part, Part::Facsimile(_)) {
@@ -43,6 +44,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// repair.
     pub(crate) fn end_outage(&mut self, part: Part, state: PartState) {
         self.outages.end(self.now, part, state);
+        self.request_redundancy_review();
         let is_no_longer_blocked = |job: &Job| {
             // `Cause::Pause` is the interval between call attempts, and `Cause::Caller` is a remote
             // caller's wait to redial.
@@ -156,7 +158,8 @@ impl<O: Observer> Simulation<'_, O> {
             return self.failure_to_call(server);
         }
         let mut first_failure = None;
-        for other in (0..self.scenario.servers.len()).map(ServerId::from) {
+        let servers = (0..self.scenario.servers.len()).map(ServerId::from);
+        for other in servers.filter(|&it| !self.is_idle_standby(it)) {
             let failure =
                 self.failure_to_call(other).or_else(|| self.failed_link(server, other))?;
             first_failure.get_or_insert(failure);
@@ -218,7 +221,8 @@ impl<O: Observer> Simulation<'_, O> {
             return None;
         }
         let mut first_failure = None;
-        for peer in self.peers.peers_of(server) {
+        for peer in self.peers.peers_of(server).into_iter().filter(|&it| !self.is_idle_standby(it))
+        {
             let failure = self.failure_to_reach(server, peer)?;
             first_failure.get_or_insert(failure);
         }

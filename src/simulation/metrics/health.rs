@@ -36,7 +36,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     pub(crate) fn is_draining(&self, server: ServerId) -> bool {
-        self.sites[server.index()].active_drains > 0
+        self.sites[server.index()].active_drains > u32::from(self.is_idle_standby(server))
     }
 
     /// Returns whether `server` accepts jobs and could promptly store `octets` more without its

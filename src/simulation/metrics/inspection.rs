@@ -218,6 +218,7 @@ impl<O: Observer> Simulation<'_, O> {
         let can_hold =
             |site: &Site| !site.is_permanently_down && site.station.storage.capacity() >= octets;
         let sites = self.sites.iter().enumerate();
+        let sites = sites.filter(|(index, _)| !self.is_idle_standby((*index).into()));
         sites.filter(|(index, site)| is_candidate((*index).into()) && can_hold(site)).count()
     }
 

@@ -105,7 +105,9 @@ impl<O: Observer> Simulation<'_, O> {
         let job = self.faxes.get(id);
         let octets = job.raw_size(&self.scenario.documents);
         let servers = &self.scenario.terminals[job.submitted_for.index()].servers;
-        let is_large_enough = |&server: &ServerId| self.storage(server).capacity() >= octets;
+        let is_large_enough = |&server: &ServerId| {
+            self.storage(server).capacity() >= octets && !self.is_idle_standby(server)
+        };
         self.servers_starting_with(servers).find(is_large_enough).unwrap_or(servers[0])
     }
 

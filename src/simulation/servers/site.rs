@@ -62,7 +62,8 @@ pub(crate) struct Site {
     /// The number of idle lines that the server keeps for its own clients instead of offering them
     /// to peers.
     pub(crate) own_lines: u32,
-    /// The number of drains in progress. A drain takes the server out of service gracefully.
+    /// The number of drains in progress, plus one for an idle standby. A drain takes the server out
+    /// of service gracefully.
     pub(crate) active_drains: u32,
     /// The indices of the faults that will leave a line stuck off-hook. Each takes effect on the
     /// next line whose call ends.
@@ -227,7 +228,16 @@ pub(crate) fn node_setups(
 ) -> Vec<ServerSetup> {
     let knows_peers = rules.assumptions().knows_peers;
     let ids = (0..scenario.servers.len()).map(ServerId::from);
-    let known_peers_of = |id| if knows_peers { peers.peers_of(id) } else { Vec::new() };
+    // Only a protocol that honours drains can leave an idle standby alone. Under the others, a
+    // standby works on its own.
+    let hides_standbys = scenario.has_standby() && !rules.assumptions().guarantees.drains_end;
+    let known_peers_of = |id| {
+        let mut known = if knows_peers { peers.peers_of(id) } else { Vec::new() };
+        if hides_standbys {
+            known.retain(|&peer| scenario.standby(peer).or(scenario.standby(id)).is_none());
+        }
+        known
+    };
     ids.map(|id| node_setup(id, known_peers_of(id), scenario)).collect()
 }
 

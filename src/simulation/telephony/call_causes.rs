@@ -3,6 +3,7 @@
 //! full capacity.
 
 use super::calls::{Call, CallKind, CallStage, RemoteEnd};
+use super::load_balancing::HuntRoute;
 use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::{CallEnd, HandoverPurpose};
 use crate::record::causes::{Cause, FailureReason};
@@ -36,14 +37,18 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Records the failed part, if any, that made a call overflow to `answering` from an earlier
     /// server in the hunt group.
-    pub(super) fn record_overflow_cause(&mut self, id: JobId, answering: ServerId) {
+    pub(super) fn record_overflow_cause(
+        &mut self,
+        id: JobId,
+        answering: ServerId,
+        route: &HuntRoute,
+    ) {
         if self.outages.down().is_empty() {
             return;
         }
-        let job = self.faxes.get(id);
-        let hunt_group = &self.scenario.dialled_number(job.flow, job.terminal, job.dials).servers;
-        let mut skipped = hunt_group.iter().take_while(|&&server| server != answering);
-        if let Some(part) = skipped.find_map(|&server| self.failure_to_answer(server)) {
+        let tried = route.servers().iter().copied().take_while(|&server| server != answering);
+        let mut skipped = route.bypassed().into_iter().chain(tried);
+        if let Some(part) = skipped.find_map(|server| self.failure_to_answer(server)) {
             self.faxes.get_mut(id).attribution.affected_by = Some(part);
         }
     }
@@ -123,13 +128,13 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Records an incoming call that no server answered. `first_server` heads the dialled hunt
-    /// group.
-    pub(super) fn record_unanswered_call(&mut self, id: JobId, first_server: ServerId) {
-        let outcome = self.unanswered_dial_outcome(id);
+    /// Records an incoming call that no server answered.
+    pub(super) fn record_unanswered_call(&mut self, id: JobId, route: &HuntRoute) {
+        let first_server = route.reported_server();
+        let outcome = self.unanswered_dial_outcome(id, route);
         self.emit_dial(id, first_server, outcome);
         self.emit_for_job(id, TraceEvent::NotAnswered { server: first_server, job: id });
-        let (obstacle, failed) = self.obstacle_to_answer(id, first_server);
+        let (obstacle, failed) = self.obstacle_to_answer(id, route);
         let (failure_reason, saturated_part) = match obstacle {
             Obstacle::Lines(server) => (FailureReason::CallerBusy, server.map(Part::Line)),
             Obstacle::Channels(trunk) => (FailureReason::CallerBusy, trunk.map(Part::Trunk)),
@@ -157,18 +162,22 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns the reason that no server answered the call for job `id`, and the failed part behind
     /// it, if any.
-    fn obstacle_to_answer(&self, id: JobId, first_server: ServerId) -> (Obstacle, Option<Part>) {
-        let job = self.faxes.get(id);
-        let hunt_group = &self.scenario.dialled_number(job.flow, job.terminal, job.dials).servers;
+    fn obstacle_to_answer(&self, id: JobId, route: &HuntRoute) -> (Obstacle, Option<Part>) {
+        let hunt_group = route.last_resorts();
         let failed = hunt_group.iter().find_map(|&server| self.failure_to_answer(server));
+        // A member that is out of rotation leaves its calls to the others, even after its repair.
+        let failed = failed.or_else(|| {
+            let is_missing =
+                |&server: &ServerId| !route.in_rotation().contains(&self.acting_server(server));
+            route.group.iter().copied().find(is_missing).map(Part::Server)
+        });
         // The servers outside the hunt group that the call could go to: all of them under a central
         // dispatcher, and otherwise the failover peers if the whole group is down.
-        let alternatives = if self.assumptions.one_dispatcher {
-            self.servers_starting_with(hunt_group).skip(hunt_group.len()).collect()
-        } else if hunt_group.iter().any(|&server| self.can_be_called(server)) {
-            Vec::new()
+        let alternatives: Vec<_> = if self.assumptions.one_dispatcher {
+            let others = self.servers_starting_with(hunt_group).skip(hunt_group.len());
+            others.filter(|&server| !self.is_idle_standby(server)).collect()
         } else {
-            self.failover_peers(first_server, id)
+            self.peers_for_call(id, route)
         };
         let is_working = |server: &&ServerId| self.failure_to_answer(**server).is_none();
         let tries_alternatives = self.scenario.failover || self.assumptions.one_dispatcher;

@@ -452,20 +452,18 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let remote = RemoteEnd::Facsimile(facsimile, true);
         self.faxes.get_mut(id).dials += 1;
-        let (server, line) = match self.hunt(id, call_id) {
-            Ok(server_and_line) => server_and_line,
-            Err(first_server) => {
-                self.record_unanswered_call(id, first_server);
-                self.release_remote_line(remote, call_id);
-                return self.redial_or_refuse(id);
-            }
+        let route = self.route_incoming_call(id);
+        let Some((server, line)) = self.hunt(id, call_id, &route) else {
+            self.record_unanswered_call(id, &route);
+            self.release_remote_line(remote, call_id);
+            return self.redial_or_refuse(id);
         };
         let capabilities = negotiate(
             self.sites[server.index()].capabilities,
             site::facsimile_capabilities(&self.scenario.facsimiles[facsimile.index()]),
         );
         self.faxes.get_mut(id).coding = capabilities.coding;
-        self.record_overflow_cause(id, server);
+        self.record_overflow_cause(id, server, &route);
         self.start_call(CallKind::Incoming, Some(id), capabilities, (server, line), remote);
     }
 

@@ -3,6 +3,7 @@
 //! server that answers.
 
 use super::calls::RemoteEnd;
+use super::load_balancing::HuntRoute;
 use crate::ids::{JobId, ServerId};
 use crate::simulation::Simulation;
 use crate::simulation::observer::{DialAttempt, DialOutcome, Observer, TraceEvent};
@@ -48,9 +49,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns the outcome of an incoming call that no server answered. Among the servers that the
     /// call tried, this is the outcome that came closest to an answer, which is the greatest in the
     /// order of `DialOutcome`.
-    pub(crate) fn unanswered_dial_outcome(&self, id: JobId) -> DialOutcome {
-        let job = self.faxes.get(id);
-        let hunt_group = &self.scenario.dialled_number(job.flow, job.terminal, job.dials).servers;
+    pub(super) fn unanswered_dial_outcome(&self, id: JobId, route: &HuntRoute) -> DialOutcome {
         let best_outcome = |servers: &[ServerId]| {
             servers
                 .iter()
@@ -58,12 +57,12 @@ impl<O: Observer> Simulation<'_, O> {
                 .max()
                 .unwrap_or(DialOutcome::Nobody)
         };
-        match best_outcome(hunt_group) {
+        match best_outcome(route.last_resorts()) {
             DialOutcome::Nobody if self.assumptions.one_dispatcher => {
                 (0..self.sites.len()).map(|it| self.dial_outcome_at(it.into())).max()
             }
             DialOutcome::Nobody if self.scenario.failover => {
-                Some(best_outcome(&self.failover_peers(hunt_group[0], id)))
+                Some(best_outcome(&self.peers_for_call(id, route)))
             }
             outcome => Some(outcome),
         }

@@ -2,6 +2,7 @@
 //! the one it fetches an image from, and the one that answers a call from a facsimile (a remote fax
 //! machine).
 
+use super::load_balancing::HuntRoute;
 use super::trunks::{ChannelUse, TrunkRoute};
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::simulation::Simulation;
@@ -11,18 +12,20 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns the server that `terminal` currently uses. If clients fail over, this is the first
     /// in its list that accepts jobs. An ideal pool, where one dispatcher controls all servers,
     /// also considers the servers outside that list. If no server accepts jobs, or clients do not
-    /// fail over, it is the first server in the list.
+    /// fail over, it is the first server in the list. A standby that has taken over counts in its
+    /// primary's place.
     pub(crate) fn server_for_terminal(&self, terminal: TerminalId) -> ServerId {
         let servers = &self.scenario.terminals[terminal.index()].servers;
-        let accepts_jobs = |server: &&ServerId| self.sites[server.index()].accepts_jobs();
-        if self.assumptions.one_dispatcher {
-            let is_available = |&server: &ServerId| self.sites[server.index()].accepts_jobs();
-            self.servers_starting_with(servers).find(is_available).unwrap_or(servers[0])
+        let accepts_jobs = |server: &ServerId| self.sites[server.index()].accepts_jobs();
+        let acting = |server| self.acting_server(server);
+        let available = if self.assumptions.one_dispatcher {
+            self.servers_starting_with(servers).map(acting).find(accepts_jobs)
         } else if self.assumptions.clients_go_on {
-            *servers.iter().find(accepts_jobs).unwrap_or(&servers[0])
+            servers.iter().copied().map(acting).find(accepts_jobs)
         } else {
-            servers[0]
-        }
+            None
+        };
+        available.unwrap_or_else(|| acting(servers[0]))
     }
 
     /// Returns the server to which job `id` would be submitted now.
@@ -98,17 +101,22 @@ impl<O: Observer> Simulation<'_, O> {
     /// Finds a server to answer the incoming call for job `id`, and seizes one of its lines for
     /// `call_id`.
     ///
-    /// Tries the servers of the dialled hunt group in order, and in an ideal pool all others. If
-    /// the whole group is down, the call may fail over to a peer. Returns the server and line. If
-    /// no server answers, returns the group's first server as the error.
-    ///
-    /// Each redial uses the next phone number: first the recipient terminal's own, then the others
-    /// listed for the traffic flow.
-    pub(crate) fn hunt(&mut self, id: JobId, call_id: u32) -> Result<(ServerId, u32), ServerId> {
+    /// Tries the servers of `route` in order, and in an ideal pool all others. If the whole group
+    /// is down, the call may fail over to a peer. Returns the server and line.
+    pub(super) fn hunt(
+        &mut self,
+        id: JobId,
+        call_id: u32,
+        route: &HuntRoute,
+    ) -> Option<(ServerId, u32)> {
         let mut server_without_channel = None;
-        let found = self.hunt_for_line(id, call_id, &mut server_without_channel);
-        if let (Err(_), Some(server)) = (found, server_without_channel) {
-            self.record_blocked_call(server, id, false);
+        let found = self.hunt_for_line(id, call_id, route, &mut server_without_channel);
+        match (found, server_without_channel) {
+            (Some((server, _)), _) => self.faxes.get_mut(id).home = server,
+            (None, Some(server)) if route.dead_end().is_none() => {
+                self.record_blocked_call(server, id, false);
+            }
+            (None, _) => {}
         }
         found
     }
@@ -119,47 +127,44 @@ impl<O: Observer> Simulation<'_, O> {
         &mut self,
         id: JobId,
         call_id: u32,
+        route: &HuntRoute,
         server_without_channel: &mut Option<ServerId>,
-    ) -> Result<(ServerId, u32), ServerId> {
-        let job = self.faxes.get(id);
-        let dialled_number = self.scenario.dialled_number(job.flow, job.terminal, job.dials);
-        for &server in &dialled_number.servers {
-            if let Some(line) =
-                self.try_seize_incoming_line(server, (id, call_id), server_without_channel)
-            {
-                self.faxes.get_mut(id).home = server;
-                return Ok((server, line));
-            }
+    ) -> Option<(ServerId, u32)> {
+        let mut try_server = |sim: &mut Self, server: ServerId| {
+            let line =
+                sim.try_seize_incoming_line(server, (id, call_id), server_without_channel)?;
+            Some((server, line))
+        };
+        let mut found = route.servers().iter().find_map(|&server| try_server(self, server));
+        if found.is_none() && self.assumptions.one_dispatcher {
+            found = (0..self.sites.len()).find_map(|server| try_server(self, server.into()));
         }
-        if self.assumptions.one_dispatcher {
-            for server in (0..self.sites.len()).map(ServerId::from) {
-                if let Some(line) =
-                    self.try_seize_incoming_line(server, (id, call_id), server_without_channel)
-                {
-                    self.faxes.get_mut(id).home = server;
-                    return Ok((server, line));
-                }
-            }
+        if found.is_some() {
+            return found;
         }
-        let first = dialled_number.servers[0];
-        if dialled_number.servers.iter().any(|&server| self.can_be_called(server)) {
-            return Err(first);
-        }
-        let mut peers = self.failover_peers(first, id);
+        let mut peers = self.peers_for_call(id, route);
         peers.retain(|&server| self.can_be_called(server));
         if !self.scenario.failover {
             self.faxes.get_mut(id).stranded |= !peers.is_empty();
-            return Err(first);
+            return None;
         }
-        for server in peers {
-            if let Some(line) =
-                self.try_seize_incoming_line(server, (id, call_id), server_without_channel)
-            {
-                self.faxes.get_mut(id).home = server;
-                return Ok((server, line));
-            }
+        peers.into_iter().find_map(|server| try_server(self, server))
+    }
+
+    /// Returns the peers to which the call of job `id` can fail over. There are none unless the
+    /// whole hunt group is known to be out of service.
+    pub(super) fn peers_for_call(&self, id: JobId, route: &HuntRoute) -> Vec<ServerId> {
+        let in_rotation = route.in_rotation();
+        if route.dead_end().is_some() || in_rotation.iter().any(|&it| self.can_be_called(it)) {
+            return Vec::new();
         }
-        Err(first)
+        let mut peers = self.failover_peers(route.group[0], id);
+        // A repaired member gets no calls until it is back in rotation.
+        peers.retain(|&peer| {
+            in_rotation.contains(&peer)
+                || route.group.iter().all(|&member| self.acting_server(member) != peer)
+        });
+        peers
     }
 
     /// Whether `server` is in service for callers, although its lines may all be busy.

@@ -6,6 +6,7 @@
 //! whether it uses Super G3, and `call_drops` the point at which a call drops at random. A server's
 //! behaviour adds `turnaround` of its lines, `batches`, `number_holds`, changes to its
 //! `dial_order`, and a retry limit for `wrong_numbers`.
+//! `load_balancing` orders the servers of a hunt group for each call.
 //! `logged_calls` repeats the failed and shared calls of a replayed log.
 
 pub(crate) mod batches;
@@ -16,6 +17,7 @@ pub(crate) mod channel_waits;
 pub(crate) mod dial_order;
 pub(crate) mod dials;
 pub(crate) mod hunting;
+mod load_balancing;
 mod logged_calls;
 mod number_holds;
 pub(crate) mod schedules;
@@ -33,6 +35,7 @@ use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::scenario::Scenario;
 use crate::units::Time;
 use calls::{Call, FacsimileState};
+use load_balancing::Balancers;
 use number_holds::NumberHolds;
 use schedules::PostponedDials;
 use trunks::TrunkTable;
@@ -48,6 +51,7 @@ pub(crate) struct Telephony {
     v34: V34Support,
     facsimiles: Vec<FacsimileState>,
     postponed: PostponedDials,
+    balancers: Option<Box<Balancers>>,
 }
 
 impl Telephony {
@@ -64,6 +68,7 @@ impl Telephony {
             v34: V34Support::new(scenario, streams),
             facsimiles: facsimiles.collect(),
             postponed: PostponedDials::default(),
+            balancers: Balancers::new(scenario, streams),
         }
     }
 

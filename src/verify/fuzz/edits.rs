@@ -6,11 +6,14 @@ use toml::Value;
 use super::plan::PlanAction;
 use crate::scenario::{Named, Scenario};
 
-/// Returns whether every server has a peer that can hold a second copy of a job.
+/// Returns whether every server has a peer that can hold a second copy of a job. An idle standby
+/// cannot, so networks with one do not count.
 pub(super) fn all_have_peers(scenario: &Scenario) -> bool {
     // `None` means that the scenario does not restrict the server's peers.
     let has_peers = |peers: &Option<Vec<_>>| peers.as_ref().is_none_or(|it| !it.is_empty());
-    scenario.servers.len() > 1 && scenario.servers.iter().all(|server| has_peers(&server.peers))
+    scenario.servers.len() > 1
+        && !scenario.has_standby()
+        && scenario.servers.iter().all(|server| has_peers(&server.peers))
 }
 
 /// Returns the actions that let a network survive losing a server. They configure two copies of

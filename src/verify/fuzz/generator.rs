@@ -9,7 +9,7 @@ use super::edits::{
 };
 use super::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 use super::random::Sampler;
-use super::{situations, trial};
+use super::{redundancy, situations, trial};
 use crate::engine::RandomStreams;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::systems::Rules;
@@ -126,6 +126,7 @@ pub fn plan(network: &BaseNetwork, seed: u64) -> FuzzPlan {
     actions.extend(enable_shortest_queue(scenario, seed));
     actions.extend(mid_step_crashes(scenario, seed));
     situations::add_situations(scenario, seed, window_secs, &mut actions);
+    redundancy::add_redundancy(scenario, seed, window_secs, &mut actions);
     FuzzPlan { seed, length: RUN_LENGTH, actions }
 }
 
@@ -133,7 +134,8 @@ pub fn plan(network: &BaseNetwork, seed: u64) -> FuzzPlan {
 /// peers itself.
 fn limit_neighbours(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
     let mut rng = Sampler(RandomStreams::new(seed, 0).stream("neighbours"));
-    let has_default_peers = scenario.servers.iter().all(|server| server.peers.is_none());
+    let has_default_peers =
+        scenario.servers.iter().all(|server| server.peers.is_none()) && !scenario.has_standby();
     let max_neighbour_pairs = (scenario.servers.len() as u32).saturating_sub(2) / 2;
     (has_default_peers && max_neighbour_pairs > 0 && rng.bernoulli(0.3)).then(|| {
         PlanAction::set(&["neighbours"], i64::from(2 + 2 * rng.below(max_neighbour_pairs)))

@@ -3,6 +3,7 @@
 //!
 //! - `plan` describes the changes applied to a network in one run.
 //! - `generator` generates random plans, and `situations` adds special cases such as crash loops.
+//! - `redundancy` adds load balancers, standby servers and failure domains to a plan.
 //! - `trial` runs one plan; `invariants`, `observer` and `monitor` check the run.
 //! - `coverage_points` records which behaviours a run exercised.
 //! - `campaign` runs many plans.
@@ -19,6 +20,7 @@ mod monitor;
 mod observer;
 pub mod plan;
 mod random;
+mod redundancy;
 pub mod shrink;
 mod situations;
 pub mod trial;

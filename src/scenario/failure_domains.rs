@@ -1,0 +1,115 @@
+//! Failure domains: named sets of parts that fail together, such as a data centre.
+//!
+//! A [`Fault`] has one part, so a fault of a domain is stored as consecutive faults, one for each
+//! part, with the same name and schedule. [`Scenario::joint_faults`] finds them again.
+
+use std::ops::Range;
+
+use super::error::ScenarioError;
+use super::faults::{ComponentParser, Fault, Part};
+use super::kind::EntityKind;
+use super::names::Named;
+use super::parsers::{list, named_tables};
+use super::reader::ScenarioReader;
+use super::root::Scenario;
+use super::section::{Extensible as _, section};
+use super::tree::{Node, Table, Value};
+
+section! {
+    /// The failure domains of a scenario.
+    pub(super) struct FailureDomains {
+        /// Failure domains, by name: parts that fail together.
+        failure_domains: Vec<Named<FailureDomain>> = named_tables::<FailureDomain>(), default "{}";
+    }
+}
+
+section! {
+    /// Parts that fail together, such as a data centre, a rack or a virtualisation host.
+    pub(crate) struct FailureDomain => Self, check_domain {
+        /// The group of parts that fail together, as in a data centre or rack: anything that a
+        /// fault's `part` can name, except `.line` and `.hook`. A fault of the domain fails and
+        /// repairs them all at the same instants.
+        parts: Vec<Part> = list(ComponentParser).at_least(1), required;
+    }
+}
+
+impl Scenario {
+    /// Returns the failure domains, in file order.
+    pub(crate) fn failure_domains(&self) -> &[Named<FailureDomain>] {
+        &self.settings.extensions.failure_domains
+    }
+
+    /// Returns the indices of the faults that make up one fault together with the one at `index`.
+    /// Unless that is the fault of a failure domain, the range holds only `index`.
+    pub(crate) fn joint_faults(&self, index: usize) -> Range<usize> {
+        if self.failure_domains().is_empty() {
+            return index..index + 1;
+        }
+        let fault = &self.faults[index];
+        let is_joint = |other: &&Fault| {
+            other.name == fault.name && other.when == fault.when && other.active == fault.active
+        };
+        let before = self.faults[..index].iter().rev().take_while(is_joint).count();
+        index - before..index + self.faults[index..].iter().take_while(is_joint).count()
+    }
+}
+
+/// Returns the index of the failure domain that `node` names, if it names one.
+pub(super) fn domain_index(node: &Node, reader: &ScenarioReader) -> Option<usize> {
+    let Value::Text(name) = &node.value else { return None };
+    let (kind, index) = reader.names.find(name)?;
+    (kind == EntityKind::FailureDomain).then_some(index)
+}
+
+/// Returns the first part of the domain at `index`, which stands in for all of them until
+/// [`expand_faults`] runs.
+pub(super) fn first_part(index: usize, reader: &ScenarioReader) -> Result<Part, ScenarioError> {
+    Ok(FailureDomains::read_fields(reader.root, reader)?.failure_domains[index].parts[0])
+}
+
+/// Rejects the keys of a fault that need a single part, if its `part` is a domain.
+pub(super) fn check_fault(table: &Table, reader: &ScenarioReader) -> Result<(), ScenarioError> {
+    if table.get("part").and_then(|node| domain_index(node, reader)).is_none() {
+        return Ok(());
+    }
+    let keys = ["before-output", "lines", "hangs", "slows-to"];
+    let Some(key) = keys.into_iter().find(|key| table.get(key).is_some()) else { return Ok(()) };
+    let message = format!("`{key}` applies to a single part, not to a failure domain; remove it");
+    Err(reader.error_at_keys(table, &[key], &message))
+}
+
+/// Replaces each fault of a domain with one fault for each of its parts.
+pub(super) fn expand_faults(scenario: &mut Scenario, root: &Table, reader: &ScenarioReader) {
+    let faults = std::mem::take(&mut scenario.faults);
+    for (fault, table) in faults.into_iter().zip(root.tables(EntityKind::Fault.key())) {
+        match table.get("part").and_then(|node| domain_index(node, reader)) {
+            Some(index) => {
+                let parts = &scenario.settings.extensions.failure_domains[index].parts;
+                scenario.faults.extend(parts.iter().map(|&part| Fault { part, ..fault.clone() }));
+            }
+            None => scenario.faults.push(fault),
+        }
+    }
+}
+
+fn check_domain(
+    domain: FailureDomain,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<FailureDomain, ScenarioError> {
+    let Some(Value::List(nodes)) = table.get("parts").map(|node| &node.value) else {
+        return Ok(domain);
+    };
+    for (index, (part, node)) in domain.parts.iter().zip(nodes).enumerate() {
+        let message = if matches!(part, Part::Line(_) | Part::Hook(_)) {
+            "single lines cannot be in a failure domain; list the server's `.unit`, which has all \
+             its lines"
+        } else if domain.parts[..index].contains(part) {
+            "this part is listed twice; list each part only once"
+        } else {
+            continue;
+        };
+        return Err(reader.error_at(&node.location, message));
+    }
+    Ok(domain)
+}

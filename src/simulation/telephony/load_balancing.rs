@@ -1,0 +1,276 @@
+//! Decides which servers an inbound call is offered to, and in what order.
+//!
+//! Load balancers behave like the dispatcher module of Kamailio 5.6 (`ds_manage_routes` in
+//! `dispatch.c`): the routing rule picks one of the servers that pass the health check, and a
+//! rejected call overflows to those after it in the list, wrapping around. The health check is a
+//! SIP ping, so it notices a server that is down or hangs, but no failed fax modem, line or trunk.
+
+use std::cmp::Reverse;
+
+use super::calls::CallKind;
+use crate::engine::{KeyedStreams, RandomStreams};
+use crate::ids::{JobId, ServerId};
+use crate::scenario::{LoadBalancer, Routing, Scenario, dialled_number_index};
+use crate::simulation::Simulation;
+use crate::simulation::observer::Observer;
+use crate::units::Time;
+
+/// The servers that one inbound call is offered to.
+pub(crate) struct HuntRoute<'s> {
+    /// The servers of the dialled number, as the scenario lists them.
+    pub(super) group: &'s [ServerId],
+    /// `None` if the call simply tries `group` in order.
+    detour: Option<Box<Detour>>,
+}
+
+/// A route that a load balancer or a standby has changed.
+struct Detour {
+    /// The servers that the call tries, in order.
+    servers: Vec<ServerId>,
+    /// A dead server, not yet detected, at which the call ends if none of `servers` takes it.
+    dead_end: Option<ServerId>,
+    /// All servers that pass the health check, whether the call tries them or not.
+    in_rotation: Vec<ServerId>,
+    /// The server that would have been offered the call first, if it is out of service.
+    bypassed: Option<ServerId>,
+}
+
+impl HuntRoute<'_> {
+    /// Returns the servers that the call tries, in order.
+    pub(super) fn servers(&self) -> &[ServerId] {
+        self.detour.as_ref().map_or(self.group, |it| &it.servers)
+    }
+
+    pub(super) fn dead_end(&self) -> Option<&ServerId> {
+        self.detour.as_ref()?.dead_end.as_ref()
+    }
+
+    /// Returns the servers that decide what the caller hears if nobody takes the call.
+    pub(super) fn last_resorts(&self) -> &[ServerId] {
+        self.dead_end().map_or_else(|| self.servers(), std::slice::from_ref)
+    }
+
+    /// Returns the server that is reported for a call that nobody takes.
+    pub(super) fn reported_server(&self) -> ServerId {
+        *self.last_resorts().first().unwrap_or(&self.group[0])
+    }
+
+    pub(super) fn in_rotation(&self) -> &[ServerId] {
+        self.detour.as_ref().map_or(self.group, |it| &it.in_rotation)
+    }
+
+    pub(super) fn bypassed(&self) -> Option<ServerId> {
+        self.detour.as_ref()?.bypassed
+    }
+}
+
+/// The state of all load balancers in a run.
+pub(super) struct Balancers {
+    /// One for each of [`Scenario::load_balancers`].
+    states: Vec<BalancerState>,
+    /// The balancer behind each terminal's number.
+    by_terminal: Vec<Option<usize>>,
+    /// The balancers behind the alternative numbers of each traffic source.
+    by_traffic: Vec<Vec<Option<usize>>>,
+}
+
+impl Balancers {
+    /// Returns `None` if the scenario has no load balancer.
+    pub(super) fn new(scenario: &Scenario, streams: &RandomStreams) -> Option<Box<Self>> {
+        if scenario.load_balancers().is_empty() {
+            return None;
+        }
+        let states = scenario.load_balancers().iter().map(|(name, spec)| BalancerState {
+            members: spec.effective_weights(scenario).into_iter().map(Member::new).collect(),
+            next_turn: 0,
+            streams: streams.keyed(&format!("routing {name}")),
+        });
+        let terminals = 0..scenario.terminals.len();
+        let traffic = 0..scenario.traffic.len();
+        Some(Box::new(Self {
+            states: states.collect(),
+            by_terminal: terminals.map(|it| scenario.balancer_of_terminal(it.into())).collect(),
+            by_traffic: traffic.map(|it| scenario.balancers_of_traffic(it)).collect(),
+        }))
+    }
+}
+
+struct BalancerState {
+    members: Vec<Member>,
+    /// Under round-robin routing, the position after that of the last pick.
+    next_turn: usize,
+    streams: KeyedStreams,
+}
+
+/// One position in a hunt group. A standby takes over the position of its primary.
+struct Member {
+    weight: u32,
+    /// Under weighted routing, how far the member is behind its share of the calls.
+    credit: i64,
+    responds: bool,
+    /// The time at which the health check's verdict becomes `responds`.
+    verdict_due: Time,
+    /// The verdict until then.
+    earlier_verdict: bool,
+}
+
+impl Member {
+    const fn new(weight: u32) -> Self {
+        Self { weight, credit: 0, responds: true, verdict_due: Time::ZERO, earlier_verdict: true }
+    }
+
+    fn passes_health_check(&self, now: Time) -> bool {
+        if now >= self.verdict_due { self.responds } else { self.earlier_verdict }
+    }
+
+    fn observe(&mut self, now: Time, responds: bool, spec: &LoadBalancer) {
+        if responds != self.responds {
+            self.earlier_verdict = self.passes_health_check(now);
+            self.responds = responds;
+            self.verdict_due =
+                now + if responds { spec.return_delay } else { spec.health_check_delay };
+        }
+    }
+}
+
+impl BalancerState {
+    /// Takes the next turn of smooth weighted round-robin, as in nginx
+    /// (`ngx_http_upstream_get_peer`), among the members at the `usable` positions.
+    fn take_weighted_turn(&mut self, usable: &[usize]) -> Option<usize> {
+        let mut total = 0;
+        for &position in usable {
+            let member = &mut self.members[position];
+            member.credit += i64::from(member.weight);
+            total += i64::from(member.weight);
+        }
+        let pick = *usable.iter().min_by_key(|&&it| Reverse(self.members[it].credit))?;
+        self.members[pick].credit -= total;
+        Some(pick)
+    }
+
+    /// Returns the member among `usable` whose range of weight contains `ticket`.
+    fn holder_of(&self, usable: &[usize], mut ticket: u32) -> Option<usize> {
+        usable.iter().copied().find(|&position| {
+            let rest = ticket.checked_sub(self.members[position].weight);
+            ticket = rest.unwrap_or(0);
+            rest.is_none()
+        })
+    }
+}
+
+impl<'s, O: Observer> Simulation<'s, O> {
+    /// Routes the latest dial of the incoming job `id`. Each redial is routed afresh.
+    pub(super) fn route_incoming_call(&mut self, id: JobId) -> HuntRoute<'s> {
+        let job = self.faxes.get(id);
+        let group = &self.scenario.dialled_number(job.flow, job.terminal, job.dials).servers[..];
+        let is_plain = self.telephony.balancers.is_none() && self.standbys.is_empty();
+        HuntRoute { group, detour: if is_plain { None } else { self.find_detour(id, group) } }
+    }
+
+    #[inline(never)]
+    fn find_detour(&mut self, id: JobId, group: &[ServerId]) -> Option<Box<Detour>> {
+        if let Some(index) = self.dialled_balancer(id) {
+            return Some(Box::new(self.balance(index, id)));
+        }
+        let bypassed = group.iter().copied().find(|&it| self.acting_server(it) != it)?;
+        let servers: Vec<_> = group.iter().map(|&it| self.acting_server(it)).collect();
+        let bypassed = Some(bypassed).filter(|&it| it == group[0]);
+        Some(Box::new(Detour { in_rotation: servers.clone(), servers, dead_end: None, bypassed }))
+    }
+
+    /// Returns the balancer behind the number that job `id` has dialled. An ideal pool has none,
+    /// because its dispatcher finds any free line.
+    fn dialled_balancer(&self, id: JobId) -> Option<usize> {
+        let balancers =
+            self.telephony.balancers.as_ref().filter(|_| !self.assumptions.one_dispatcher)?;
+        let job = self.faxes.get(id);
+        let alternatives = &balancers.by_traffic[job.flow as usize];
+        match dialled_number_index(alternatives.len(), job.dials) {
+            0 => balancers.by_terminal[job.terminal.index()],
+            number => alternatives[number - 1],
+        }
+    }
+
+    fn balancer_mut(&mut self, index: usize) -> &mut BalancerState {
+        &mut self.telephony.balancers.as_mut().expect("the scenario has a balancer").states[index]
+    }
+
+    /// Shows all health checks the current state of their servers.
+    pub(crate) fn run_health_checks(&mut self) {
+        for index in 0..self.scenario.load_balancers().len() {
+            self.check_health(index);
+        }
+    }
+
+    /// Updates the health check of balancer `index`, and returns the positions of the members that
+    /// are in rotation. An administrator who drains a server removes it at once.
+    fn check_health(&mut self, index: usize) -> Vec<usize> {
+        let (spec, now) = (&self.scenario.load_balancers()[index].1, self.now);
+        let mut usable = Vec::new();
+        for (position, &server) in spec.servers.iter().enumerate() {
+            let site = &self.sites[self.acting_server(server).index()];
+            let (responds, is_drained) = (site.is_responsive(), site.active_drains > 0);
+            let member = &mut self.balancer_mut(index).members[position];
+            member.observe(now, responds, spec);
+            if member.passes_health_check(now) && !is_drained {
+                usable.push(position);
+            }
+        }
+        usable
+    }
+
+    fn balance(&mut self, index: usize, id: JobId) -> Detour {
+        let spec = &self.scenario.load_balancers()[index].1;
+        let usable = self.check_health(index);
+        let preferred = self.preferred_position(index, id, &usable);
+        let first = usable.iter().position(|&it| it >= preferred).unwrap_or(0);
+        if let Some(position) = usable.get(first) {
+            self.balancer_mut(index).next_turn = (position + 1) % spec.servers.len();
+        }
+        let mut in_rotation: Vec<_> =
+            usable.iter().map(|&it| self.acting_server(spec.servers[it])).collect();
+        in_rotation.rotate_left(first);
+        let offered = in_rotation.iter().copied().take(if spec.overflow { usize::MAX } else { 1 });
+        let responds = |server: &ServerId| self.sites[server.index()].is_responsive();
+        Detour {
+            servers: offered.clone().take_while(responds).collect(),
+            dead_end: offered.clone().find(|it| !responds(it)),
+            bypassed: Some(spec.servers[preferred]).filter(|it| in_rotation.first() != Some(it)),
+            in_rotation,
+        }
+    }
+
+    /// Applies the routing rule. If the result is not among the `usable` positions, the call goes
+    /// to the next that is.
+    fn preferred_position(&mut self, index: usize, id: JobId, usable: &[usize]) -> usize {
+        let spec = &self.scenario.load_balancers()[index].1;
+        match spec.routing {
+            Routing::Ordered => None,
+            Routing::RoundRobin => Some(self.balancer_mut(index).next_turn),
+            Routing::Random => Some(self.draw(index, id, spec.servers.len() as u32) as usize),
+            Routing::Weighted => self.balancer_mut(index).take_weighted_turn(usable),
+            Routing::WeightedRandom => {
+                let members = &self.balancer_mut(index).members;
+                let total: u32 = usable.iter().map(|&it| members[it].weight).sum();
+                let ticket = self.draw(index, id, total.max(1));
+                self.balancer_mut(index).holder_of(usable, ticket)
+            }
+            // A balancer sees only the inbound calls, and a tie goes to the first in the list.
+            Routing::LeastBusy => usable.iter().copied().min_by_key(|&position| {
+                let calls =
+                    self.telephony.calls.of_server(self.acting_server(spec.servers[position]));
+                calls.filter(|(_, call)| call.kind == CallKind::Incoming).count()
+            }),
+        }
+        .unwrap_or(0)
+    }
+
+    /// Draws a number below `limit` for the latest dial of job `id`.
+    fn draw(&mut self, index: usize, id: JobId, limit: u32) -> u32 {
+        let dials = self.faxes.get(id).dials;
+        let mut stream = self.balancer_mut(index).streams.at(u64::from(id.0), dials);
+        let number = stream.below(limit);
+        stream.fold_into(&mut self.digest);
+        number
+    }
+}

@@ -1,0 +1,125 @@
+//! Adds a load balancer, a standby server or a failure domain to some fuzzing plans. Each has its
+//! own random stream, so that the rest of a plan does not depend on them.
+
+use toml::Value;
+
+use super::edits::{format_millis, format_seconds, names};
+use super::plan::{PlanAction, PlanActionKind};
+use super::random::Sampler;
+use crate::engine::RandomStreams;
+use crate::scenario::{Routing, Scenario};
+
+const HUNT_GROUP: &str = "fuzz-hunt-group";
+const STANDBY: &str = "fuzz-standby";
+const DOMAIN: &str = "fuzz-domain";
+
+/// The fraction of plans that get each of the three.
+const PROBABILITY: f64 = 0.15;
+
+/// Adds to `actions`, which all start within the first `horizon` seconds of the run.
+pub(super) fn add_redundancy(
+    scenario: &Scenario,
+    seed: u64,
+    horizon: u32,
+    actions: &mut Vec<PlanAction>,
+) {
+    let mut primaries = names(&scenario.servers);
+    let mut servers = 0_usize..;
+    primaries.retain(|_| servers.next().is_some_and(|it| scenario.standby(it.into()).is_none()));
+    let generator_for = |name: &str| {
+        let mut rng = Sampler(RandomStreams::new(seed, 0).stream(name));
+        let primaries = &primaries[..];
+        rng.bernoulli(PROBABILITY).then_some(Generator { scenario, primaries, horizon, rng })
+    };
+    if let Some(generator) = generator_for("load balancer") {
+        actions.extend(generator.load_balancer());
+    }
+    // A new server would have to be fitted into restricted sets of peers.
+    let has_all_peers = scenario.neighbours.is_none()
+        && scenario.servers.iter().all(|server| server.peers.is_none())
+        && actions.iter().all(|action| !action.keys.contains_key("neighbours"));
+    if let Some(generator) = generator_for("standby").filter(|_| has_all_peers) {
+        actions.extend(generator.standby());
+    }
+    if let Some(generator) = generator_for("failure domain") {
+        actions.extend(generator.failure_domain());
+    }
+}
+
+struct Generator<'a> {
+    scenario: &'a Scenario,
+    /// The servers that are not standbys.
+    primaries: &'a [String],
+    horizon: u32,
+    rng: Sampler,
+}
+
+impl Generator<'_> {
+    fn duration(&mut self, max_seconds: f64) -> Value {
+        format_seconds(self.rng.log_uniform(0.1, max_seconds)).into()
+    }
+
+    fn fault(&mut self, part: String) -> PlanAction {
+        let at = format_millis(self.rng.below(self.horizon * 1_000).into());
+        let repair_after = format_seconds(self.rng.log_uniform(5.0, 900.0));
+        let keys = [("part", part), ("at", at), ("repair-after", repair_after)];
+        PlanAction::new(PlanActionKind::Fault, keys)
+    }
+
+    /// Puts some clients' numbers behind a load balancer, and crashes one of its servers.
+    fn load_balancer(mut self) -> Vec<PlanAction> {
+        let servers = self.rng.choose_subset(self.primaries);
+        let weights: Vec<_> = servers.iter().map(|_| 1 + self.rng.below(4)).collect();
+        let crashed = self.rng.choose(&servers);
+        let keys = Value::Table(toml::Table::from_iter(
+            [
+                ("servers", servers.into()),
+                ("routing", self.rng.choose(&Routing::NAMES).0.into()),
+                ("weights", weights.into()),
+                ("overflow", self.rng.bernoulli(0.5).into()),
+                ("health-check-delay", self.duration(300.0)),
+                ("return-delay", self.duration(300.0)),
+            ]
+            .map(|(key, value): (&str, Value)| (key.to_owned(), value)),
+        ));
+        // A single action sets all keys, so that a plan stays valid when it is shrunk.
+        let mut actions = vec![PlanAction::set(&["hunt-groups", HUNT_GROUP], keys)];
+        for terminal in self.rng.choose_subset(&names(&self.scenario.terminals)) {
+            actions.push(PlanAction::set(&["terminals", &terminal, "number"], HUNT_GROUP));
+        }
+        actions.push(self.fault(crashed));
+        actions
+    }
+
+    /// Adds a standby for some servers, and failures of them and of the standby.
+    fn standby(mut self) -> Vec<PlanAction> {
+        let mut servers = self.rng.choose_subset(self.primaries);
+        let keys = Value::Table(toml::Table::from_iter(
+            [
+                ("lan", self.scenario.servers[0].lan.to_string().into()),
+                ("standby-for", servers.clone().into()),
+                ("switchover-time", self.duration(120.0)),
+            ]
+            .map(|(key, value): (&str, Value)| (key.to_owned(), value)),
+        ));
+        let mut actions = vec![PlanAction::set(&["servers", STANDBY], keys)];
+        for _ in 0..=self.rng.below(4) {
+            let part = self.rng.choose(&servers) + self.rng.choose(&["", "", ".unit"]);
+            actions.push(self.fault(part));
+            servers.push(STANDBY.to_owned());
+        }
+        actions
+    }
+
+    /// Makes several parts fail together. No disk is among them, so no fax may be lost.
+    fn failure_domain(mut self) -> Vec<PlanAction> {
+        let Scenario { servers, lans, bridges, trunks, queues, .. } = self.scenario;
+        let mut parts = [names(lans), names(bridges), names(trunks), names(queues)].concat();
+        for server in names(servers) {
+            parts.push(server + self.rng.choose(&["", "", ".unit", ".imaging"]));
+        }
+        let parts = self.rng.choose_subset(&parts);
+        let domain = PlanAction::set(&["failure-domains", DOMAIN, "parts"], parts);
+        vec![domain, self.fault(DOMAIN.to_owned())]
+    }
+}
