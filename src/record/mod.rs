@@ -9,6 +9,7 @@
 pub(crate) mod capacity;
 pub mod causes;
 pub(crate) mod conclusion;
+pub(crate) mod designs;
 pub(crate) mod events;
 pub(crate) mod findings;
 pub mod metrics;

@@ -17,7 +17,8 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use crate::experiment::capacity::incremental::{IncrementalPlanner, RunCache};
-use crate::report::page::what_if::{WhatIfView, render_controls, render_outputs};
+use crate::record::capacity::{CapacityPlan, SizedTrunk};
+use crate::report::page::what_if::{SliderResult, WhatIfView, render_controls, render_outputs};
 use crate::report::{format, tables};
 use crate::scenario::LoadedScenario;
 use crate::simulation;
@@ -52,11 +53,18 @@ pub struct WhatIfSession {
     choices: Vec<usize>,
     /// The scenario with `choices` applied.
     loaded: Option<LoadedScenario>,
-    /// The planner for `loaded`; `None` if the scenario has no targets.
-    planner: Option<IncrementalPlanner>,
-    /// The runs for earlier choices. The key omits the number of lines or channels, because one
-    /// cache holds the runs for all such numbers.
-    caches: BTreeMap<Vec<usize>, RunCache>,
+    /// A planner for each capacity slider that matters in `loaded`, with the slider's index. They
+    /// run one after the other. Empty if the scenario has no targets.
+    planners: Vec<(usize, IncrementalPlanner)>,
+    /// The runs for earlier choices, by [`cache_key`].
+    caches: BTreeMap<(usize, Vec<usize>), RunCache>,
+}
+
+/// Returns the key of the runs that size the capacity slider at index `slider`. The key omits that
+/// slider's own choice, because one cache holds the runs for all its values.
+fn cache_key(slider: usize, choices: &[usize]) -> (usize, Vec<usize>) {
+    let others = choices.iter().enumerate().filter(|(control, _)| *control != slider);
+    (slider, others.map(|(_, choice)| *choice).collect())
 }
 
 impl WhatIfSession {
@@ -66,7 +74,7 @@ impl WhatIfSession {
             Ok(Request::Open(input)) => self.open(&input),
             Ok(Request::Set { choices }) => self.set_choices(choices),
             Ok(Request::Run) => {
-                Ok(json!({ "more": self.planner.as_mut().is_some_and(IncrementalPlanner::step) }))
+                Ok(json!({ "more": self.planners.iter_mut().any(|(_, planner)| planner.step()) }))
             }
             Ok(Request::Show) => Ok(self.show()),
             Ok(Request::Print) => Ok(self.print()),
@@ -99,13 +107,15 @@ impl WhatIfSession {
     fn set_choices(&mut self, choices: Vec<usize>) -> Result<Json, String> {
         let Some(site) = &self.site else { return Err("no scenario is loaded".to_owned()) };
         let loaded = site.apply_choices(&choices)?;
-        let request = site.capacity_request(&loaded, &choices)?;
-        if let Some(planner) = self.planner.take() {
-            self.caches.insert(site.cache_key(&self.choices), planner.into_cache());
+        let requests = site.capacity_requests(&loaded, &choices)?;
+        for (slider, planner) in self.planners.drain(..) {
+            self.caches.insert(cache_key(slider, &self.choices), planner.into_cache());
         }
-        let cache = self.caches.remove(&site.cache_key(&choices));
-        self.planner =
-            request.map(|request| IncrementalPlanner::new(request, site.curve_capacities(), cache));
+        for (slider, request) in requests {
+            let cache = self.caches.remove(&cache_key(slider, &choices));
+            let planner = IncrementalPlanner::new(request, site.curve_capacities(slider), cache);
+            self.planners.push((slider, planner));
+        }
         let text = loaded.text_with_overrides();
         (self.loaded, self.choices) = (Some(loaded), choices);
         Ok(json!({ "text": text }))
@@ -113,27 +123,46 @@ impl WhatIfSession {
 
     fn show(&self) -> Json {
         let Some(site) = &self.site else { return json!({}) };
-        let Some(planner) = &self.planner else {
+        let (Some(first), Some(loaded)) = (self.planners.first(), &self.loaded) else {
             let hint = "Edit the scenario below to see its results.";
             // The keys name the page's output areas: `asked` is the question, `say` the verdict,
             // and `more` the details.
             return json!({ "html": { "asked": "", "say": hint, "results": "", "more": "" } });
         };
-        let (answer, is_final) = planner.answer();
+        let sliders: Vec<_> = (0..site.resources.len()).map(|it| self.slider_result(it)).collect();
+        // The verdict names a capacity that can be made sufficient, if there is one.
+        let is_sufficient =
+            |plan: &CapacityPlan| plan.situations[0].needed.min_sufficient.is_some();
+        let can_suffice = |slider: usize| matches!(&sliders[slider], SliderResult::Known(plan) if is_sufficient(plan));
+        let (slider, planner) = self.planners.iter().find(|it| can_suffice(it.0)).unwrap_or(first);
+        let (mut answer, is_final) = planner.answer();
+        let trunk = site.resources[*slider].distinct_trunk(&loaded.scenario);
+        answer.trunks.extend(trunk.map(|name| SizedTrunk { name: name.to_owned(), floor: 0 }));
         let initial_choices: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
         // The baseline, shown for comparison, is the scenario with every control at its initial
         // value.
-        let initial_cache = self.caches.get(&site.cache_key(&initial_choices));
+        let initial_cache = self.caches.get(&cache_key(*slider, &initial_choices));
         let baseline_curves = initial_cache.map(|cache| planner.curves_from(cache));
         let view = WhatIfView {
             plan: &answer,
             is_complete: is_final,
             curves: &planner.curves(),
             baseline_curves: baseline_curves.as_deref(),
+            sliders: &sliders,
             controls: &site.controls,
             choices: &self.choices,
         };
         json!({ "html": render_outputs(&view) })
+    }
+
+    fn slider_result(&self, slider: usize) -> SliderResult {
+        let Some((_, planner)) = self.planners.iter().find(|it| it.0 == slider) else {
+            return SliderResult::Unused;
+        };
+        match (planner.completed_runs() > 0).then(|| planner.answer()) {
+            Some((plan, true)) => SliderResult::Known(Box::new(plan)),
+            _ => SliderResult::Pending,
+        }
     }
 
     fn print(&self) -> Json {

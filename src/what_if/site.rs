@@ -13,7 +13,7 @@ use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::report::format;
 use crate::report::page::what_if::{Control, ControlKind};
 use crate::scenario::{
-    Arrivals, Axis, Fault, FaultSchedule, LoadedScenario, MetricClaim, Overrides, Scenario,
+    Arrivals, Axis, Fault, FaultSchedule, LoadedScenario, MetricClaim, Overrides, Part, Scenario,
     Traffic, parse, unquote,
 };
 use crate::systems;
@@ -78,9 +78,9 @@ pub(super) struct Site {
     pub(super) controls: Vec<Control>,
     /// The effect of each choice, indexed by control and then by choice.
     changes: Vec<Vec<ScenarioChange>>,
-    /// The lines or channels whose required number the page estimates; `None` if the scenario has
-    /// no targets.
-    resource: Option<SizedResource>,
+    /// The lines or channels whose required number the page estimates. Each has a slider, and
+    /// these are the first controls. Empty if the scenario has no targets.
+    pub(super) resources: Vec<SizedResource>,
 }
 
 impl Site {
@@ -92,11 +92,11 @@ impl Site {
         };
         let input = input.clone();
         let mut site =
-            Self { input, title, controls: Vec::new(), changes: Vec::new(), resource: None };
+            Self { input, title, controls: Vec::new(), changes: Vec::new(), resources: Vec::new() };
         if site.parse_targets(&loaded)?.is_empty() {
             return Ok(site);
         }
-        site.add_capacity_control(&loaded.scenario)?;
+        site.add_capacity_controls(&loaded.scenario)?;
         site.add_load_control(&loaded.scenario);
         site.add_outage_control(&loaded.scenario);
         site.add_policy_control(&loaded.scenario);
@@ -128,30 +128,50 @@ impl Site {
         self.changes.push(changes);
     }
 
-    /// Adds the slider for the number of lines or channels. It applies to the resource that
-    /// `--choose` names, or else to the resource that limits the site's capacity.
-    fn add_capacity_control(&mut self, scenario: &Scenario) -> Result<(), String> {
+    /// Adds the sliders for lines or channels. The first applies to the resource that `--choose`
+    /// names, or else to the resource that limits the site's capacity. If there are several trunks,
+    /// each has a slider.
+    fn add_capacity_controls(&mut self, scenario: &Scenario) -> Result<(), String> {
         let source = Source { name: &self.input.name, text: &self.input.text };
         let axis = self.input.choose.as_deref().map(Axis::parse).transpose()?;
-        let (resource, mut capacities) = if let Some(axis) = &axis {
-            let resource = SizedResource::from_axis(source, &[], axis).ok_or_else(|| {
+        let first = match (&axis, &scenario.trunks[..]) {
+            (Some(axis), _) => SizedResource::from_axis(source, &[], axis).ok_or_else(|| {
                 format!("{} is not a number of lines or channels; use --vary for it", axis.path)
-            })?;
-            (resource, axis.values.iter().filter_map(|value| unquote(value).parse().ok()).collect())
-        } else {
-            // If no single number describes the site's capacity, size the first trunk or server.
-            let resource = SizedResource::from_scenario(scenario)
-                .ok()
-                .filter(|it| !matches!(it, SizedResource::Trunks(_)))
-                .unwrap_or_else(|| match &scenario.trunks[..] {
-                    [] => SizedResource::Lines(vec![0]),
-                    _ => SizedResource::Channels(0),
-                });
-            (resource, Vec::new())
+            })?,
+            // If the servers differ in their lines, size the first.
+            (None, []) => {
+                SizedResource::from_scenario(scenario).unwrap_or(SizedResource::Lines(vec![0]))
+            }
+            (None, _) => SizedResource::Channels(0),
         };
+        self.add_capacity_control(scenario, first, axis);
+        for (index, trunk) in scenario.trunks.iter().enumerate() {
+            let (resource, option) =
+                (SizedResource::Channels(index), format!("{}.channels=", trunk.name));
+            let has_control = self.resources.contains(&resource)
+                || self.input.vary.iter().any(|axis| axis.starts_with(&option));
+            if scenario.trunks.len() > 1 && !has_control {
+                self.add_capacity_control(scenario, resource, None);
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the slider for `resource`, with the values of `axis` if there is one.
+    fn add_capacity_control(
+        &mut self,
+        scenario: &Scenario,
+        resource: SizedResource,
+        axis: Option<Axis>,
+    ) {
+        let values = axis.iter().flat_map(|axis| &axis.values);
+        let mut capacities: Vec<u32> =
+            values.filter_map(|value| unquote(value).parse().ok()).collect();
         let current = resource.capacity(scenario);
         if capacities.is_empty() {
-            let max_capacity = (2 * current).max(current + 6);
+            // One trunk may have to take over the calls of all others.
+            let all_channels = scenario.trunks.iter().map(|trunk| trunk.channels).sum();
+            let max_capacity = (2 * current).max(current + 6).max(all_channels);
             let step = max_capacity.div_ceil(100);
             capacities = (resource.min_capacity(scenario)..=max_capacity)
                 .filter(|capacity| capacity.is_multiple_of(step))
@@ -160,35 +180,25 @@ impl Site {
         capacities.push(current);
         capacities.sort_unstable();
         capacities.dedup();
-        let paths: Vec<_> = match (&resource, axis) {
-            (_, Some(axis)) => vec![axis.path],
-            (SizedResource::Channels(trunk), None) => {
-                vec![format!("{}.channels", scenario.trunks[*trunk].name)]
-            }
-            (SizedResource::Trunks(trunks), None) => vec![format!("{}.channels", trunks[0].name)],
-            (SizedResource::Lines(servers), None) => servers
-                .iter()
-                .map(|server| format!("{}.lines", scenario.servers[*server].name))
-                .collect(),
-        };
+        let paths = axis.map_or_else(|| resource.paths(scenario), |axis| vec![axis.path]);
         let initial = capacities.iter().position(|capacity| *capacity == current).unwrap_or(0);
-        let change_for = |capacity: &u32| {
-            ScenarioChange::Set(paths.iter().map(|path| format!("{path}={capacity}")).collect())
+        let choice = |capacity: &u32| {
+            let options = paths.iter().map(|path| format!("{path}={capacity}")).collect();
+            (capacity.to_string(), ScenarioChange::Set(options))
         };
-        let choices =
-            capacities.iter().map(|capacity| (capacity.to_string(), change_for(capacity)));
-        let label = match &resource {
-            SizedResource::Channels(_) | SizedResource::Trunks(_) => "Channels".to_owned(),
-            SizedResource::Lines(servers) if servers.len() > 1 => "Lines per server".to_owned(),
-            SizedResource::Lines(_) if scenario.servers.len() == 1 => "Lines".to_owned(),
-            SizedResource::Lines(servers) => {
-                format!("Lines of {}", scenario.servers[servers[0]].name)
+        let (name, label) = match (&resource, resource.distinct_trunk(scenario)) {
+            (_, Some(trunk)) => (format!("{trunk}.channels"), format!("Channels of {trunk}")),
+            (SizedResource::Lines(servers), _) if servers.len() > 1 => {
+                ("lines".to_owned(), "Lines per server".to_owned())
             }
+            (SizedResource::Lines(servers), _) if scenario.servers.len() > 1 => {
+                ("lines".to_owned(), format!("Lines of {}", scenario.servers[servers[0]].name))
+            }
+            _ => (resource.noun().to_owned(), format::capitalise(resource.noun())),
         };
-        let choices = choices.collect();
-        self.add_control(resource.noun(), &label, ControlKind::CapacitySlider, initial, choices);
-        self.resource = Some(resource);
-        Ok(())
+        let choices = capacities.iter().map(choice).collect();
+        self.add_control(&name, &label, ControlKind::CapacitySlider, initial, choices);
+        self.resources.push(resource);
     }
 
     /// Adds the slider for the fax volume, but only if all active traffic has Poisson arrivals.
@@ -359,34 +369,43 @@ impl Site {
         targets.into_iter().map(|target| loaded.claim(target)).collect()
     }
 
-    /// Returns the request to find the capacity that `loaded` needs to meet its targets; `None` if
-    /// there is no resource to size.
-    pub(super) fn capacity_request(
+    /// Returns the index of each capacity slider that matters in `loaded`, with the request to find
+    /// the capacity that it needs while all other controls stay as they are.
+    pub(super) fn capacity_requests(
         &self,
         loaded: &LoadedScenario,
         choices: &[usize],
-    ) -> Result<Option<CapacityRequest>, String> {
-        let Some(resource) = &self.resource else { return Ok(None) };
+    ) -> Result<Vec<(usize, CapacityRequest)>, String> {
+        if self.resources.is_empty() {
+            return Ok(Vec::new());
+        }
+        let scenario = &loaded.scenario;
         let targets = Targets {
             claims: self.parse_targets(loaded)?,
             are_default: self.input.targets.is_empty(),
         };
-        let situations = vec![(self.situation_kind(&loaded.scenario, choices)?, targets)];
+        let kind = self.situation_kind(scenario, choices)?;
+        let mut sliders: Vec<_> = (0..self.resources.len()).collect();
+        sliders.retain(|slider| !is_cut_off(&self.resources[*slider], scenario, &kind));
+        if sliders.is_empty() {
+            // The page still needs a verdict.
+            sliders.push(0);
+        }
         let source = Source { name: &self.input.name, text: loaded.text() };
-        CapacityRequest::new(source, &[], &loaded.scenario, resource.clone(), situations, MAX_RUNS)
-            .map(Some)
+        let request = |slider: usize| {
+            let (resource, situations) =
+                (self.resources[slider].clone(), vec![(kind.clone(), targets.clone())]);
+            let request =
+                CapacityRequest::new(source, &[], scenario, resource, situations, MAX_RUNS);
+            Ok((slider, request?))
+        };
+        sliders.into_iter().map(request).collect()
     }
 
-    /// Returns the key under which the runs for `choices` are cached. The key omits the first
-    /// choice, the number of lines or channels, because one cache holds the runs for all such
-    /// numbers.
-    pub(super) fn cache_key(&self, choices: &[usize]) -> Vec<usize> {
-        choices.iter().skip(usize::from(self.resource.is_some())).copied().collect()
-    }
-
-    /// Returns the capacities at which the curves have a point.
-    pub(super) fn curve_capacities(&self) -> Vec<u32> {
-        let capacities = self.controls.first().map_or(&[][..], |control| &control.values);
+    /// Returns the capacities at which the curves of the capacity slider at index `slider` have a
+    /// point.
+    pub(super) fn curve_capacities(&self, slider: usize) -> Vec<u32> {
+        let capacities = &self.controls[slider].values;
         let capacities: Vec<_> =
             capacities.iter().filter_map(|capacity| capacity.parse().ok()).collect();
         let (step, last_index) =
@@ -394,6 +413,21 @@ impl Site {
         let is_plotted = |index: &usize| (last_index - index).is_multiple_of(step) || *index == 0;
         (0..capacities.len()).filter(is_plotted).map(|index| capacities[index]).collect()
     }
+}
+
+/// Returns whether `resource` is a trunk that carries nothing in a situation of this `kind`,
+/// because the trunk or its only server is down.
+fn is_cut_off(resource: &SizedResource, scenario: &Scenario, kind: &SituationKind) -> bool {
+    let (SizedResource::Channels(trunk), Some(OutageSubject::Scripted(failed))) =
+        (resource, kind.outage().map(|outage| &outage.part))
+    else {
+        return false;
+    };
+    let is_working_user = |server: usize| {
+        failed.part != Part::Server(server.into())
+            && scenario.trunks_of(server.into()).any(|it| it.index() == *trunk)
+    };
+    failed.part == Part::Trunk((*trunk).into()) || !(0..scenario.servers.len()).any(is_working_user)
 }
 
 fn parse_scenario(

@@ -37,6 +37,21 @@ const useIt = async elsewhere => {
   seen.refused = await failed && await fetch(elsewhere).then(() => false, () => true)
   return seen
 }
+// Takes the first server down, and gives the second trunk the channels that the page asks for.
+const sizeTrunk = async () => {
+  const seen = {}
+  await when(() => $('results').querySelector('b'))
+  const sliders = [...document.querySelectorAll('.supply input')]
+  seen.labels = sliders.map(it => it.labels[0].firstChild.textContent.trim())
+  await change(document.querySelector('[name=down]'), 1, ' are needed')
+  seen.down = said()
+  seen.unused = $('o0').textContent
+  await change(sliders[1], sliders[1].dataset.values.split('|').indexOf('18'), 'enough for')
+  seen.slid = said()
+  seen.text = $('text').value
+  seen.address = location.hash
+  return seen
+}
 const printAll = async scenarios => {
   const seen = {}
   await when(() => $('results').querySelector('b'))

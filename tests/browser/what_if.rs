@@ -80,6 +80,23 @@ fn slider_updates_the_answer_and_scenario_text() {
     assert_eq!(observed["refused"], json!(true), "{observed}");
 }
 
+#[test]
+fn each_trunk_has_its_own_slider() {
+    let Some(browser) = find_browser() else { return };
+    let folder = TempDir::new().unwrap();
+    let page = build_page(&folder, &["run", "tests/fixtures/failover/two-sites.toml"]);
+    let observed = drive_page(browser, &page, "sizeTrunk", &Json::Null);
+    let field = |key: &str| observed[key].as_str().unwrap_or_else(|| panic!("{key}: {observed}"));
+    assert_eq!(observed["labels"], json!(["Channels of sip-east", "Channels of sip-west"]));
+    // Erlang B: 10 erlangs need 18 channels for 1 % blocking.
+    assert!(field("down").contains("12 channels on sip-west are too few: "), "{observed}");
+    assert!(field("down").ends_with("18 are needed."), "{observed}");
+    assert!(field("unused").contains("not in use"), "{observed}");
+    assert!(field("slid").contains("18 channels on sip-west "), "{observed}");
+    assert!(field("text").contains("[trunks.sip-west]\nchannels = 18"), "{observed}");
+    assert_eq!(field("address"), "#sip-west.channels=18&down=east");
+}
+
 /// Appends all scenario files under `folder` to `found`, recursively, and sorts the result.
 fn find_scenarios(folder: &Path, found: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(folder).unwrap() {

@@ -27,6 +27,7 @@ mod new;
 mod output_folders;
 mod page_images;
 mod plan;
+mod plan_designs;
 mod policies;
 mod questions;
 mod recount;

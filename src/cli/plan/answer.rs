@@ -11,14 +11,19 @@ use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{CapacityRequest, plan_capacity, situations};
 use crate::experiment::criteria::Targets;
 use crate::record::capacity::{CapacityPlan, OutageSubject, SituationKind};
+use crate::report::origin::Command;
 use crate::report::page;
+use crate::report::page::capacity::ScenarioSource;
 use crate::report::{capacity, json};
 use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::study_store::fingerprint::fingerprint;
 use crate::what_if::PageInput;
 
 /// The default limit on the runs for each number of lines or channels.
-const DEFAULT_REPLICATIONS: u32 = 200;
+pub(super) const DEFAULT_REPLICATIONS: u32 = 200;
+
+/// Renders a report's page from the scenario, the command and the names of the files beside it.
+type RenderPage<'f> = &'f dyn Fn(&ScenarioSource<'_>, &Command, &[&str]) -> String;
 
 impl Plan {
     /// Sizes the lines or channels for each situation (the baseline, an outage, or another `--also`
@@ -29,15 +34,8 @@ impl Plan {
         targets: &Targets,
         axis: Option<&Axis>,
     ) -> Result<(), Failure> {
-        if self.study.out.is_some() {
-            return Err(usage(
-                "--out works only with --choose, and not with --also, --report or costs; use --report to save the result",
-            ));
-        }
-        let mut command = self.command_line();
-        command.blake3 = Some(fingerprint(loaded, ""));
-        let start_report = |path| ReportWriter::start(path, self.study.force, &command);
-        let report = self.report.as_deref().map(start_report).transpose()?;
+        let command = self.report_command(loaded)?;
+        let report = self.start_report(&command)?;
         let request = self.build_request(loaded, targets, axis)?;
         let answer =
             plan_capacity(&request, &mut |status, runs, work| self.run_batch(status, runs, work))?;
@@ -48,32 +46,70 @@ impl Plan {
                 "the scenario has no traffic, so there is nothing to size",
             ));
         }
-        if let Some(mut report) = report {
-            let name = self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy();
-            let title = &loaded.scenario.title;
-            let source = page::capacity::ScenarioSource { title, name: &name, text: loaded.text() };
-            let page_options = PageInput {
-                targets: self.targets.clone(),
-                choose: self.choose.clone(),
-                vary: self.sliders.vary.clone(),
-                ..PageInput::default()
-            };
-            if let Some(page) = what_if::page(&self.file, loaded, page_options) {
-                report.add_text(page::WHAT_IF_FILE, &page)?;
-            }
-            report.finish(&[], |(command, files)| {
-                page::capacity::html(&answer, &source, command, files)
-            })?;
-        }
+        self.finish_report(report, loaded, self.choose.first(), &|source, command, files| {
+            page::capacity::html(&answer, source, command, files)
+        })?;
         screen::print(&if self.json {
             json::plan::render_plan(&answer)
         } else {
             capacity::render_text(&answer)
         })?;
-        if let (Some(path), true) = (&self.report, self.open) {
-            screen::open(&path.join(page::FILE))?;
-        }
+        self.open_report()?;
         check_conclusive(&answer)
+    }
+
+    /// Returns the command that a report records. Fails with `--out`, which stores only the runs of
+    /// a plain search.
+    pub(super) fn report_command(&self, loaded: &LoadedScenario) -> Result<Command, Failure> {
+        if self.study.out.is_some() {
+            return Err(usage(
+                "--out works only with a single --choose, and not with --also, --report or costs; use --report to save the result",
+            ));
+        }
+        let mut command = self.command_line();
+        command.blake3 = Some(fingerprint(loaded, ""));
+        Ok(command)
+    }
+
+    pub(super) fn start_report<'c>(
+        &self,
+        command: &'c Command,
+    ) -> Result<Option<ReportWriter<'c>>, Failure> {
+        let start = |path| ReportWriter::start(path, self.study.force, command);
+        self.report.as_deref().map(start).transpose()
+    }
+
+    /// Writes the page that `html` renders and the what-if page, if there is a `report`. `choose`
+    /// is the range of the what-if page's first slider.
+    pub(super) fn finish_report(
+        &self,
+        report: Option<ReportWriter<'_>>,
+        loaded: &LoadedScenario,
+        choose: Option<&String>,
+        html: RenderPage<'_>,
+    ) -> Result<(), Failure> {
+        let Some(mut report) = report else { return Ok(()) };
+        let name = self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy();
+        let source =
+            ScenarioSource { title: &loaded.scenario.title, name: &name, text: loaded.text() };
+        let page_options = PageInput {
+            targets: self.targets.clone(),
+            choose: choose.cloned(),
+            vary: self.sliders.vary.clone(),
+            ..PageInput::default()
+        };
+        if let Some(page) = what_if::page(&self.file, loaded, page_options) {
+            report.add_text(page::WHAT_IF_FILE, &page)?;
+        }
+        report.finish(&[], |(command, files)| html(&source, command, files))
+    }
+
+    /// Opens the report in the browser if `--open` was given.
+    pub(super) fn open_report(&self) -> Result<(), Failure> {
+        match &self.report {
+            Some(path) if self.open => screen::open(&path.join(page::FILE)),
+            _ => Ok(()),
+        }
     }
 
     /// Returns the baseline and the situations of `--also` and `--survive-server`, each with its
@@ -82,10 +118,10 @@ impl Plan {
         &self,
         loaded: &LoadedScenario,
         targets: &Targets,
-    ) -> Result<Vec<(SituationKind, Targets)>, Failure> {
+    ) -> Result<Vec<(SituationKind, Targets)>, String> {
         let mut situations = vec![(SituationKind::Baseline, targets.clone())];
         for text in &self.also {
-            let invalid = |message: String| usage(format_args!("--also \"{text}\": {message}"));
+            let invalid = |message: String| format!("--also \"{text}\": {message}");
             let (kind, target_texts) = situations::parse(text, loaded).map_err(invalid)?;
             let claims: Vec<_> = target_texts
                 .into_iter()
@@ -100,8 +136,7 @@ impl Plan {
         }
         if let Some(duration) = self.survive_server {
             let (subject, scenario) = (OutageSubject::EachServer, &loaded.scenario);
-            let outage =
-                situations::schedule_outage(subject, None, duration, scenario).map_err(usage)?;
+            let outage = situations::schedule_outage(subject, None, duration, scenario)?;
             situations.push((SituationKind::Outage(outage), targets.clone()));
         }
         Ok(situations)
@@ -125,7 +160,7 @@ impl Plan {
             })?,
             None => SizedResource::from_scenario(scenario).map_err(usage)?,
         };
-        let mut situations = self.situations(loaded, targets)?;
+        let mut situations = self.situations(loaded, targets).map_err(usage)?;
         if let Some(factor) = scenario.busy_day_factor() {
             situations.insert(1, (SituationKind::BusyDay(factor), targets.clone()));
         }

@@ -3,6 +3,7 @@
 
 mod answer;
 mod candidate;
+mod designs;
 mod prices;
 mod search;
 mod theory;
@@ -29,13 +30,16 @@ const EXAMPLES: &str = "  faxsim plan office.toml --report answer --open
   faxsim plan office.toml --target \"blocked < 1 %\" --choose server1.lines=1..48 --set rules=conventional
   faxsim plan office.toml --target \"delivery_time.p95 < 10 min\" --choose server1.storage=2..32:2 MiB
   faxsim plan office.toml --target \"late < 1\" --target \"refused < 1\" --choose server1.lines=1..8 \\
-      --survive-server=\"4 h\"";
+      --survive-server=\"4 h\"
+  faxsim plan site.toml --choose fax.count=2..6 --choose fax.lines=1..20 --also \"server down\" \\
+      --server-cost 100 --line-cost 20";
 
 /// Check whether there are enough lines, or find the minimum that meets a target
 ///
 /// Without --choose, reports whether the scenario has enough lines or channels, and how many are needed. With --choose,
 /// tries the largest value first and then bisects the range. Each value is run until its result is clear with 95 %
 /// confidence, and any smaller value that could not be ruled out is listed. The search assumes that more is never worse.
+/// With several --choose, lists the minimal designs that meet the targets or, given prices, the cheapest.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Plan {
@@ -47,10 +51,10 @@ pub(super) struct Plan {
     /// delivered within 10 minutes
     #[arg(long = "target", value_name = "COMPARISON")]
     targets: Vec<String>,
-    /// The value to size and its range, such as server1.lines=1..8. Default: check the lines or channels that the
-    /// scenario has
+    /// The value to size and its range, such as server1.lines=1..8. Can be repeated to search all combinations.
+    /// Default: check the lines or channels that the scenario has
     #[arg(long, value_name = "PATH=VALUES")]
-    choose: Option<String>,
+    choose: Vec<String>,
     /// Another situation to check: "40 % more", "server down at 10:00 for 4 h", "provider down for 30 min" (a carrier
     /// outage), "2 servers down", named parts as in "fax1 and sip down", or changed scenario values such as
     /// remote.busy=0.2. Join several with "and". Its own targets can follow a colon: "server down:
@@ -99,7 +103,7 @@ impl Plan {
     /// Returns whether only the smallest sufficient value of `--choose` is requested, without
     /// `--report`, `--also` or costs.
     fn is_plain_search(&self) -> bool {
-        self.choose.is_some()
+        self.choose.len() == 1
             && self.report.is_none()
             && self.also.is_empty()
             && !self.prices.are_given()
@@ -110,27 +114,30 @@ impl Plan {
         let overrides = Overrides { seed: None, set: self.set.clone() };
         let loaded = load(&self.file, &overrides)?;
         super::scenario_notes::print(&[&loaded.scenario]);
-        let targets = self.parse_targets(&loaded)?;
+        let targets = self.parse_targets(&loaded).map_err(usage)?;
         let parse_axis = |choose: &String| {
             Axis::parse(choose).map_err(|message| usage(format!("--choose {choose}: {message}")))
         };
-        let axis = self.choose.as_ref().map(parse_axis).transpose()?;
-        match axis {
+        let mut ranges = self.choose.iter().map(parse_axis).collect::<Result<Vec<_>, _>>()?;
+        if ranges.len() > 1 || self.prices.are_for_equipment() {
+            return self.search_designs(&loaded, ranges);
+        }
+        match ranges.pop() {
             Some(axis) if self.is_plain_search() => self.search(&loaded, &targets, &axis),
             axis => self.assess_capacity(&loaded, &targets, axis.as_ref()),
         }
     }
 
     /// Parses `--target`, or returns the scenario's default targets.
-    fn parse_targets(&self, loaded: &LoadedScenario) -> Result<Targets, Failure> {
+    fn parse_targets(&self, loaded: &LoadedScenario) -> Result<Targets, String> {
         let defaults =
             if self.targets.is_empty() { default_targets(&loaded.scenario) } else { Vec::new() };
         let defaults = defaults.into_iter().map(str::to_owned);
         let targets: Vec<_> = self.targets.iter().cloned().chain(defaults).collect();
         if targets.is_empty() {
-            return Err(usage(
-                "the scenario sends and receives no faxes, so no default target applies; give one with --target",
-            ));
+            return Err(
+                "the scenario sends and receives no faxes, so no default target applies; give one with --target".to_owned(),
+            );
         }
         let claims =
             targets.iter().map(|target| parse_target(target, loaded)).collect::<Result<_, _>>()?;
@@ -179,8 +186,8 @@ fn parse_span(text: &str) -> Result<Span, String> {
 }
 
 /// Parses a target, which must be an upper or lower limit.
-fn parse_target(target: &str, loaded: &LoadedScenario) -> Result<MetricClaim, Failure> {
-    let invalid = |message: String| usage(format_args!("--target {target}: {message}"));
+fn parse_target(target: &str, loaded: &LoadedScenario) -> Result<MetricClaim, String> {
+    let invalid = |message: String| format!("--target {target}: {message}");
     let claim = loaded.claim(target).map_err(invalid)?;
     let is_one_sided = matches!(
         claim.comparison,

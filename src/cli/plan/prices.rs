@@ -1,10 +1,11 @@
-//! The options for the costs of lines and of lost faxes.
+//! The options for the costs of servers, lines, channels and lost faxes.
 
 use clap::Args;
 
 use crate::cli::exit::{Failure, usage};
 use crate::cli::option_args;
 use crate::record::capacity::Prices;
+use crate::record::designs::EquipmentPrices;
 use crate::scenario::Axis;
 use crate::units::Span;
 
@@ -12,27 +13,74 @@ use crate::units::Span;
 const PRICE_HINT: &str = "give a price and the simulated time that it pays for. With 22 working days a month, 25 a month is \
                        \"25 per 22 h\" if the scenario covers the busy hour, or \"25 per 22 d\" if it covers whole days";
 
+/// The highest price of an item, which keeps all sums finite.
+const MAX_PRICE: f64 = 1e15;
+
 #[derive(Debug, Args)]
+#[expect(clippy::struct_field_names, reason = "the fields name the options")]
 pub(super) struct PriceOptions {
-    /// Find the cheapest number of lines or channels, given the price of one and the simulated time that it pays for.
+    /// The price of a server. With prices, finds the cheapest design among the values of --choose that meets the targets
+    #[arg(long, value_name = "PRICE", conflicts_with = "lost_fax_cost")]
+    server_cost: Option<String>,
+    /// The price of a line. With --lost-fax-cost, the price of a line or channel and the simulated time that it pays for.
     /// With 22 working days a month, 25 a month is "25 per 22 h" if the scenario covers the busy hour, or "25 per 22 d"
     /// if it covers whole days
-    #[arg(long, value_name = "PRICE", requires = "lost_fax_cost")]
+    #[arg(long, value_name = "PRICE")]
     line_cost: Option<String>,
-    /// The cost of a fax that is never delivered, because sending fails or its caller is blocked on every attempt
+    /// The price of a trunk's channel
+    #[arg(long, value_name = "PRICE", conflicts_with = "lost_fax_cost")]
+    channel_cost: Option<String>,
+    /// Find the number of lines or channels with the lowest total cost, given the cost of a fax that is never delivered,
+    /// because sending fails or its caller is blocked on every attempt
     #[arg(long, value_name = "PRICE", requires = "line_cost")]
     lost_fax_cost: Option<f64>,
 }
 
 impl PriceOptions {
     pub(super) const fn are_given(&self) -> bool {
-        self.line_cost.is_some()
+        self.server_cost.is_some() || self.line_cost.is_some() || self.channel_cost.is_some()
+    }
+
+    /// Returns whether the prices serve to rank designs, rather than to weigh lines against lost
+    /// faxes.
+    pub(super) const fn are_for_equipment(&self) -> bool {
+        self.are_given() && self.lost_fax_cost.is_none()
     }
 
     /// Returns these options as command-line arguments.
     pub(super) fn to_args(&self) -> impl Iterator<Item = String> {
-        option_args("--line-cost", &self.line_cost)
+        option_args("--server-cost", &self.server_cost)
+            .chain(option_args("--line-cost", &self.line_cost))
+            .chain(option_args("--channel-cost", &self.channel_cost))
             .chain(option_args("--lost-fax-cost", self.lost_fax_cost))
+    }
+
+    /// Parses the prices for a search among designs, if any were given.
+    pub(super) fn parse_equipment_prices(&self) -> Result<Option<EquipmentPrices>, Failure> {
+        if self.lost_fax_cost.is_some() {
+            return Err(usage(
+                "--lost-fax-cost works with at most one --choose; to find the cheapest design that meets \
+                 the targets, leave it out and give plain prices such as --line-cost 20",
+            ));
+        }
+        let parse = |noun: &str, text: &String| {
+            let price = text.trim().parse::<f64>().ok().filter(|it| (0.0..=MAX_PRICE).contains(it));
+            let hint = match parse_price(text) {
+                Some(_) if noun == "line" => "; a price with a period needs --lost-fax-cost",
+                _ => "",
+            };
+            price.ok_or_else(|| {
+                usage(format_args!(
+                    "--{noun}-cost \"{text}\": give the price of one {noun} as a plain number, such as 20 or 12.50{hint}"
+                ))
+            })
+        };
+        let prices = EquipmentPrices {
+            server: self.server_cost.as_ref().map(|text| parse("server", text)).transpose()?,
+            line: self.line_cost.as_ref().map(|text| parse("line", text)).transpose()?,
+            channel: self.channel_cost.as_ref().map(|text| parse("channel", text)).transpose()?,
+        };
+        Ok(self.are_given().then_some(prices))
     }
 
     /// Parses and validates the prices, if any were given. `axis` is the range of `--choose`. If

@@ -5,8 +5,10 @@
 
 mod blind_spots;
 mod costs;
+pub(crate) mod designs;
 mod failure_sets;
 pub(crate) mod formula;
+mod frontier;
 mod headroom;
 pub(crate) mod incremental;
 mod observer;

@@ -184,6 +184,26 @@ impl SizedResource {
         }
     }
 
+    /// Returns the paths of the scenario keys that hold the capacity, as for `--set`.
+    pub(crate) fn paths(&self, scenario: &Scenario) -> Vec<String> {
+        let names: Vec<_> = match self {
+            Self::Channels(trunk) => vec![&scenario.trunks[*trunk].name],
+            Self::Lines(servers) => servers.iter().map(|it| &scenario.servers[*it].name).collect(),
+            Self::Trunks(sized) => sized.iter().map(|trunk| &trunk.name).collect(),
+        };
+        names.into_iter().map(|name| format!("{name}.{}", self.noun())).collect()
+    }
+
+    /// Returns the name of the trunk if this is the channels of one among several.
+    pub(crate) fn distinct_trunk<'s>(&self, scenario: &'s Scenario) -> Option<&'s str> {
+        match self {
+            Self::Channels(trunk) if scenario.trunks.len() > 1 => {
+                Some(&scenario.trunks[*trunk].name)
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the plural noun for messages.
     pub(crate) const fn noun(&self) -> &'static str {
         match self {

@@ -8,6 +8,7 @@
 //! - `verdict`: whether the capacity is enough, how much is needed, and what to change if more
 //!   capacity does not help.
 //! - `details`: the figures that support a verdict, such as lost faxes, waits and headroom.
+//! - `designs`: the search among combinations of several values.
 //! - `days`: the average day and the busy day.
 //! - `trunks`: the meaning of a capacity if there are several trunks.
 //! - `target` and `costs`: labels for targets and prices.
@@ -15,6 +16,7 @@
 
 pub(crate) mod costs;
 pub(crate) mod days;
+pub(crate) mod designs;
 pub(crate) mod details;
 mod target;
 mod terminal;

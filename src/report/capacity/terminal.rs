@@ -13,7 +13,7 @@ use super::{
 use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult, TargetResult};
 use crate::report::text_table::render_table;
 
-const BOLD: Style = Style::new().bold();
+pub(super) const BOLD: Style = Style::new().bold();
 
 /// Renders the verdicts and warnings, a table of the situations, the costs if prices are given, and
 /// the notes on each situation.

@@ -324,18 +324,17 @@ pub(crate) fn blind_spot_warnings(
 ) -> Vec<String> {
     let sentence = |BlindSpot { metric, fraction, window, failed_part }: &BlindSpot| {
         let context = match (kind, failed_part, window) {
-            (SituationKind::Combined(_), Some(_), _) => describe_condition(clock, kind),
             (SituationKind::Outage(_), Some(parts), Some(window)) => {
                 format!("with {} down {}", name_parts(parts), clock.format_window(*window))
             }
-            (_, _, Some(window)) => {
+            (_, None, Some(window)) => {
                 format!(
                     "{}, during the scenario\u{2019}s outage {}",
                     describe_condition(clock, kind),
                     clock.format_window(*window)
                 )
             }
-            (_, _, None) => describe_condition(clock, kind),
+            _ => describe_condition(clock, kind),
         };
         let (uncounted, predicate) = match metrics::span(metric) {
             Some(span) => (

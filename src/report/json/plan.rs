@@ -8,6 +8,7 @@ use crate::record::capacity::{
     FailedParts, Headroom, OutageSubject, PlanningInput, Remedy, RequiredCapacity, SituationKind,
     SituationResult, TargetResult,
 };
+use crate::record::designs::{Design, DesignPlan};
 use crate::record::findings::Component;
 use crate::record::revision::REVISION;
 use crate::record::sizing::{Sizing, SizingTrial, TargetVerdict};
@@ -120,6 +121,37 @@ pub(crate) fn render_search(
         },
     });
     finish(findings, busy_day, warnings)
+}
+
+/// Renders the search among the designs of several `--choose` options.
+pub(crate) fn render_designs(plan: &DesignPlan) -> String {
+    let design_json = |design: &Design| {
+        let paths = plan.ranges.iter().map(|range| range.path.clone());
+        json!({
+            "values": paths.zip(design.values.iter().cloned()).collect::<Json>(),
+            "servers": design.equipment.servers,
+            "lines": design.equipment.lines,
+            "channels": design.equipment.channels,
+            "cost": design.cost,
+            "verdict": verdict_name(design.verdict),
+        })
+    };
+    let list_json = |designs: &[Design]| designs.iter().map(design_json).collect::<Json>();
+    let situations = plan.situations.iter().map(|(kind, assessment, bottleneck)| {
+        situation_json(kind, assessment, bottleneck.as_ref())
+    });
+    let findings = json!({
+        "revision": REVISION,
+        "situations": situations.collect::<Json>(),
+        "designs": {
+            "enough": list_json(&plan.sufficient),
+            "inconclusive": list_json(&plan.undecided),
+            "tried": list_json(&plan.tried),
+            "candidates": plan.candidates,
+            "current_cost": plan.current_cost,
+        },
+    });
+    finish(findings, None, &plan.caveats)
 }
 
 /// Returns the JSON name of the verdict on whether a target is met.

@@ -12,6 +12,7 @@ pub mod campaign;
 pub(crate) mod capacity;
 pub mod checks;
 mod delivery_times;
+pub(crate) mod designs;
 #[cfg(feature = "figures")]
 mod means;
 pub mod mutants;

@@ -50,6 +50,15 @@ pub(crate) enum ControlKind {
     DropDown,
 }
 
+/// The state of the search for the capacity that one capacity slider needs.
+pub(crate) enum SliderResult {
+    /// The slider's trunk carries no calls during the selected outage.
+    Unused,
+    /// More runs are needed.
+    Pending,
+    Known(Box<CapacityPlan>),
+}
+
 /// The current results and control settings to display.
 pub(crate) struct WhatIfView<'s> {
     /// The capacity plan for the current settings. It has a single situation: normal operation, or
@@ -63,14 +72,16 @@ pub(crate) struct WhatIfView<'s> {
     /// The same curves for the unmodified site, if a parameter other than the number of lines or
     /// channels has been changed.
     pub(crate) baseline_curves: Option<&'s [Vec<(u32, f64)>]>,
+    /// The result of each capacity slider. These sliders are the first of `controls`.
+    pub(crate) sliders: &'s [SliderResult],
     pub(crate) controls: &'s [Control],
     /// The index of each control's selected value.
     pub(crate) choices: &'s [usize],
 }
 
 /// Renders `controls` as HTML. Control number N has the element ID `cN`, and the text that shows
-/// its value has `oN`. In attributes and styles, `now` marks the scenario's own value. The class
-/// `ask` marks a label, `supply` the capacity slider, and `two` a two-column layout.
+/// its value has `oN`, and its boxes `bN`. In attributes and styles, `now` marks the scenario's own
+/// value. The class `ask` marks a label, `supply` a capacity slider, and `two` two columns.
 pub(crate) fn render_controls(controls: &[Control]) -> String {
     let render_control = |index: usize, control: &Control| {
         let id = format!("c{index}");
@@ -100,7 +111,7 @@ pub(crate) fn render_controls(controls: &[Control]) -> String {
         let initial_fraction = control.initial as f64 / last_index as f64;
         html! { div.supply[control.kind == ControlKind::CapacitySlider] {
             (label)
-            @if control.kind == ControlKind::CapacitySlider { div id="boxes" {} }
+            @if control.kind == ControlKind::CapacitySlider { div id=(format!("b{index}")) {} }
             div.track style=(format!("{track_offset}--now:{initial_fraction:.5}")) {
                 input id=(id) name=(control.name) type="range" min="0" max=(last_index) value=(control.initial) data-now=(control.initial) data-values=(values);
                 span.now { "now" }
@@ -112,11 +123,10 @@ pub(crate) fn render_controls(controls: &[Control]) -> String {
         .enumerate()
         .map(|(index, control)| render_control(index, control))
         .collect::<Vec<_>>();
-    let (capacity_slider, others) = match controls.first() {
-        Some(Control { kind: ControlKind::CapacitySlider, .. }) => rendered.split_at(1),
-        _ => rendered.split_at(0),
-    };
-    html! { @for control in capacity_slider { (control) } div.two { @for control in others { (control) } } }.0
+    let is_capacity = |control: &&Control| control.kind == ControlKind::CapacitySlider;
+    let (capacity_sliders, others) =
+        rendered.split_at(controls.iter().take_while(is_capacity).count());
+    html! { @for control in capacity_sliders { (control) } div.two { @for control in others { (control) } } }.0
 }
 
 /// Returns the display text of a drop-down option. The page's URL uses the raw `value`.
@@ -139,28 +149,33 @@ pub(crate) fn render_outputs(view: &WhatIfView<'_>) -> BTreeMap<String, String> 
     add("asked", html! { (format_questions(plan)) });
     add("say", html! { (verdict::what_if_verdict(plan, is_complete)) });
     for (index, (control, &choice)) in view.controls.iter().zip(view.choices).enumerate() {
-        add(&format!("o{index}"), render_setting(view, control, choice));
+        let value = control.values.get(choice).map_or("", String::as_str);
+        if let Some(result) = view.sliders.get(index) {
+            add(&format!("o{index}"), render_capacity(value, result));
+            add(&format!("b{index}"), capacity_boxes(control, value, result));
+        } else {
+            add(&format!("o{index}"), render_setting(plan, control, value));
+        }
     }
-    add("boxes", capacity_boxes(view));
     add("results", target_results(view));
     add("more", detail_sections(view));
     outputs
 }
 
-/// Renders the selected value of `control` as text.
-fn render_setting(view: &WhatIfView<'_>, control: &Control, choice: usize) -> Markup {
-    let WhatIfView { plan, is_complete, .. } = *view;
+/// Renders the selected `value` of a capacity slider, and the number needed.
+fn render_capacity(value: &str, result: &SliderResult) -> Markup {
+    let [needed_text, spare_text] = match result {
+        SliderResult::Unused => ["not in use during the outage".to_owned(), String::new()],
+        SliderResult::Pending => Default::default(),
+        SliderResult::Known(plan) => verdict::describe_needed(plan, &plan.situations[0]),
+    };
+    html! { (value) " " small { (needed_text) @if !spare_text.is_empty() { ", " b { (spare_text) } } } }
+}
+
+/// Renders the selected `value` of any other control.
+fn render_setting(plan: &CapacityPlan, control: &Control, value: &str) -> Markup {
     let situation = &plan.situations[0];
-    let value = control.values.get(choice).map_or("", String::as_str);
     match (control.kind, &*control.name) {
-        (ControlKind::CapacitySlider, _) => {
-            let [needed_text, spare_text] = if is_complete {
-                verdict::describe_needed(plan, situation)
-            } else {
-                Default::default()
-            };
-            html! { (value) " " small { (needed_text) @if !spare_text.is_empty() { ", " b { (spare_text) } } } }
-        }
         (ControlKind::Slider, "faxes") => {
             let (divisor, unit) = rate_period(plan);
             // The slider's value is a percentage of the scenario's own fax volume.
@@ -176,24 +191,23 @@ fn render_setting(view: &WhatIfView<'_>, control: &Control, choice: usize) -> Ma
             let outage = situation.kind.outage().filter(|_| control.name == "down");
             html! { @if let Some(outage) = outage { small { (RunClock::for_plan(plan).format_window(outage.window)) } } }
         }
-        (ControlKind::Slider, _) => html! { (value) },
+        _ => html! { (value) },
     }
 }
 
 /// Renders a box for each line or channel, coloured as needed, spare or missing.
-fn capacity_boxes(view: &WhatIfView<'_>) -> Markup {
-    let WhatIfView { plan, is_complete, .. } = *view;
-    let (current, situation) = (plan.current, &plan.situations[0]);
-    let slider_max = view.controls.first().and_then(|control| control.values.last()?.parse().ok());
-    let box_count: u32 = slider_max.unwrap_or(current);
+fn capacity_boxes(control: &Control, value: &str, result: &SliderResult) -> Markup {
+    let current: u32 = value.parse().unwrap_or(0);
+    let box_count = control.values.last().and_then(|it| it.parse().ok()).unwrap_or(current);
     // Without a conclusive result, show no box as spare or missing.
-    let needed = match situation.needed.min_sufficient {
-        Some(min_sufficient)
-            if is_complete && situation.at_current_capacity.verdict != TargetVerdict::Undecided =>
-        {
-            min_sufficient
+    let needed = match result {
+        SliderResult::Unused => 0,
+        SliderResult::Pending => current,
+        SliderResult::Known(plan) => {
+            let SituationResult { needed, at_current_capacity, .. } = &plan.situations[0];
+            let is_conclusive = at_current_capacity.verdict != TargetVerdict::Undecided;
+            needed.min_sufficient.filter(|_| is_conclusive).unwrap_or(current)
         }
-        _ => current,
     };
     // Scale the gap with the number of boxes, so that its rendered width stays constant.
     let gap = (f64::from(box_count) * 0.025).min(3.0);
@@ -267,6 +281,7 @@ fn detail_sections(view: &WhatIfView<'_>) -> Markup {
         @for warning in verdict::warnings(plan) { p.note { b { (warning) } } }
         @let notes = details::notes(plan, &plan.situations[0]);
         @if !notes.is_empty() { p.effects { (notes.join(" ")) } }
+        @if view.sliders.len() > 1 { p.effects { "The number needed at each slider assumes that the other sliders stay where they are." } }
         div.more {
             @for chart in charts { section { (chart) } }
             @if let Some(waits) = waits_table(plan) { section { (waits) } }

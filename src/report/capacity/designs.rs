@@ -1,0 +1,235 @@
+//! Phrases the result of a search among designs, for the console and the HTML page. A design gives
+//! one value to each `--choose` option.
+
+use std::fmt::Write as _;
+
+use super::terminal::BOLD;
+use super::{
+    RunClock, TargetLabels, describe_condition, details, kind_label, verdict, with_commas,
+};
+use crate::record::capacity::{SituationKind, TargetResult};
+use crate::record::designs::{Design, DesignPlan, SearchedRange};
+use crate::record::sizing::TargetVerdict;
+use crate::report::format::{capitalise, join_with_and};
+use crate::report::text_table::render_table;
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
+
+/// The most inconclusive designs that the table lists.
+const MAX_UNDECIDED_ROWS: usize = 8;
+
+const fn clock(plan: &DesignPlan) -> RunClock {
+    RunClock { start: plan.start, end: plan.end }
+}
+
+fn format_cost(cost: f64) -> String {
+    let cents = (cost * 100.0).round();
+    let whole = with_commas((cents / 100.0).floor());
+    if cents % 100.0 == 0.0 { whole } else { format!("{whole}.{:02.0}", cents % 100.0) }
+}
+
+fn count_of(count: usize, noun: &str) -> String {
+    format!("{} {noun}{}", with_commas(count as f64), if count == 1 { "" } else { "s" })
+}
+
+/// Returns a phrase such as "fax.count = 3 and fax.lines = 9".
+pub(crate) fn name(plan: &DesignPlan, design: &Design) -> String {
+    let settings = plan.ranges.iter().zip(&design.values);
+    let settings = settings.map(|(range, value)| format!("{} = {value}", range.path));
+    join_with_and(&settings.collect::<Vec<_>>())
+}
+
+/// Returns the question that the search answers, with the prices if there are any.
+pub(crate) fn question(plan: &DesignPlan) -> String {
+    let Some(prices) = plan.prices else {
+        return "Which are the smallest designs that meet the targets?".to_owned();
+    };
+    let items = prices.items(plan.assessed().equipment).into_iter();
+    let prices = items.filter_map(|(noun, _, price)| Some(format!("a {noun} costs {}", price?)));
+    let prices = capitalise(&join_with_and(&prices.collect::<Vec<_>>()));
+    format!("{prices}. Which is the cheapest design that meets the targets?")
+}
+
+/// Returns the answer, and a sentence on the designs that could not be ruled out, if any.
+pub(crate) fn headline(plan: &DesignPlan) -> Vec<String> {
+    let design = plan.assessed();
+    let name = name(plan, design);
+    if design.verdict != TargetVerdict::Yes {
+        return describe_failure(plan, &name);
+    }
+    let evaluated = plan.situations.iter().skip(1).filter(|(_, it, _)| !it.is_vacuous());
+    let conditions: Vec<_> =
+        evaluated.map(|(kind, ..)| describe_condition(clock(plan), kind)).collect();
+    let even = if conditions.is_empty() {
+        String::new()
+    } else {
+        format!(", even {}", conditions.join(" or "))
+    };
+    let (meets, meet) = if plan.undecided.is_empty() {
+        ("meets", "meet")
+    } else {
+        ("is known to meet", "are known to meet")
+    };
+    let answer = match (design.cost, plan.sufficient.len()) {
+        (Some(cost), _) => format!(
+            "{name}, for {}, is the cheapest design that {meets} the targets{even}.",
+            format_cost(cost)
+        ),
+        (None, 1) => format!("{name} is the smallest design that {meets} the targets{even}."),
+        (None, count) => format!("{count} minimal designs {meet} the targets{even}."),
+    };
+    let doubt = (!plan.undecided.is_empty()).then(|| {
+        let noun = if plan.prices.is_some() { "cheaper design" } else { "other design" };
+        format!(
+            "{} could not be ruled out; more --replications may decide.",
+            count_of(plan.undecided.len(), noun)
+        )
+    });
+    std::iter::once(answer).chain(doubt).collect()
+}
+
+/// Describes the largest design, called `name`, which is not known to meet the targets.
+fn describe_failure(plan: &DesignPlan, name: &str) -> Vec<String> {
+    if plan.assessed().verdict == TargetVerdict::Undecided {
+        return vec![format!(
+            "It is inconclusive whether even the largest design, {name}, meets the targets."
+        )];
+    }
+    let missed = plan.situations.iter().filter(|(_, it, _)| it.verdict == TargetVerdict::No);
+    let reasons = missed.map(|(kind, _, bottleneck)| {
+        let reason = bottleneck.as_ref().map(verdict::describe_bottleneck);
+        let reason = reason.unwrap_or_else(|| "a target is missed".to_owned());
+        format!("{}, {reason}.", capitalise(&describe_condition(clock(plan), kind)))
+    });
+    let answer = format!("No design meets the targets, not even the largest, {name}.");
+    std::iter::once(answer).chain(reasons).collect()
+}
+
+/// Returns the scenario's caveats, and the warnings on each situation of the assessed design.
+pub(crate) fn warnings(plan: &DesignPlan) -> Vec<String> {
+    let mut warnings: Vec<_> = plan.caveats.iter().map(|it| verdict::warning(it)).collect();
+    for (kind, assessment, _) in &plan.situations {
+        if assessment.is_vacuous() {
+            let condition = describe_condition(clock(plan), kind);
+            warnings.push(verdict::warning(&format!(
+                "{condition}, there is no traffic, so the targets cannot be evaluated."
+            )));
+        }
+        warnings.extend(verdict::blind_spot_warnings(clock(plan), kind, assessment));
+    }
+    warnings
+}
+
+/// Returns the headings of the table of designs. All columns but the last hold values.
+pub(crate) fn columns(plan: &DesignPlan) -> Vec<String> {
+    let paths = plan.ranges.iter().map(|range| range.path.as_str());
+    paths.chain(plan.prices.map(|_| "cost")).chain(["targets"]).map(str::to_owned).collect()
+}
+
+/// Returns the rows of the table of designs: the sufficient ones, then the inconclusive ones.
+pub(crate) fn rows(plan: &DesignPlan) -> Vec<Vec<String>> {
+    let row = |design: &Design| {
+        let verdict = if design.verdict == TargetVerdict::Yes { "met" } else { "inconclusive" };
+        let cost = design.cost.map(format_cost);
+        design.values.iter().cloned().chain(cost).chain([verdict.to_owned()]).collect()
+    };
+    plan.sufficient.iter().chain(plan.undecided.iter().take(MAX_UNDECIDED_ROWS)).map(row).collect()
+}
+
+/// Returns the notes below the table of designs: the costs, and the limits of the search.
+pub(crate) fn notes(plan: &DesignPlan) -> Vec<String> {
+    let Some(best) = plan.sufficient.first() else { return Vec::new() };
+    let mut notes = Vec::new();
+    if let Some(more @ 1..) = plan.undecided.len().checked_sub(MAX_UNDECIDED_ROWS) {
+        notes.push(format!("--json lists {}.", count_of(more, "more inconclusive design")));
+    }
+    if let (Some(prices), Some(current)) = (plan.prices, plan.current_cost) {
+        let items = prices.items(best.equipment).into_iter().filter_map(|(noun, count, price)| {
+            let cost = format_cost(f64::from(count) * price?);
+            Some(format!("{} for {cost}", count_of(count as usize, noun)))
+        });
+        notes.push(format!(
+            "The cheapest design has {}. The scenario as written costs {}.",
+            join_with_and(&items.collect::<Vec<_>>()),
+            format_cost(current)
+        ));
+        for (SearchedRange { path, lowest, highest }, value) in plan.ranges.iter().zip(&best.values)
+        {
+            // Nothing lies below one server, line or channel.
+            let is_at_end = value == highest || value == lowest && lowest != "1";
+            if is_at_end && lowest != highest && value.parse::<f64>().is_ok() {
+                notes.push(format!(
+                    "{path} = {value} is at the end of its range, so a wider range may hold a cheaper design."
+                ));
+            }
+        }
+    }
+    if plan.days_differ {
+        notes.push("The targets hold on average over all days, not on every busy day.".to_owned());
+    }
+    let rest = if plan.prices.is_some() { "cost more or follow" } else { "follow" };
+    let rest = if plan.tried.len() < plan.candidates {
+        format!("; the others {rest} from them, assuming that more is never worse")
+    } else {
+        String::new()
+    };
+    notes.push(format!(
+        "Simulated {} of {}{rest}. All verdicts together have {} % confidence.",
+        plan.tried.len(),
+        count_of(plan.candidates, "design"),
+        DEFAULT_CONFIDENCE * 100.0
+    ));
+    notes
+}
+
+/// Returns the name of a situation with its times.
+pub(crate) fn situation_name(plan: &DesignPlan, kind: &SituationKind) -> String {
+    let [name, details] = kind_label(clock(plan), kind);
+    if details.is_empty() { name } else { format!("{name}, {details}") }
+}
+
+/// Returns a target in short form, such as "99 % of calls answered".
+pub(crate) fn requirement(result: &TargetResult) -> String {
+    TargetLabels::new(&result.target).requirement()
+}
+
+/// Returns the name and the notes of each outage of the assessed design.
+pub(crate) fn outage_notes(plan: &DesignPlan) -> Vec<(String, Vec<String>)> {
+    let outages =
+        plan.situations.iter().filter(|(kind, it, _)| kind.outage().is_some() && !it.is_vacuous());
+    outages
+        .map(|(kind, it, _)| {
+            (situation_name(plan, kind), details::outage_notes(clock(plan), kind, it))
+        })
+        .collect()
+}
+
+/// Renders the answer, the table of designs, and the results of the assessed design as text.
+pub(crate) fn render_text(plan: &DesignPlan) -> String {
+    let mut text = String::new();
+    for sentence in headline(plan) {
+        let _ = writeln!(text, "{BOLD}{sentence}{BOLD:#}");
+    }
+    for warning in warnings(plan) {
+        let _ = writeln!(text, "{warning}");
+    }
+    if !plan.sufficient.is_empty() {
+        let columns = columns(plan);
+        let is_numeric = |column| column + 1 < columns.len();
+        let table = render_table(columns.iter().map(String::as_str), is_numeric, rows(plan), None);
+        let _ = write!(text, "\n{table}\n{}\n", notes(plan).join("\n"));
+    }
+    let _ = writeln!(text, "\n{BOLD}With {}{BOLD:#}", name(plan, plan.assessed()));
+    let results = plan.situations.iter().flat_map(|(kind, assessment, _)| {
+        assessment.targets.iter().map(move |result| {
+            let labels = TargetLabels::new(&result.target);
+            let value = result.mean.map(|mean| labels.format_value(&result.target, mean.value));
+            let value = format!("{} ({})", value.as_deref().unwrap_or("-"), result.verdict_label());
+            vec![situation_name(plan, kind), requirement(result), value]
+        })
+    });
+    text += &render_table(["situation", "target", "result"], |column| column == 2, results, None);
+    for (name, notes) in outage_notes(plan) {
+        let _ = writeln!(text, "\n{BOLD}{name}{BOLD:#}\n  {}", notes.join("\n  "));
+    }
+    text
+}
