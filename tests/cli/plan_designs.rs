@@ -112,6 +112,18 @@ fn a_group_stands_for_its_members_after_the_overrides() {
 }
 
 #[test]
+fn a_failure_domain_takes_all_its_parts_down() {
+    let parts = "[servers.fax]\ncount = 3\nlines = 4\n[failure-domains.rack]\nparts = [\"fax1\", \"fax2.unit\"]";
+    let output =
+        plan(&six_callers(parts, &["fax"]), &["rack down at 00:10"], "--replications 20 --json")
+            .json();
+    let situation = &output["situations"][1];
+    assert_eq!(situation["name"], "rack down");
+    assert_eq!(situation["failed_parts"], json!(["fax1", "fax2.unit"]));
+    assert_eq!(situation["needed"]["enough"], 6);
+}
+
+#[test]
 fn growth_applies_during_the_outage() {
     let dir = TestDir::new(&site(
         "4 h",
