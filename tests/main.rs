@@ -4,6 +4,7 @@
 
 mod action_logs;
 mod allocations;
+mod availability;
 mod browser;
 mod call_blocking;
 mod calls;

@@ -414,6 +414,8 @@ pub(crate) enum AnnotationKind {
     Referred,
     /// A line's turnaround begins or ends. Reported during the warm-up too.
     Turnaround(TurnaroundEvent),
+    /// The backlog has changed to this number of faxes. Reported during the warm-up too.
+    Backlog(u64),
     /// Accompanies [`TraceEvent::Doubled`].
     Duplicate {
         direction: Direction,

@@ -11,6 +11,7 @@ use std::borrow::Cow;
 use std::ops::Deref;
 
 use super::events::Direction;
+use super::service::ServiceRecord;
 use super::{
     BridgeRecord, ExtendedMetrics, LanRecord, Record, Results, ServerRecord, ServiceLevel,
     TrafficRecord, TrunkRecord,
@@ -93,6 +94,8 @@ enum Accessor {
     Bridge(fn(&BridgeRecord) -> Option<f64>),
     Trunk(fn(&TrunkRecord) -> Option<f64>),
     Traffic(fn(MetricSource<'_, TrafficRecord>) -> Option<f64>),
+    /// The fax service as a whole.
+    Service(fn(&ServiceRecord) -> Option<f64>),
 }
 
 /// The source of a metric's value: the record of a run or of one of its parts (`base`), and the
@@ -115,7 +118,7 @@ impl MetricSpec {
     /// Returns the placeholder that starts the metric's name, if the metric belongs to a part.
     pub(crate) const fn placeholder(&self) -> Option<&'static str> {
         match self.accessor {
-            Accessor::Run(_) | Accessor::Within(_) => None,
+            Accessor::Run(_) | Accessor::Within(_) | Accessor::Service(_) => None,
             Accessor::Server(_) => Some("SERVER"),
             Accessor::Lan(_) => Some("LAN"),
             Accessor::Bridge(_) => Some("BRIDGE"),
@@ -178,9 +181,18 @@ pub(crate) fn population_suffix(name: &str) -> &'static str {
 }
 
 /// Returns whether the metric is meaningful only if jobs were offered. This holds for all metrics
-/// except those of server availability and repairs.
+/// except those of availability, repairs and recovery.
 pub fn is_about_jobs(name: &str) -> bool {
     MetricSpec::find(name).is_none_or(|spec| spec.needs_jobs)
+}
+
+/// Returns the function that reads the metric `name` from a [`ServiceRecord`], if it is one of the
+/// service metrics.
+pub(crate) fn service_accessor(name: &str) -> Option<fn(&ServiceRecord) -> Option<f64>> {
+    match MetricSpec::find(name)?.accessor {
+        Accessor::Service(get) => Some(get),
+        _ => None,
+    }
 }
 
 /// Returns the name of the metric that counts the offered faxes to which the metric `name` refers:
@@ -358,6 +370,10 @@ fn collect_values(
             _ => None,
         });
     }
+    add("", "", &|accessor| match accessor {
+        Accessor::Service(get) => Some(get(&run.service)),
+        _ => None,
+    });
     values
 }
 

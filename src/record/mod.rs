@@ -15,6 +15,7 @@ pub(crate) mod findings;
 pub mod metrics;
 mod results;
 pub mod revision;
+pub(crate) mod service;
 pub mod sizing;
 pub(crate) mod spans;
 pub mod study;

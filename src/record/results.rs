@@ -3,6 +3,7 @@
 
 use super::causes::CauseTotals;
 use super::findings::RunFindings;
+use super::service::ServiceRecord;
 use super::{CallStats, Record, TimeStats};
 
 /// A run's record, together with the extended metrics of the run, its servers and its traffic
@@ -49,4 +50,6 @@ pub struct ExtendedMetrics {
     /// Runs only: the faxes that were lost, duplicated, failed or late, the outages, and their
     /// causes.
     pub(crate) findings: RunFindings,
+    /// Runs only: the availability of the service, its backlog and its recovery.
+    pub(crate) service: ServiceRecord,
 }

@@ -7,6 +7,7 @@ use std::path::Path;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use crate::record::service::is_unrecovered;
 use crate::scenario::display_policy_name;
 use crate::units::{Date, Span, Time};
 
@@ -94,8 +95,14 @@ fn shell_quote_for(text: &str, is_windows: bool) -> String {
     }
 }
 
-/// Formats a duration in `seconds` to about three significant digits.
+const NEVER: &str = "never";
+
+/// Formats a duration in `seconds` to about three significant digits. The recovery time of a run
+/// that does not recover is "never".
 pub fn span(seconds: f64) -> String {
+    if is_unrecovered(seconds) {
+        return NEVER.to_owned();
+    }
     let tenths = (seconds * 10.0).round() as u64;
     let whole_seconds = seconds.round() as u64;
     let minutes = (seconds / 60.0).round() as u64;
@@ -128,6 +135,28 @@ pub fn instant(at: Time) -> String {
 /// Monday 00:00.
 pub fn time_of_week(start: Span, seconds: f64) -> String {
     (Date::MONDAY + start + Span::from_secs(seconds as u64)).time_of_week()
+}
+
+/// Like [`time_of_week`], but adds the day of the run once the weekday alone has become ambiguous,
+/// as in "Tue 08:00 (day 366)".
+pub(crate) fn time_in_run(start: Span, seconds: f64) -> String {
+    const DAY: u64 = 86_400;
+    let time = time_of_week(start, seconds);
+    match (start.as_secs_f64() as u64 % DAY + seconds as u64) / DAY {
+        ..7 => time,
+        days => format!("{time} (day {})", days + 1),
+    }
+}
+
+/// Formats an availability with enough decimals to show two digits of the unavailability, as in
+/// "99.80 %" or "99.9952 %".
+pub(crate) fn availability(fraction: f64) -> String {
+    let missing_percent = (1.0 - fraction) * 100.0;
+    if missing_percent <= 0.0 {
+        return "100 %".to_owned();
+    }
+    let decimals = (1.0 - libm::floor(libm::log10(missing_percent))).clamp(1.0, 12.0) as usize;
+    format!("{:.decimals$} %", fraction * 100.0)
 }
 
 /// Formats a size in octets to three significant digits, with a binary unit.
@@ -218,6 +247,9 @@ pub fn value_with_unit(value: f64, unit: &str) -> String {
 pub(crate) fn value_against_limit(value: f64, unit: &str, limit: f64, limit_text: &str) -> String {
     /// The precision limit of an `f64`.
     const MAX_DECIMALS: usize = 15;
+    if unit == "s" && is_unrecovered(value) {
+        return NEVER.to_owned();
+    }
     let (scale, unit, min_decimals) = match unit {
         "1" if limit_text.ends_with('%') => (100.0, " %".to_owned(), 2),
         "1" => (1.0, String::new(), 4),

@@ -236,7 +236,7 @@ fn describe_outage(outage: &OutageFinding, record: &Record) -> String {
         {
             "the end of the warm-up".to_owned()
         }
-        Some(start) => format::time_of_week(start, downtime.first_start),
+        Some(start) => format::time_in_run(start, downtime.first_start),
         None if downtime.first_start > 0.0 => {
             format!("{} into the run", short_span(downtime.first_start))
         }

@@ -14,6 +14,7 @@ pub use super::lists::{MUTANT_COLUMNS, metrics, mutants};
 pub(crate) use super::text_table::render_table;
 use crate::ordering::{CollectByInsertion as _, StableSort as _};
 use crate::record::metrics::MetricValue;
+use crate::record::service::is_unrecovered;
 use crate::record::{
     BridgeRecord, LanRecord, Record, Results, ServerRecord, TrafficRecord, TrunkRecord,
 };
@@ -82,7 +83,7 @@ fn render_tables(record: &Record, values: Vec<MetricValue>, show_all: bool) -> S
         metrics.times_table(),
         metrics.lines_table(record) + &metrics.trunks_table(record),
         metrics.storage_table(record),
-        metrics.load_balance_line() + &metrics.outages_table(record),
+        metrics.load_balance_line() + &metrics.outages_table(record) + &metrics.service_lines(),
         metrics.takeovers_table(record) + &metrics.fault_tolerance_line(record),
         metrics.lans_table(record),
         metrics.render_footer(record),
@@ -126,7 +127,7 @@ fn render_header(record: &Record) -> String {
     text.push('\n');
     if let Some(start) = record.start {
         let [from, until] =
-            [Span::ZERO, *length].map(|at| format::time_of_week(start, at.as_secs_f64()));
+            [Span::ZERO, *length].map(|at| format::time_in_run(start, at.as_secs_f64()));
         let _ = writeln!(text, "from {from} to {until}");
     }
     text
@@ -394,6 +395,34 @@ impl MetricTables {
         }
         let summary = if summary.is_empty() { String::new() } else { summary.join("; ") + "\n" };
         format!("\n{table}{summary}{}", self.stranded_note(record))
+    }
+
+    /// Summarises the availability of the service and its recovery, if an outage affected either.
+    fn service_lines(&self) -> String {
+        let is_positive = |name: &str| self.values[name].is_some_and(|value| value > 0.0);
+        let percentage = |name: &str| self.format_metric(name, format::availability);
+        let span = |name: &str| self.format_metric(name, format::span);
+        let mut lines = Vec::new();
+        if self.values["availability.weighted"].is_some_and(|fraction| fraction < 1.0) {
+            let mut line = format!("service availability {}", percentage("availability"));
+            if is_positive("downtime") {
+                let _ = write!(line, ", downtime {}", span("downtime"));
+            }
+            if percentage("availability.weighted") != percentage("availability") {
+                let _ =
+                    write!(line, "; weighted by traffic {}", percentage("availability.weighted"));
+            }
+            lines.push(line);
+        }
+        if is_positive("recovery_time") {
+            let recovery = match self.values["recovery_time"] {
+                Some(seconds) if is_unrecovered(seconds) => "not recovered by the end".to_owned(),
+                _ => format!("longest recovery {} after the repair", span("recovery_time")),
+            };
+            let peak = self.format_metric("backlog.max", format::count);
+            lines.push(format!("peak backlog {peak}; {recovery}"));
+        }
+        if lines.is_empty() { String::new() } else { format!("\n{}\n", lines.join("\n")) }
     }
 
     /// Reports the faxes that waited or failed because clients and callers did not fail over to

@@ -235,6 +235,7 @@ impl<O: Observer> Simulation<'_, O> {
                 }
                 self.sites[server.index()].slowed_by.push(index);
                 self.outages.begin(self.now, fault.part, PartState::Slow);
+                self.record_service_failure();
                 self.update_imaging_speed(server);
             }
             _ => {
@@ -311,6 +312,7 @@ impl<O: Observer> Simulation<'_, O> {
                     self.observer.see(self.now, &TraceEvent::SlowNoMore(server));
                 }
                 self.outages.end(self.now, fault.part, PartState::Slow);
+                self.record_service_repair();
                 self.update_imaging_speed(server);
                 self.notify_if_imaging_healthy(server);
             }

@@ -25,6 +25,7 @@ mod metrics;
 mod observer;
 mod outages;
 mod pauses;
+mod reachability;
 mod send_path;
 mod servers;
 mod standby;
@@ -71,6 +72,7 @@ use faxes::Faxes;
 use faxes::references::JobRef;
 use lans::Lans;
 use lans::failure_detector::HeartbeatScheduler;
+use metrics::service::ServiceTracker;
 use outages::Outages;
 use servers::events::StepState;
 use servers::site::Site;
@@ -202,6 +204,7 @@ pub struct Simulation<'s, O> {
     faults: Faults,
     outages: Outages,
     standbys: Vec<standby::StandbyState>,
+    service: ServiceTracker<'s>,
     /// The number of events handled, excluding [`SimEvent::HeartbeatsDue`].
     event_count: u64,
     /// The run's fingerprint so far.
@@ -305,6 +308,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             faults: Faults::new(scenario, &streams),
             outages: Outages::default(),
             standbys: Vec::new(),
+            service: ServiceTracker::new(),
             event_count: 0,
             digest: Digest::default(),
             observer,
@@ -525,6 +529,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
         self.faults.reset_metrics(self.now);
         self.outages.reset_metrics(self.now);
         self.lans.reset_metrics(self.now);
+        self.service.reset(self.now);
     }
 
     /// Ends the run: settles the jobs that are lost for good, reports the jobs still in flight to

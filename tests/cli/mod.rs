@@ -5,6 +5,7 @@
 //! vacuous (nothing to evaluate), 5 inconclusive, 6 output could not be written, and 130
 //! interrupted.
 
+mod availability;
 mod busy_days;
 mod call_records;
 mod check;

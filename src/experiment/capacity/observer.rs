@@ -344,6 +344,7 @@ impl Observer for CapacityObserver {
             | AnnotationKind::V34Call(_)
             | AnnotationKind::CallSummary { .. }
             | AnnotationKind::OneCopy
+            | AnnotationKind::Backlog(_)
             | AnnotationKind::Referred => {}
         }
     }

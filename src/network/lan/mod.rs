@@ -14,6 +14,7 @@ mod paths;
 mod sharing;
 
 pub use paths::LanPath;
+pub(crate) use paths::PathTable;
 
 use crate::ids::LanId;
 use crate::units::{BitRate, Span, Time};

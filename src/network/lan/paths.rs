@@ -5,7 +5,7 @@
 use std::collections::VecDeque;
 
 use super::{BridgeConfig, LanConfig};
-use crate::ids::{BridgeId, LanId};
+use crate::ids::{BridgeId, LanId, Part};
 use crate::units::Span;
 
 /// The path from one LAN to another: alternating LANs and bridges, including both ends.
@@ -26,7 +26,7 @@ impl LanPath {
 
 /// The paths between all LANs.
 #[derive(Clone, Debug)]
-pub(super) struct PathTable {
+pub(crate) struct PathTable {
     lan_count: usize,
     /// Indexed by `from * lan_count + to`. `None` if the two LANs are not connected.
     by_pair: Vec<Option<LanPath>>,
@@ -35,7 +35,7 @@ pub(super) struct PathTable {
 impl PathTable {
     /// Finds the path with the fewest bridges between each pair of LANs. Ties go to the path whose
     /// first bridge, then LAN, then bridge (and so on) has the lowest ID.
-    pub(super) fn new(lans: &[LanConfig], bridges: &[BridgeConfig]) -> Self {
+    pub(crate) fn new(lans: &[LanConfig], bridges: &[BridgeConfig]) -> Self {
         let mut by_pair = Vec::with_capacity(lans.len() * lans.len());
         let sorted_lans = |bridge: &BridgeConfig| {
             let mut joined_lans = bridge.joins.clone();
@@ -66,6 +66,19 @@ impl PathTable {
     /// Returns the path at `index`, or `None` if the two LANs are not connected.
     pub(super) fn find(&self, index: u32) -> Option<&LanPath> {
         self.by_pair[index as usize].as_ref()
+    }
+
+    /// Returns the LANs and bridges from `from` to `to`, or `None` if the two are not connected.
+    pub(crate) fn parts_between(
+        &self,
+        from: LanId,
+        to: LanId,
+    ) -> Option<impl Iterator<Item = Part>> {
+        let part = |&hop: &u32| match (hop as usize).checked_sub(self.lan_count) {
+            Some(bridge) => Part::Bridge(bridge.into()),
+            None => Part::Lan(LanId(hop)),
+        };
+        Some(self.find(self.index_of(from, to))?.hops.iter().map(part))
     }
 
     /// Returns the path at `index`. Panics if the two LANs are not connected.

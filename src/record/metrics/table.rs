@@ -1,11 +1,12 @@
 //! The metrics table, with one row per metric. To add a metric, add its row here and the field that
 //! it reads.
 
-use super::Accessor::{self, Bridge, Lan, Run, Server, Traffic, Trunk, Within};
+use super::Accessor::{self, Bridge, Lan, Run, Server, Service, Traffic, Trunk, Within};
 use super::Better::{self, Less, More};
 use super::ValueKind::{self, Count, Erlang, Fraction, Index, Octets, Time};
 use super::{Metric, MetricSpec};
 use crate::record::causes::Cause;
+use crate::record::events::Direction::{Incoming, Outgoing};
 use crate::record::{CallCounts, OnTimeCounts, Record, ServerRecord, TakeoverCount, TimeStats};
 use crate::statistics::fairness::{coefficient_of_variation, jain, largest_to_mean};
 
@@ -171,7 +172,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("asked.share", Fraction, NEITHER, "fraction of offered faxes for which a server asked its peers to take over", Run(|r| ratio(r.asked as f64, r.jobs().offered))),
     row("asked.mean", Count, NEITHER, "mean number of requests to peers per offered fax; each peer that is asked counts once per request", Run(|r| ratio(r.questions as f64, r.jobs().offered))),
     row("servers_up.mean", Count, HIGHER, "number of servers that are up, averaged over time", Run(|r| Some(r.servers_up_mean))).meaningful_without_jobs(),
-    row("servers_up.none", Fraction, NEITHER, "fraction of the time in which no server is up: downtime (unavailability) of the whole service", Run(|r| Some(r.servers_up.none))).meaningful_without_jobs(),
+    row("servers_up.none", Fraction, NEITHER, "fraction of the time in which no server is up; `availability` also covers trunks, LANs and other components", Run(|r| Some(r.servers_up.none))).meaningful_without_jobs(),
     row("servers_up.one", Fraction, NEITHER, "fraction of the time in which exactly one server is up", Run(|r| Some(r.servers_up.one))).meaningful_without_jobs(),
     row("servers_up.all", Fraction, NEITHER, "fraction of the time in which all servers are up", Run(|r| Some(r.servers_up.all))).meaningful_without_jobs(),
     row("time_to_outage", Time(""), HIGHER, "time from the end of the warm-up until all servers are down for the first time; its mean over runs estimates the mean time to failure (MTTF) of the whole service", Run(|r| r.first_outage)).meaningful_without_jobs(),
@@ -263,6 +264,17 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("TRAFFIC.takeovers.share", Fraction, NEITHER, "takeovers of the source's faxes that were started, as a fraction of its offered faxes", Traffic(|t| ratio(t.takeovers as f64, t.offered))),
     row("TRAFFIC.wait.mean", Time(DIALLED_ONLY), LOWER, "wait.mean for the source's faxes", Traffic(|t| ratio(t.wait_total, t.dialled))),
     row("TRAFFIC.wait.share", Fraction, LOWER, "fraction of the source's faxes that had to wait for their first call attempt, whether or not it was made", Traffic(|t| ratio(t.waited as f64, t.offered))),
+
+    row("availability", Fraction, HIGHER, "service availability (uptime): fraction of the time in which some faxes can get through in every direction that has traffic", Service(|s| s.availability(s.if_used(s.any_downtime)))).meaningful_without_jobs(),
+    row("outgoing.availability", Fraction, HIGHER, "service availability of outbound faxes: fraction of the time in which some client can send", Service(|s| s.availability(s.downtime_of(Outgoing)))).meaningful_without_jobs(),
+    row("incoming.availability", Fraction, HIGHER, "service availability of inbound faxes: fraction of the time in which some number answers and its faxes can be stored", Service(|s| s.availability(s.downtime_of(Incoming)))).meaningful_without_jobs(),
+    row("availability.weighted", Fraction, HIGHER, "service availability including partial outages: the fraction of all traffic that can get through, averaged over time", Service(|s| s.availability(s.if_used(s.weighted_downtime)))).meaningful_without_jobs(),
+    row("downtime", Time(""), LOWER, "service downtime (unavailability): total time in which no fax can get through in some direction that has traffic", Service(|s| s.if_used(s.any_downtime))).meaningful_without_jobs(),
+    row("outgoing.downtime", Time(""), LOWER, "service downtime (unavailability) of outbound faxes", Service(|s| s.downtime_of(Outgoing))).meaningful_without_jobs(),
+    row("incoming.downtime", Time(""), LOWER, "service downtime (unavailability) of inbound faxes", Service(|s| s.downtime_of(Incoming))).meaningful_without_jobs(),
+    row("downtime.max", Time(""), LOWER, "longest service outage: time until service resumes, for comparison with a recovery time objective (RTO); down_time.max is that of a server", Service(|s| s.if_used(s.longest_outage))).meaningful_without_jobs(),
+    row("backlog.max", Count, LOWER, "peak backlog (queue length): the most faxes that waited at once for a line, a server or another component, at clients, servers or callers", Service(|s| s.if_measured(s.peak_backlog as f64))).meaningful_without_jobs(),
+    row("recovery_time", Time(""), LOWER, "longest time from a repair until the backlog is cleared, that is, back to its normal level; 0 without failures, and 10000000000 (never) if the run ends first", Service(|s| s.if_measured(s.recovery_time))).meaningful_without_jobs(),
 ];
 
 const fn row(

@@ -105,13 +105,17 @@ fn render_panel(axis: TimeAxis, panel: &Panel<'_>, panel_y: i32) -> Markup {
 const TICK_STEPS: [u32; 12] =
     [60, 300, 600, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200, 86_400, 172_800, 604_800];
 
+/// Further intervals for elapsed times, in days: from a fortnight to twenty years.
+const LONG_TICK_DAYS: [u32; 9] = [14, 30, 60, 100, 365, 730, 1_825, 3_650, 7_300];
+
 /// Returns ticks labelled with the time of day, and with the weekday if the axis spans more than a
 /// day. Returns `None` if the start time is unknown or no tick interval suits the axis.
 fn wall_clock_ticks(axis: TimeAxis, max_intervals: f64) -> Option<Vec<(f64, String)>> {
     let TimeAxis { from, until, start } = axis;
     let (start, length) = (start?, until - from);
     let step = TICK_STEPS.into_iter().map(f64::from).find(|step| length / step <= max_intervals);
-    let step = step.filter(|step| length >= *step)?;
+    // Weekly ticks would all have the same label.
+    let step = step.filter(|step| length >= *step && *step < 604_800.0)?;
     let since_monday = start.as_secs_f64();
     let first = ((since_monday + from) / step).ceil() as u64;
     let last = ((since_monday + until) / step).floor() as u64;
@@ -129,8 +133,8 @@ fn wall_clock_ticks(axis: TimeAxis, max_intervals: f64) -> Option<Vec<(f64, Stri
 /// and elapsed times otherwise.
 pub(in crate::report) fn time_ticks(axis: TimeAxis, max_intervals: f64) -> Vec<(f64, String)> {
     let elapsed_ticks = || {
-        // Elapsed times also allow a step of one year.
-        let steps = TICK_STEPS.into_iter().map(f64::from).chain([31_557_600.0]);
+        let long_steps = LONG_TICK_DAYS.into_iter().map(|days| f64::from(days) * 86_400.0);
+        let steps = TICK_STEPS.into_iter().map(f64::from).chain(long_steps);
         let step = steps.into_iter().find(|step| (axis.until - axis.from) / step <= max_intervals);
         let step = step.unwrap_or(axis.until);
         let multiples = (axis.from / step).ceil() as u32..=(axis.until / step).floor() as u32;

@@ -22,6 +22,7 @@ use crate::report::figure::{Figure, over_time, topology};
 use crate::report::format;
 use crate::report::headline::{self, Headline, format_thousands};
 use crate::report::origin::Command;
+use crate::scenario::calendar::WEEK;
 use crate::units::Span;
 
 #[doc(hidden)]
@@ -351,6 +352,7 @@ fn run_context(record: &Record, files: &[&str]) -> Markup {
         b { @if record.title.is_empty() { "Simulation run" } @else { (record.title) } }
         span {
             @match record.start {
+                Some(start) if record.length >= WEEK => { (format::short_span(length)) " from " (format::time_of_week(start, 0.0)) }
                 Some(start) => { (format::time_of_week(start, 0.0)) " to " (format::time_of_week(start, length)) }
                 None => (format::short_span(length)),
             }
@@ -497,7 +499,7 @@ fn notable_jobs(jobs: &[NotableJob], start: Option<Span>) -> Markup {
                     "job " (job.job) ", " b { (outcome_label(job.outcome)) } " after " (format::span(job.took))
                     ", offered "
                     @match start {
-                        Some(start) => (format::time_of_week(start, job.arrived)),
+                        Some(start) => (format::time_in_run(start, job.arrived)),
                         None => { "at " (format::span(job.arrived)) }
                     }
                 }

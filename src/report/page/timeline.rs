@@ -23,7 +23,7 @@ use crate::report::chart::svg::{
     self, LegendEntry, SvgChart, cross_at, css_percent, label_row, stretch_to_width,
 };
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
-use crate::report::format::{abbreviate, instant, short_span, time_of_week};
+use crate::report::format::{abbreviate, instant, short_span, time_in_run};
 use crate::report::headline::{format_thousands, pluralise};
 use crate::units::{Span, Time};
 
@@ -147,7 +147,7 @@ impl TimelineBuilder<'_> {
     /// Formats `at` as a wall-clock time if the start time is known, and as elapsed time otherwise.
     fn format_time(&self, at: f64) -> String {
         match self.start {
-            Some(start) => time_of_week(start, at),
+            Some(start) => time_in_run(start, at),
             None => instant(Time::from_nanos((at * 1e9) as u64)),
         }
     }

@@ -22,6 +22,9 @@ impl<O: Observer> Simulation<'_, O> {
             && job.time_account.blocked_by().is_none()
         {
             job.time_account.switch_cause(self.now, cause, None);
+            if let Some(is_waiting) = job.update_backlog_flag() {
+                self.change_backlog(is_waiting);
+            }
         } else {
             self.charge_time_around_outage(id, cause);
         }
@@ -45,6 +48,7 @@ impl<O: Observer> Simulation<'_, O> {
             job.attribution.affected_by = Some(part);
         }
         job.time_account.switch_cause(self.now, cause, blocker);
+        self.update_backlog(id);
     }
 
     /// Like [`Self::charge_time_to`], and makes `server` responsible for the job's next step.

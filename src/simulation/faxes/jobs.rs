@@ -100,6 +100,8 @@ pub(crate) struct Job {
     pub(crate) outcome: Option<Outcome>,
     /// The job's time so far, broken down by cause.
     pub(crate) time_account: CauseTracker,
+    /// Whether the job counts towards the backlog.
+    pub(crate) is_in_backlog: bool,
     /// The breakdown of the job's time up to [`Job::stored_at`].
     pub(crate) spent_until_stored: TimeByCause,
     pub(crate) attribution: Attribution,
@@ -420,6 +422,7 @@ impl JobTable {
             submission: SubmissionState::Released,
             outcome: None,
             time_account: CauseTracker::new(new.arrived, new.due, initial_cause(new.direction)),
+            is_in_backlog: false,
             spent_until_stored: TimeByCause::default(),
             attribution: Attribution::new(new.home),
             failure_reason: None,

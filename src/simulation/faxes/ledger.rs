@@ -194,6 +194,7 @@ impl<O: Observer> Simulation<'_, O> {
         job.outcome = Some(outcome);
         let (settlement, breakdown) =
             (settlement(job), latency_breakdown(job, self.now, self.scenario.late_after));
+        self.update_backlog(id);
         self.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | outcome as u64);
         self.emit_if_counted(counted, TraceEvent::Settled(settlement));
         if counted {
@@ -286,5 +287,6 @@ impl<O: Observer> Simulation<'_, O> {
         let &mut Job { counted, direction, flow: source, .. } = job;
         self.faxes.stats.record(self.now, counted, None);
         self.observer.see(self.now, &TraceEvent::Offered { job: id, direction, source, counted });
+        self.update_backlog(id);
     }
 }

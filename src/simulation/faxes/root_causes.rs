@@ -29,6 +29,7 @@ impl<O: Observer> Simulation<'_, O> {
         apply_failure: &mut dyn FnMut(&mut Self),
     ) {
         self.outages.begin(self.now, part, state);
+        self.record_service_failure();
         let previous = self.outages.failing.replace(part);
         apply_failure(self);
         self.outages.failing = previous;
@@ -45,6 +46,7 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn end_outage(&mut self, part: Part, state: PartState) {
         self.outages.end(self.now, part, state);
         self.request_redundancy_review();
+        self.record_service_repair();
         let is_no_longer_blocked = |job: &Job| {
             // `Cause::Pause` is the interval between call attempts, and `Cause::Caller` is a remote
             // caller's wait to redial.

@@ -12,6 +12,7 @@ pub(crate) mod harm;
 mod health;
 pub(crate) mod inspection;
 mod on_time;
+pub(crate) mod service;
 pub(crate) mod time_series;
 pub(crate) mod timeline;
 pub(crate) mod windows;
@@ -27,6 +28,7 @@ use crate::protocol::{Medium, Message, Part};
 use crate::record::causes::{Cause, CauseTotals, FailureReason, LatencyBreakdown};
 use crate::record::events::{Annotation, AnnotationKind};
 use crate::record::findings::Downtime;
+use crate::record::service::ServiceRecord;
 use crate::record::spans::{SpanSample, by_direction};
 use crate::record::time_series::DeliveryTimeCdf;
 use crate::record::{self, CallStats, Record, Results};
@@ -286,6 +288,7 @@ impl Observer for MetricsCollector {
             AnnotationKind::TimedCall(_)
             | AnnotationKind::CallSummary { .. }
             | AnnotationKind::Turnaround(_)
+            | AnnotationKind::Backlog(_)
             | AnnotationKind::V34Call(_) => {}
             AnnotationKind::OneCopy => self.accepted_with_one_copy += 1,
             AnnotationKind::Referred => self.referred += 1,
@@ -397,6 +400,9 @@ pub struct ResourceMetrics {
     /// The seconds from the start of the measurement until all servers were first down at once.
     first_total_outage: Option<f64>,
     downtimes: Vec<(ids::Part, Downtime)>,
+    service: ServiceRecord,
+    /// The service metrics of the windows that the run was asked to watch.
+    service_by_window: Vec<ServiceRecord>,
 }
 
 #[derive(Debug)]
@@ -496,6 +502,8 @@ impl ResourceMetrics {
                 .first_total_outage
                 .map(|at| at.since(start).as_secs_f64()),
             downtimes: simulation.outages.downtimes(now),
+            service: simulation.service.record(simulation.scenario, now),
+            service_by_window: simulation.service.window_records(simulation.scenario, now),
         }
     }
 }
@@ -585,6 +593,7 @@ impl MetricsCollector {
         let (mut run_metrics, mut server_metrics, traffic_metrics) = self.blocking.results();
         run_metrics.causes.clone_from(&self.causes);
         run_metrics.stored_time = self.stored_time.statistics();
+        run_metrics.service = resources.service;
         run_metrics.arrived = self.delivered_or_stored;
         (run_metrics.with_one_copy, run_metrics.referred) =
             (self.accepted_with_one_copy, self.referred);

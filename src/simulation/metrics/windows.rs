@@ -17,7 +17,7 @@ use crate::units::{Span, Time};
 /// time window. Returns `None` if `progress` cancels the run.
 ///
 /// If `outage` is given, time-weighted means such as the number of busy lines cover only that
-/// window.
+/// window. The service metrics, such as `availability`, always cover the window of their probe.
 pub(crate) fn measure_probes(
     scenario: &Scenario,
     probes: &[WindowedMetric],
@@ -42,6 +42,13 @@ pub(crate) fn measure_probes(
         .collect();
     let mut observers = (&mut collectors, observer);
     let mut simulation = Simulation::new(scenario, &mut observers as &mut dyn Observer);
+    let watch_service = |probe: &WindowedMetric| {
+        let (get, measured) =
+            (metrics::service_accessor(&probe.metric)?, scenario.measured_window());
+        let window = probe.window.map_or(Some(measured), |it| it.intersection(measured));
+        Some((get, window.map(|it| simulation.service.watch(it))))
+    };
+    let service_probes: Vec<_> = probes.iter().map(watch_service).collect();
     let mut resources = None;
     if let Some(Window { from, until }) =
         outage.and_then(|it| it.intersection(scenario.measured_window()))
@@ -52,6 +59,7 @@ pub(crate) fn measure_probes(
         resources = Some(ResourceMetrics::read(&simulation));
     }
     let finished = simulation.run(progress)?;
+    let service_records = finished.parts.service_by_window.clone();
     let (resources, events, digest) =
         (resources.unwrap_or(finished.parts), finished.events, finished.digest);
     let names: Vec<&str> = probes.iter().map(|probe| &*probe.metric).collect();
@@ -60,10 +68,14 @@ pub(crate) fn measure_probes(
     };
     let values_by_collector: Vec<Vec<MetricValue>> =
         collectors.scoped.iter().map(metric_values_of).collect();
-    let probe_value = |(probe, index): (&WindowedMetric, usize)| {
-        values_by_collector[index].iter().find(|it| it.name == probe.metric)?.value
+    let probe_value = |position: usize| match service_probes[position] {
+        Some((get, window)) => get(&service_records[window?]),
+        None => {
+            let mut values = values_by_collector[indices[position]].iter();
+            values.find(|it| it.name == probes[position].metric)?.value
+        }
     };
-    Some(probes.iter().zip(indices).map(probe_value).collect())
+    Some((0..probes.len()).map(probe_value).collect())
 }
 
 /// Returns whether `metric` follows from the offers, dials and outcomes of faxes alone. These are

@@ -1,0 +1,328 @@
+//! Measures the availability of the fax service, its backlog, and its recovery from outages.
+//!
+//! The backlog is the number of unfinished faxes that wait for the fax system. A recovery starts
+//! with a repair after which all traffic can get through, and ends when the backlog is back to its
+//! normal level. That is the level just before the failure, or the mean level of undisturbed
+//! operation if that is higher. An empty queue would be the wrong test, because the queue of a busy
+//! site is seldom empty.
+//!
+//! Only a level that lasts counts. Levels that come and go within one instant are artefacts of the
+//! order in which events are handled.
+
+use crate::ids::JobId;
+use crate::record::causes::Cause;
+use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::service::{ServiceRecord, UNRECOVERED};
+use crate::record::window::Window;
+use crate::scenario::Scenario;
+use crate::simulation::Simulation;
+use crate::simulation::faxes::jobs::Job;
+use crate::simulation::observer::Observer;
+use crate::simulation::reachability::{ServiceModel, directions_in_use, is_service_down};
+use crate::units::{Span, Time};
+
+/// The service metrics of one window, as they accumulate.
+#[derive(Clone, Copy, Debug)]
+struct Tally {
+    window: Window,
+    downtime: [Span; 3],
+    any_downtime: Span,
+    weighted_seconds: f64,
+    /// The length of the service outage that is in progress.
+    current_outage: Span,
+    longest_outage: Span,
+    peak_backlog: u64,
+    longest_recovery: Span,
+}
+
+impl Tally {
+    const fn new(window: Window) -> Self {
+        Self {
+            window,
+            downtime: [Span::ZERO; 3],
+            any_downtime: Span::ZERO,
+            weighted_seconds: 0.0,
+            current_outage: Span::ZERO,
+            longest_outage: Span::ZERO,
+            peak_backlog: 0,
+            longest_recovery: Span::ZERO,
+        }
+    }
+
+    /// Adds a `period` in which the service was in one state.
+    fn add_state(&mut self, period: Window, state: ServiceState) {
+        let Some(length) = period.intersection(self.window).map(Window::length) else { return };
+        for (downtime, is_down) in self.downtime.iter_mut().zip(state.is_direction_down) {
+            *downtime += if is_down { length } else { Span::ZERO };
+        }
+        self.weighted_seconds += state.cut_off * length.as_secs_f64();
+        if state.is_down {
+            self.any_downtime += length;
+            self.current_outage += length;
+            self.longest_outage = self.longest_outage.max(self.current_outage);
+        } else {
+            self.current_outage = Span::ZERO;
+        }
+    }
+
+    /// Returns whether any part of `from..=until` lies in the window.
+    fn overlaps(&self, from: Time, until: Time) -> bool {
+        from < self.window.until && until >= self.window.from
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct ServiceState {
+    is_direction_down: [bool; 3],
+    is_down: bool,
+    /// The fraction of all traffic that cannot get through.
+    cut_off: f64,
+}
+
+/// The time from a failure until all parts are repaired and the backlog is back to normal.
+#[derive(Clone, Copy, Debug)]
+struct Disruption {
+    /// The earliest failure from which the service has not yet recovered.
+    began: Time,
+    normal_backlog: u64,
+    /// The repair that started the recovery in progress.
+    repaired_at: Option<Time>,
+    /// The latest time at which the backlog was normal.
+    last_normal: Time,
+}
+
+/// Follows the service and the backlog through a run.
+pub(crate) struct ServiceTracker<'s> {
+    /// Built at the first failure.
+    model: Option<Box<ServiceModel<'s>>>,
+    state: ServiceState,
+    state_since: Time,
+    /// The number of failures that are not yet repaired.
+    impairments: u32,
+    disruption: Option<Disruption>,
+    backlog: u64,
+    backlog_since: Time,
+    /// The level before `backlog_since`.
+    previous_backlog: u64,
+    /// The integral of the backlog outside disruptions, in fax-nanoseconds.
+    undisturbed_integral: u128,
+    undisturbed_time: Span,
+    /// The current measurement period.
+    period: Tally,
+    /// The windows added by [`Self::watch`].
+    windows: Vec<Tally>,
+}
+
+impl ServiceTracker<'_> {
+    pub(crate) fn new() -> Self {
+        Self {
+            model: None,
+            state: ServiceState::default(),
+            state_since: Time::ZERO,
+            impairments: 0,
+            disruption: None,
+            backlog: 0,
+            backlog_since: Time::ZERO,
+            previous_backlog: 0,
+            undisturbed_integral: 0,
+            undisturbed_time: Span::ZERO,
+            period: Tally::new(Window { from: Time::ZERO, until: Time::MAX }),
+            windows: Vec::new(),
+        }
+    }
+
+    /// Starts a new measurement period. A recovery counts for the period in which it ends.
+    pub(crate) fn reset(&mut self, now: Time) {
+        self.advance(now);
+        self.period = Tally::new(Window { from: now, until: Time::MAX });
+    }
+
+    /// Also measures `window`, which must lie ahead. Returns its index in [`Self::window_records`].
+    pub(super) fn watch(&mut self, window: Window) -> usize {
+        self.windows.iter().position(|it| it.window == window).unwrap_or_else(|| {
+            self.windows.push(Tally::new(window));
+            self.windows.len() - 1
+        })
+    }
+
+    fn tallies(&mut self) -> impl Iterator<Item = &mut Tally> {
+        std::iter::once(&mut self.period).chain(&mut self.windows)
+    }
+
+    /// Accounts for the backlog up to `now`.
+    fn advance(&mut self, now: Time) {
+        let (level, since) = (self.backlog, self.backlog_since);
+        if now == since {
+            return;
+        }
+        (self.previous_backlog, self.backlog_since) = (level, now);
+        self.period.peak_backlog = self.period.peak_backlog.max(level);
+        for tally in &mut self.windows {
+            if since < tally.window.until && now > tally.window.from {
+                tally.peak_backlog = tally.peak_backlog.max(level);
+            }
+        }
+        match self.disruption {
+            Some(disruption) if level > disruption.normal_backlog => {}
+            Some(disruption) => self.on_normal_backlog(disruption, since, now),
+            None => {
+                let elapsed = now.since(since);
+                self.undisturbed_integral += u128::from(level) * u128::from(elapsed.as_nanos());
+                self.undisturbed_time += elapsed;
+            }
+        }
+    }
+
+    /// Notes that the backlog was normal from `since` to `now`, which ends any recovery.
+    #[cold]
+    fn on_normal_backlog(&mut self, mut disruption: Disruption, since: Time, now: Time) {
+        if let Some(repaired_at) = disruption.repaired_at.take() {
+            for tally in self.tallies().filter(|it| it.overlaps(disruption.began, since)) {
+                tally.longest_recovery = tally.longest_recovery.max(since.since(repaired_at));
+            }
+        }
+        disruption.last_normal = now;
+        self.disruption = (self.impairments > 0).then_some(disruption);
+    }
+
+    fn set_state(&mut self, now: Time, state: ServiceState) {
+        let (period, previous) = (Window { from: self.state_since, until: now }, self.state);
+        self.tallies().for_each(|tally| tally.add_state(period, previous));
+        (self.state, self.state_since) = (state, now);
+    }
+
+    fn on_failure(&mut self, now: Time) {
+        self.impairments += 1;
+        let mean = self.undisturbed_integral / u128::from(self.undisturbed_time.as_nanos().max(1));
+        let normal_backlog = self.previous_backlog.max(mean as u64);
+        let began = now;
+        self.disruption.get_or_insert(Disruption {
+            began,
+            normal_backlog,
+            repaired_at: None,
+            last_normal: now,
+        });
+    }
+
+    fn on_repair(&mut self, now: Time) {
+        self.impairments = self.impairments.saturating_sub(1);
+        if let Some(disruption) = self.disruption.as_mut().filter(|_| self.state.cut_off == 0.0) {
+            disruption.repaired_at.get_or_insert(now);
+        }
+    }
+
+    /// Returns the start of the disruption from which a run that ends `now` has not recovered.
+    fn unrecovered_since(&self, now: Time) -> Option<Time> {
+        let Disruption { began, normal_backlog, repaired_at, last_normal } = self.disruption?;
+        // A site may cope without a part that stays down. Its backlog then keeps returning to
+        // normal, although it need not be normal at the last instant.
+        let is_coping = repaired_at.is_none() && now.since(last_normal) <= last_normal.since(began);
+        let has_backlog = self.backlog > normal_backlog && !is_coping;
+        (self.state.cut_off > 0.0 || has_backlog).then_some(began)
+    }
+
+    /// Returns the metrics of the current measurement period up to `now`.
+    pub(super) fn record(&self, scenario: &Scenario, now: Time) -> ServiceRecord {
+        self.complete(self.period, scenario, now)
+    }
+
+    /// Returns the metrics of each watched window. A window includes the recovery from the outages
+    /// that overlap it.
+    pub(super) fn window_records(&self, scenario: &Scenario, now: Time) -> Vec<ServiceRecord> {
+        self.windows.iter().map(|&tally| self.complete(tally, scenario, now)).collect()
+    }
+
+    /// Adds the time since the latest changes to `tally`, and converts it to a record.
+    fn complete(&self, mut tally: Tally, scenario: &Scenario, now: Time) -> ServiceRecord {
+        let elapsed = |from| Window { from, until: now }.intersection(tally.window);
+        let Some(measured) = elapsed(Time::ZERO) else { return ServiceRecord::default() };
+        let last_level = elapsed(self.backlog_since).map_or(0, |_| self.backlog);
+        tally.add_state(Window { from: self.state_since, until: now }, self.state);
+        let mut recovery_time = tally.longest_recovery.as_secs_f64();
+        if let Some(Disruption { began, normal_backlog, repaired_at: Some(at), .. }) =
+            self.disruption
+            && self.backlog <= normal_backlog
+            && tally.overlaps(began, self.backlog_since)
+        {
+            recovery_time = recovery_time.max(self.backlog_since.since(at).as_secs_f64());
+        }
+        let is_run_over = now >= Time::ZERO + scenario.length;
+        let unrecovered_since = self.unrecovered_since(now).filter(|_| is_run_over);
+        if unrecovered_since.is_some_and(|began| tally.overlaps(began, now)) {
+            recovery_time = UNRECOVERED;
+        }
+        let is_used = directions_in_use(scenario);
+        ServiceRecord {
+            measured: measured.length().as_secs_f64(),
+            downtime: [0, 1, 2].map(|it| is_used[it].then(|| tally.downtime[it].as_secs_f64())),
+            any_downtime: tally.any_downtime.as_secs_f64(),
+            weighted_downtime: tally.weighted_seconds,
+            longest_outage: tally.longest_outage.as_secs_f64(),
+            peak_backlog: tally.peak_backlog.max(last_level),
+            recovery_time,
+        }
+    }
+}
+
+/// Returns whether `job` waits for the fax system. A fax that is in a call, or waits for its send
+/// window, its reader or a retry of a busy number, does so only if a failed part is the reason.
+const fn is_waiting(job: &Job) -> bool {
+    job.outcome.is_none()
+        && match job.time_account.cause() {
+            Cause::Later => false,
+            Cause::Call | Cause::Reader | Cause::Pause => job.time_account.blocked_by().is_some(),
+            _ => true,
+        }
+}
+
+impl Job {
+    /// Notes whether the job belongs to the backlog, and returns the answer if it has changed.
+    #[inline]
+    pub(crate) const fn update_backlog_flag(&mut self) -> Option<bool> {
+        let is_waiting = is_waiting(self);
+        let was_waiting = std::mem::replace(&mut self.is_in_backlog, is_waiting);
+        if is_waiting == was_waiting { None } else { Some(is_waiting) }
+    }
+}
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Adds job `id` to the backlog or removes it, after a change to its activity or outcome.
+    #[inline]
+    pub(crate) fn update_backlog(&mut self, id: JobId) {
+        if let Some(is_waiting) = self.faxes.get_mut(id).update_backlog_flag() {
+            self.change_backlog(is_waiting);
+        }
+    }
+
+    pub(crate) fn change_backlog(&mut self, is_increment: bool) {
+        let service = &mut self.service;
+        service.advance(self.now);
+        service.backlog = if is_increment { service.backlog + 1 } else { service.backlog - 1 };
+        self.observer.annotate(self.now, &Annotation(AnnotationKind::Backlog(service.backlog)));
+    }
+
+    /// Updates the service metrics after `outages` has recorded a failure.
+    pub(crate) fn record_service_failure(&mut self) {
+        self.update_service_state();
+        self.service.on_failure(self.now);
+    }
+
+    /// Updates the service metrics after `outages` has recorded a repair.
+    pub(crate) fn record_service_repair(&mut self) {
+        self.update_service_state();
+        self.service.on_repair(self.now);
+    }
+
+    fn update_service_state(&mut self) {
+        let scenario = self.scenario;
+        let model = self.service.model.get_or_insert_with(|| Box::new(ServiceModel::new(scenario)));
+        let served = model.served(self.outages.down());
+        let state = ServiceState {
+            is_direction_down: served.map(|fraction| fraction == Some(0.0)),
+            is_down: is_service_down(served),
+            cut_off: model.cut_off(served),
+        };
+        self.service.advance(self.now);
+        self.service.set_state(self.now, state);
+    }
+}

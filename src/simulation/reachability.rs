@@ -1,0 +1,440 @@
+//! Decides which traffic can get through while given parts are down.
+//!
+//! An outbound fax gets through if its client reaches a server that accepts it, and that server or
+//! a peer can render it and call. An inbound fax gets through if a server answers and stores it, and
+//! an internal fax if a server accepts it. Capacity plays no part: a busy line is a working line.
+
+use std::cell::OnceCell;
+use std::collections::BTreeMap;
+
+use super::servers::site;
+use crate::ids::{LanId, Part, ServerId, TerminalId};
+use crate::network::lan::PathTable;
+use crate::protocol::{Assumptions, Rules as ServerRules};
+use crate::record::events::Direction;
+use crate::scenario::{self, Arrivals, Endpoint, Name, PeerTopology, Route, Scenario, Traffic};
+use crate::systems::Rules;
+use crate::units::Time;
+
+/// The fraction of the traffic that can get through, indexed by [`Direction`]. `None` for a
+/// direction without traffic.
+pub(crate) type Served = [Option<f64>; 3];
+
+/// Returns whether some direction has traffic of which nothing gets through.
+pub(crate) fn is_service_down(served: Served) -> bool {
+    served.contains(&Some(0.0))
+}
+
+/// Faxes that need the same parts to get through.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Demand<'s> {
+    /// Outbound faxes from clients on this LAN with this list of servers.
+    Outgoing(LanId, &'s [ServerId]),
+    /// Inbound faxes. Each entry holds the servers of a number that the callers try.
+    Incoming(Vec<&'s [ServerId]>),
+    /// Internal faxes from clients on this LAN, submitted to this list of servers.
+    Internal(LanId, &'s [ServerId]),
+}
+
+impl Demand<'_> {
+    const fn direction(&self) -> Direction {
+        match self {
+            Self::Outgoing(..) => Direction::Outgoing,
+            Self::Incoming(_) => Direction::Incoming,
+            Self::Internal(..) => Direction::Internal,
+        }
+    }
+}
+
+/// The dependencies of a scenario's traffic on its parts.
+pub(crate) struct ServiceModel<'s> {
+    scenario: &'s Scenario,
+    rules: Rules,
+    assumptions: Assumptions,
+    /// Each demand with its expected number of faxes.
+    demands: Vec<(Demand<'s>, f64)>,
+    /// The expected number of faxes, indexed by [`Direction`].
+    volumes: [f64; 3],
+    /// The LAN of each server, and then of the shared queue.
+    lans: Vec<LanId>,
+    paths: PathTable,
+    topology: PeerTopology<'s>,
+    /// Filled on demand, because most servers of a large network never need a peer.
+    peers: Vec<OnceCell<Vec<ServerId>>>,
+}
+
+impl<'s> ServiceModel<'s> {
+    pub(crate) fn new(scenario: &'s Scenario) -> Self {
+        let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
+        let mut demands = BTreeMap::new();
+        let mut volumes = [0.0; 3];
+        for (traffic, faxes) in active_traffic(scenario) {
+            for_each_demand(scenario, traffic, &mut |demand, fraction| {
+                volumes[demand.direction() as usize] += faxes * fraction;
+                *demands.entry(demand).or_insert(0.0) += faxes * fraction;
+            });
+        }
+        let lans: Vec<_> = scenario.lans.iter().map(|it| site::lan_config(it)).collect();
+        let bridges: Vec<_> = scenario.bridges.iter().map(|it| site::bridge_config(it)).collect();
+        Self {
+            scenario,
+            rules,
+            assumptions: rules.assumptions(),
+            demands: demands.into_iter().collect(),
+            volumes,
+            lans: scenario.sites().iter().map(|site| site.lan.id()).collect(),
+            paths: PathTable::new(&lans, &bridges),
+            topology: PeerTopology::new(scenario),
+            peers: vec![OnceCell::new(); scenario.servers.len()],
+        }
+    }
+
+    /// Returns the traffic that can get through while the parts in `down` have failed. A line is
+    /// listed once for each failed line of its server.
+    pub(crate) fn served(&self, down: &[Part]) -> Served {
+        let state = NetworkState { model: self, down, can_pool_send: OnceCell::new() };
+        // Both sums add the same terms if all faxes get through, so the quotient is exactly 1.
+        let mut sums = [(0.0, 0.0); 3];
+        for (demand, faxes) in &self.demands {
+            let (served, offered) = &mut sums[demand.direction() as usize];
+            *served += faxes * if down.is_empty() { 1.0 } else { state.serves(demand) };
+            *offered += faxes;
+        }
+        sums.map(|(served, offered)| (offered > 0.0).then(|| served / offered))
+    }
+
+    /// Returns the fraction of the faxes of all directions that cannot get through.
+    pub(crate) fn cut_off(&self, served: Served) -> f64 {
+        let cut_off = |(served, faxes): (&Option<f64>, f64)| faxes * (1.0 - served.unwrap_or(1.0));
+        let total: f64 = self.volumes.iter().sum();
+        if total > 0.0 {
+            served.iter().zip(self.volumes).map(cut_off).sum::<f64>() / total
+        } else {
+            0.0
+        }
+    }
+
+    fn peers_of(&self, server: ServerId) -> impl Iterator<Item = ServerId> + Clone {
+        self.peers[server.index()].get_or_init(|| self.topology.peers_of(server)).iter().copied()
+    }
+
+    fn servers(&self) -> impl Iterator<Item = ServerId> + Clone + use<> {
+        (0..self.scenario.servers.len()).map(ServerId::from)
+    }
+}
+
+/// Returns the traffic sources that are expected to offer faxes, each with their number.
+fn active_traffic(scenario: &Scenario) -> impl Iterator<Item = (&Traffic, f64)> {
+    let end = Time::ZERO + scenario.length;
+    let active = scenario.traffic.iter().filter(|traffic| traffic.active);
+    let with_faxes = active.map(move |it| (it, it.expected_arrivals_until(scenario.load, end)));
+    with_faxes.filter(|&(_, faxes)| faxes > 0.0)
+}
+
+/// Returns whether each direction has traffic. This is much cheaper than building a model.
+pub(super) fn directions_in_use(scenario: &Scenario) -> [bool; 3] {
+    let mut is_used = [false; 3];
+    let mut mark = |direction: Direction| is_used[direction as usize] = true;
+    for (traffic, _) in active_traffic(scenario) {
+        match (&traffic.arrivals, traffic.mix().map(|mix| &mix.route)) {
+            (_, Some(Route::ToFacsimile(..))) => mark(Direction::Outgoing),
+            (_, Some(Route::ToTerminal(..))) => mark(Direction::Incoming),
+            (_, Some(Route::BetweenTerminals(..))) => mark(Direction::Internal),
+            (_, Some(Route::ToAll(_, _, to))) => to.iter().for_each(|to| match to {
+                Endpoint::Terminal(_) => mark(Direction::Internal),
+                Endpoint::Facsimile(_) => mark(Direction::Outgoing),
+            }),
+            (Arrivals::Log(replay), None) => {
+                replay.rows.iter().for_each(|row| match row.direction {
+                    scenario::Direction::Outgoing => mark(Direction::Outgoing),
+                    scenario::Direction::Incoming => mark(Direction::Incoming),
+                })
+            }
+            (_, None) => {}
+        }
+    }
+    is_used
+}
+
+/// Calls `add` with each demand of a traffic source and its fraction of the source's faxes.
+fn for_each_demand<'s>(
+    scenario: &'s Scenario,
+    traffic: &'s Traffic,
+    add: &mut dyn FnMut(Demand<'s>, f64),
+) {
+    let client = |id: TerminalId| &scenario.terminals[id.index()];
+    let outgoing = |from| Demand::Outgoing(client(from).lan.id(), &client(from).servers);
+    let internal = |from, to| Demand::Internal(client(from).lan.id(), &client(to).servers);
+    let incoming = |to| {
+        let retries = if traffic.redial_chance > 0.0 { traffic.redials as usize } else { 0 };
+        let numbers = [&client(to).number].into_iter().chain(&traffic.other_numbers);
+        Demand::Incoming(numbers.take(1 + retries).map(|it| &it.servers[..]).collect())
+    };
+    let share = |count: usize| 1.0 / count as f64;
+    // Only a sender's LAN matters for a fax that goes to its recipient's server. Grouping the
+    // senders avoids one step for each pair of clients.
+    let by_lan = |senders: &[TerminalId]| {
+        let mut groups = BTreeMap::new();
+        for &sender in senders {
+            groups.entry(client(sender).lan.id()).or_insert((sender, 0.0)).1 +=
+                share(senders.len());
+        }
+        groups.into_values().collect::<Vec<_>>()
+    };
+    match (&traffic.arrivals, traffic.mix().map(|mix| &mix.route)) {
+        (_, Some(Route::ToFacsimile(from, _))) => {
+            from.iter().for_each(|&sender| add(outgoing(sender), share(from.len())));
+        }
+        (_, Some(Route::ToTerminal(_, to))) => {
+            to.iter().for_each(|&recipient| add(incoming(recipient), share(to.len())));
+        }
+        (_, Some(Route::BetweenTerminals(from, to))) => {
+            for (sender, fraction) in by_lan(from) {
+                to.iter().for_each(|&it| add(internal(sender, it), fraction * share(to.len())));
+            }
+        }
+        (_, Some(Route::ToAll(service, from, to))) => {
+            let senders_by_lan = by_lan(from);
+            let (mut remote_share, mut board_share) = (0.0, 0.0);
+            for recipient in to {
+                match *recipient {
+                    Endpoint::Facsimile(_) => remote_share += share(to.len()),
+                    _ if *service == scenario::Service::Board => board_share += share(to.len()),
+                    Endpoint::Terminal(recipient) => {
+                        for &(sender, fraction) in &senders_by_lan {
+                            add(internal(sender, recipient), fraction * share(to.len()));
+                        }
+                    }
+                }
+            }
+            for &sender in from {
+                add(outgoing(sender), remote_share * share(from.len()));
+                add(internal(sender, sender), board_share * share(from.len()));
+            }
+        }
+        (Arrivals::Log(replay), None) => {
+            for row in &replay.rows {
+                let demand = match row.direction {
+                    scenario::Direction::Outgoing => outgoing(row.terminal),
+                    scenario::Direction::Incoming => incoming(row.terminal),
+                };
+                add(demand, share(replay.rows.len()));
+            }
+        }
+        (_, None) => {}
+    }
+}
+
+/// Returns the mean of `values`, or 0 if there are none.
+fn mean(values: impl Iterator<Item = f64>) -> f64 {
+    let (sum, count) = values.fold((0.0, 0.0), |(sum, count), value| (sum + value, count + 1.0));
+    if count > 0.0 { sum / count } else { 0.0 }
+}
+
+/// The network with some parts down.
+struct NetworkState<'m, 's> {
+    model: &'m ServiceModel<'s>,
+    down: &'m [Part],
+    can_pool_send: OnceCell<bool>,
+}
+
+/// The parts.
+impl NetworkState<'_, '_> {
+    fn works(&self, part: Part) -> bool {
+        !self.down.contains(&part)
+    }
+
+    fn is_up(&self, server: ServerId) -> bool {
+        self.works(Part::Server(server))
+    }
+
+    fn can_store(&self, server: ServerId) -> bool {
+        self.is_up(server) && self.works(Part::Storage(server))
+    }
+
+    fn can_render(&self, server: ServerId) -> bool {
+        self.is_up(server) && self.works(Part::Imaging(server))
+    }
+
+    fn working_lines(&self, server: ServerId) -> u32 {
+        let is_lost = |part: &&Part| [Part::Line(server), Part::Hook(server)].contains(part);
+        let lost = self.down.iter().filter(is_lost).count() as u32;
+        self.model.scenario.servers[server.index()].lines.saturating_sub(lost)
+    }
+
+    fn has_line(&self, server: ServerId) -> bool {
+        self.is_up(server) && self.works(Part::Unit(server)) && self.working_lines(server) > 0
+    }
+
+    /// Whether `server` has a line and, if it uses trunks, a channel for a call in `direction`.
+    fn can_call(&self, server: ServerId, direction: Direction) -> bool {
+        let scenario = self.model.scenario;
+        let mut trunks = scenario.trunks_of(server).peekable();
+        self.has_line(server)
+            && (trunks.peek().is_none()
+                || trunks.any(|trunk| {
+                    let spec = &scenario.trunks[trunk.index()];
+                    let is_incoming = direction == Direction::Incoming;
+                    let reserved =
+                        if is_incoming { spec.outgoing_only } else { spec.incoming_only };
+                    self.works(Part::Trunk(trunk)) && spec.channels > reserved
+                }))
+    }
+
+    fn reaches(&self, from: LanId, server: ServerId) -> bool {
+        let parts = self.model.paths.parts_between(from, self.model.lans[server.index()]);
+        parts.is_some_and(|mut parts| parts.all(|part| self.works(part)))
+    }
+
+    /// Whether `from` can store a document on `to`.
+    fn can_store_on(&self, from: ServerId, to: ServerId) -> bool {
+        self.can_store(to) && self.reaches(self.model.lans[from.index()], to)
+    }
+}
+
+/// The faxes. Each fraction is the probability that a fax gets through.
+impl NetworkState<'_, '_> {
+    fn serves(&self, demand: &Demand<'_>) -> f64 {
+        match demand {
+            Demand::Outgoing(lan, servers) => self.submit(*lan, servers, &|it| self.can_send(it)),
+            Demand::Internal(lan, servers) => self.submit(*lan, servers, &|_| true),
+            Demand::Incoming(numbers) => {
+                1.0 - numbers.iter().map(|servers| 1.0 - self.receive(servers)).product::<f64>()
+            }
+        }
+    }
+
+    /// Follows a fax from a client on `lan` to the server that accepts it, and asks `can_finish`
+    /// about that server.
+    fn submit(
+        &self,
+        lan: LanId,
+        servers: &[ServerId],
+        can_finish: &dyn Fn(ServerId) -> bool,
+    ) -> f64 {
+        let ServiceModel { scenario, assumptions, .. } = self.model;
+        let takes =
+            |server| self.reaches(lan, server) && self.accepts(server) && can_finish(server);
+        if assumptions.one_dispatcher {
+            let mut candidates = servers.iter().copied().chain(self.model.servers());
+            return candidates.find(|&it| self.can_store(it)).is_some_and(takes).into();
+        }
+        let submit_to = |server| {
+            if self.can_store(server) || !assumptions.refers_clients {
+                return f64::from(takes(server));
+            }
+            let peers = self.model.peers_of(server);
+            let referrals = peers.filter(|&it| self.can_store_on(server, it) && self.has_line(it));
+            f64::from(self.reaches(lan, server) && referrals.clone().any(takes))
+        };
+        let known = if assumptions.clients_go_on { servers } else { &servers[..1] };
+        match known.iter().find(|&&server| self.is_up(server)) {
+            Some(&server) => submit_to(server),
+            None if scenario.failover => {
+                mean(self.model.peers_of(servers[0]).filter(|&it| self.is_up(it)).map(submit_to))
+            }
+            None => 0.0,
+        }
+    }
+
+    /// Whether `server` can take responsibility for a client's fax.
+    fn accepts(&self, server: ServerId) -> bool {
+        let queue = self.model.scenario.queue_id();
+        self.can_store(server)
+            && self.has_second_copy(server)
+            && (!self.model.assumptions.has_queue || self.can_store_on(server, queue))
+    }
+
+    /// Whether a fax that `server` has stored gets the copies that the policy demands.
+    fn has_second_copy(&self, server: ServerId) -> bool {
+        let Assumptions { copies, accepts_one_copy, .. } = self.model.assumptions;
+        copies < 2
+            || self.model.peers_of(server).next().is_none()
+            || accepts_one_copy
+            || self.model.peers_of(server).any(|it| self.can_store_on(server, it))
+    }
+
+    /// Whether a fax that `server` has accepted can be rendered and dialled.
+    fn can_send(&self, server: ServerId) -> bool {
+        let ServiceModel { scenario, assumptions, rules, .. } = self.model;
+        if assumptions.one_dispatcher || assumptions.has_queue {
+            return *self.can_pool_send.get_or_init(|| self.can_any_server_send());
+        }
+        let is_rendered = self.can_render(server);
+        if is_rendered && self.can_call(server, Direction::Outgoing) {
+            return true;
+        }
+        let policy = if let Rules::Servers(policy) = rules { Some(policy) } else { None };
+        // These two policies forward a fax before they render it.
+        let forwards_bitmap =
+            matches!(policy, Some(ServerRules::StaticProxy | ServerRules::OrderedList));
+        let helps = |peer: ServerId| {
+            self.can_store_on(server, peer)
+                && self.can_call(peer, Direction::Outgoing)
+                && self.working_lines(peer) > scenario.servers[peer.index()].own_lines
+                && (self.can_render(peer) || is_rendered && !forwards_bitmap)
+        };
+        let mut peers = self.model.peers_of(server);
+        match policy {
+            Some(ServerRules::StaticProxy) => {
+                let next = peers.clone().find(|&peer| peer > server).or_else(|| peers.next());
+                let proxy = scenario.servers[server.index()].proxy.as_ref().map(Name::id);
+                proxy.or(next).is_some_and(helps)
+            }
+            // Only a stopped server rejects a forwarded fax. Any other lets it wait.
+            Some(ServerRules::OrderedList) => peers.find(|&it| self.is_up(it)).is_some_and(helps),
+            _ => assumptions.knows_peers && peers.any(helps),
+        }
+    }
+
+    /// Whether the ideal pool or the shared queue has a server for its outbound faxes.
+    fn can_any_server_send(&self) -> bool {
+        let mut callers = self.model.servers().filter(|&it| self.can_call(it, Direction::Outgoing));
+        if self.model.assumptions.one_dispatcher {
+            return callers.next().is_some() && self.model.servers().any(|it| self.can_render(it));
+        }
+        let queue = self.model.scenario.queue_id();
+        callers.any(|it| self.can_render(it) && self.can_store_on(queue, it))
+    }
+
+    /// Follows a call to the number of `servers` to the server that answers it.
+    fn receive(&self, servers: &[ServerId]) -> f64 {
+        let ServiceModel { scenario, assumptions, .. } = self.model;
+        let answers = |server: &ServerId| self.can_call(*server, Direction::Incoming);
+        if assumptions.one_dispatcher {
+            let mut all = self.model.servers();
+            return (all.clone().any(|it| answers(&it)) && all.any(|it| self.can_store(it))).into();
+        }
+        let stores = |server| f64::from(self.can_receive(server));
+        match servers.iter().copied().find(answers) {
+            Some(server) => stores(server),
+            // A caller fails over from dead servers, but not from a dead trunk.
+            None if scenario.failover && !servers.iter().any(|&it| self.has_line(it)) => {
+                mean(self.model.peers_of(servers[0]).filter(answers).map(stores))
+            }
+            None => 0.0,
+        }
+    }
+
+    /// Whether `server` can store the fax of a call that it has answered.
+    fn can_receive(&self, server: ServerId) -> bool {
+        let ServiceModel { scenario, assumptions, rules, .. } = self.model;
+        if assumptions.has_queue {
+            // Received faxes wait at the server while the queue is down, unless it has no space.
+            return self.can_store(server) && self.works(Part::Storage(scenario.queue_id()));
+        }
+        let mut peers = self.model.peers_of(server);
+        if assumptions.copies > 1 {
+            // Without error correction, a caller hangs up before a second mirror has been tried.
+            let is_held = scenario.servers[server.index()].ecm
+                && scenario.facsimiles.iter().any(|remote| remote.ecm);
+            let lan = self.model.lans[server.index()];
+            let mut ring = peers.clone().skip_while(|&peer| peer < server).chain(peers);
+            let mirror = ring.find(|&peer| self.is_up(peer) && self.reaches(lan, peer));
+            return self.accepts(server) && (is_held || mirror.is_none_or(|it| self.can_store(it)));
+        }
+        let shares_disks = assumptions.knows_peers
+            && !matches!(rules, Rules::Servers(policy) if policy.forward_without_asking());
+        self.can_store(server) || shares_disks && peers.any(|peer| self.can_store_on(server, peer))
+    }
+}
