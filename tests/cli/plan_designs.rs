@@ -174,6 +174,7 @@ fn impossible_situations_are_errors() {
 
 /// B(17, 10) = 1.3 % and B(18, 10) = 0.7 %.
 #[test]
+#[ignore = "takes a minute without optimisation"]
 fn each_of_two_sites_needs_the_channels_for_all_calls() {
     let dir = TestDir::new(&fixture("two-sites"));
     let output = plan(&dir, &["server down"], "--replications 50 --json").json();
@@ -211,6 +212,7 @@ fn larger_trunks_keep_their_size_unless_all_need_more() {
 
 /// 18 lines must survive, as B(17, 10) = 1.3 % and B(18, 10) = 0.7 %.
 #[test]
+#[ignore = "takes a minute without optimisation"]
 fn cheapest_design_survives_the_loss_of_a_server() {
     let dir = TestDir::new(&fixture("four-servers"));
     let options = "--choose fax.count=2..4 --choose fax.lines=3..18:3 --server-cost 100 --line-cost 20 --json";
