@@ -13,7 +13,7 @@ use crate::report::format::wrap;
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Describe a site", &["new", "explain"]),
     ("Simulate it", &["run", "trace"]),
-    ("Size lines and compare policies", &["plan", "compare", "merge"]),
+    ("Size lines, test failures and compare policies", &["plan", "failover", "compare", "merge"]),
     ("Test scenarios and protocols", &["test", "check", "fuzz", "replay", "mutants", "live"]),
     ("Look things up", &["keys", "metrics", "facts", "man", "help"]),
     ("Set up editors and shells", &["schema", "completions"]),

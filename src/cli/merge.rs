@@ -7,6 +7,7 @@ use clap::Args;
 
 use super::compare::OutputFormat;
 use super::exit::{Exit, Failure};
+use super::failover::Failover;
 use super::study::figure_options::FigureArguments;
 use super::study::{check_revisions, output, units_between};
 use super::{help_footer, screen, spelling};
@@ -26,7 +27,7 @@ const MAX_MISSING_LISTED: usize = 10;
 /// Combine the shards of a study that ran on several machines
 ///
 /// Writes runs.csv, summary.csv and summary.json into the folder, exactly as `faxsim compare` does on one machine. Missing
-/// runs are listed, and shards that contradict each other are rejected.
+/// runs are listed, and shards that contradict each other are rejected. For `faxsim failover`, also tries the remedies.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Merge {
@@ -51,6 +52,11 @@ impl Merge {
             |reason: &str| Failure::new(Exit::Usage, format_args!("{} {reason}", folder.display()));
         let manifest = StudyManifest::read(folder)?
             .ok_or_else(|| refuse("holds no study; give the folder of `faxsim compare --out`"))?;
+        if let Some(entry) = &manifest.failover {
+            spelling::adopt_from_study(&manifest, folder);
+            let files = (&**folder, manifest.scenario_path(folder));
+            return Failover::merge(files, entry, self.report, self.format);
+        }
         if manifest.precision.is_some() {
             return Err(refuse(
                 "holds a study with --precision, which has no shards; continue it with `faxsim compare`",

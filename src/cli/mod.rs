@@ -11,6 +11,7 @@ mod counterexample_files;
 mod exit;
 mod explain;
 mod facts;
+mod failover;
 mod folder;
 mod fuzz;
 mod help;
@@ -72,6 +73,7 @@ enum Command {
     Compare(compare::Compare),
     Merge(merge::Merge),
     Plan(plan::Plan),
+    Failover(failover::Failover),
     Trace(trace::Trace),
     Test(test::Test),
     Check(check::Check),
@@ -96,6 +98,7 @@ impl Command {
             Self::Compare(compare) => compare.run(),
             Self::Merge(merge) => merge.run(),
             Self::Plan(plan) => plan.run(),
+            Self::Failover(failover) => failover.run(),
             Self::Trace(trace) => trace.run(),
             Self::Test(test) => test.run(),
             Self::Check(check) => check.run(),

@@ -11,6 +11,7 @@ pub mod causes;
 pub(crate) mod conclusion;
 pub(crate) mod designs;
 pub(crate) mod events;
+pub(crate) mod failover;
 pub(crate) mod findings;
 pub mod metrics;
 mod results;

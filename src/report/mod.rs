@@ -9,6 +9,7 @@ pub(crate) mod chart;
 pub mod comparison;
 pub(crate) mod conclusion;
 pub mod csv;
+pub(crate) mod failover;
 pub mod figure;
 pub mod format;
 pub mod github;

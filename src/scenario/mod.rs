@@ -29,6 +29,7 @@
 //! - `validation` validates the scenario as a whole, `explain` prints it with every key, and `keys`
 //!   lists all valid keys.
 //! - `notes` points out valid values that may not have the expected effect.
+//! - `symmetry` recognises identical parts, and `entity_tables` looks up how one is declared.
 //! - `equivalence` decides whether two files differ only in wording and layout.
 //! - `action_log` parses a separate file format: an initial state followed by one action per line.
 //!
@@ -54,6 +55,7 @@ mod defaults;
 mod disturbances;
 mod documents;
 mod drains;
+mod entity_tables;
 pub(crate) mod equivalence;
 mod error;
 mod expect;
@@ -96,6 +98,7 @@ mod stand_ins;
 mod standby;
 mod strategy_names;
 mod study;
+mod symmetry;
 mod topology;
 mod traffic;
 mod tree;
@@ -137,6 +140,7 @@ pub use settings::{
     Settings, SharedQueueSection,
 };
 pub use study::{Axis, Combine, Constraint, Study, unquote};
+pub(crate) use symmetry::NetworkGraph;
 pub use topology::{
     BridgeSpec, FacsimileSpec, LanSpec, OtherTraffic, RetryIntervals, ServerSpec, TerminalSpec,
 };
@@ -308,6 +312,8 @@ pub fn parse(
     custom_strategies::add_tables_for_overrides(&mut root, overrides);
     overrides::apply(&mut root, &DESCRIPTION, overrides, &source)?;
     defaults::remove_clients_of_standbys(&mut root);
+    // An override may have replaced a whole list of tables.
+    names::assign_default_names(&mut root);
     let logs = LogCache::default();
     logs.apply_defaults(&mut root, &source)?;
     groups::inherit_group_keys(&mut root, &source)?;

@@ -137,6 +137,17 @@ fn set_under_key(
             table.set(&key.name, value);
             Ok(())
         }
+        // A list replaces all tables of an array, as in `faults=[]`.
+        KeyContent::TableArray(_) if rest.is_empty() && matches!(value.value, Value::List(_)) => {
+            table.set(&key.name, value);
+            Ok(())
+        }
+        // A table adds or replaces an entity, as in `trunks.backup={channels=30}`.
+        KeyContent::NamedTables(_) if rest.len() == 1 && matches!(value.value, Value::Table(_)) => {
+            let entities = table.table_or_insert(&key.name, &value.location);
+            entities.ok_or_else(not_a_table)?.set(rest[0], value);
+            Ok(())
+        }
         KeyContent::Value => Err(format!(
             "`{}` is a value, not a table; end the path there and set the whole value",
             key.name

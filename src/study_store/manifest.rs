@@ -68,6 +68,18 @@ pub(crate) struct StudyManifest {
     /// release.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     command: Option<String>,
+    /// Present if the study is a failure analysis, whose variations are its cases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) failover: Option<FailoverEntry>,
+}
+
+/// The options of `faxsim failover`, with which `faxsim merge` finishes the analysis.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct FailoverEntry {
+    /// The options that determine the results of single runs.
+    pub(crate) options: serde_json::Value,
+    /// The value of `--replications`, if it was given.
+    pub(crate) replications: Option<u32>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -120,7 +132,18 @@ impl StudyManifest {
             batches: plan.batches,
             headerless_metrics: None,
             command: Some(command.line()),
+            failover: None,
         }
+    }
+
+    /// Marks the study as a failure analysis.
+    pub(crate) fn for_failover(self, entry: FailoverEntry) -> Self {
+        Self { failover: Some(entry), ..self }
+    }
+
+    /// Returns the path of the study's copy of its scenario.
+    pub(crate) fn scenario_path(&self, folder: &Path) -> PathBuf {
+        folder.join(&self.scenario)
     }
 
     fn metric_names(&self) -> Vec<String> {
@@ -228,7 +251,10 @@ impl StudyManifest {
     /// prevents reuse of its runs. The replication count may differ, because it does not affect
     /// individual runs. [`Self::resume_from`] checks the scenario and the metrics separately.
     fn incompatibility(&self, other: &Self) -> Option<&'static str> {
+        let [own_failover, other_failover] =
+            [self, other].map(|it| it.failover.as_ref().map(|entry| &entry.options));
         let differences = [
+            ("different failures, targets or options", own_failover != other_failover),
             ("different policies", self.rules != other.rules),
             ("different variations", self.variations != other.variations),
             ("a different number of batches", self.batches != other.batches),

@@ -12,7 +12,7 @@ use crate::record::study::{Finding, StudyPlan};
 use crate::report::conclusion::StudySummary;
 use crate::report::figure::Size;
 use crate::report::page::{FILE, study as page};
-use crate::report::{comparison, json};
+use crate::report::{comparison, failover, json};
 
 /// The file names of the result tables: the values of each run, the summary as CSV, and the summary
 /// as JSON.
@@ -110,5 +110,7 @@ pub(crate) fn is_result_file(name: &str) -> bool {
     let extension = Path::new(name).extension().and_then(|extension| extension.to_str());
     let is_chart = name.starts_with(|c: char| c.is_ascii_digit())
         && matches!(extension, Some("svg" | "pdf" | "png"));
-    TABLE_FILES.contains(&name) || name == FILE || is_chart
+    let failover_files =
+        [failover::csv::FAILURES_FILE, failover::csv::BACKLOG_FILE, json::failover::FILE];
+    TABLE_FILES.contains(&name) || failover_files.contains(&name) || name == FILE || is_chart
 }

@@ -9,11 +9,12 @@ use faxsim::record::revision::REVISION;
 
 use super::{OFFICE, TestDir};
 
-const COMMANDS: [&str; 17] = [
+const COMMANDS: [&str; 18] = [
     "run",
     "compare",
     "merge",
     "plan",
+    "failover",
     "trace",
     "test",
     "check",

@@ -31,7 +31,9 @@ impl Plan {
             loaded,
             axes: &axes,
             prices,
-            situations: &|design| self.situations(design, &self.parse_targets(design)?),
+            situations: &|design| {
+                self.situations(design, &super::parse_targets(&self.targets, design)?)
+            },
             max_runs: self.replications.unwrap_or(DEFAULT_REPLICATIONS),
             invalid: usage,
         };

@@ -114,7 +114,7 @@ impl Plan {
         let overrides = Overrides { seed: None, set: self.set.clone() };
         let loaded = load(&self.file, &overrides)?;
         super::scenario_notes::print(&[&loaded.scenario]);
-        let targets = self.parse_targets(&loaded).map_err(usage)?;
+        let targets = parse_targets(&self.targets, &loaded).map_err(usage)?;
         let parse_axis = |choose: &String| {
             Axis::parse(choose).map_err(|message| usage(format!("--choose {choose}: {message}")))
         };
@@ -126,22 +126,6 @@ impl Plan {
             Some(axis) if self.is_plain_search() => self.search(&loaded, &targets, &axis),
             axis => self.assess_capacity(&loaded, &targets, axis.as_ref()),
         }
-    }
-
-    /// Parses `--target`, or returns the scenario's default targets.
-    fn parse_targets(&self, loaded: &LoadedScenario) -> Result<Targets, String> {
-        let defaults =
-            if self.targets.is_empty() { default_targets(&loaded.scenario) } else { Vec::new() };
-        let defaults = defaults.into_iter().map(str::to_owned);
-        let targets: Vec<_> = self.targets.iter().cloned().chain(defaults).collect();
-        if targets.is_empty() {
-            return Err(
-                "the scenario sends and receives no faxes, so no default target applies; give one with --target".to_owned(),
-            );
-        }
-        let claims =
-            targets.iter().map(|target| parse_target(target, loaded)).collect::<Result<_, _>>()?;
-        Ok(Targets { claims, are_default: self.targets.is_empty() })
     }
 
     /// Executes `runs` in parallel, showing `status` on the progress bar.
@@ -181,7 +165,24 @@ impl Plan {
     }
 }
 
-fn parse_span(text: &str) -> Result<Span, String> {
+/// Parses the values of `--target`, or returns the scenario's default targets if there are none.
+pub(super) fn parse_targets(texts: &[String], loaded: &LoadedScenario) -> Result<Targets, String> {
+    let are_default = texts.is_empty();
+    let targets: Vec<_> = if are_default {
+        default_targets(&loaded.scenario)
+    } else {
+        texts.iter().map(String::as_str).collect()
+    };
+    if targets.is_empty() {
+        return Err(
+            "the scenario sends and receives no faxes, so no default target applies; give one with --target".to_owned(),
+        );
+    }
+    let claims = targets.iter().map(|target| parse_target(target, loaded));
+    Ok(Targets { claims: claims.collect::<Result<_, _>>()?, are_default })
+}
+
+pub(super) fn parse_span(text: &str) -> Result<Span, String> {
     text.parse().map_err(|error: crate::units::text::QuantityError| error.explain::<Span>())
 }
 

@@ -26,6 +26,7 @@ use crate::experiment::findings::Findings;
 use crate::experiment::stopping::StoppingRule;
 use crate::experiment::{StudyError, workers};
 use crate::record::revision::REVISION;
+use crate::record::study::ReplicationValues;
 use crate::scenario::LoadedScenario;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::journal::{Journal, is_journal, read_headers};
@@ -191,8 +192,6 @@ pub(super) struct StudyRunner<'a> {
     dir: &'a StudyDir,
     shard: Option<Shard>,
     jobs: Option<NonZeroUsize>,
-    /// The folder in which finished runs survive an interruption, if there is one.
-    resume_folder: Option<&'a Path>,
     /// Interim results, shown on the progress bar and after an interruption.
     pub(super) status: String,
 }
@@ -209,12 +208,8 @@ impl<'a> StudyRunner<'a> {
         let (assumed_metrics, _) = dir.metrics(design);
         let mut journal = Journal::read(dir.path(), &design.plan, assumed_metrics)?;
         check_revisions(&mut journal, dir.path(), false, Some(design), jobs)?;
-        let resume_folder = match dir {
-            StudyDir::Persistent(path, ..) => Some(&**path),
-            StudyDir::Temporary(_) => None,
-        };
         let status = String::new();
-        Ok(Self { design, journal, dir, shard, jobs, resume_folder, status })
+        Ok(Self { design, journal, dir, shard, jobs, status })
     }
 
     /// Opens the journal for appending.
@@ -261,19 +256,43 @@ impl<'a> StudyRunner<'a> {
 
     /// Runs the `units` that are not yet in the journal.
     pub(super) fn run_units(&mut self, units: &[WorkUnit]) -> Result<(), Failure> {
-        let missing_units = |journal: &Journal| -> Vec<_> {
-            units.iter().copied().filter(|unit| !journal.contains(*unit)).collect()
-        };
-        if missing_units(&self.journal).is_empty() {
+        if units.iter().all(|unit| self.journal.contains(*unit)) {
             return Ok(());
         }
         if !self.journal.is_writable() {
             self.open_journal()?;
         }
-        let missing = missing_units(&self.journal);
-        let Self { design, journal, jobs, resume_folder, status, .. } = self;
+        let Self { design, dir, jobs, .. } = *self;
+        let metrics = self.journal.metrics_to_write().to_vec();
+        let batch = RunBatch { units, noun: "replications", status: &self.status, dir, jobs };
+        batch.run(&mut self.journal, &|unit, should_continue| {
+            design.run_with_metrics(&metrics, unit, should_continue)
+        })
+    }
+}
+
+/// Runs one work unit. Returns `None` if the callback cancels it by returning `false`.
+type UnitFn<'f> =
+    &'f (dyn Fn(WorkUnit, &mut dyn FnMut() -> bool) -> Option<ReplicationValues> + Sync);
+
+/// Work units to run in parallel, with a progress bar.
+pub(super) struct RunBatch<'a> {
+    pub(super) units: &'a [WorkUnit],
+    /// The word for the units in messages.
+    pub(super) noun: &'a str,
+    /// Shown on the progress bar and after an interruption. May be empty.
+    pub(super) status: &'a str,
+    pub(super) dir: &'a StudyDir,
+    pub(super) jobs: Option<NonZeroUsize>,
+}
+
+impl RunBatch<'_> {
+    /// Runs the units that `journal` lacks, and appends them. The journal must be writable.
+    pub(super) fn run(&self, journal: &mut Journal, run_unit: UnitFn<'_>) -> Result<(), Failure> {
+        let Self { units, noun, status, dir, jobs } = self;
+        let missing: Vec<_> = units.iter().copied().filter(|it| !journal.contains(*it)).collect();
         let status_suffix = if status.is_empty() { String::new() } else { format!(" ({status})") };
-        let bar = CountProgress::new(missing.len(), &format!("replications{status_suffix}"));
+        let bar = CountProgress::new(missing.len(), &format!("{noun}{status_suffix}"));
         let mut write_error = None;
         let mut finished_count = units.len() - missing.len();
         let should_continue = || {
@@ -282,13 +301,8 @@ impl<'a> StudyRunner<'a> {
         };
         // The simulation calls `should_continue` only now and then, and a short run may never call
         // it. So `work` also calls it before each run.
-        let metrics = journal.metrics_to_write().to_vec();
         let work = |unit: &WorkUnit| {
-            if should_continue() {
-                design.run_with_metrics(&metrics, *unit, &mut &should_continue)
-            } else {
-                None
-            }
+            if should_continue() { run_unit(*unit, &mut &should_continue) } else { None }
         };
         let all_finished =
             workers::run_parallel(&missing, runner::thread_count(*jobs), work, |unit, outcome| {
@@ -302,13 +316,15 @@ impl<'a> StudyRunner<'a> {
             Some(error) => Err(error.into()),
             None if all_finished => Ok(()),
             None => {
-                let resume_hint = match resume_folder {
-                    Some(folder) => format!(
-                        "{finished_count} of {} replications are saved in {}; run the same command to resume",
+                let resume_hint = match dir {
+                    StudyDir::Persistent(folder, ..) => format!(
+                        "{finished_count} of {} {noun} are saved in {}; run the same command to resume",
                         units.len(),
                         folder.display(),
                     ),
-                    None => "nothing was saved; use --out to make a study resumable".to_owned(),
+                    StudyDir::Temporary(_) => {
+                        "nothing was saved; use --out to make a study resumable".to_owned()
+                    }
                 };
                 let status = Some(&**status).filter(|status| !status.is_empty());
                 let parts: Vec<_> = status.into_iter().chain([&*resume_hint]).collect();

@@ -118,7 +118,7 @@ impl TargetLabels {
     }
 
     /// Returns the target in short form, such as "99 % of calls answered".
-    pub(super) fn requirement(&self) -> String {
+    pub(crate) fn requirement(&self) -> String {
         let Self { threshold, short_label, .. } = self;
         // A target without special wording keeps the user's comparison, such as "<= 5 min".
         if threshold.starts_with(['<', '>']) {

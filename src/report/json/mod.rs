@@ -1,6 +1,7 @@
-//! Renders the results of the `run`, `compare` and `plan` commands as JSON for scripts.
+//! Renders the results of the `run`, `compare`, `plan` and `failover` commands as JSON for scripts.
 //! `docs/reports.md` describes the fields.
 
+pub(crate) mod failover;
 pub(crate) mod plan;
 pub(crate) mod run;
 pub(crate) mod study;

@@ -155,7 +155,7 @@ pub(crate) fn render_designs(plan: &DesignPlan) -> String {
 }
 
 /// Returns the JSON name of the verdict on whether a target is met.
-const fn verdict_name(verdict: TargetVerdict) -> &'static str {
+pub(in crate::report) const fn verdict_name(verdict: TargetVerdict) -> &'static str {
     match verdict {
         TargetVerdict::Yes => "met",
         TargetVerdict::No => "missed",
@@ -222,11 +222,11 @@ fn with_failed_parts(mut object: Json, failed: Option<&FailedParts>) -> Json {
 }
 
 /// Returns a time window as `[start, end]`, in seconds since the start of the run.
-fn window_json(Window { from, until }: Window) -> Json {
+pub(super) fn window_json(Window { from, until }: Window) -> Json {
     json!([from.as_secs_f64(), until.as_secs_f64()])
 }
 
-fn target_json(result: &TargetResult) -> Json {
+pub(super) fn target_json(result: &TargetResult) -> Json {
     let object = json!({
         "target": format!("{} {}", result.target.metric, result.target.text),
         "verdict": result.applies.then_some(verdict_name(result.verdict)),

@@ -13,6 +13,7 @@ pub(crate) mod capacity;
 pub mod checks;
 mod delivery_times;
 pub(crate) mod designs;
+pub(crate) mod failover;
 #[cfg(feature = "figures")]
 mod means;
 pub mod mutants;

@@ -1,0 +1,61 @@
+//! Writes the findings of `faxsim failover` to the console and to its folder.
+
+use std::io::{self, Write as _};
+use std::path::Path;
+
+use crate::cli::compare::OutputFormat;
+use crate::cli::exit::Failure;
+use crate::cli::study::output::report_location;
+use crate::record::failover::FailoverFindings;
+use crate::report::failover::{csv, render_text};
+use crate::report::origin::Command;
+use crate::report::{json, page};
+use crate::scenario::Scenario;
+use crate::study_store::manifest::{is_read_only, write_atomically};
+
+/// Formats the findings for standard output. `file` is the path of the scenario, and `report` the
+/// folder of the page.
+pub(super) fn render(
+    findings: &FailoverFindings,
+    file: &str,
+    format: OutputFormat,
+    report: Option<&Path>,
+) -> String {
+    match format {
+        OutputFormat::Json => json::failover::render(findings, file),
+        OutputFormat::Csv => {
+            let mut bytes = Vec::new();
+            csv::failures(findings, &mut bytes).expect("writing to memory succeeds");
+            String::from_utf8_lossy(&bytes).into_owned()
+        }
+        OutputFormat::Table => {
+            let location = report.map(|folder| format!("\n{}", report_location(folder)));
+            render_text(findings, file) + &location.unwrap_or_default()
+        }
+    }
+}
+
+/// Writes the data files, and the page if `page` gives its scenario and command. `file` is the name
+/// of the folder's copy of the scenario.
+pub(super) fn write_files(
+    folder: &Path,
+    findings: &FailoverFindings,
+    file: &str,
+    page: Option<(&Scenario, &Command)>,
+) -> Result<(), Failure> {
+    if is_read_only(folder) {
+        let folder = folder.display();
+        let _ = writeln!(io::stderr(), "note: {folder} is read-only; its files are unchanged");
+        return Ok(());
+    }
+    write_atomically(&folder.join(csv::FAILURES_FILE), |out| csv::failures(findings, out))?;
+    write_atomically(&folder.join(csv::BACKLOG_FILE), |out| csv::backlog(findings, out))?;
+    let mut files = vec![(json::failover::FILE.to_owned(), json::failover::render(findings, file))];
+    if let Some((scenario, command)) = page {
+        files.extend(page::failover::files(findings, scenario, file, command));
+    }
+    for (name, text) in files {
+        write_atomically(&folder.join(name), |out| out.write_all(text.as_bytes()))?;
+    }
+    Ok(())
+}

@@ -1,0 +1,101 @@
+//! Executes the runs of `faxsim failover` and keeps them in a study's journal. Each case is a
+//! variation of that study.
+
+use std::num::NonZeroUsize;
+
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::study::{RunBatch, StudyDir, check_revisions};
+use crate::experiment::design::WorkUnit;
+use crate::experiment::failover::{FailoverDesign, RunValues};
+use crate::record::study::StudyPlan;
+use crate::study_store::journal::Journal;
+use crate::study_store::shard::Shard;
+
+/// The finished runs, and the means to add more.
+pub(super) struct RunStore<'a> {
+    design: &'a FailoverDesign<'a>,
+    plan: &'a StudyPlan,
+    /// The names of a run's values.
+    names: Vec<String>,
+    dir: &'a StudyDir,
+    journal: Journal,
+    shard: Option<Shard>,
+    jobs: Option<NonZeroUsize>,
+}
+
+fn unit_of(&(case, replication): &(usize, u32)) -> WorkUnit {
+    WorkUnit { variation: case as u32, replication }
+}
+
+impl<'a> RunStore<'a> {
+    /// Reads the runs that `dir` holds already.
+    pub(super) fn new(
+        design: &'a FailoverDesign<'a>,
+        plan: &'a StudyPlan,
+        dir: &'a StudyDir,
+        shard: Option<Shard>,
+        jobs: Option<NonZeroUsize>,
+    ) -> Result<Self, Failure> {
+        let names: Vec<_> = plan.metrics.iter().map(|metric| metric.name.clone()).collect();
+        let mut journal = Journal::read(dir.path(), plan, &names)?;
+        // Findings also depend on the scenario as this faxsim reads it, so even a finished study
+        // must be of the current model revision.
+        check_revisions(&mut journal, dir.path(), true, None, jobs)?;
+        Ok(Self { design, plan, names, dir, journal, shard, jobs })
+    }
+
+    fn missing(&self, runs: &[(usize, u32)]) -> Vec<WorkUnit> {
+        runs.iter().map(unit_of).filter(|unit| !self.journal.contains(*unit)).collect()
+    }
+
+    /// Fails if any of `runs` is missing.
+    pub(super) fn require(&self, runs: &[(usize, u32)]) -> Result<(), Failure> {
+        match self.missing(runs).len() {
+            0 => Ok(()),
+            count => {
+                let message =
+                    format!("{count} of {} runs are missing; rerun the shards", runs.len());
+                Err(Failure::new(Exit::Undecided, message))
+            }
+        }
+    }
+
+    /// Executes those of `runs` that are missing. `purpose` is shown on the progress bar.
+    pub(super) fn run_missing(
+        &mut self,
+        purpose: &str,
+        runs: &[(usize, u32)],
+    ) -> Result<(), Failure> {
+        if self.missing(runs).is_empty() {
+            return Ok(());
+        }
+        if !self.journal.is_writable() {
+            let (folder, names) = (self.dir.path(), &self.names);
+            self.journal = Journal::open(folder, self.plan, names, names, self.shard)?;
+            check_revisions(&mut self.journal, folder, true, None, self.jobs)?;
+            self.dir.write_pending_manifest()?;
+        }
+        let units: Vec<_> = runs.iter().map(unit_of).collect();
+        let batch = RunBatch {
+            units: &units,
+            noun: "runs",
+            status: purpose,
+            dir: self.dir,
+            jobs: self.jobs,
+        };
+        let design = self.design;
+        batch.run(&mut self.journal, &|WorkUnit { variation, replication }, should_continue| {
+            Some(vec![design.run((variation as usize, replication), should_continue)?])
+        })
+    }
+
+    /// Returns the values of `runs`, executing the missing ones first.
+    pub(super) fn fetch(
+        &mut self,
+        purpose: &str,
+        runs: &[(usize, u32)],
+    ) -> Result<Vec<RunValues>, Failure> {
+        self.run_missing(purpose, runs)?;
+        runs.iter().map(|run| Ok(self.journal.outcome(unit_of(run))?.concat())).collect()
+    }
+}

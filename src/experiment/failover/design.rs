@@ -1,0 +1,247 @@
+//! Turns the user's request into a numbered list of cases. A case is the scenario with some `--set`
+//! options, so the options that reports print are the ones that were simulated. The numbering does
+//! not depend on any result, which lets shards and resumed studies share their runs.
+
+use std::collections::BTreeMap;
+use std::sync::OnceLock;
+
+use super::failures::{self, Failure};
+use super::measurement::{Measurement, RunValues};
+use super::outage::{self, fault_options};
+use super::remedies::{self, Remedy};
+use crate::experiment::Source;
+use crate::experiment::criteria::Targets;
+use crate::record::study::{StudyMetric, StudyPlan, Variation};
+use crate::record::window::Window;
+use crate::scenario::calendar::Moment;
+use crate::scenario::{
+    self, LoadedScenario, Overrides, Scenario, ScenarioError, display_policy_name,
+};
+use crate::units::Span;
+
+/// The options of an analysis.
+#[derive(Clone, Debug)]
+pub(crate) struct FailoverRequest<'a> {
+    pub(crate) source: Source<'a>,
+    /// The user's `--set` options.
+    pub(crate) set: &'a [String],
+    /// The policies to compare. If empty, the scenario's policy is used.
+    pub(crate) policies: Vec<&'static str>,
+    /// The parts to fail. If empty, all are tried.
+    pub(crate) parts: &'a [String],
+    pub(crate) tries_pairs: bool,
+    pub(crate) at: Option<Moment>,
+    pub(crate) duration: Option<Span>,
+    pub(crate) targets: Targets,
+}
+
+/// The cases of an analysis.
+#[derive(Debug)]
+pub(crate) struct FailoverDesign<'a> {
+    source: Source<'a>,
+    pub(super) outage: Window,
+    pub(super) measurement: Measurement,
+    pub(super) failures: Vec<Failure>,
+    /// Whether the user chose the parts.
+    pub(super) has_chosen_parts: bool,
+    pub(super) policies: Vec<PolicyCases>,
+    /// For each failure, the remedies under the first policy.
+    pub(super) remedies: Vec<Vec<RemedyCases>>,
+    cases: Vec<Case>,
+    /// The number of cases without a remedy, which come first.
+    pub(super) failure_case_count: usize,
+}
+
+/// The indices of one policy's cases.
+#[derive(Debug)]
+pub(super) struct PolicyCases {
+    pub(super) policy: &'static str,
+    pub(super) baseline: usize,
+    /// Pairs of the index of a failure and of its case.
+    pub(super) failures: Vec<(usize, usize)>,
+}
+
+/// A remedy and the indices of its cases, without and with the failure.
+#[derive(Debug)]
+pub(super) struct RemedyCases {
+    pub(super) remedy: Remedy,
+    pub(super) baseline: usize,
+    pub(super) failed: usize,
+}
+
+#[derive(Debug)]
+struct Case {
+    set: Vec<String>,
+    /// Parsed when first needed. `None` if the options give no valid scenario.
+    scenario: OnceLock<Option<Scenario>>,
+}
+
+/// Numbers distinct lists of options.
+#[derive(Default)]
+struct CaseList {
+    cases: Vec<Case>,
+    indices: BTreeMap<Vec<String>, usize>,
+}
+
+impl CaseList {
+    fn index_of(&mut self, options: &[&[String]]) -> usize {
+        let set = options.concat();
+        *self.indices.entry(set.clone()).or_insert_with(|| {
+            self.cases.push(Case { set, scenario: OnceLock::new() });
+            self.cases.len() - 1
+        })
+    }
+}
+
+impl<'a> FailoverDesign<'a> {
+    /// Plans the analysis of `scenario`, which is the request's source with its `--set` options.
+    /// The error is a message for the user.
+    pub(crate) fn new(request: &FailoverRequest<'a>, scenario: &Scenario) -> Result<Self, String> {
+        let outage = outage::schedule(scenario, request.at, request.duration)?;
+        let faults = |names: &[String]| fault_options(scenario, outage, names);
+        let load = |options: &[&[String]]| parse(request.source, options.concat());
+        let mut common = request.set.to_vec();
+        let sets_length =
+            |option: &String| option.split('=').next().map(str::trim) == Some("length");
+        if !common.iter().any(sets_length) {
+            // Other keys may require the full length.
+            let is_valid = |option: &String| {
+                load(&[request.set, std::slice::from_ref(option), &faults(&[])]).is_ok()
+            };
+            common.extend(outage::shortening_option(scenario, outage).filter(is_valid));
+        }
+        let mut policy_options: Vec<_> = (request.policies.iter())
+            .map(|policy| vec![format!("rules={}", display_policy_name(policy))])
+            .collect();
+        if policy_options.is_empty() {
+            policy_options.push(Vec::new());
+        }
+        let baselines = policy_options.iter().map(|policy| load(&[&common, policy, &faults(&[])]));
+        let baselines: Vec<_> = baselines.collect::<Result<_, _>>().map_err(|it| it.to_string())?;
+        let failures = list_failures(request, &baselines, &|name| {
+            load(&[&common, &faults(&[name.to_owned()])])
+        })?;
+        let mut list = CaseList::default();
+        let mut policies = Vec::new();
+        for (policy, LoadedScenario { scenario, .. }) in policy_options.iter().zip(&baselines) {
+            let mut case = |names: &[String]| list.index_of(&[&common, policy, &faults(names)]);
+            let baseline = case(&[]);
+            let applicable = failures.iter().enumerate().filter(|(_, it)| it.applies_to(scenario));
+            let failures = applicable.map(|(index, it)| (index, case(&it.names))).collect();
+            policies.push(PolicyCases { policy: scenario.rules, baseline, failures });
+        }
+        let failure_case_count = list.cases.len();
+        let mut remedy_cases = |failure: &Failure, mut remedy: Remedy| {
+            if !remedy.set.iter().any(|option| option.starts_with("rules=")) {
+                remedy.set.splice(0..0, policy_options[0].iter().cloned());
+            }
+            let [baseline, failed] = [&[][..], &failure.names]
+                .map(|names| list.index_of(&[&common, &remedy.set, &faults(names)]));
+            RemedyCases { remedy, baseline, failed }
+        };
+        let remedies = failures.iter().map(|failure| {
+            let proposed = remedies::propose(&baselines[0], failure).into_iter();
+            proposed.map(|remedy| remedy_cases(failure, remedy)).collect()
+        });
+        let remedies = remedies.collect();
+        Ok(Self {
+            source: request.source,
+            outage,
+            measurement: Measurement::new(&baselines[0].scenario, &request.targets, outage),
+            failures,
+            has_chosen_parts: !request.parts.is_empty(),
+            policies,
+            remedies,
+            cases: list.cases,
+            failure_case_count,
+        })
+    }
+
+    /// Returns the `--set` options of `case`.
+    pub(super) fn options(&self, case: usize) -> &[String] {
+        &self.cases[case].set
+    }
+
+    /// Returns the scenario of `case`, or `None` if its remedy conflicts with another key.
+    pub(super) fn scenario(&self, case: usize) -> Option<&Scenario> {
+        let Case { set, scenario } = &self.cases[case];
+        scenario.get_or_init(|| parse(self.source, set.clone()).ok().map(|it| it.scenario)).as_ref()
+    }
+
+    /// Returns the scenario under the first policy, without a failure.
+    pub(crate) fn baseline(&self) -> &Scenario {
+        self.scenario(self.policies[0].baseline).expect("the baseline was validated")
+    }
+
+    /// Runs one replication of `case`. Returns `None` if `should_continue` cancels it.
+    pub(crate) fn run(
+        &self,
+        (case, replication): (usize, u32),
+        should_continue: &mut dyn FnMut() -> bool,
+    ) -> Option<RunValues> {
+        let scenario = self.scenario(case).expect("only valid cases are run");
+        self.measurement.run(scenario, replication, should_continue)
+    }
+
+    /// Describes the cases as the variations of a study, so that a journal can store their runs.
+    pub(crate) fn study_plan(&self) -> StudyPlan {
+        let variation = |(number, case): (u32, &Case)| Variation {
+            name: format!("case {number}"),
+            set: case.set.clone(),
+        };
+        let metric = |name| StudyMetric { name, unit: "1", better: None, exact: None };
+        StudyPlan {
+            variations: (1..).zip(&self.cases).map(variation).collect(),
+            rules: vec![self.policies[0].policy.to_owned()],
+            baseline: 0,
+            metrics: self.measurement.names().into_iter().map(metric).collect(),
+            batches: 1,
+        }
+    }
+}
+
+fn parse(source: Source<'_>, set: Vec<String>) -> Result<LoadedScenario, ScenarioError> {
+    scenario::parse(source.name, source.text, &Overrides { seed: None, set })
+}
+
+/// Returns the requested failures. `baselines` has one scenario for each policy, and `with_fault`
+/// loads the scenario in which the named part fails.
+fn list_failures(
+    request: &FailoverRequest<'_>,
+    baselines: &[LoadedScenario],
+    with_fault: &dyn Fn(&str) -> Result<LoadedScenario, ScenarioError>,
+) -> Result<Vec<Failure>, String> {
+    let scenario = &baselines[0].scenario;
+    let applies = |failure: &Failure| baselines.iter().any(|it| failure.applies_to(&it.scenario));
+    let mut singles = Vec::<Failure>::new();
+    for name in request.parts {
+        let invalid = |message: &str| format!("--part {name}: {message}");
+        if !name.chars().all(|it| it.is_ascii_alphanumeric() || "._-".contains(it)) {
+            return Err(invalid("there is no such part; name one as in `[[faults]]`"));
+        }
+        let loaded = with_fault(name).map_err(|error| {
+            // The message starts with the `--set` option, which the user did not write.
+            let message = error.to_string();
+            invalid(message.split_once("}]: ").map_or(&message, |(_, problem)| problem))
+        })?;
+        let parts = loaded.scenario.faults.iter().map(|fault| fault.part).collect();
+        let failure = Failure::new(name.clone(), parts, scenario);
+        if !applies(&failure) {
+            return Err(invalid("only the policy `shared-queue` has a queue"));
+        }
+        if singles.iter().all(|it| it.names != failure.names) {
+            singles.push(failure);
+        }
+    }
+    if request.parts.is_empty() {
+        singles = failures::of_every_part(scenario);
+        singles.retain(applies);
+    }
+    let pairs = if request.tries_pairs { failures::pairs_of(&singles) } else { Vec::new() };
+    singles.extend(pairs);
+    Ok(if request.parts.is_empty() {
+        failures::merge_identical(singles, baselines)
+    } else {
+        singles
+    })
+}

@@ -1,0 +1,108 @@
+//! Lists the failures to try, with one representative for each set of identical ones.
+
+use std::collections::BTreeMap;
+
+use crate::record::failover::DOMAIN_KIND;
+use crate::scenario::{LoadedScenario, NetworkGraph, Part, Scenario};
+
+const PAIR: &str = "pair";
+
+/// Parts that fail together.
+#[derive(Clone, Debug)]
+pub(super) struct Failure {
+    /// One name as in `[[faults]]`, or two for a pair.
+    pub(super) names: Vec<String>,
+    pub(super) kind: &'static str,
+    pub(super) parts: Vec<Part>,
+    /// The `names` of the identical failures that this one stands for.
+    pub(super) identical: Vec<Vec<String>>,
+}
+
+impl Failure {
+    /// Creates the failure of `parts`, which `[[faults]]` calls `name`.
+    pub(super) fn new(name: String, parts: Vec<Part>, scenario: &Scenario) -> Self {
+        let kind = match parts[..] {
+            [part] if scenario.component(part).path() == name => match part {
+                Part::Server(id) if id == scenario.queue_id() => "shared queue",
+                Part::Storage(_) => "disk",
+                Part::Unit(_) => "fax unit",
+                _ => part.noun(),
+            },
+            _ => DOMAIN_KIND,
+        };
+        Self { names: vec![name], kind, parts, identical: Vec::new() }
+    }
+
+    /// Returns whether the failure can occur under the scenario's policy.
+    pub(super) fn applies_to(&self, scenario: &Scenario) -> bool {
+        let is_queue = |part: &Part| part.server() == Some(scenario.queue_id());
+        let has_queue = scenario.rules_of(scenario.rules).is_some_and(|it| it.have_queue());
+        has_queue || self.kind == DOMAIN_KIND || !self.parts.iter().any(is_queue)
+    }
+
+    /// Returns whether `other` takes nothing out of service that this failure leaves working.
+    fn covers(&self, other: &Self) -> bool {
+        other.parts.iter().all(|&part| {
+            let is_in_failed_server =
+                matches!(part, Part::Unit(id) if self.parts.contains(&Part::Server(id)));
+            is_in_failed_server || self.parts.contains(&part)
+        })
+    }
+}
+
+/// Returns the failure of each server, disk, fax unit, trunk, LAN, bridge and failure domain, and
+/// those of the shared queue.
+pub(super) fn of_every_part(scenario: &Scenario) -> Vec<Failure> {
+    let servers = (0..scenario.servers.len()).flat_map(|index| {
+        [Part::Server(index.into()), Part::Storage(index.into()), Part::Unit(index.into())]
+    });
+    let parts = servers
+        .chain([Part::Server(scenario.queue_id()), Part::Storage(scenario.queue_id())])
+        .chain((0..scenario.trunks.len()).map(|index| Part::Trunk(index.into())))
+        .chain((0..scenario.lans.len()).map(|index| Part::Lan(index.into())))
+        .chain((0..scenario.bridges.len()).map(|index| Part::Bridge(index.into())));
+    let single = |part| Failure::new(scenario.component(part).path(), vec![part], scenario);
+    let domains = scenario.failure_domains().iter();
+    let domains = domains.map(|it| Failure::new(it.name.clone(), it.parts.clone(), scenario));
+    parts.map(single).chain(domains).collect()
+}
+
+/// Returns all pairs of `singles` that are more than either of their members.
+pub(super) fn pairs_of(singles: &[Failure]) -> Vec<Failure> {
+    let mut pairs = Vec::new();
+    for (index, first) in singles.iter().enumerate() {
+        for second in
+            singles[index + 1..].iter().filter(|it| !first.covers(it) && !it.covers(first))
+        {
+            pairs.push(Failure {
+                names: [&first.names[..], &second.names].concat(),
+                kind: PAIR,
+                parts: [&first.parts[..], &second.parts].concat(),
+                identical: Vec::new(),
+            });
+        }
+    }
+    pairs
+}
+
+/// Keeps the first of each set of failures that are identical in all of `scenarios`, of which there
+/// is one for each policy.
+pub(super) fn merge_identical(
+    failures: Vec<Failure>,
+    scenarios: &[LoadedScenario],
+) -> Vec<Failure> {
+    let graphs: Vec<_> = scenarios.iter().map(|it| (NetworkGraph::new(it), &it.scenario)).collect();
+    let (mut distinct, mut indices) = (Vec::<Failure>::new(), BTreeMap::new());
+    for failure in failures {
+        let describe = |(graph, scenario): &(NetworkGraph, &Scenario)| {
+            graph.describe_failure(&failure.parts, scenario)
+        };
+        let description: Vec<_> = graphs.iter().flat_map(describe).collect();
+        let index = *indices.entry((failure.kind, description)).or_insert(distinct.len());
+        match distinct.get_mut(index) {
+            Some(representative) => representative.identical.push(failure.names),
+            None => distinct.push(failure),
+        }
+    }
+    distinct
+}

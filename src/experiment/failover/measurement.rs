@@ -1,0 +1,250 @@
+//! Measures one run as a row of numbers, which a study's journal can store, and summarises the rows
+//! of many runs.
+
+use crate::experiment::criteria::{Criteria, Period, Targets};
+use crate::experiment::sampling::SequentialTest;
+use crate::experiment::sizing::Search;
+use crate::record::capacity::{ServiceTarget, TargetResult};
+use crate::record::causes::LatencyBreakdown;
+use crate::record::events::{Annotation, AnnotationKind, Direction};
+use crate::record::failover::{HarmEstimates, Impact};
+use crate::record::findings::HarmKind;
+use crate::record::service::is_unrecovered;
+use crate::record::sizing::TargetVerdict;
+use crate::record::window::{Window, WindowedMetric};
+use crate::scenario::Scenario;
+use crate::simulation::{self, Observer, Settlement, TraceEvent, classify_harm};
+use crate::statistics::interval::{self, DEFAULT_CONFIDENCE, MeanEstimate};
+use crate::units::{Span, Time};
+
+/// The values of one run: the probes of the criteria, the counts of harmed faxes in the order of
+/// [`HarmEstimates::NAMES`], and the backlog over time.
+pub(crate) type RunValues = Vec<Option<f64>>;
+
+/// The number of intervals in which the backlog is averaged.
+const BACKLOG_INTERVALS: usize = 288;
+
+/// Service counts as stopped for the whole outage if it is down for at least this fraction of it.
+/// The difference from 1 allows for rounding.
+const WHOLE_OUTAGE: f64 = 1.0 - 1e-9;
+
+/// The definition of [`RunValues`].
+#[derive(Debug)]
+pub(super) struct Measurement {
+    pub(super) criteria: Criteria,
+    outage: Window,
+    /// The indices of the probes for outgoing, incoming and any traffic.
+    downtime_probes: [usize; 3],
+    availability_probe: usize,
+    backlog_probe: usize,
+    recovery_probe: usize,
+}
+
+impl Measurement {
+    pub(super) fn new(scenario: &Scenario, targets: &Targets, outage: Window) -> Self {
+        let mut criteria = Criteria::new(scenario, targets, Period::Outage(outage));
+        let availability_probe = criteria.ensure_probe("availability.weighted", Some(outage));
+        let aftermath = Window { from: outage.from, until: scenario.measured_window().until };
+        let mut probe = |metric| criteria.ensure_probe(metric, Some(aftermath));
+        let downtime_probes =
+            ["outgoing.downtime", "incoming.downtime", "downtime.max"].map(&mut probe);
+        let [backlog_probe, recovery_probe] = ["backlog.max", "recovery_time"].map(probe);
+        Self {
+            criteria,
+            outage,
+            downtime_probes,
+            availability_probe,
+            backlog_probe,
+            recovery_probe,
+        }
+    }
+
+    /// Returns the name of each value.
+    pub(super) fn names(&self) -> Vec<String> {
+        let probes = self.criteria.probes.iter().map(WindowedMetric::name);
+        let counts = HarmEstimates::NAMES.iter().map(|name| format!("faxes:{name}"));
+        let backlog = (1..=BACKLOG_INTERVALS).map(|number| format!("backlog:{number}"));
+        probes.chain(counts).chain(backlog).collect()
+    }
+
+    /// Runs `scenario` with `seed`. Returns `None` if `should_continue` cancels the run.
+    pub(super) fn run(
+        &self,
+        scenario: &Scenario,
+        seed: u32,
+        should_continue: &mut dyn FnMut() -> bool,
+    ) -> Option<RunValues> {
+        let probes = &self.criteria.probes;
+        let mut scenario = Scenario { seed: seed.into(), ..scenario.clone() };
+        // A run has a metric with a parameter, such as `within(10 min)`, only if it is listed here.
+        scenario.study.metrics = Some(probes.iter().map(|it| it.metric.clone()).collect());
+        let mut observer = HarmObserver {
+            late_after: scenario.late_after,
+            counts: [0; 5],
+            backlog: BacklogSeries::new(scenario.measured_window()),
+        };
+        let mut values = simulation::measure_probes(
+            &scenario,
+            probes,
+            Some(self.outage),
+            &mut observer,
+            &mut |_| should_continue(),
+        )?;
+        values.extend(observer.counts.map(|count| Some(f64::from(count))));
+        values.extend(observer.backlog.finish().into_iter().map(Some));
+        Some(values)
+    }
+
+    /// Summarises `runs`. If `baseline` is given, counts are the differences from its runs, which
+    /// have the same seeds.
+    pub(super) fn summarise(&self, runs: &[RunValues], baseline: Option<&[RunValues]>) -> Impact {
+        let column = |index: usize| runs.iter().map(move |run| run[index].unwrap_or(0.0));
+        let average = |index: usize| column(index).sum::<f64>() / runs.len() as f64;
+        let first_count = self.criteria.probes.len();
+        let [missed, late, lost, duplicated, unfinished] = std::array::from_fn(|count| {
+            let index = first_count + count;
+            let paired = |run: usize| baseline.and_then(|it| it[run][index]).unwrap_or(0.0);
+            estimate(&mut column(index).enumerate().map(|(run, value)| value - paired(run)))
+        });
+        let downtimes = self.downtime_probes.map(average);
+        let is_stopped =
+            downtimes.map(|it| it >= WHOLE_OUTAGE * self.outage.length().as_secs_f64());
+        let stopped = match is_stopped {
+            [true, true, _] => vec![Direction::Outgoing, Direction::Incoming],
+            [true, false, _] => vec![Direction::Outgoing],
+            [false, true, _] => vec![Direction::Incoming],
+            [false, false, true] => vec![Direction::Internal],
+            [false, false, false] => Vec::new(),
+        };
+        let uncleared_runs = column(self.recovery_probe).filter(|it| is_unrecovered(*it)).count();
+        let first_interval = first_count + HarmEstimates::NAMES.len();
+        Impact {
+            faxes: HarmEstimates { missed, late, lost, duplicated, unfinished },
+            stopped,
+            service_stop: downtimes[2],
+            cut_off: runs[0][self.availability_probe].map_or(0.0, |available| 1.0 - available),
+            peak_backlog: estimate(&mut column(self.backlog_probe)),
+            recovery: (uncleared_runs == 0).then(|| estimate(&mut column(self.recovery_probe))),
+            uncleared_runs: uncleared_runs as u32,
+            backlog: (first_interval..first_interval + BACKLOG_INTERVALS).map(average).collect(),
+            targets: self.judge(runs),
+        }
+    }
+
+    /// Evaluates the targets on `runs`, to which no more will be added.
+    fn judge(&self, runs: &[RunValues]) -> Vec<TargetResult> {
+        let count = runs.len() as u32;
+        let (mut test, search) = (SequentialTest::new(&self.criteria, 1), self.search(count));
+        let Ok(()) = test.extend::<std::convert::Infallible>(&[0], count, &mut |requested| {
+            Ok(requested.iter().map(|&(_, seed)| runs[seed as usize - 1].clone()).collect())
+        });
+        test.update_verdicts(&search);
+        self.target_results(&test, &search)
+    }
+
+    /// Returns the rule for testing one scenario with at most `max_runs` runs.
+    pub(super) fn search(&self, max_runs: u32) -> Search {
+        Search::new(1, max_runs).with_checks(self.criteria.checks.len().max(1))
+    }
+
+    /// Returns the result of each target in its worst window.
+    pub(super) fn target_results(
+        &self,
+        test: &SequentialTest<'_, RunValues>,
+        search: &Search,
+    ) -> Vec<TargetResult> {
+        let results = self.criteria.claims.iter().enumerate().map(|(index, claim)| {
+            let check = test.worst_for_target(index).map(|(_, check)| check);
+            let probe = check.map(|check| self.criteria.probe_of(check));
+            let moments = check.map(|check| test.moments(0, check));
+            TargetResult {
+                target: ServiceTarget {
+                    metric: claim.measure.clone(),
+                    unit: claim.unit,
+                    is_upper_bound: claim.is_upper_bound(),
+                    limit: claim.limit,
+                    text: format!("{} {}", claim.comparison, claim.limit_text),
+                },
+                applies: check.is_some(),
+                mean: moments.and_then(|it| interval::mean_from_moments(&it, DEFAULT_CONFIDENCE)),
+                verdict: check.map_or(TargetVerdict::Undecided, |check| test.verdict_of(0, check)),
+                margin: check.and_then(|check| test.margin(0, check, search)),
+                metric: probe.map_or(&claim.measure, |probe| &probe.metric).clone(),
+                window: probe.and_then(|probe| probe.window),
+                failed_part: None,
+            }
+        });
+        results.collect()
+    }
+}
+
+fn estimate(values: &mut dyn Iterator<Item = f64>) -> MeanEstimate {
+    interval::mean_from_moments(&values.collect(), DEFAULT_CONFIDENCE).expect("there are runs")
+}
+
+/// Counts the harmed faxes of the whole run, whatever the cause, and records the backlog.
+struct HarmObserver {
+    late_after: Span,
+    /// In the order of [`HarmEstimates::NAMES`].
+    counts: [u32; 5],
+    backlog: BacklogSeries,
+}
+
+impl Observer for HarmObserver {
+    fn see(&mut self, _: Time, _: &TraceEvent) {}
+
+    fn needs_heartbeats_in_order(&self) -> bool {
+        false
+    }
+
+    fn annotate(&mut self, now: Time, annotation: &Annotation) {
+        let [.., duplicated, _] = &mut self.counts;
+        match annotation.0 {
+            AnnotationKind::Duplicate { is_result_only: false, .. } => *duplicated += 1,
+            AnnotationKind::Backlog(level) => self.backlog.set(now, level),
+            _ => {}
+        }
+    }
+
+    fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
+        let harm = classify_harm(job, breakdown, self.late_after).map(|(kind, _)| kind);
+        let [missed, late, lost, _, unfinished] = &mut self.counts;
+        *missed += u32::from(matches!(harm, Some(HarmKind::Failed | HarmKind::Lost)));
+        *late += u32::from(harm == Some(HarmKind::Late));
+        *lost += u32::from(harm == Some(HarmKind::Lost));
+        *unfinished += u32::from(job.outcome.is_none());
+    }
+}
+
+/// The mean backlog in equal intervals of a window.
+struct BacklogSeries {
+    window: Window,
+    level: u64,
+    /// The time of the last change, in intervals since the start of the window.
+    position: f64,
+    means: Vec<f64>,
+}
+
+impl BacklogSeries {
+    fn new(window: Window) -> Self {
+        Self { window, level: 0, position: 0.0, means: vec![0.0; BACKLOG_INTERVALS] }
+    }
+
+    fn set(&mut self, now: Time, level: u64) {
+        let elapsed = now.clamp(self.window.from, self.window.until).since(self.window.from);
+        let position =
+            elapsed.as_secs_f64() / self.window.length().as_secs_f64() * BACKLOG_INTERVALS as f64;
+        while self.position < position {
+            let step_end = position.min(self.position.floor() + 1.0);
+            self.means[self.position as usize] += self.level as f64 * (step_end - self.position);
+            self.position = step_end;
+        }
+        self.level = level;
+    }
+
+    /// Returns the means, rounded to keep the journal short.
+    fn finish(mut self) -> Vec<f64> {
+        self.set(self.window.until, 0);
+        self.means.iter().map(|mean| (mean * 100.0).round() / 100.0).collect()
+    }
+}

@@ -1,0 +1,203 @@
+//! Proposes the obvious changes to a design that may reduce the harm of a failure, as `--set`
+//! options. Runs decide whether they do.
+
+use super::failures::Failure;
+use crate::scenario::{LoadedScenario, Part, Scenario};
+
+const FAILOVER: &str = "failover=true";
+const HARDENED: &str = "rules=hardened";
+
+/// A change to the design.
+#[derive(Clone, Debug)]
+pub(super) struct Remedy {
+    pub(super) description: String,
+    pub(super) set: Vec<String>,
+}
+
+impl Remedy {
+    fn new(description: &str, set: Vec<String>) -> Self {
+        Self { description: description.to_owned(), set }
+    }
+
+    /// Adds failover if it is off, because the change is of little use without it.
+    fn with_failover(mut self, scenario: &Scenario) -> Self {
+        if !scenario.failover {
+            self.description += ", with failover";
+            self.set.insert(0, FAILOVER.to_owned());
+        }
+        self
+    }
+}
+
+/// Returns the remedies that can affect `failure`.
+pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure) -> Vec<Remedy> {
+    let (scenario, parts) = (&loaded.scenario, &failure.parts);
+    let is_failed = |index: &usize| parts.iter().any(|it| it.server() == Some((*index).into()));
+    let servers: Vec<_> = (0..scenario.servers.len()).filter(is_failed).collect();
+    let is_failed = |index: &usize| parts.contains(&Part::Trunk((*index).into()));
+    let trunks: Vec<_> = (0..scenario.trunks.len()).filter(is_failed).collect();
+    let has_survivors = scenario.servers.len() > servers.len().max(1);
+    // A server with a failed disk keeps its callers and clients, so they reach no other server.
+    let can_fail_over = servers.iter().any(|&index| {
+        parts.contains(&Part::Server(index.into())) || parts.contains(&Part::Unit(index.into()))
+    });
+    let has_route = |index: usize| {
+        let mut own_trunks = scenario.trunks_of(index.into()).peekable();
+        own_trunks.peek().is_none() || own_trunks.any(|it| !trunks.contains(&it.index()))
+    };
+    let mut remedies = Vec::new();
+    if has_survivors && (0..scenario.servers.len()).any(has_route) {
+        remedies.extend(policy_changes(scenario, parts));
+    }
+    if can_fail_over {
+        remedies.extend(has_survivors.then(|| more_lines(loaded, &servers, failure)));
+        remedies.push(one_more_server(loaded, servers[0]));
+        remedies = remedies.into_iter().map(|it| it.with_failover(scenario)).collect();
+        if has_survivors && !scenario.failover {
+            remedies.insert(0, Remedy::new("failover", vec![FAILOVER.to_owned()]));
+        }
+    } else if let (Some(&server), false) = (servers.first(), has_survivors) {
+        let mut remedy = one_more_server(loaded, server);
+        remedy.description += ", with the policy hardened";
+        remedy.set.push(HARDENED.to_owned());
+        remedies.push(remedy);
+    }
+    if let Some(&trunk) = trunks.first() {
+        let copy = copy_option(loaded, "trunks", &scenario.trunks[trunk].name, "backup", &[]);
+        let description = if scenario.trunks.len() == 1 { "a second" } else { "one more" };
+        remedies.push(Remedy::new(&format!("{description} trunk"), vec![copy]));
+        remedies.extend(more_channels(scenario, &trunks));
+    }
+    for part in parts {
+        if let Part::Bridge(_) = part {
+            let copy = copy_option(loaded, "bridges", part.owner(scenario), "backup", &[]);
+            remedies.push(Remedy::new("a second bridge", vec![copy]));
+        }
+    }
+    remedies
+}
+
+/// Returns the change to `hardened`, and to a second copy if stored faxes are at risk.
+fn policy_changes(scenario: &Scenario, parts: &[Part]) -> Vec<Remedy> {
+    let is_hardened = scenario.rules.split('/').next() == Some("hardened");
+    let policy = Vec::from_iter((!is_hardened).then(|| HARDENED.to_owned()));
+    let mut remedies = Vec::new();
+    if !is_hardened {
+        remedies.push(Remedy::new("the policy hardened", policy.clone()));
+    }
+    let has_one_copy = scenario.rules_of("hardened").is_some_and(|it| it.assumptions().copies < 2);
+    let holds_faxes = |part: &Part| matches!(part, Part::Server(id) | Part::Storage(id) if *id != scenario.queue_id());
+    if has_one_copy && parts.iter().any(holds_faxes) {
+        let set = policy.into_iter().chain(["settings.hardened.copies=2".to_owned()]).collect();
+        remedies.push(Remedy::new("a second copy", set));
+    }
+    remedies
+}
+
+/// Divides the lines of the `failed` servers among the others. The failed ones get more lines too
+/// if they stand for identical ones, since any of these may be a survivor.
+fn more_lines(loaded: &LoadedScenario, failed: &[usize], failure: &Failure) -> Remedy {
+    let servers = &loaded.scenario.servers;
+    let lost_lines: u32 = failed.iter().map(|&index| servers[index].lines).sum();
+    let extra = lost_lines.div_ceil((servers.len() - failed.len()) as u32);
+    let grows = |index: &usize| !failed.contains(index) || !failure.identical.is_empty();
+    let mut set = Vec::new();
+    for server in (0..servers.len()).filter(grows).map(|index| &servers[index]) {
+        let option = |name: &str| format!("{name}.lines={}", server.lines + extra);
+        // A member with lines of its own would not inherit the group's.
+        let group = loaded.server_group(&server.name).filter(|&(group, _)| {
+            !failure.identical.is_empty() && !loaded.has_member_tables(group)
+        });
+        let option = option(group.map_or(&server.name, |(group, _)| group));
+        if !set.contains(&option) {
+            set.push(option);
+        }
+    }
+    let noun = if extra == 1 { "line" } else { "lines" };
+    Remedy::new(&format!("{extra} more {noun} on each survivor"), set)
+}
+
+/// Divides the channels of the `failed` trunks among the others, if there are any.
+fn more_channels(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
+    let trunks = &scenario.trunks;
+    let survivors: Vec<_> = (0..trunks.len()).filter(|index| !failed.contains(index)).collect();
+    if survivors.is_empty() {
+        return None;
+    }
+    let lost_channels: u32 = failed.iter().map(|&index| trunks[index].channels).sum();
+    let extra = lost_channels.div_ceil(survivors.len() as u32);
+    let option = |&index: &usize| {
+        format!("{}.channels={}", trunks[index].name, trunks[index].channels + extra)
+    };
+    let noun = if extra == 1 { "channel" } else { "channels" };
+    let description = format!("{extra} more {noun} on each other trunk");
+    Some(Remedy::new(&description, survivors.iter().map(option).collect()))
+}
+
+/// Adds a server like the one at `index`: to its group, or else as a copy without clients that
+/// joins its hunt groups, trunks and peers.
+fn one_more_server(loaded: &LoadedScenario, index: usize) -> Remedy {
+    const DESCRIPTION: &str = "one more server";
+    let scenario = &loaded.scenario;
+    let server = &scenario.servers[index];
+    if let Some((group, count)) = loaded.server_group(&server.name) {
+        return Remedy::new(DESCRIPTION, vec![format!("{group}.count={}", count + 1)]);
+    }
+    let (spare, id) = (loaded.unused_name("spare"), index.into());
+    let mut set = vec![copy_option(loaded, "servers", &server.name, "spare", &["peers", "proxy"])];
+    let list = |names: &mut dyn Iterator<Item = String>| {
+        format!("['{}']", names.collect::<Vec<_>>().join("','"))
+    };
+    let mut append = |path: String, names: &mut dyn Iterator<Item = String>| {
+        set.push(format!("{path}={}", list(&mut names.chain([spare.clone()]))));
+    };
+    for group in &scenario.hunt_groups {
+        if group.servers.iter().any(|it| it.id() == id) {
+            let path = format!("{}.servers", group.name);
+            append(path, &mut group.servers.iter().map(ToString::to_string));
+        }
+    }
+    for trunk in scenario.trunks_of(id).map(|trunk| &scenario.trunks[trunk.index()]) {
+        if let Some(users) = &trunk.servers {
+            append(format!("{}.servers", trunk.name), &mut users.iter().map(ToString::to_string));
+        }
+    }
+    // The copy's peers are all other servers, and some policies need peers to be mutual.
+    for other in &scenario.servers {
+        if let Some(peers) = &other.peers {
+            append(format!("{}.peers", other.name), &mut peers.iter().map(ToString::to_string));
+        }
+    }
+    for (name, balancer) in scenario.load_balancers() {
+        let position = balancer.servers.iter().position(|it| *it == id);
+        if let (Some(weights), Some(position)) = (&balancer.weights, position) {
+            set.push(format!(
+                "{name}.weights={:?}",
+                [&weights[..], &weights[position..=position]].concat()
+            ));
+        }
+    }
+    // The default for a client's server is the only one, which will no longer exist.
+    if scenario.servers.len() == 1 {
+        let clients = loaded.clients_with_default_server();
+        set.extend(clients.iter().map(|client| format!("{client}.server={}", server.name)));
+    }
+    Remedy::new(DESCRIPTION, set)
+}
+
+/// Returns the option that adds a copy of the entity `original` to `section`, without the keys
+/// `omitted`. The copy is called `name` if that is free.
+fn copy_option(
+    loaded: &LoadedScenario,
+    section: &str,
+    original: &str,
+    name: &str,
+    omitted: &[&str],
+) -> String {
+    let keys = loaded.entity_keys(section, original).into_iter();
+    let keys = keys.filter(|(key, _)| !omitted.contains(&key.as_str()));
+    // Single quotes survive inside the double quotes that every shell accepts.
+    let keys: Vec<_> =
+        keys.map(|(key, value)| format!("{key}={}", value.replace('"', "'"))).collect();
+    format!("{section}.{}={{{}}}", loaded.unused_name(name), keys.join(","))
+}

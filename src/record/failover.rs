@@ -1,0 +1,201 @@
+//! The findings of a contingency analysis (`faxsim failover`): the impact of each failure, and of
+//! the remedies for the worst ones.
+
+use super::capacity::TargetResult;
+use super::events::Direction;
+use super::sizing::TargetVerdict;
+use super::window::Window;
+use crate::statistics::interval::MeanEstimate;
+use crate::units::Span;
+
+/// The [kind](FailureFinding::kind) of a named group of parts that fail together.
+pub(crate) const DOMAIN_KIND: &str = "failure domain";
+
+/// The findings for all policies.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct FailoverFindings {
+    /// The time for which each part is down.
+    pub(crate) outage: Window,
+    /// The part of each run in which faxes are counted.
+    pub(crate) measured: Window,
+    /// The start of a run, as an offset from Monday 00:00.
+    pub(crate) start: Span,
+    pub(crate) late_after: Span,
+    /// Whether only the parts that the user named were tried.
+    pub(crate) has_chosen_parts: bool,
+    /// The number of runs behind each figure.
+    pub(crate) replications: u32,
+    /// The number of runs in all.
+    pub(crate) runs: usize,
+    /// One entry for each policy. Only the first has remedies.
+    pub(crate) policies: Vec<PolicyFindings>,
+    /// Reasons to doubt the scenario.
+    pub(crate) caveats: Vec<String>,
+}
+
+impl FailoverFindings {
+    /// Returns the findings for the first policy, which reports show in detail.
+    pub(crate) fn main(&self) -> &PolicyFindings {
+        &self.policies[0]
+    }
+
+    /// Returns the worst verdict under any policy, with or without a failure. `None` if no target
+    /// concerns the traffic during the outage.
+    pub(crate) fn verdict(&self) -> Option<TargetVerdict> {
+        let impacts = self.policies.iter().flat_map(|policy| {
+            policy.failures.iter().map(|failure| &failure.impact).chain([&policy.baseline])
+        });
+        worst_verdict(&mut impacts.filter_map(Impact::verdict))
+    }
+}
+
+/// The findings for one policy.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct PolicyFindings {
+    /// The policy's canonical name.
+    pub(crate) policy: &'static str,
+    /// The runs without a failure. Their counts are totals.
+    pub(crate) baseline: Impact,
+    /// Worst first.
+    pub(crate) failures: Vec<FailureFinding>,
+}
+
+impl PolicyFindings {
+    /// Returns the failures of single parts that stop service.
+    pub(crate) fn single_points(&self) -> impl Iterator<Item = &FailureFinding> {
+        self.failures.iter().filter(|it| !it.is_pair() && it.impact.stops_service())
+    }
+}
+
+/// The impact of one failure.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct FailureFinding {
+    /// The part that fails, or the two of a pair, named as in `[[faults]]`.
+    pub(crate) parts: Vec<String>,
+    /// The kind of part, such as "server" or "disk".
+    pub(crate) kind: &'static str,
+    /// Whether a disk is among the failed parts.
+    pub(crate) loses_data: bool,
+    /// The `parts` of the identical failures that this one stands for.
+    pub(crate) identical: Vec<Vec<String>>,
+    /// Counts are in addition to those without the failure.
+    pub(crate) impact: Impact,
+    /// The `--set` options that give the scenario with this failure.
+    pub(crate) replay: Vec<String>,
+    /// Best first. `None` unless the failure is among the worst.
+    pub(crate) remedies: Option<Vec<RemedyFinding>>,
+}
+
+impl FailureFinding {
+    pub(crate) fn name(&self) -> String {
+        failure_name(&self.parts)
+    }
+
+    pub(crate) const fn is_pair(&self) -> bool {
+        self.parts.len() > 1
+    }
+
+    /// Returns the names of this failure and of those that it stands for.
+    pub(crate) fn all_names(&self) -> impl Iterator<Item = String> {
+        std::iter::once(&self.parts).chain(&self.identical).map(|parts| failure_name(parts))
+    }
+}
+
+/// Returns the name of the failure of `parts`, such as "fax1" or "fax1 + trunk".
+pub(crate) fn failure_name(parts: &[String]) -> String {
+    parts.join(" + ")
+}
+
+/// The impact of a failure on a changed design.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct RemedyFinding {
+    /// A description such as "a second trunk".
+    pub(crate) description: String,
+    /// The `--set` options that apply the remedy.
+    pub(crate) set: Vec<String>,
+    /// Counts are in addition to those of the changed design without the failure.
+    pub(crate) impact: Impact,
+    /// The faxes that the changed design misses without the failure.
+    pub(crate) missed_without_failure: MeanEstimate,
+}
+
+/// Mean numbers of faxes per run.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct HarmEstimates {
+    /// Faxes that never arrive: rejected, failed or lost.
+    pub(crate) missed: MeanEstimate,
+    pub(crate) late: MeanEstimate,
+    /// The missed faxes that a server had accepted, and whose sender is not told.
+    pub(crate) lost: MeanEstimate,
+    pub(crate) duplicated: MeanEstimate,
+    /// Faxes that are under way or unread when the run ends, and may yet be missed.
+    pub(crate) unfinished: MeanEstimate,
+}
+
+impl HarmEstimates {
+    /// The names of the estimates in tables and JSON, in the order of [`Self::all`].
+    pub(crate) const NAMES: [&str; 5] = ["missed", "late", "lost", "duplicated", "unfinished"];
+
+    pub(crate) const fn all(&self) -> [MeanEstimate; 5] {
+        [self.missed, self.late, self.lost, self.duplicated, self.unfinished]
+    }
+}
+
+/// The figures of one scenario, averaged over its runs.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Impact {
+    pub(crate) faxes: HarmEstimates,
+    /// The directions in which no fax gets through for the whole outage.
+    pub(crate) stopped: Vec<Direction>,
+    /// The seconds for which no fax of some direction gets through.
+    pub(crate) service_stop: f64,
+    /// The fraction of the traffic that cannot get through, averaged over the outage.
+    pub(crate) cut_off: f64,
+    pub(crate) peak_backlog: MeanEstimate,
+    /// The seconds from the repair until the backlog is back to normal. `None` if any run ends
+    /// before that, because a mean of the other runs would be too low.
+    pub(crate) recovery: Option<MeanEstimate>,
+    /// The number of runs that end before the backlog has cleared.
+    pub(crate) uncleared_runs: u32,
+    /// The mean backlog in equal intervals of [`FailoverFindings::measured`].
+    pub(crate) backlog: Vec<f64>,
+    pub(crate) targets: Vec<TargetResult>,
+}
+
+impl Impact {
+    pub(crate) const fn stops_service(&self) -> bool {
+        !self.stopped.is_empty()
+    }
+
+    /// Returns whether the failure cuts off traffic, or significantly raises a count.
+    pub(crate) fn is_harmful(&self) -> bool {
+        self.service_stop > 0.0 || self.cut_off > 0.0 || self.faxes.all().iter().any(is_above_zero)
+    }
+
+    /// Returns the worst verdict, or `None` if no target concerns the traffic during the outage.
+    pub(crate) fn verdict(&self) -> Option<TargetVerdict> {
+        worst_verdict(&mut self.targets.iter().filter(|it| it.applies).map(|it| it.verdict))
+    }
+
+    /// Orders impacts from the mildest to the worst.
+    pub(crate) fn compare(&self, other: &Self) -> std::cmp::Ordering {
+        let key = |Self { faxes, service_stop, peak_backlog, .. }: &Self| {
+            let counts = [faxes.missed, faxes.unfinished, faxes.late, faxes.duplicated];
+            (counts.map(|count| count.value), *service_stop, peak_backlog.value)
+        };
+        key(self).partial_cmp(&key(other)).expect("means of counts are numbers")
+    }
+}
+
+/// Returns whether the whole confidence interval of `mean` is above zero.
+pub(crate) fn is_above_zero(mean: &MeanEstimate) -> bool {
+    mean.interval.is_some_and(|interval| interval.low > 0.0)
+}
+
+fn worst_verdict(verdicts: &mut dyn Iterator<Item = TargetVerdict>) -> Option<TargetVerdict> {
+    verdicts.min_by_key(|verdict| match verdict {
+        TargetVerdict::No => 0,
+        TargetVerdict::Undecided => 1,
+        TargetVerdict::Yes => 2,
+    })
+}

@@ -1,0 +1,199 @@
+//! Phrases the findings of `faxsim failover`, for both the console and the HTML page.
+//!
+//! - `tables` has the cells of the tables, and `terminal` lays them out as text.
+//! - `csv` writes the data behind the page.
+
+pub(crate) mod csv;
+pub(super) mod tables;
+mod terminal;
+
+pub(crate) use self::terminal::render_text;
+use super::capacity::{RunClock, TargetLabels};
+use super::format::{self, join_with_and, shell_quote};
+use crate::record::events::Direction;
+use crate::record::failover::{
+    FailoverFindings, FailureFinding, Impact, PolicyFindings, failure_name, is_above_zero,
+};
+use crate::record::sizing::TargetVerdict;
+
+/// Longer lists of names end in "and N more".
+pub(super) const MAX_LISTED: usize = 8;
+
+/// Joins `names` as in "a, b and c", shortening a list of more than `limit`.
+pub(super) fn list(mut names: Vec<String>, limit: usize) -> String {
+    if names.len() > limit {
+        let omitted = names.split_off(limit - 1).len();
+        names.push(format!("{omitted} more"));
+    }
+    join_with_and(&names)
+}
+
+/// Returns the first sentence, which names the single points of failure.
+pub(super) fn single_point_sentence(findings: &FailoverFindings) -> String {
+    let names_under = |policy: &PolicyFindings| {
+        let mut names: Vec<_> =
+            policy.single_points().flat_map(FailureFinding::all_names).collect();
+        if findings.policies.len() > 1 {
+            // The ranking differs between policies.
+            names.sort_unstable();
+        }
+        names
+    };
+    let names = names_under(findings.main());
+    if findings.policies.iter().any(|policy| names_under(policy) != names) {
+        let clause = |policy: &PolicyFindings| {
+            let names = names_under(policy);
+            let names = if names.is_empty() { "none".to_owned() } else { join_with_and(&names) };
+            format!("{names} under {}", format::policy_name(policy.policy))
+        };
+        let clauses: Vec<_> = findings.policies.iter().map(clause).collect();
+        return format!("Single points of failure: {}.", clauses.join("; "));
+    }
+    let scope = if findings.has_chosen_parts { " among the parts tried" } else { "" };
+    match &names[..] {
+        [] => format!("There is no single point of failure{scope}."),
+        [name] => format!("{name} is a single point of failure."),
+        _ => format!("{} are single points of failure.", join_with_and(&names)),
+    }
+}
+
+/// Returns the sentences on the worst failure, on pairs that stop service, and on the targets.
+pub(super) fn summary(findings: &FailoverFindings) -> Vec<String> {
+    let main = findings.main();
+    let under = match findings.policies.len() {
+        1 => String::new(),
+        _ => format!(" under {}", format::policy_name(main.policy)),
+    };
+    let mut sentences = vec![match main.failures.iter().find(|it| it.impact.is_harmful()) {
+        Some(worst) => {
+            format!(
+                "The worst failure{under} is {}: {}.",
+                worst.name(),
+                describe_harm(&worst.impact)
+            )
+        }
+        None => format!("No failure does significant harm{under}."),
+    }];
+    let single_points: Vec<_> = main.single_points().flat_map(FailureFinding::all_names).collect();
+    let fatal_pairs = main.failures.iter().filter(|it| it.is_pair() && it.impact.stops_service());
+    let fatal_pairs =
+        fatal_pairs.filter(|it| it.parts.iter().all(|it| !single_points.contains(it)));
+    let fatal_pairs: Vec<_> = fatal_pairs.flat_map(FailureFinding::all_names).collect();
+    if !fatal_pairs.is_empty() {
+        let pairs = list(fatal_pairs, MAX_LISTED);
+        sentences.push(format!("Pairs that stop service only together{under}: {pairs}."));
+    }
+    let with_verdict = |verdict| {
+        let failures = main.failures.iter().filter(|it| it.impact.verdict() == Some(verdict));
+        failures.flat_map(FailureFinding::all_names).collect::<Vec<_>>()
+    };
+    let [missed, undecided] = [TargetVerdict::No, TargetVerdict::Undecided].map(with_verdict);
+    sentences.push(match main.baseline.verdict() {
+        None => "No traffic that the targets cover is offered during the outage.".to_owned(),
+        Some(TargetVerdict::No) => format!("The targets are missed{under} even without a failure."),
+        _ if !missed.is_empty() => {
+            format!("The targets are missed{under} in the failure of {}.", list(missed, MAX_LISTED))
+        }
+        _ if !undecided.is_empty() => {
+            format!(
+                "The targets are inconclusive{under} in the failure of {}.",
+                list(undecided, MAX_LISTED)
+            )
+        }
+        _ => format!("The targets hold{under} in every failure tried."),
+    });
+    sentences
+}
+
+/// Describes what a failure adds, such as "498 more faxes missed and 120 more late".
+pub(super) fn describe_harm(impact: &Impact) -> String {
+    const STATES: [&str; 5] = ["missed", "late", "", "duplicated", "unfinished at the end"];
+    let counts = impact.faxes.all().into_iter().zip(STATES);
+    let significant = counts.filter(|(count, state)| !state.is_empty() && is_above_zero(count));
+    let phrases = significant.enumerate().map(|(index, (count, state))| {
+        let noun = if index == 0 { " faxes" } else { "" };
+        format!("{} more{noun} {state}", tables::number(count.value))
+    });
+    let phrases: Vec<_> = phrases.collect();
+    match (phrases.is_empty(), impact.is_harmful()) {
+        (false, _) => join_with_and(&phrases),
+        (true, true) => "traffic is cut off, but no count rises significantly".to_owned(),
+        (true, false) => "no significant harm".to_owned(),
+    }
+}
+
+/// Describes the traffic that a failure stops, if any.
+pub(super) fn describe_stop(impact: &Impact) -> Option<String> {
+    let name = |direction: &Direction| direction.name().to_owned();
+    let directions: Vec<_> = impact.stopped.iter().map(name).collect();
+    impact.stops_service().then(|| format!("No {} fax gets through.", directions.join(" or ")))
+}
+
+/// Returns the name of a failure with those that it stands for, such as "fax1 (= fax2, fax3)".
+pub(super) fn label(failure: &FailureFinding) -> String {
+    const MAX_IN_ROW: usize = 3;
+    // Identical parts of servers have the same suffix, so their servers identify them.
+    let owner = |parts: &Vec<String>| match &parts[..] {
+        [part] => part.split('.').next().unwrap_or_default().to_owned(),
+        _ => failure_name(parts),
+    };
+    let others: Vec<_> = failure.identical.iter().map(owner).collect();
+    match others.len() {
+        0 => failure.name(),
+        count if failure.is_pair() => format!("{} (and {count} like it)", failure.name()),
+        ..=MAX_IN_ROW => format!("{} (= {})", failure.name(), others.join(", ")),
+        _ => format!("{} (= {})", failure.name(), list(others, MAX_IN_ROW)),
+    }
+}
+
+/// Describes the experiment, such as "Each part is down from 10:00 to 11:00 ...".
+pub(super) fn method(findings: &FailoverFindings) -> String {
+    let clock = RunClock { start: findings.start, end: findings.measured.until };
+    format!(
+        "Each part is down {}. Counts are additional faxes, compared with the same traffic without \
+         the failure: means of {} runs, ± 95 % confidence.",
+        clock.format_window(findings.outage),
+        findings.replications
+    )
+}
+
+/// Returns the explanations of the tables' terms, as far as the findings need them.
+pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
+    let failures = &findings.main().failures;
+    let mut notes = vec![format!(
+        "Missed faxes never arrive; lost ones are among them. Late ones take more than {}.",
+        format::short_span(findings.late_after.as_secs_f64())
+    )];
+    if tables::has_unfinished(findings) {
+        notes.push(
+            "Unfinished faxes are under way or unread when the run ends, and may yet be missed."
+                .to_owned(),
+        );
+    }
+    if failures.iter().any(|it| it.impact.recovery.is_none()) {
+        notes
+            .push("To see when a backlog clears, simulate longer with --set length=...".to_owned());
+    }
+    if failures.iter().any(|it| it.loses_data) {
+        notes.push(
+            "A disk (.storage) loses its data at once, and is back empty when the outage ends."
+                .to_owned(),
+        );
+    }
+    let targets = findings.main().baseline.targets.iter();
+    let targets: Vec<_> = targets.map(|it| TargetLabels::new(&it.target).requirement()).collect();
+    notes.push(format!("Targets during the outage: {}.", targets.join("; ")));
+    notes
+}
+
+/// Formats `set` as options for a shell.
+pub(super) fn set_options(set: &[String]) -> String {
+    let options: Vec<_> = set.iter().map(|it| format!("--set {}", shell_quote(it))).collect();
+    options.join(" ")
+}
+
+/// Returns the command that repeats the first run of `failure` in the scenario `file`.
+pub(super) fn replay_command(file: &str, failure: &FailureFinding) -> String {
+    let (program, file) = (format::program_name(), format::path_argument(file));
+    format!("{program} run {file} --seed 1 {}", set_options(&failure.replay))
+}

@@ -1,0 +1,174 @@
+//! The headings and cells of the tables of failures, remedies and policies.
+
+use super::label;
+use crate::record::failover::{
+    FailoverFindings, FailureFinding, HarmEstimates, Impact, PolicyFindings, RemedyFinding,
+    is_above_zero,
+};
+use crate::record::sizing::TargetVerdict;
+use crate::report::format;
+use crate::statistics::interval::MeanEstimate;
+
+/// The name of the row that holds the totals of the runs without a failure.
+const BASELINE: &str = "no failure (totals)";
+
+/// A table whose first column holds names. Headings may contain line breaks.
+pub(in crate::report) struct TextTable {
+    pub(in crate::report) headings: Vec<String>,
+    pub(in crate::report) rows: Vec<Vec<String>>,
+}
+
+/// Formats a mean number of faxes, with one decimal if it is small.
+pub(in crate::report) fn number(value: f64) -> String {
+    match value.abs() {
+        0.0 => "0".to_owned(),
+        ..0.05 => format!("{value:.2}"),
+        ..9.95 => format!("{value:.1}"),
+        _ => format!("{value:.0}"),
+    }
+}
+
+/// Formats a mean with the half-width of its interval, unless all runs agree.
+pub(in crate::report) fn estimate(mean: MeanEstimate) -> String {
+    match mean.interval.map(|it| (it.high - it.low) / 2.0).filter(|it| *it > 0.0) {
+        Some(half_width) => format!("{} ± {}", number(mean.value), number(half_width)),
+        None => number(mean.value),
+    }
+}
+
+/// Returns whether any failure or remedy leaves additional faxes unfinished.
+pub(super) fn has_unfinished(findings: &FailoverFindings) -> bool {
+    let failures = findings.policies.iter().flat_map(|policy| &policy.failures);
+    let mut impacts = failures.flat_map(|failure| {
+        failure.remedies.iter().flatten().map(|it| &it.impact).chain([&failure.impact])
+    });
+    impacts.any(leaves_unfinished)
+}
+
+fn leaves_unfinished(impact: &Impact) -> bool {
+    let unfinished = &impact.faxes.unfinished;
+    is_above_zero(unfinished) || impact.recovery.is_none() && unfinished.value > 0.0
+}
+
+fn service(impact: &Impact) -> String {
+    if impact.service_stop > 0.0 {
+        format!("back after {}", format::short_span(impact.service_stop))
+    } else if impact.cut_off > 0.0 {
+        format!("{} cut off", format::short_percentage(impact.cut_off))
+    } else {
+        "continues".to_owned()
+    }
+}
+
+fn recovery(impact: &Impact) -> String {
+    match impact.recovery.map(|it| it.value) {
+        None => "not cleared by the end".to_owned(),
+        Some(..1.0) => "at once".to_owned(),
+        Some(seconds @ ..60.0) => format::short_span(seconds.round()),
+        Some(seconds) => format::short_span((seconds / 60.0).round() * 60.0),
+    }
+}
+
+fn verdict(impact: &Impact) -> &'static str {
+    match impact.verdict() {
+        None => "no traffic",
+        Some(TargetVerdict::Yes) => "met",
+        Some(TargetVerdict::No) => "missed",
+        Some(TargetVerdict::Undecided) => "inconclusive",
+    }
+}
+
+/// The number of counts that tables show: all, or all but the unfinished faxes.
+fn shown_counts(findings: &FailoverFindings) -> usize {
+    HarmEstimates::NAMES.len() - usize::from(!has_unfinished(findings))
+}
+
+fn impact_headings(first: &str, counts: usize) -> Vec<String> {
+    let others = ["service", "peak\nbacklog", "cleared\nafter repair", "targets"];
+    let headings = [&[first], &HarmEstimates::NAMES[..counts], &others].concat();
+    headings.into_iter().map(str::to_owned).collect()
+}
+
+fn impact_row(name: String, impact: &Impact, counts: usize) -> Vec<String> {
+    let mut row = vec![name];
+    row.extend(impact.faxes.all().into_iter().take(counts).map(estimate));
+    row.extend([service(impact), number(impact.peak_backlog.value), recovery(impact)]);
+    row.push(verdict(impact).to_owned());
+    row
+}
+
+/// Returns the first policy's failures, worst first, and then its runs without a failure.
+pub(in crate::report) fn ranking(findings: &FailoverFindings) -> TextTable {
+    let (main, counts) = (findings.main(), shown_counts(findings));
+    let mut rows: Vec<_> =
+        main.failures.iter().map(|it| impact_row(label(it), &it.impact, counts)).collect();
+    let mut baseline = impact_row(BASELINE.to_owned(), &main.baseline, counts);
+    // Without a repair, there is no time after it.
+    baseline[counts + 3].clear();
+    rows.push(baseline);
+    TextTable { headings: impact_headings("failure", counts), rows }
+}
+
+/// Returns what each of `remedies` leaves of the harm, after a row for the unchanged design.
+pub(in crate::report) fn remedies(
+    findings: &FailoverFindings,
+    failure: &FailureFinding,
+    remedies: &[RemedyFinding],
+) -> TextTable {
+    let counts = shown_counts(findings);
+    let baseline_missed = findings.main().baseline.faxes.missed;
+    let unchanged = ("none", &failure.impact, baseline_missed);
+    let changed =
+        remedies.iter().map(|it| (&*it.description, &it.impact, it.missed_without_failure));
+    let designs: Vec<_> = std::iter::once(unchanged).chain(changed).collect();
+    let shows_baseline = designs.iter().any(|(.., missed)| missed.value > 0.0);
+    let mut headings = impact_headings("remedy", counts);
+    headings.extend(shows_baseline.then(|| "missed with\nno failure".to_owned()));
+    let row = |(name, impact, missed): (&str, &Impact, MeanEstimate)| {
+        let mut row = impact_row(name.to_owned(), impact, counts);
+        row.extend(shows_baseline.then(|| estimate(missed)));
+        row
+    };
+    TextTable { headings, rows: designs.into_iter().map(row).collect() }
+}
+
+/// Explains the cells of [`matrix`].
+pub(in crate::report) const MATRIX_CAPTION: &str = "Additional faxes missed (and late), by policy";
+
+/// Returns the failures by policy, if there are several policies.
+pub(in crate::report) fn matrix(findings: &FailoverFindings) -> Option<TextTable> {
+    let policies = Some(&findings.policies).filter(|policies| policies.len() > 1)?;
+    let mut failures = Vec::<&FailureFinding>::new();
+    for failure in policies.iter().flat_map(|policy| &policy.failures) {
+        if failures.iter().all(|it| it.parts != failure.parts) {
+            failures.push(failure);
+        }
+    }
+    let cell = |impact: &Impact| {
+        let HarmEstimates { missed, late, unfinished, .. } = impact.faxes;
+        let unfinished =
+            leaves_unfinished(impact).then(|| format!(", {} unfinished", number(unfinished.value)));
+        format!("{} ({}){}", estimate(missed), number(late.value), unfinished.unwrap_or_default())
+    };
+    let row = |name: String, cell: &dyn Fn(&PolicyFindings) -> String| {
+        std::iter::once(name).chain(policies.iter().map(cell)).collect::<Vec<_>>()
+    };
+    let failure_row = |failure: &FailureFinding| {
+        row(label(failure), &|policy| {
+            let same = policy.failures.iter().find(|it| it.parts == failure.parts);
+            same.map_or_else(|| "-".to_owned(), |it| cell(&it.impact))
+        })
+    };
+    let mut rows: Vec<_> = failures.into_iter().map(failure_row).collect();
+    rows.push(row(BASELINE.to_owned(), &|policy| {
+        let HarmEstimates { missed, late, .. } = policy.baseline.faxes;
+        format!("{} ({})", estimate(missed), number(late.value))
+    }));
+    rows.push(row("targets missed in".to_owned(), &|policy| {
+        let missed =
+            policy.failures.iter().filter(|it| it.impact.verdict() == Some(TargetVerdict::No));
+        format!("{} of {}", missed.count(), policy.failures.len())
+    }));
+    let headings = row("failure".to_owned(), &|it| format::policy_name(it.policy).into_owned());
+    Some(TextTable { headings, rows })
+}

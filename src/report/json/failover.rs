@@ -1,0 +1,95 @@
+//! The findings of `faxsim failover` as JSON.
+
+use serde_json::{Value as Json, json};
+
+use super::plan::{target_json, verdict_name, window_json};
+use super::{interval_json, pretty_print, round_portably};
+use crate::record::failover::{
+    FailoverFindings, FailureFinding, HarmEstimates, Impact, PolicyFindings, RemedyFinding,
+    failure_name,
+};
+use crate::record::revision::REVISION;
+use crate::report::failover::replay_command;
+
+/// The name of the file that holds the JSON in a study's folder.
+pub(crate) const FILE: &str = "failover.json";
+
+/// Renders the findings. The top level has those of the first policy. `file` is the path of the
+/// scenario, for commands.
+pub(crate) fn render(findings: &FailoverFindings, file: &str) -> String {
+    let mut document = json!({
+        "revision": REVISION,
+        "verdict": findings.verdict().map(verdict_name),
+        "outage_s": window_json(findings.outage),
+        "end_s": findings.measured.until.as_secs_f64(),
+        "replications": findings.replications,
+        "runs": findings.runs,
+    });
+    extend(&mut document, policy_json(findings.main(), file));
+    if findings.policies.len() > 1 {
+        document["policies"] = findings.policies.iter().map(|it| policy_json(it, file)).collect();
+    }
+    if !findings.caveats.is_empty() {
+        document["warnings"] = json!(findings.caveats);
+    }
+    pretty_print(&document)
+}
+
+/// Adds the fields of the object `more` to `object`.
+fn extend(object: &mut Json, more: Json) {
+    if let (Json::Object(object), Json::Object(more)) = (object, more) {
+        object.extend(more);
+    }
+}
+
+fn policy_json(policy: &PolicyFindings, file: &str) -> Json {
+    json!({
+        "rules": policy.policy,
+        "single_points": policy.single_points().flat_map(FailureFinding::all_names).collect::<Json>(),
+        "failures": policy.failures.iter().map(|it| failure_json(it, file)).collect::<Json>(),
+        "baseline": impact_json(&policy.baseline),
+    })
+}
+
+fn failure_json(failure: &FailureFinding, file: &str) -> Json {
+    let mut object = json!({
+        "part": failure.name(),
+        "parts": failure.parts,
+        "kind": failure.kind,
+        "identical": failure.identical.iter().map(|parts| failure_name(parts)).collect::<Json>(),
+    });
+    extend(&mut object, impact_json(&failure.impact));
+    object["replay"] = json!(replay_command(file, failure));
+    object["set"] = json!(failure.replay);
+    object["remedies"] = failure.remedies.iter().flatten().map(remedy_json).collect();
+    object
+}
+
+fn remedy_json(remedy: &RemedyFinding) -> Json {
+    let mut object = json!({ "remedy": remedy.description, "set": remedy.set });
+    extend(&mut object, impact_json(&remedy.impact));
+    object["missed_without_failure"] = json!(round_portably(remedy.missed_without_failure.value));
+    object
+}
+
+fn impact_json(impact: &Impact) -> Json {
+    let (mut object, mut intervals) = (json!({}), json!({}));
+    let counts = HarmEstimates::NAMES.into_iter().zip(impact.faxes.all().map(Some));
+    let others = [("peak_backlog", Some(impact.peak_backlog)), ("recovery_s", impact.recovery)];
+    for (name, mean) in counts.chain(others) {
+        object[name] = json!(mean.map(|it| round_portably(it.value)));
+        intervals[name] = interval_json(mean.and_then(|it| it.interval));
+    }
+    let more = json!({
+        "intervals": intervals,
+        "uncleared_runs": impact.uncleared_runs,
+        "single_point": impact.stops_service(),
+        "stopped": impact.stopped.iter().map(|direction| direction.name()).collect::<Json>(),
+        "downtime_s": round_portably(impact.service_stop),
+        "cut_off": round_portably(impact.cut_off),
+        "verdict": impact.verdict().map(verdict_name),
+        "targets": impact.targets.iter().map(target_json).collect::<Json>(),
+    });
+    extend(&mut object, more);
+    object
+}

@@ -1,0 +1,84 @@
+//! Charts of the backlog before, during and after each failure.
+
+use std::fmt::Write as _;
+use std::ops::Range;
+
+use maud::html;
+
+use crate::record::failover::FailoverFindings;
+use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent, label_row, stretch_to_width};
+use crate::report::failover::{csv, tables};
+use crate::report::figure::over_time::{TimeAxis, time_ticks};
+
+/// The position and height of the plot area, in pixels.
+const TOP: i32 = 16;
+const HEIGHT: i32 = 84;
+
+pub(super) fn legend() -> Vec<LegendEntry> {
+    vec![
+        LegendEntry::swatch("bad", "with the failure"),
+        LegendEntry::new(html! { path.l.ink d="M0 4.5h14" {} }, "without it"),
+        LegendEntry::hatched("outage"),
+    ]
+}
+
+/// Returns the intervals to show: from shortly before the outage until well after the slowest
+/// recovery. `step` is the length of an interval in seconds.
+fn shown_intervals(findings: &FailoverFindings, step: f64) -> Range<usize> {
+    let FailoverFindings { outage, measured, .. } = findings;
+    let recoveries = findings.main().failures.iter().map(|failure| failure.impact.recovery);
+    let slowest = recoveries.map(|it| it.map_or(f64::INFINITY, |it| it.value)).fold(0.0, f64::max);
+    let margin = (outage.length().as_secs_f64() / 2.0).max(4.0 * step);
+    let [from, until] = [outage.from, outage.until].map(|it| it.since(measured.from).as_secs_f64());
+    let last = ((until + 1.5 * slowest + 2.0 * margin) / step).ceil() as usize;
+    ((from - margin) / step) as usize..last.min(findings.main().baseline.backlog.len())
+}
+
+/// Returns one chart for each failure of the first policy, in the order of the ranking.
+pub(super) fn charts(findings: &FailoverFindings) -> Vec<SvgChart> {
+    let (main, measured) = (findings.main(), findings.measured);
+    let step = measured.length().as_secs_f64() / main.baseline.backlog.len() as f64;
+    let shown = shown_intervals(findings, step);
+    let [from, until] =
+        [shown.start, shown.end].map(|index| measured.from.as_secs_f64() + step * index as f64);
+    let position = |seconds: f64| ((seconds - from) / (until - from)).clamp(0.0, 1.0);
+    let impacts = main.failures.iter().map(|failure| &failure.impact).chain([&main.baseline]);
+    let values = impacts.flat_map(|impact| &impact.backlog[shown.clone()]);
+    let top = values.copied().fold(1.0, f64::max).ceil();
+    let path = |backlog: &[f64]| {
+        let y = |value: f64| f64::from(HEIGHT) * (1.0 - value / top);
+        let mut path = format!("M0 {:.1}", y(backlog[shown.start]));
+        for (index, value) in backlog[shown.clone()].iter().enumerate() {
+            let _ = write!(path, "V{:.1}H{}", y(*value), index + 1);
+        }
+        path
+    };
+    let ticks = time_ticks(TimeAxis { from, until, start: Some(findings.start) }, 6.0);
+    let [outage_from, outage_until] =
+        [findings.outage.from, findings.outage.until].map(|it| position(it.as_secs_f64()));
+    let charts = main.failures.iter().enumerate().map(|(rank, failure)| {
+        let curves = html! {
+            path.f.bad d={ (path(&failure.impact.backlog)) "V" (HEIGHT) "H0z" } {}
+            path.l.ink.n d=(path(&main.baseline.backlog)) {}
+        };
+        let peak = tables::number(failure.impact.peak_backlog.value);
+        let body = html! {
+            text.s y="11" { "scale 0 to " (top) " faxes" }
+            text.s.e x="100%" y="11" { "peak " (peak) }
+            rect.lane y=(TOP) width="100%" height=(HEIGHT) {}
+            (stretch_to_width(TOP, HEIGHT, shown.len(), &curves))
+            rect.out x=(css_percent(outage_from)) y=(TOP + HEIGHT + 2) width=(css_percent((outage_until - outage_from).max(0.002))) height="6" {}
+            (label_row(TOP + HEIGHT + 22, true, ticks.iter().map(|(at, label)| (position(*at), label.as_str()))))
+        };
+        SvgChart {
+            name: format!("{:02}-backlog", rank + 1),
+            title: format!("Backlog without {}", failure.name()),
+            alt_text: format!("Without {}, the backlog peaks at {peak} faxes", failure.name()),
+            legend: legend(),
+            height: TOP + HEIGHT + 26,
+            body,
+            data_file: csv::BACKLOG_FILE,
+        }
+    });
+    charts.collect()
+}

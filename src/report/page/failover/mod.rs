@@ -1,0 +1,157 @@
+//! The page of `faxsim failover`: the network coloured by harm, the ranking of the failures, the
+//! remedies, and each failure's backlog over time with the command that replays it.
+
+mod backlog;
+mod map;
+
+use maud::{Markup, PreEscaped, html};
+
+use super::{collapsible, page_header, provenance, render_page_with_head, status_icon};
+use crate::record::failover::{FailoverFindings, FailureFinding};
+use crate::record::sizing::TargetVerdict;
+use crate::report::capacity::verdict::warning;
+use crate::report::chart::svg::{self, SvgChart};
+use crate::report::failover::tables::{self, TextTable};
+use crate::report::failover::{self as text, csv};
+use crate::report::origin::Command;
+use crate::report::{format, json};
+use crate::scenario::Scenario;
+
+const STYLE: &str = include_str!("style.css");
+
+/// The name of the map's file. A study's charts start with a number.
+const MAP_NAME: &str = "00-network";
+
+/// The backlog of further failures is in a collapsed section.
+const MAX_OPEN_CHARTS: usize = 12;
+
+/// Returns the name and contents of each file: the charts, and then the page. `file` is the name of
+/// the scenario's file, and `command` the analysis.
+pub(crate) fn files(
+    findings: &FailoverFindings,
+    scenario: &Scenario,
+    file: &str,
+    command: &Command,
+) -> Vec<(String, String)> {
+    let (map, charts) = (map::draw(findings, scenario), backlog::charts(findings));
+    let title = if scenario.title.is_empty() { file } else { &scenario.title };
+    let main = findings.main();
+    let context = html! {
+        b { (title) } span { "Failure analysis" } span { "Policy " (format::policy_name(main.policy)) }
+    };
+    let cards: Vec<_> = (main.failures.iter().zip(&charts).enumerate())
+        .map(|(rank, (failure, chart))| failure_card(rank, failure, chart, file))
+        .collect();
+    let (open_cards, other_cards) = cards.split_at(cards.len().min(MAX_OPEN_CHARTS));
+    let grid = |cards: &[Markup]| html! { div.grid { @for card in cards { (card) } } };
+    let data_files = [csv::FAILURES_FILE, csv::BACKLOG_FILE, json::failover::FILE, file];
+    let body = html! {
+        (page_header(&context, &text::single_point_sentence(findings), &text::summary(findings).join(" "), &[]))
+        @for caveat in &findings.caveats { p.harm { (warning(caveat)) } }
+        section { figure {
+            h2 { "Where a failure hurts" }
+            p { "Each number is the additional faxes missed if that part fails. Select a part to see its backlog." }
+            (svg::render_legend(&map::legend()))
+            div.wide { (svg::inline_svg(&map)) }
+            (svg::download_links(MAP_NAME, csv::FAILURES_FILE))
+        } }
+        section {
+            h2 { "Failures, worst first" }
+            p { (text::method(findings)) }
+            (ranking(findings))
+            p.pale.notes { (text::notes(findings).join(" ")) }
+        }
+        @if let Some(matrix) = tables::matrix(findings) {
+            section { h2 { (tables::MATRIX_CAPTION) } (table(&matrix, &|_, name| html! { (name) })) }
+        }
+        @for failure in &main.failures { (remedies(findings, failure)) }
+        section {
+            h2 { "Backlog over time" }
+            p { "The mean number of faxes that wait, on one scale for all failures. Each command replays one run; with a report folder, it shows that run in detail." }
+            (svg::render_legend(&backlog::legend()))
+            (grid(open_cards))
+        }
+        section {
+            @if !other_cards.is_empty() {
+                (collapsible("Milder failures", &format!("{} more", other_cards.len()), &grid(other_cards)))
+            }
+            (collapsible("How this page was made", "", &provenance(command, &data_files, &html! { " " (findings.runs) " runs." })))
+        }
+        script { (PreEscaped(super::PNG_EXPORT_SCRIPT)) }
+    };
+    let head = html! { style { (PreEscaped(STYLE)) } };
+    let page = render_page_with_head(&format!("{title}: failure analysis"), &head, &body);
+    let charts = charts.iter().map(|chart| (format!("{}.svg", chart.name), chart.to_svg()));
+    charts.chain([(format!("{MAP_NAME}.svg"), map), (super::FILE.to_owned(), page)]).collect()
+}
+
+/// Returns the ID of the element that shows the failure with the zero-based `rank`.
+fn anchor(rank: usize) -> String {
+    format!("failure-{}", rank + 1)
+}
+
+/// Renders `table`. `first_cell` renders a row's name, given the row's index.
+fn table(table: &TextTable, first_cell: &dyn Fn(usize, &str) -> Markup) -> Markup {
+    html! { div.wide { table.full.impacts {
+        thead { tr { @for (column, heading) in table.headings.iter().enumerate() {
+            th class=[(column > 0).then_some("n")] { (heading) }
+        } } }
+        tbody { @for (index, row) in table.rows.iter().enumerate() { tr {
+            th scope="row" { (first_cell(index, &row[0])) }
+            @for cell in &row[1..] { td.n { (cell) } }
+        } } }
+    } } }
+}
+
+fn ranking(findings: &FailoverFindings) -> Markup {
+    let failures = &findings.main().failures;
+    let most_missed = failures.first().map_or(0.0, |worst| worst.impact.faxes.missed.value);
+    table(&tables::ranking(findings), &|rank, name| {
+        let Some(FailureFinding { impact, .. }) = failures.get(rank) else {
+            return html! { (name) };
+        };
+        let share = (impact.faxes.missed.value / most_missed.max(1.0)).max(0.0);
+        html! {
+            a href={ "#" (anchor(rank)) } { (name) }
+            @if impact.stops_service() { " " span.sign.bad title="stops service" { "✕" } }
+            span.bar.bad style={ "--v:" (svg::css_percent(share)) } {}
+        }
+    })
+}
+
+fn remedies(findings: &FailoverFindings, failure: &FailureFinding) -> Markup {
+    let Some(remedies) = failure.remedies.as_ref().filter(|it| !it.is_empty()) else {
+        return html! {};
+    };
+    // The first row is the unchanged design.
+    let first_cell = |row: usize, name: &str| {
+        let remedy = row.checked_sub(1).map(|index| &remedies[index]);
+        html! {
+            (name)
+            @if let Some(remedy) = remedy {
+                @if remedy.impact.verdict() == Some(TargetVerdict::Yes) { " " (status_icon(true)) }
+                code.pale { (text::set_options(&remedy.set)) }
+            }
+        }
+    };
+    html! { section {
+        h2 { "Remedies for " (failure.name()) }
+        p { "Each changed design is compared with its own runs without the failure." }
+        (table(&tables::remedies(findings, failure, remedies), &first_cell))
+    } }
+}
+
+fn failure_card(rank: usize, failure: &FailureFinding, chart: &SvgChart, file: &str) -> Markup {
+    let identical: Vec<_> = failure.all_names().skip(1).collect();
+    html! { figure id=(anchor(rank)) {
+        h2 { (rank + 1) ". " (failure.name()) " " span.kind { (failure.kind) } }
+        p {
+            (format::capitalise(&text::describe_harm(&failure.impact))) "."
+            @if let Some(stop) = text::describe_stop(&failure.impact) { " " (stop) }
+            @if failure.impact.recovery.is_none() { " The backlog is not cleared by the end." }
+            @if !identical.is_empty() { " Stands for " (text::list(identical, text::MAX_LISTED)) " too." }
+        }
+        (chart.to_html())
+        pre { (text::replay_command(file, failure)) }
+    } }
+}
