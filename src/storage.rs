@@ -174,6 +174,7 @@ impl Storage {
 
     /// Grows the document of `job` by `octets`, creating it if necessary. Panics if the bytes do
     /// not fit.
+    #[inline]
     pub fn add(&mut self, job: JobId, octets: Octets) {
         assert!(self.fits(octets), "no room for {octets:?} of {job:?}");
         *self.documents.0.entry(job).or_default() += octets;
@@ -190,6 +191,7 @@ impl Storage {
     }
 
     /// Deletes the document of `job` and returns its size, or zero if there is none.
+    #[inline]
     pub fn remove(&mut self, job: JobId) -> Octets {
         let octets = self.documents.0.remove(&job).unwrap_or_default();
         self.used -= octets;
@@ -321,6 +323,7 @@ impl Storage {
     /// Returns the full size of the document of `job`, or zero if there is no such document. Unlike
     /// [`Self::stored_size`], this counts the shared `image` even if another job's document stores
     /// it.
+    #[inline]
     pub fn size(&self, image: JobId, job: JobId) -> Octets {
         if self.documents.0.contains_key(&job) {
             self.stored_size(self.image_holder(image, job))

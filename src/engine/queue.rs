@@ -6,6 +6,8 @@
 //! earliest bucket is small, it is sorted instead of being split further, as in a ladder queue
 //! (Tang, Goh, Thng 2005).
 
+#![expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
+
 use std::collections::VecDeque;
 
 use crate::units::Time;
@@ -22,7 +24,10 @@ pub struct EventKey {
 }
 
 /// The slot of an entry that can't be cancelled.
-const NO_SLOT: u32 = u32::MAX;
+const NO_SLOT: u32 = PRIORITY_BIT - 1;
+
+/// The bit of `Entry::slot_and_priority` that marks a priority entry.
+const PRIORITY_BIT: u32 = 1 << 31;
 
 /// The number of cancelled entries below which a sweep, which removes them all, is not worth its
 /// cost.
@@ -41,15 +46,25 @@ const MAX_SORTED: usize = 32;
 struct Entry<E> {
     /// The event's time, in nanoseconds.
     at: u64,
-    key: EventKey,
-    has_priority: bool,
+    /// The slot of the entry's key, plus `PRIORITY_BIT` if it applies. A separate flag would make
+    /// the simulator's entries a quarter larger.
+    slot_and_priority: u32,
+    generation: u32,
     event: E,
 }
 
 impl<E> Entry<E> {
+    const fn slot(&self) -> u32 {
+        self.slot_and_priority & !PRIORITY_BIT
+    }
+
+    const fn has_priority(&self) -> bool {
+        self.slot_and_priority & PRIORITY_BIT != 0
+    }
+
     /// Returns whether this entry must be popped before `other`, which was pushed earlier.
     const fn overtakes(&self, other: &Self) -> bool {
-        self.at < other.at || (self.at == other.at && self.has_priority && !other.has_priority)
+        self.at < other.at || (self.at == other.at && self.has_priority() && !other.has_priority())
     }
 }
 
@@ -154,8 +169,8 @@ impl<E: Copy> EventQueue<E> {
 
     #[cold]
     fn add_slot(&mut self) -> u32 {
-        let slot = u32::try_from(self.generations.len()).expect("fewer than 2^32 slots");
-        assert!(slot != NO_SLOT, "too many cancellable events pending");
+        let slot = self.generations.len() as u32;
+        assert!(slot < NO_SLOT, "too many cancellable events pending");
         self.generations.push(0);
         slot
     }
@@ -181,7 +196,7 @@ impl<E: Copy> EventQueue<E> {
     pub fn pop_until(&mut self, limit: Time) -> Option<(Time, E)> {
         let limit = limit.as_nanos();
         loop {
-            let Some(&entry) = self.sorted.last() else {
+            let Some(entry) = self.sorted.last() else {
                 if self.refill_sorted(limit) {
                     continue;
                 }
@@ -190,14 +205,14 @@ impl<E: Copy> EventQueue<E> {
             if entry.at > limit {
                 return None;
             }
+            let (at, slot, event) = (entry.at, entry.slot(), entry.event);
+            let is_live = is_live(&self.generations, entry);
             self.sorted.pop();
-            if is_live(&self.generations, &entry) {
-                if entry.key.slot != NO_SLOT {
-                    self.release_slot(entry.key.slot);
-                }
+            if is_live {
+                self.release_slot(slot);
                 self.live_count -= 1;
-                self.now = entry.at;
-                return Some((Time::from_nanos(entry.at), entry.event));
+                self.now = at;
+                return Some((Time::from_nanos(at), event));
             }
             self.cancelled_count -= 1;
         }
@@ -292,36 +307,56 @@ impl<E: Copy> EventQueue<E> {
     }
 
     /// Adds a new event to the queue.
-    #[inline]
+    #[inline(always)]
     fn insert(&mut self, at: Time, key: EventKey, has_priority: bool, event: E) {
         let at = at.as_nanos();
         if at < self.now {
             panic_in_the_past(at, self.now);
         }
         self.live_count += 1;
-        let entry = Entry { at, key, has_priority, event };
+        let slot_and_priority = key.slot | if has_priority { PRIORITY_BIT } else { 0 };
+        let entry = Entry { at, slot_and_priority, generation: key.generation, event };
         if at ^ self.now < self.sorted_span {
-            insert_sorted(&mut self.sorted, entry);
-            if self.sorted.len() > MAX_SORTED {
-                self.abandon_sorted();
-            }
+            self.insert_near(entry);
         } else {
             self.place_entry(entry);
         }
     }
 
+    /// Adds an entry that belongs in `sorted`.
+    #[inline(never)]
+    fn insert_near(&mut self, entry: Entry<E>) {
+        if self.sorted.len() < MAX_SORTED.min(self.sorted.capacity()) {
+            insert_sorted(&mut self.sorted, entry);
+        } else {
+            self.overflow_sorted(entry);
+        }
+    }
+
+    /// Adds `entry` to `sorted`, which has to grow or be given up.
+    #[cold]
+    #[inline(never)]
+    fn overflow_sorted(&mut self, entry: Entry<E>) {
+        insert_sorted(&mut self.sorted, entry);
+        if self.sorted.len() > MAX_SORTED {
+            self.abandon_sorted();
+        }
+    }
+
     /// Stores a new or redistributed entry in `due` or in the bucket for its time. Does not update
     /// `live_count`.
-    #[inline]
+    #[inline(always)]
     fn place_entry(&mut self, entry: Entry<E>) {
-        let difference = entry.at ^ self.now;
-        if difference == 0 {
-            self.due[usize::from(!entry.has_priority)].push_back(entry);
-        } else {
-            let bucket = difference.ilog2() as usize;
-            self.later[bucket].push(entry);
-            self.occupied |= 1 << bucket;
-        }
+        let Some(bucket) = (entry.at ^ self.now).checked_ilog2() else {
+            return self.place_due(entry);
+        };
+        self.occupied |= 1 << bucket;
+        self.later[bucket as usize].push(entry);
+    }
+
+    #[inline(never)]
+    fn place_due(&mut self, entry: Entry<E>) {
+        self.due[usize::from(!entry.has_priority())].push_back(entry);
     }
 
     /// Advances the clock to `earliest`, the earliest time in `bucket`, which is the lowest
@@ -343,7 +378,8 @@ impl<E: Copy> EventQueue<E> {
     /// an old key is never mistaken for a new one.
     #[inline]
     fn release_slot(&mut self, slot: u32) {
-        let generation = &mut self.generations[slot as usize];
+        // `NO_SLOT` is out of range.
+        let Some(generation) = self.generations.get_mut(slot as usize) else { return };
         *generation += 1;
         if *generation < u32::MAX {
             self.free_slots.push(slot);
@@ -380,13 +416,17 @@ fn panic_in_the_past(at: u64, now: u64) -> ! {
 }
 
 /// Inserts `entry` into `sorted`, which has the latest entry first.
-#[inline]
+#[inline(always)]
 fn insert_sorted<E: Copy>(sorted: &mut Vec<Entry<E>>, entry: Entry<E>) {
-    sorted.push(entry);
-    let entries = sorted.as_mut_slice();
-    let mut index = entries.len() - 1;
-    while index > 0 && !entry.overtakes(&entries[index - 1]) {
-        entries[index] = entries[index - 1];
+    let first_to_move = sorted.last().filter(|last| !entry.overtakes(last));
+    let Some(&last) = first_to_move else { return sorted.push(entry) };
+    let mut index = sorted.len() - 1;
+    sorted.push(last);
+    let entries = &mut sorted[..=index];
+    while let Some(other) = entries.get(index.wrapping_sub(1))
+        && !entry.overtakes(other)
+    {
+        entries[index] = *other;
         index -= 1;
     }
     entries[index] = entry;
@@ -402,7 +442,7 @@ fn drop_cancelled<E>(generations: &[u32], entries: &mut Vec<Entry<E>>) -> usize 
 /// Returns whether `entry` has not been cancelled.
 fn is_live<E>(generations: &[u32], entry: &Entry<E>) -> bool {
     // `NO_SLOT` is out of range.
-    generations.get(entry.key.slot as usize).is_none_or(|&current| current == entry.key.generation)
+    generations.get(entry.slot() as usize).is_none_or(|&current| current == entry.generation)
 }
 
 #[cfg(test)]

@@ -127,6 +127,7 @@ impl RandomStream {
 
     /// Returns an unbiased uniform integer in `0..n`, by multiplication with rejection (Lemire
     /// 2019). Panics if `n` is 0.
+    #[inline]
     pub fn below(&mut self, n: u32) -> u32 {
         assert!(n > 0, "cannot choose from an empty range");
         let n = u64::from(n);
@@ -151,6 +152,7 @@ impl RandomStream {
     /// Folds the stream's state into `digest` at level [`DigestLevel::Draws`]. The key, the item
     /// and the position determine every draw so far, so folding them once is enough and individual
     /// draws need not be folded. Call this at the end of the run, or after an item's last draw.
+    #[inline]
     pub fn fold_into(&self, digest: &mut Digest) {
         let key_prefix = self.key.first_chunk().expect("a key has 32 bytes");
         digest.fold(DigestLevel::Draws, u64::from_le_bytes(*key_prefix));

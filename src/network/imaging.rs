@@ -64,7 +64,11 @@ impl ImageProcessor {
     ) -> Option<Time> {
         let waiting = self.queue.iter().skip(1).rev();
         let overtaken = waiting.take_while(|&&(.., other)| other > priority).count();
-        self.queue.insert(self.queue.len() - overtaken, (token, octets, priority));
+        if overtaken == 0 {
+            self.queue.push_back((token, octets, priority));
+        } else {
+            self.queue.insert(self.queue.len() - overtaken, (token, octets, priority));
+        }
         if self.queue.len() == 1 { self.start_next(now) } else { None }
     }
 
@@ -131,6 +135,7 @@ impl ImageProcessor {
 
     /// Starts the first queued task and returns its end time. Returns `None` if the queue is empty
     /// or the processor has failed.
+    #[inline]
     fn start_next(&mut self, now: Time) -> Option<Time> {
         let first = if self.failed { None } else { self.queue.front() };
         self.busy.set(now, first.is_some().into());

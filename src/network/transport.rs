@@ -57,6 +57,7 @@ impl Transport {
     /// Inserts `token` at the back of the queue, and moves it forward until it meets a token for
     /// which `can_overtake` is false. It never overtakes the first token, which may be in flight.
     /// Returns whether the queue held other tokens.
+    #[inline]
     pub(crate) fn put_ahead_of(
         &mut self,
         direction: Direction,
@@ -107,6 +108,7 @@ impl Transport {
     }
 
     /// Removes the first token, which has arrived.
+    #[inline]
     pub fn mark_arrived(&mut self, direction: Direction) {
         let Entry::Occupied(mut entry) = self.queues.entry(direction) else {
             panic!("the session has a queued token");

@@ -51,7 +51,7 @@ impl<T: Connection> ConnectionTable<T> {
     }
 
     /// Adds `connection` and returns its ID.
-    #[inline]
+    #[inline(always)]
     pub(super) fn add(&mut self, connection: T) -> u32 {
         let id = self.free_ids.pop().unwrap_or_else(|| self.add_slot());
         let [first, second] = connection.server_ends();
@@ -92,7 +92,7 @@ impl<T: Connection> ConnectionTable<T> {
     }
 
     /// Removes the connection `id`. Panics if it does not exist.
-    #[inline]
+    #[inline(always)]
     pub(super) fn remove(&mut self, id: u32) -> T {
         let [first, second] = self[id].server_ends();
         self.unlink(2 * id, first);
@@ -141,12 +141,14 @@ impl<T: Connection> ConnectionTable<T> {
 impl<T> Index<u32> for ConnectionTable<T> {
     type Output = T;
 
+    #[inline]
     fn index(&self, id: u32) -> &T {
         self.slots[id as usize].as_ref().expect("the connection exists")
     }
 }
 
 impl<T> IndexMut<u32> for ConnectionTable<T> {
+    #[inline]
     fn index_mut(&mut self, id: u32) -> &mut T {
         self.slots[id as usize].as_mut().expect("the connection exists")
     }

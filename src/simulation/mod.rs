@@ -15,6 +15,8 @@
 //!
 //! Start with `send_path`, which follows an outgoing fax from submission to result.
 
+#![expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
+
 mod availability;
 mod connections;
 mod drain;
@@ -388,7 +390,9 @@ impl<'s, O: Observer> Simulation<'s, O> {
         if !self.handle_next_event(end) {
             return false;
         }
-        self.run_follow_ups();
+        if !self.follow_ups.is_empty() || self.faxes.has_unreferenced() {
+            self.run_follow_ups();
+        }
         self.observer.after_event(self.now, self.event_count, &self.digest);
         true
     }
@@ -408,7 +412,6 @@ impl<'s, O: Observer> Simulation<'s, O> {
         true
     }
 
-    #[inline]
     fn handle_event(&mut self, event: SimEvent) {
         match event {
             SimEvent::Arrival { flow } => self.on_flow_arrival(flow),
@@ -455,8 +458,16 @@ impl<'s, O: Observer> Simulation<'s, O> {
     /// referenced.
     fn run_follow_ups(&mut self) {
         loop {
-            while let Some(follow_up) = self.follow_ups.pop_front() {
-                self.run_follow_up(&follow_up);
+            while let Some(follow_up) = self.follow_ups.front() {
+                // Steps are by far the most frequent, and are read in place to save a copy.
+                if let FollowUp::Step(server, input) = *follow_up {
+                    self.follow_ups.pop_front();
+                    self.step_node_with(server, &input);
+                } else {
+                    let follow_up = *follow_up;
+                    self.follow_ups.pop_front();
+                    self.run_follow_up(&follow_up);
+                }
             }
             if !self.faxes.has_unreferenced() {
                 return;
@@ -465,7 +476,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn run_follow_up(&mut self, follow_up: &FollowUp) {
         match *follow_up {
             FollowUp::Step(server, ref input) => self.step_node_with(server, input),

@@ -83,6 +83,7 @@ impl<W: Environment> EventContext<'_, W> {
     /// Completes a diagnosis and sends the result to the server's protocol node. If a peer asked
     /// for a reservation, its earlier one for the same job and topic is released first. The new
     /// reservation is made only if all requested parts are usable.
+    #[inline]
     pub(super) fn on_diagnosed(&mut self, diagnosis: DiagnosisRequest, readings: ResourceReadings) {
         let DiagnosisRequest { parts, subject, reserve } = diagnosis;
         let (Some(space), DiagnosisReason::Peer { asker: requester, about: topic, job, .. }) =

@@ -89,12 +89,14 @@ impl<K, H> ServerState<K, H> {
 }
 
 impl<W: Environment> EventContext<'_, W> {
+    #[inline]
     pub(super) fn on_page_received(&mut self, job: JobId, octets: Octets, last: bool) {
         self.state.pages.insert(job, PendingPage { state: PageState::Waits, octets, last });
         self.notify_node(Input::Page { job, last });
     }
 
     /// Returns the size of the job's pending page, if that page still needs space.
+    #[inline]
     pub(super) fn unstored_page_size(&self, job: JobId) -> Option<Octets> {
         let pending = self.state.pages.get(job)?;
         let is_stored = pending.state == PageState::Stored && self.state.storage.has(job);

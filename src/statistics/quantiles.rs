@@ -57,7 +57,11 @@ impl QuantileSketch {
         for (&key, bucket) in &other.buckets {
             self.merge_bucket(key, *bucket);
         }
-        other.exact_values.iter().for_each(|&value| self.add(value));
+        if self.exact_values.len() + other.exact_values.len() <= MAX_EXACT_VALUES {
+            self.exact_values.extend(&other.exact_values);
+        } else {
+            other.exact_values.iter().for_each(|&value| self.add(value));
+        }
     }
 
     /// Moves the individually stored values into buckets. Sorts them first, so that each bucket is

@@ -129,6 +129,7 @@ impl CallTimes {
     ///
     /// With error correction, a page of more than 65,536 octets is sent in several blocks. The time
     /// includes the confirmations of all blocks but the last.
+    #[inline]
     pub fn page(self, octets: Octets) -> Span {
         if let Some(fixed_duration) = self.fixed_duration {
             return Span::from_nanos(

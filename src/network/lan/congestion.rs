@@ -49,7 +49,16 @@ impl<K: Copy> CongestionMonitor<K> {
     }
 
     /// Records that from `now` on a new transfer would get `rate` bits per second.
+    #[inline]
     pub(super) fn observe(&mut self, now: Time, rate: u64, sink: &mut impl LanEventSink<Key = K>) {
+        if rate < self.congested_below || self.is_congested() || self.timer.is_some() {
+            self.update_timer(now, rate, sink);
+        }
+    }
+
+    /// Starts or cancels the change of state.
+    #[inline(never)]
+    fn update_timer(&mut self, now: Time, rate: u64, sink: &mut impl LanEventSink<Key = K>) {
         let (is_past_threshold, required_duration) = if self.is_congested() {
             (rate > self.clear_above, self.clear_after)
         } else {

@@ -91,6 +91,7 @@ impl FlowGroup {
     }
 
     /// Adds a transfer, which starts at the time of the last [`advance`](Self::advance).
+    #[inline]
     pub(super) fn start(&mut self, token: u32, sequence: u64, octets: Octets) {
         let finish_work = self.virtual_work + octets_to_work(octets);
         let transfer = Transfer { finish_work, sequence, token };

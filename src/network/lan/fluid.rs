@@ -22,6 +22,8 @@
 //! The model never sees message contents. It carries only sizes and tokens, the numbers by which
 //! the caller identifies its transfers and messages.
 
+#![expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
+
 #[cfg(test)]
 mod tests;
 
@@ -208,6 +210,7 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Like [`Self::start_batch`], but returns the arrival time instead of scheduling the arrival.
     /// Returns `None`, and sends nothing, if the path is down.
+    #[inline(always)]
     pub fn transmit_batch(
         &mut self,
         now: Time,
@@ -433,11 +436,12 @@ impl<K: Copy> FluidNetwork<K> {
     }
 
     /// Advances the transfers of `group` to `now`, at the rate that has held since its last change.
+    #[inline(always)]
     fn advance_group(&mut self, group: u32, now: Time) {
-        if self.groups[group as usize].is_empty() {
+        let progress = self.groups[group as usize].advance(now);
+        if progress == 0 {
             return;
         }
-        let progress = self.groups[group as usize].advance(now);
         for &hop in &self.paths.get(group).hops {
             self.resources[hop as usize].add_carried(progress);
         }
@@ -450,7 +454,6 @@ impl<K: Copy> FluidNetwork<K> {
         let group = &mut self.groups[path_index as usize];
         let path = self.paths.get(path_index);
         if group.is_empty() {
-            group.advance(now);
             group.set_rate(0);
             path.hops
                 .iter()
@@ -464,6 +467,7 @@ impl<K: Copy> FluidNetwork<K> {
     }
 
     /// Releases the bandwidth of a transfer that has been removed from its group.
+    #[inline(always)]
     fn on_transfer_removed(&mut self, token: u32, path_index: u32) {
         self.group_by_token.remove(&token);
         let path = self.paths.get(path_index);
@@ -483,28 +487,25 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Schedules the arrivals of all fully transmitted transfers, in the order in which they were
     /// started.
-    #[inline]
+    #[inline(always)]
     fn complete_due_transfers(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
-        while let Some((at, group)) = self.group_ends.first()
-            && at <= now
-        {
-            self.collect_ended(group, now);
-        }
-        if !self.ended.is_empty() {
-            self.schedule_ended(now, sink);
+        if self.first_due_group(now).is_some() {
+            self.complete_due_groups(now, sink);
         }
     }
 
-    /// Moves the transfers of `group` that have ended by `now` to `ended`.
-    fn collect_ended(&mut self, group: u32, now: Time) {
-        self.group_ends.clear(group);
-        self.advance_group(group, now);
-        while let Some(transfer) = self.groups[group as usize].pop_done() {
-            self.ended.push((transfer.sequence, transfer.token, group));
-        }
+    fn first_due_group(&self, now: Time) -> Option<u32> {
+        self.group_ends.first().filter(|&(at, _)| at <= now).map(|(_, group)| group)
     }
 
-    fn schedule_ended(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
+    fn complete_due_groups(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
+        while let Some(group) = self.first_due_group(now) {
+            self.group_ends.clear(group);
+            self.advance_group(group, now);
+            while let Some(transfer) = self.groups[group as usize].pop_done() {
+                self.ended.push((transfer.sequence, transfer.token, group));
+            }
+        }
         self.ended.sort_unstable();
         for index in 0..self.ended.len() {
             let (_, token, group) = self.ended[index];
@@ -616,6 +617,7 @@ fn release_shares(path: &LanPath, count: u64, resources: &mut [SharedResource]) 
 /// Returns when a short message sent over `path` at `now` would arrive, or `None` if the path is
 /// down. The message is stored and forwarded at each hop, unless it is sent from an `ideal` LAN and
 /// arrives at once.
+#[inline(always)]
 fn short_message_arrival(
     octets: Octets,
     ideal: bool,
@@ -634,6 +636,7 @@ fn short_message_arrival(
 
 /// Transmits `count` short messages over `path`. Returns their arrival time, or `None` if the path
 /// is down.
+#[inline(always)]
 fn transmit_short_messages(
     octets: Octets,
     count: u32,

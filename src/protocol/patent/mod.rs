@@ -76,6 +76,7 @@ impl Protocol for PatentServer {
         layout.servers.iter().cloned().map(Self::new).collect()
     }
 
+    #[inline]
     fn step(&mut self, rules: &Rules, input: Input, out: &mut impl Outbox) {
         let config = spooler_config(rules, !self.setup.peers.is_empty());
         let mut step = PatentStep { server: self, rules, config, out };

@@ -127,6 +127,7 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
 ///
 /// A job is late if it takes longer than `late_after` from when it is due. If it would have been
 /// late even without an outage, the outage is not blamed.
+#[inline]
 pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> LatencyBreakdown {
     let is_delivered_or_in_flight = job.outcome.is_none_or(|outcome| outcome == Outcome::Delivered);
     let (spent, outage) = job.time_account.totals_at(now);
@@ -179,17 +180,22 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Records the job's outcome, unless it already has one.
+    #[inline]
     pub(crate) fn settle(&mut self, id: JobId, outcome: Outcome) {
-        if self.faxes.get(id).outcome.is_some() {
-            return;
+        if self.faxes.get(id).outcome.is_none() {
+            self.record_outcome(id, outcome);
         }
+    }
+
+    #[inline(never)]
+    fn record_outcome(&mut self, id: JobId, outcome: Outcome) {
         self.end_dial_wait(id);
         if outcome != Outcome::Delivered {
             self.attribute_failure(id, outcome);
         }
-        let counted = self.faxes.get(id).counted;
+        let &Job { counted, flow, .. } = self.faxes.get(id);
         self.faxes.stats.record(self.now, counted, Some(outcome));
-        self.schedule_after_think_time(self.faxes.get(id).flow);
+        self.schedule_after_think_time(flow);
         let job = self.faxes.get_mut(id);
         job.outcome = Some(outcome);
         let (settlement, breakdown) =

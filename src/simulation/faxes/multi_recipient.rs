@@ -64,6 +64,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// If the document of job `id` circulates, forwards it from terminal `holder` to the next
     /// recipient. Called once the job has been delivered or has failed. If `was_delivered`, also
     /// notifies the originator, the document's first sender.
+    #[inline]
     pub(crate) fn advance_circulation(
         &mut self,
         id: JobId,

@@ -64,6 +64,7 @@ pub(crate) struct JobRefCounts {
 
 impl JobRefCounts {
     /// Assigns `slot` to a new job.
+    #[inline]
     pub(crate) fn assign(&mut self, slot: usize, job: JobId) {
         while self.slots.len() <= slot {
             let (job, unreferenced) = (AtomicU32::new(0), Arc::clone(&self.unreferenced));

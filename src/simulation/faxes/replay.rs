@@ -98,7 +98,9 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Lets the caller of `job`, whose call is over, dial again if it has another fax.
     pub(crate) fn dial_for_following_fax(&mut self, job: JobId) {
-        if let Some(job) = self.offer_following_fax(job) {
+        if self.logged_calls(job).is_some()
+            && let Some(job) = self.offer_following_fax(job)
+        {
             self.queue.push(self.now, SimEvent::Redial { job });
         }
     }

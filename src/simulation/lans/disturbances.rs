@@ -20,6 +20,7 @@ pub(crate) struct DelayedMessage {
 impl<O: Observer> Simulation<'_, O> {
     /// Applies any matching disturbance to a transfer that has reached its receiver. Returns
     /// whether to deliver the transfer now.
+    #[inline(never)]
     pub(crate) fn apply_disturbance(&mut self, transfer: &Transfer) -> bool {
         let Some((effect, delay)) = self.match_disturbance(transfer) else { return true };
         let (from, to, message) = (transfer.from, transfer.to, transfer.message());

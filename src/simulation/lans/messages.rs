@@ -46,7 +46,7 @@ impl<O: Observer> Simulation<'_, O> {
         payload: Payload,
         header_only: bool,
     ) {
-        let job_ref = payload.message().job().map(|job_ref| self.faxes.reference(job_ref));
+        let job_ref = payload.as_message().job().map(|job_ref| self.faxes.reference(job_ref));
         let token = self.lans.sessions.add(from, to, octets, (payload, job_ref), header_only);
         self.admit_or_queue(token);
     }
@@ -89,7 +89,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Admits a new transfer to its session, or queues it if it is a document that has to wait for
     /// space.
-    #[inline]
+    #[inline(always)]
     fn admit_or_queue(&mut self, token: u32) {
         let &Transfer { from, to, octets, payload, session_id, .. } = self.lans.sessions.get(token);
         if let (Node::Server(server), true) = (to, payload.is_document()) {
@@ -112,7 +112,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.lans.sessions.admit(token);
         let &Transfer { from, to, payload, session_id, .. } = self.lans.sessions.get(token);
         if payload.is_document() {
-            self.set_transfer_cause(payload.job(), &payload.message(), Cause::Transfer);
+            self.set_transfer_cause(payload.job(), payload.as_message(), Cause::Transfer);
         }
         self.send_next_transfer(session_id);
         match (from, to, payload) {
@@ -225,8 +225,15 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Starts the next transfer in a session, unless one is already in transit.
     fn send_next_transfer(&mut self, session_id: Direction) {
-        let Some(token) = self.lans.sessions.send_next(session_id) else { return };
-        let &Transfer { from, to, octets, payload, header_only, .. } =
+        if let Some(token) = self.lans.sessions.send_next(session_id) {
+            self.transmit(token);
+        }
+    }
+
+    /// Hands a transfer, whose turn in its session has come, to the LAN model.
+    #[inline(never)]
+    fn transmit(&mut self, token: u32) {
+        let &Transfer { from, to, octets, ref payload, header_only, .. } =
             self.lans.sessions.get(token);
         if !matches!(payload, Payload::Pages { first: false, .. }) {
             self.record_departure(Departure {
@@ -305,8 +312,9 @@ impl<O: Observer> Simulation<'_, O> {
         self.record_departure(Departure { from, to, way: medium, message, header_only: false });
     }
 
+    #[inline(always)]
     fn record_departure(&mut self, departure: Departure) {
-        let Departure { from, to, way: medium, message, .. } = departure;
+        let Departure { from, to, way: medium, ref message, .. } = departure;
         if matches!(message, Message::Heartbeat { .. }) {
             return self.emit_heartbeat_sent(from, to, medium);
         }
@@ -349,15 +357,14 @@ impl<O: Observer> Simulation<'_, O> {
             return self.lans.sessions.set_write_event(token, key);
         }
         let transfer = self.lans.sessions.complete(token);
-        let Transfer { from, to, payload, header_only, session_id, .. } = transfer;
-        let message = payload.message();
-        if !self.apply_disturbance(&transfer) {
+        let Transfer { from, to, ref payload, header_only, session_id, .. } = transfer;
+        if !self.scenario.disturbances.is_empty() && !self.apply_disturbance(&transfer) {
             return self.send_next_transfer(session_id);
         }
         if let (Node::Server(server), true) = (to, header_only)
             && !self.has_usable_image(server, payload.job(), payload.is_encoded())
         {
-            self.resend_with_image(from, server, payload);
+            self.resend_with_image(from, server, *payload);
             return self.send_next_transfer(session_id);
         }
         if let (Node::Server(from), Payload::Pages { first: false, .. }) = (from, payload) {
@@ -365,7 +372,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
         match payload {
             Payload::Control(_) | Payload::Document(_) | Payload::Pages { last: true, .. } => {
-                self.deliver_message(from, to, message);
+                self.deliver_message(from, to, payload.message());
             }
             Payload::Pages { last: false, .. } => {}
         }

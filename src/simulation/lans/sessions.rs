@@ -117,7 +117,12 @@ pub(crate) enum Payload {
 
 impl Payload {
     pub(crate) const fn message(&self) -> Message {
-        match *self {
+        *self.as_message()
+    }
+
+    /// Like [`Self::message`], without the copy.
+    pub(crate) const fn as_message(&self) -> &Message {
+        match self {
             Self::Control(message) | Self::Document(message) | Self::Pages { message, .. } => {
                 message
             }
@@ -126,7 +131,7 @@ impl Payload {
 
     /// Returns the job of a document. Panics for a message without a job.
     pub(crate) fn job(&self) -> JobId {
-        self.message().job().expect("a document has a job")
+        self.as_message().job().expect("a document has a job")
     }
 
     pub(crate) const fn is_document(&self) -> bool {
@@ -134,7 +139,7 @@ impl Payload {
     }
 
     pub(crate) const fn is_encoded(&self) -> bool {
-        matches!(self.message(), Message::CodedData { .. })
+        matches!(self.as_message(), Message::CodedData { .. })
     }
 }
 
@@ -184,7 +189,7 @@ impl Sessions {
     }
 
     /// Creates a transfer that is not yet admitted, and returns its token.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn add(
         &mut self,
         from: Node,
@@ -193,10 +198,13 @@ impl Sessions {
         (payload, job_ref): (Payload, Option<JobRef>),
         header_only: bool,
     ) -> u32 {
-        let session_id = self.session_for(from, to, &payload.message());
+        let session_id = self.session_for(from, to, payload.as_message());
+        if payload.is_document() {
+            self.document_tokens.entry(payload.job()).or_default().push(self.transfers.next_id());
+        }
         let (is_admitted, was_queued, write_event) = (false, false, None);
         self.created_count += 1;
-        let token = self.transfers.add(Transfer {
+        self.transfers.add(Transfer {
             from,
             to,
             octets,
@@ -208,11 +216,7 @@ impl Sessions {
             is_admitted,
             was_queued,
             write_event,
-        });
-        if payload.is_document() {
-            self.document_tokens.entry(payload.job()).or_default().push(token);
-        }
-        token
+        })
     }
 
     pub(crate) fn get(&self, token: u32) -> &Transfer {
@@ -226,6 +230,7 @@ impl Sessions {
 
     /// Adds a transfer to the end of its session, but ahead of any less urgent transfers that are
     /// waiting there.
+    #[inline(always)]
     pub(crate) fn admit(&mut self, token: u32) {
         let transfer = &mut self.transfers[token];
         if !self.unadmitted.is_empty() && transfer.is_submission() {
@@ -242,7 +247,7 @@ impl Sessions {
     }
 
     /// Marks the session's next transfer as in transit and returns its token, if one can start now.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn send_next(&mut self, session_id: Direction) -> Option<u32> {
         self.transport.send_next(session_id)
     }
@@ -252,13 +257,15 @@ impl Sessions {
     }
 
     /// Removes and returns a transfer that has been delivered.
+    #[inline(always)]
     pub(crate) fn complete(&mut self, token: u32) -> Transfer {
         let Transfer { session_id, was_queued, .. } = self.transfers[token];
         self.transport.mark_arrived(session_id);
         if was_queued {
             self.decrement_queued(token);
         }
-        self.remove(token)
+        self.unindex(token);
+        self.transfers.remove(token)
     }
 
     /// Takes a transfer out of its session, if it is admitted. Returns whether it was in transit,
@@ -289,6 +296,13 @@ impl Sessions {
 
     /// Removes a transfer that is not in a session.
     pub(crate) fn remove(&mut self, token: u32) -> Transfer {
+        self.unindex(token);
+        self.transfers.remove(token)
+    }
+
+    /// Removes a transfer from `document_tokens` and `unadmitted`.
+    #[inline(always)]
+    fn unindex(&mut self, token: u32) {
         let transfer = &self.transfers[token];
         if transfer.is_document() {
             let job = transfer.payload.job();
@@ -304,7 +318,6 @@ impl Sessions {
                 self.unadmitted.remove(&(job, token));
             }
         }
-        self.transfers.remove(token)
     }
 
     /// Returns whether an identical message is queued or in transit from `from` to `to`.

@@ -18,6 +18,7 @@ pub(crate) struct LanSink<'a> {
 impl LanEventSink for LanSink<'_> {
     type Key = EventKey;
 
+    #[inline(always)]
     fn at(&mut self, at: Time, event: LanEvent) -> EventKey {
         self.queue.push_cancellable(at, SimEvent::Lan(event))
     }
@@ -26,6 +27,7 @@ impl LanEventSink for LanSink<'_> {
         self.queue.cancel(key);
     }
 
+    #[inline(always)]
     fn arrived(&mut self, token: u32) {
         self.follow_ups.push_back(FollowUp::Arrived(token));
     }

@@ -264,6 +264,7 @@ impl CallTally {
 
     /// Counts a call. `is_busy_hour`, indexed by `BusyHoursId`, tells which sets of busy hours
     /// include the current time.
+    #[inline]
     fn add(&mut self, outcome: DialOutcome, is_busy_hour: &[bool]) {
         self.all.add(outcome);
         for (hours, counts) in &mut self.busy_hours {

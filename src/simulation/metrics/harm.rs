@@ -48,6 +48,7 @@ struct OutageDelays {
 /// Returns the kind of harm and its immediate reason if a fax was lost, failed or late, and `None`
 /// otherwise. Does not cover duplicates. A fax is late if it takes longer than `late_after` from
 /// its due time to reach its destination.
+#[inline]
 pub(crate) fn classify_harm(
     job: &Settlement,
     breakdown: &LatencyBreakdown,

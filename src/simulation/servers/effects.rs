@@ -161,6 +161,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Schedules the end of a diagnosis, in which a server checks the state of its own resources.
+    #[inline]
     pub(super) fn start_diagnosis(&mut self, server: ServerId, request: DiagnosisRequest) {
         let site = &self.sites[server.index()];
         let (incarnation, at) = (site.incarnation, self.now + site.diagnosis_time);
@@ -193,6 +194,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Sends `message`: as a document transfer if it carries an image, otherwise as a control
     /// message.
+    #[inline]
     pub(super) fn send_server_message(
         &mut self,
         from: ServerId,

@@ -143,7 +143,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Like [`Self::step_node`], without copying the input.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn step_node_with(&mut self, server: ServerId, input: &Input) {
         let site = &self.sites[server.index()];
         if site.is_responsive() && !site.reorders_dials && !self.assumptions.one_dispatcher {
@@ -172,6 +172,10 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Steps the node that the station of `server` holds, and executes its actions.
     fn run_step(&mut self, server: ServerId, input: &Input) {
+        let diagnosed_job = match input {
+            Input::Diagnosed { subject: DiagnosisReason::Job(job), .. } => Some(*job),
+            _ => None,
+        };
         let first_action = self.step_state.actions.len();
         let mut outbox = StepOutbox { server, step_state: &mut self.step_state };
         self.sites[server.index()].station.node_mut().step_for(server, *input, &mut outbox);
@@ -179,7 +183,10 @@ impl<O: Observer> Simulation<'_, O> {
             self.execute_watched_step(server, input, first_action);
         } else {
             for index in first_action..self.step_state.actions.len() {
-                self.execute_action(self.step_state.actions[index]);
+                match self.step_state.actions[index] {
+                    DispatcherAction::At(server, output) => self.route_output(server, &output),
+                    DispatcherAction::Move { job, from } => self.move_document(job, from),
+                }
             }
             self.step_state.actions.truncate(first_action);
         }
@@ -190,18 +197,24 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let needs_turnarounds = (waiting != Some(0) || self.assumptions.has_queue)
             && site.behaviour.turnaround_before_dial > Span::ZERO;
-        if site.reorders_dials
-            && let Some(job) = input.job()
-        {
-            self.index_line_waiter(server, job);
+        if site.reorders_dials {
+            self.index_job_of(server, input);
         }
         if needs_turnarounds {
             self.start_advance_turnarounds(server);
         }
         // The node has checked its resources for this job. If a page is still unconfirmed, the
         // node is withholding the confirmation.
-        if let Input::Diagnosed { subject: DiagnosisReason::Job(job), .. } = *input {
+        if let Some(job) = diagnosed_job {
             self.report_if_page_held(server, job);
+        }
+    }
+
+    /// Updates the index of the faxes that wait for a line, after a step with `input`.
+    #[inline(never)]
+    fn index_job_of(&mut self, server: ServerId, input: &Input) {
+        if let Some(job) = input.job() {
+            self.index_line_waiter(server, job);
         }
     }
 
@@ -227,25 +240,22 @@ impl<O: Observer> Simulation<'_, O> {
     /// Executes a node's actions in order, and clears `actions`.
     pub(crate) fn execute_actions(&mut self, actions: &mut Vec<DispatcherAction>) {
         for &action in &*actions {
-            self.execute_action(action);
+            match action {
+                DispatcherAction::At(server, output) => self.execute_output(server, output),
+                DispatcherAction::Move { job, from } => self.move_document(job, from),
+            }
         }
         actions.clear();
     }
 
-    #[inline]
-    fn execute_action(&mut self, action: DispatcherAction) {
-        match action {
-            DispatcherAction::At(server, ref output) => self.route_output(server, output),
-            DispatcherAction::Move { job, from } => self.move_document(job, from),
-        }
-    }
-
     /// Passes `output` to the station of `server`, after intercepting the cases that exist only in
     /// the simulator.
+    #[inline(never)]
     pub(crate) fn execute_output(&mut self, server: ServerId, output: Output) {
         self.route_output(server, &output);
     }
 
+    #[inline(always)]
     fn route_output(&mut self, server: ServerId, output: &Output) {
         // After a restart, a server may refer to a job that has long since been removed from
         // memory. Ignore such an output.

@@ -17,6 +17,7 @@ use crate::units::{Octets, Span};
 
 impl<O: Observer> Simulation<'_, O> {
     /// Returns the encoded size of the current page of `call`.
+    #[inline]
     pub(crate) fn page_size(&self, call: &Call) -> Octets {
         let page_sizes =
             self.faxes.get(call.job()).page_sizes(&self.scenario.documents, call.pages_confirmed);
@@ -24,6 +25,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Makes the sender wait for the confirmation of the current page, and starts its timeout.
+    #[inline(always)]
     pub(crate) fn await_confirmation(&mut self, call_id: u32) {
         let call = &self.telephony[call_id];
         let deadline = self.now + call.times.longest_hold();
@@ -74,16 +76,24 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Cancels the timeout for the current page's confirmation. If the confirmation was reported as
     /// withheld, reports that it no longer is.
+    #[inline(always)]
     pub(crate) fn end_confirmation_wait(&mut self, call_id: u32) {
         let call = &mut self.telephony[call_id];
         if let Some(key) = call.confirmation_timeout.take() {
             self.queue.cancel(key);
-            if std::mem::take(&mut call.hold_reported) {
-                let (server, job) = (call.server, call.job());
-                self.charge_time_to(job, Cause::Call);
-                self.emit_for_job(job, TraceEvent::HeldNoMore { server, job });
+            if call.hold_reported {
+                self.report_page_released(call_id);
             }
         }
+    }
+
+    #[inline(never)]
+    fn report_page_released(&mut self, call_id: u32) {
+        let call = &mut self.telephony[call_id];
+        call.hold_reported = false;
+        let (server, job) = (call.server, call.job());
+        self.charge_time_to(job, Cause::Call);
+        self.emit_for_job(job, TraceEvent::HeldNoMore { server, job });
     }
 
     /// Drops a call whose sender has timed out waiting for a page confirmation.

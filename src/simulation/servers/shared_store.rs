@@ -59,6 +59,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Reserves space in the store for another `octets` of `job` that `server` has received.
+    #[inline(always)]
     pub(crate) fn reserve_store_space(&mut self, server: ServerId, job: JobId, octets: Octets) {
         if let Some(store) = self.shared_store_of(server) {
             self.dispatch_event(store, Event::ReserveSharedStoreSpace(job, server, octets));

@@ -49,7 +49,9 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Completes the current fax of a call, and starts the next one of its batch or hangs up.
     pub(super) fn complete_fax(&mut self, call_id: u32) {
-        if self.continue_logged_call(call_id) {
+        let job = self.telephony[call_id].try_job();
+        let is_logged = job.is_some_and(|job| self.logged_calls(job).is_some());
+        if is_logged && self.continue_logged_call(call_id) {
             return;
         }
         let Some((job, batch)) = self.next_in_batch(&self.telephony[call_id]) else {

@@ -556,9 +556,15 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Removes the call and releases its lines and channels, unless another fax takes them over.
+    #[inline(always)]
     pub(crate) fn close_call(&mut self, call_id: u32) -> Call {
         self.end_confirmation_wait(call_id);
         let call = self.telephony.calls.remove(call_id);
+        self.release_call(call_id, &call);
+        call
+    }
+
+    fn release_call(&mut self, call_id: u32, call: &Call) {
         if let Some(key) = call.stage_event {
             self.queue.cancel(key);
         }
@@ -574,12 +580,12 @@ impl<O: Observer> Simulation<'_, O> {
             self.update_outage_delay_estimate(call.server, call.job(), line_time);
         }
         if call.is_continued {
-            return call;
+            return;
         }
         // Such a server decides on the next use of the line and the number in `dial_after_call`.
         let defers_next_dial =
             call.kind == CallKind::Outgoing && self.sites[call.server.index()].reorders_dials;
-        if !self.start_turnaround_after_call(&call, call_id)
+        if !self.start_turnaround_after_call(call, call_id)
             && self.release_line(call.server, call.line, call_id)
             && !defers_next_dial
         {
@@ -598,7 +604,6 @@ impl<O: Observer> Simulation<'_, O> {
             }
             _ => {}
         }
-        call
     }
 
     /// Reports a finished call between a server and a facsimile to the observer.

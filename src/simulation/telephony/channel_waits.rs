@@ -43,10 +43,13 @@ impl TurnaroundAdmission<'_> {
     /// Whether all idle channels are about to be used, and a further turnaround would take a line
     /// from callers.
     fn is_overcommitted(&self) -> bool {
+        self.is_overcommitted_with(self.telephony.idle_channels(self.server))
+    }
+
+    #[inline]
+    fn is_overcommitted_with(&self, idle_channels: u32) -> bool {
         let DialPreparations { pending, in_advance, credits } = self.preparations;
-        in_advance + credits == 0
-            && self.telephony.idle_channels(self.server) <= pending
-            && self.surplus_lines() == 0
+        in_advance + credits == 0 && idle_channels <= pending && self.surplus_lines() == 0
     }
 
     /// Returns the idle channels that the server reports to its protocol node. A worker of a shared
@@ -54,7 +57,7 @@ impl TurnaroundAdmission<'_> {
     pub(crate) fn idle_channels(&self, is_worker: bool) -> u32 {
         match self.telephony.idle_channels(self.server) {
             u32::MAX => u32::MAX,
-            idle if is_worker || self.is_overcommitted() => {
+            idle if is_worker || self.is_overcommitted_with(idle) => {
                 idle.saturating_sub(self.preparations.pending)
             }
             idle => idle,

@@ -93,7 +93,7 @@ impl<O: Observer> Simulation<'_, O> {
         is_pending
     }
 
-    #[inline]
+    #[inline(always)]
     fn following_job(&self, job: JobId) -> Option<JobId> {
         self.job_of_row(self.faxes.get(job).flow, self.logged_calls(job)?.following?)
     }
@@ -123,6 +123,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Completes the current fax of a call and starts the one that followed it in the log. Returns
     /// `false`, and does nothing, if no such fax is ready.
+    #[inline(never)]
     pub(super) fn continue_logged_call(&mut self, call_id: u32) -> bool {
         let call = &self.telephony[call_id];
         let (kind, server, line, remote) = (call.kind, call.server, call.line, call.remote);

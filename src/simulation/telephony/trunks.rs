@@ -189,17 +189,24 @@ impl TrunkTable {
 
     /// Whether `server` refrains from dialling when its trunks have no idle channel.
     fn tracks_channels(&self, server: ServerId) -> bool {
-        self.trunks_of(server).any(Trunk::makes_servers_wait) || self.cut_off.contains(&server)
+        self.trunks_of(server).any(Trunk::makes_servers_wait) || self.is_cut_off(server)
     }
 
     /// Returns the number of channels available for calls from `server`, or `u32::MAX` if it does
     /// not track channels.
+    #[inline]
     fn idle_channels(&self, server: ServerId) -> u32 {
-        if self.tracks_channels(server) {
-            self.trunks_of(server).map(|trunk| trunk.idle(ChannelUse::Outgoing)).sum()
-        } else {
-            u32::MAX
+        let (mut idle, mut waits) = (0, false);
+        for trunk in self.trunks_of(server) {
+            idle += trunk.idle(ChannelUse::Outgoing);
+            waits |= trunk.makes_servers_wait();
         }
+        if waits || !self.cut_off.is_empty() && self.is_cut_off(server) { idle } else { u32::MAX }
+    }
+
+    #[inline(never)]
+    fn is_cut_off(&self, server: ServerId) -> bool {
+        self.cut_off.contains(&server)
     }
 
     /// Returns the number of idle channels of `server` that only incoming calls can use.
@@ -279,6 +286,7 @@ impl TrunkTable {
     }
 
     /// Releases channels. Returns whether faxes may be waiting for them.
+    #[inline]
     fn release(&mut self, now: Time, ChannelGrant { trunk, usage, count }: ChannelGrant) -> bool {
         let max_per_call = self.max_channels_per_call;
         let trunk = &mut self.trunks[trunk.index()];
@@ -390,6 +398,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Releases the channels of a finished call, and wakes any faxes that may be waiting for them.
+    #[inline]
     pub(crate) fn release_channels(&mut self, grants: [Option<ChannelGrant>; 2]) {
         for grant in grants {
             if let Some(grant) = grant
