@@ -80,7 +80,7 @@ pub(crate) fn measure_probes(
 
 /// Returns whether `metric` follows from the offers, dials and outcomes of faxes alone. These are
 /// the metrics of the default capacity targets, so most runs of a plan can skip all other events.
-fn is_service_metric(metric: &str) -> bool {
+fn is_basic_metric(metric: &str) -> bool {
     let Some(spec) = MetricSpec::find(metric) else { return false };
     let name = metrics::without_busy_hour(spec.metric.name);
     match name.split_once("calls.") {
@@ -117,7 +117,7 @@ struct ScopedCollector {
     /// arrival.
     jobs: Option<RangeInclusive<JobId>>,
     metrics: MetricsCollector,
-    /// Whether any of the metrics to be read is not a [service metric](is_service_metric). If none
+    /// Whether any of the metrics to be read is not a [basic metric](is_basic_metric). If none
     /// is, all the other metrics stay incomplete.
     needs_all_events: bool,
 }
@@ -199,7 +199,7 @@ impl ScopedCollectors {
             });
             self.scoped.len() - 1
         });
-        if !is_service_metric(metric) {
+        if !is_basic_metric(metric) {
             (self.needs_all_events, self.scoped[index].needs_all_events) = (true, true);
         }
         index
@@ -266,7 +266,7 @@ mod tests {
     "#;
 
     #[test]
-    fn service_metrics_need_no_other_events() {
+    fn basic_metrics_need_no_other_events() {
         let loaded = scenario::parse("trunk.toml", BUSY_TRUNK, &Overrides::default());
         let scenario = loaded.expect("the scenario is valid").scenario;
         let probe = |metric: &str, window| WindowedMetric { metric: metric.to_owned(), window };
@@ -275,7 +275,7 @@ mod tests {
         };
         let run = crate::simulation::run(&scenario, &mut (), &mut |_| true).expect("not cancelled");
         let mut values = run.results(&scenario).values();
-        values.retain(|it| is_service_metric(&it.name));
+        values.retain(|it| is_basic_metric(&it.name));
         assert!(values.iter().any(|it| it.name == "calls.busy" && it.value > Some(0.0)));
         assert!(values.iter().any(|it| it.name == "within(5 min)" && it.value > Some(0.0)));
         let probes: Vec<_> = values.iter().map(|it| probe(&it.name, None)).collect();
