@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use faxsim::scenario::Part;
 use faxsim::simulation::{Observer, TraceEvent};
-use faxsim::units::Time;
+use faxsim::units::{Span, Time};
+use faxsim::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction};
+use faxsim::verify::fuzz::trial;
 
 use super::{POLICIES, metric, parse, run_with};
 
@@ -48,20 +50,23 @@ fn domain_has_the_availability_of_one_part() {
     assert!((metric(&results, "east2.running") - 6.0 / 7.0).abs() < 0.015);
 }
 
-/// The trunk's failure drops a call, and the dispatcher must not move that fax before it knows.
+/// The first parts to fail drop a call, and the dispatcher must not move its fax before it knows.
 #[test]
-fn ideal_pool_leaks_nothing_when_a_trunk_fails_with_its_server() {
-    let text = "rules = 'ideal-pool'\nlength = '2 h'\n[servers.a]\n[servers.b]\n\
-        [trunks.sip]\nchannels = 2\nservers = ['a']\n[terminals.pc]\nserver = 'a'\n\
-        [documents.long]\npages = ['itu1', 'itu1', 'itu1', 'itu1']\n\
-        [[traffic]]\nfrom = 'remote'\nat = '10 s'\n\
-        [failure-domains.dc]\nparts = ['sip', 'a']\n\
-        [[faults]]\npart = 'dc'\nat = '1 min'\nrepair-after = '37 s'\n";
-    for seconds in (15..70).step_by(5) {
-        let scenario = parse(text, &[&format!("faults.1.at={seconds} s")]).unwrap().scenario;
-        let result = faxsim::verify::fuzz::trial::run_full_length(&scenario);
-        assert!(result.broken.is_none(), "{seconds} s: {:?}", result.broken);
-    }
+fn ideal_pool_leaks_nothing_when_a_site_fails() {
+    let two_sites = include_str!("../fixtures/networks/two-sites.toml");
+    let network = BaseNetwork::new("site.toml", &parse(two_sites, &["rules=ideal-pool"]).unwrap());
+    let actions = [
+        "traffic at = '942 s', documents = 'drawing', from = 'far', to = 'pc-west', redial-after = '11 s'",
+        "traffic at = '998 s', documents = 'drawing', from = 'pc-east', to = 'far'",
+        "traffic at = '1013 s', documents = 'drawing', from = 'pc-east', to = 'far'",
+        "traffic at = '1018 s', documents = 'letter', from = 'far', to = 'pc-east'",
+        "set failure-domains.site.parts = ['link', 'sip-west', 'w1']",
+        "fault part = 'site', at = '1011 s', repair-after = '37 s'",
+    ];
+    let actions = actions.map(|line| PlanAction::parse(line).unwrap()).to_vec();
+    let plan = FuzzPlan { seed: 36, length: Span::from_secs(11 * 3_600), actions };
+    let violation = trial::run_full_length(&network.apply_plan(&plan).unwrap()).broken;
+    assert!(violation.is_none(), "{violation:?}");
 }
 
 #[test]

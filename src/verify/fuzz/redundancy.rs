@@ -38,7 +38,11 @@ pub(super) fn add_redundancy(
     let has_all_peers = scenario.neighbours.is_none()
         && scenario.servers.iter().all(|server| server.peers.is_none())
         && actions.iter().all(|action| !action.keys.contains_key("neighbours"));
-    if let Some(generator) = generator_for("standby").filter(|_| has_all_peers) {
+    // Plans with permanent crashes rely on every server being able to hold copies.
+    let is_permanent =
+        |it: &PlanAction| it.kind == PlanActionKind::Fault && !it.keys.contains_key("repair-after");
+    let fits_standby = has_all_peers && !actions.iter().any(is_permanent);
+    if let Some(generator) = generator_for("standby").filter(|_| fits_standby) {
         actions.extend(generator.standby());
     }
     if let Some(generator) = generator_for("failure domain") {
