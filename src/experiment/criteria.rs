@@ -42,7 +42,7 @@ impl Period {
 }
 
 /// One target in one time window.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct TargetCheck {
     /// The index of the target in `Criteria::claims`.
     pub(crate) target: usize,
@@ -53,6 +53,17 @@ pub(crate) struct TargetCheck {
     /// The index of the probe that counts offered faxes, if the check ignores runs that offer none.
     /// This applies to metrics about faxes that cover the whole run.
     pub(crate) offered_probe: Option<usize>,
+}
+
+impl TargetCheck {
+    /// Returns the value in `run`, which holds one value per probe, and its weight. For a fraction,
+    /// the weight is the run's number of calls or faxes; otherwise it is 1. Returns `None` if the
+    /// run has no value, or no faxes although the check requires some.
+    pub(super) fn value_and_weight(&self, run: &[Option<f64>]) -> Option<(f64, f64)> {
+        let has_faxes = self.offered_probe.is_none_or(|at| run[at] > Some(0.0));
+        let weight = self.weight_probe.and_then(|at| run[at]).unwrap_or(1.0).max(1.0);
+        Some((run[self.value_probe].filter(|_| has_faxes)?, weight))
+    }
 }
 
 /// The checks for all targets, and the probes that each run must measure for them.
@@ -101,6 +112,11 @@ impl Criteria {
             }
         }
         criteria
+    }
+
+    /// Returns these criteria with only the given `checks`.
+    pub(super) fn with_checks(&self, checks: Vec<TargetCheck>) -> Self {
+        Self { checks, ..self.clone() }
     }
 
     /// Adds a check of `metric` in `window` for the target at index `target`, unless that check

@@ -9,6 +9,7 @@ pub(crate) mod criteria;
 pub mod design;
 pub(crate) mod erlang_sizing;
 mod error;
+mod excerpts;
 pub(crate) mod failover;
 pub mod findings;
 pub mod in_order;

@@ -3,7 +3,9 @@
 //! window. The caller supplies the runs.
 
 use super::criteria::{Criteria, TargetCheck};
+use super::excerpts::CorrectedEstimate;
 use super::sizing::Search;
+use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::statistics::moments::Moments;
 
@@ -20,6 +22,20 @@ const FINAL_MIN_EXPECTED_FAILURES: f64 = 3.0;
 const MIN_DAYS: f64 = 60.0;
 /// Replaces `MIN_DAYS` once the replication limit is reached. The same holds for the busiest 10 %.
 const FINAL_MIN_DAYS: f64 = 30.0;
+/// A check that excerpts can measure gets up to this many of them for each full run.
+const EXCERPTS_PER_RUN: u32 = 10;
+
+/// How much of a scenario a run simulates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Extent {
+    Full,
+    /// Only the faxes around some windows; see [`super::excerpts`].
+    Excerpt,
+}
+
+/// Like [`Sampler`], for runs of a given extent.
+pub(super) type ExtentSampler<'s, R, E> =
+    &'s mut dyn FnMut(Extent, &[(usize, u32)]) -> Result<Vec<R>, E>;
 
 /// Executes runs, each given as a case index and a replication number (from 1), and returns their
 /// results in the same order.
@@ -35,13 +51,20 @@ pub(crate) struct SequentialTest<'c, R> {
     runs: Vec<Vec<R>>,
     /// Indexed by case, then by check.
     verdicts: Vec<Vec<TargetVerdict>>,
+    /// The test of some of the checks on excerpts alone, if the scenario has any.
+    excerpts: Option<Box<Self>>,
 }
 
 impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
     /// Creates a test that has no runs yet.
     pub(crate) fn new(criteria: &'c Criteria, cases: usize) -> Self {
         let verdicts = vec![vec![TargetVerdict::Undecided; criteria.checks.len()]; cases];
-        Self { criteria, runs: (0..cases).map(|_| Vec::new()).collect(), verdicts }
+        Self { criteria, runs: (0..cases).map(|_| Vec::new()).collect(), verdicts, excerpts: None }
+    }
+
+    /// Lets the test use excerpts for the checks in `criteria`, if given.
+    pub(super) fn with_excerpts(self, criteria: Option<&'c Criteria>) -> Self {
+        Self { excerpts: criteria.map(|it| Box::new(Self::new(it, self.runs.len()))), ..self }
     }
 
     /// Returns the run results of `case`.
@@ -69,24 +92,154 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
         Ok(())
     }
 
-    /// Samples until all checks are met, one is missed, or the undecided cases have reached the
-    /// replication limit.
+    /// Samples until all checks are met, one is missed, or the undecided ones cannot be expected to
+    /// be decided within the replication limit.
     pub(crate) fn decide<E>(
         &mut self,
         search: &Search,
         sampler: Sampler<'_, R, E>,
     ) -> Result<TargetVerdict, E> {
+        self.decide_with_excerpts(search, &mut |_, runs| sampler(runs))
+    }
+
+    /// Like [`Self::decide`], but adds excerpts instead of full runs where they will do.
+    pub(super) fn decide_with_excerpts<E>(
+        &mut self,
+        search: &Search,
+        sampler: ExtentSampler<'_, R, E>,
+    ) -> Result<TargetVerdict, E> {
         for count in search.checkpoints() {
-            if self.verdict() != TargetVerdict::Undecided {
+            let cases = self.cases_to_sample(search);
+            if cases.is_empty() {
                 break;
             }
-            let is_undecided =
-                |case: &usize| self.verdicts[*case].contains(&TargetVerdict::Undecided);
-            let undecided: Vec<_> = (0..self.runs.len()).filter(is_undecided).collect();
-            self.extend(&undecided, count, sampler)?;
+            self.extend(&cases, count, &mut |runs| sampler(Extent::Full, runs))?;
             self.update_verdicts(search);
+            let excerpt_counts = count + 1..=count.saturating_mul(EXCERPTS_PER_RUN);
+            for count in search.checkpoints().filter(|it| excerpt_counts.contains(it)) {
+                let mut cases = self.cases_to_sample(search);
+                cases.retain(|&case| {
+                    self.open_checks(case, search).all(|check| self.excerpts_for(check).is_some())
+                });
+                let Some(excerpts) = self.excerpts.as_mut().filter(|_| !cases.is_empty()) else {
+                    break;
+                };
+                excerpts.extend(&cases, count, &mut |runs| sampler(Extent::Excerpt, runs))?;
+                self.update_verdicts(search);
+            }
         }
         Ok(self.verdict())
+    }
+
+    /// Decides the checks that excerpts can measure, from excerpts alone. A miss is final, but a
+    /// pass needs full runs as well. Returns `None` if the test has no excerpts.
+    pub(super) fn screen<E>(
+        &mut self,
+        search: &Search,
+        sampler: ExtentSampler<'_, R, E>,
+    ) -> Result<Option<TargetVerdict>, E> {
+        let decide =
+            |it: &mut Box<Self>| it.decide(search, &mut |runs| sampler(Extent::Excerpt, runs));
+        self.excerpts.as_mut().map(decide).transpose()
+    }
+
+    /// Returns whether the mean of every check is on the passing side of its limit, in the excerpts
+    /// if there are any and otherwise in the full runs. This is no test of significance.
+    pub(super) fn means_meet_targets(&self) -> bool {
+        let runs = self.excerpts.as_ref().map_or(&self.runs, |it| &it.runs);
+        let is_met = |runs: &[R], check: usize| {
+            let target = self.criteria.claim(check);
+            let sample =
+                WeightedSample::new(&self.criteria.checks[check], &mut runs.iter().map(R::as_ref));
+            let excess = sample.excess_over(target.limit).mean().unwrap_or(0.0);
+            if target.is_upper_bound() { excess <= 0.0 } else { excess >= 0.0 }
+        };
+        runs.iter().all(|runs| (0..self.criteria.checks.len()).all(|check| is_met(runs, check)))
+    }
+
+    /// Returns the cases that need more runs, which are none once a check is missed.
+    fn cases_to_sample(&self, search: &Search) -> Vec<usize> {
+        let cases = if self.verdict() == TargetVerdict::No { 0 } else { self.runs.len() };
+        (0..cases).filter(|&case| self.open_checks(case, search).next().is_some()).collect()
+    }
+
+    /// Returns the checks of `case` that are undecided, and that more runs may decide.
+    fn open_checks(&self, case: usize, search: &Search) -> impl Iterator<Item = usize> {
+        (0..self.criteria.checks.len()).filter(move |&check| {
+            self.verdicts[case][check] == TargetVerdict::Undecided
+                && !self.stays_undecided(case, check, search)
+        })
+    }
+
+    /// Returns whether a check is so close to its limit that the remaining runs are unlikely to
+    /// decide it.
+    fn stays_undecided(&self, case: usize, check: usize, search: &Search) -> bool {
+        let target = self.criteria.claim(check);
+        let excess = match self.corrected(case, check).map(CorrectedEstimate::with_all_full_runs) {
+            Some(Some(estimate)) => estimate.excess_over(target.limit),
+            Some(None) => return false,
+            None => self.sample(case, check).excess_over(target.limit),
+        };
+        let runs = self.largest_sample(case, check).len();
+        search.is_futile(&self.with_variance_at_limit(check, excess), runs)
+    }
+
+    /// Returns the test on excerpts, if it includes the check at index `check`.
+    fn excerpts_for(&self, check: usize) -> Option<&Self> {
+        let check = &self.criteria.checks[check];
+        self.excerpts.as_deref().filter(|excerpts| excerpts.criteria.checks.contains(check))
+    }
+
+    /// Returns the estimate of a check from excerpts and full runs, if it has more of the former.
+    fn corrected(&self, case: usize, check: usize) -> Option<CorrectedEstimate> {
+        let excerpts = &self.excerpts_for(check)?.runs[case];
+        CorrectedEstimate::new(&self.criteria.checks[check], &self.runs[case], excerpts)
+    }
+
+    /// Returns the excerpts of a check if its estimate uses them, and otherwise the full runs.
+    fn largest_sample(&self, case: usize, check: usize) -> &[R] {
+        let excerpts = self.excerpts_for(check).filter(|_| self.corrected(case, check).is_some());
+        &excerpts.unwrap_or(self).runs[case]
+    }
+
+    /// Returns the moments from which the excess of a check's value over `limit` is estimated.
+    fn excess_over(&self, case: usize, check: usize, limit: f64) -> Moments {
+        match self.corrected(case, check) {
+            Some(estimate) => estimate.excess_over(limit),
+            None => self.sample(case, check).excess_over(limit),
+        }
+    }
+
+    /// Returns the moments on which the verdict of a check is based.
+    fn tested_excess(&self, case: usize, check: usize) -> Moments {
+        let excess = self.excess_over(case, check, self.criteria.claim(check).limit);
+        self.with_variance_at_limit(check, excess)
+    }
+
+    /// Scales the variance of a passing `excess` to what it would be at the target's limit, as a
+    /// score test does. Failures are rare and come in bursts, so a sample that has too few of them
+    /// by chance also has too small a variance. Like that of a count, the variance is taken to be
+    /// proportional to the mean.
+    fn with_variance_at_limit(&self, check: usize, excess: Moments) -> Moments {
+        let target = self.criteria.claim(check);
+        let (Some(mean), Some(variance), Some(error)) =
+            (excess.mean(), excess.variance(), excess.standard_error())
+        else {
+            return excess;
+        };
+        let (allowed, observed) = if target.is_upper_bound() {
+            (target.limit, target.limit + mean)
+        } else if metrics::is_fraction(&self.criteria.probe_of(check).metric) {
+            (1.0 - target.limit, 1.0 - target.limit - mean)
+        } else {
+            return excess;
+        };
+        let factor = allowed / observed.max(error);
+        if variance > 0.0 && factor > 1.0 {
+            Moments::from_summary(excess.count(), mean, variance * factor)
+        } else {
+            excess
+        }
     }
 
     /// Evaluates the undecided checks again, using all runs so far.
@@ -105,17 +258,19 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
     /// contain too few days (see `MIN_DAYS`).
     fn evaluate_check(&self, case: usize, check: usize, search: &Search) -> TargetVerdict {
         let (target, sample) = (self.criteria.claim(check), self.sample(case, check));
-        let verdict = search.holds(target, &sample.excess_over(target.limit));
+        let runs = self.largest_sample(case, check).len();
+        let verdict = search.after(runs).holds(target, &self.tested_excess(case, check));
         let allowed_fraction =
             if target.is_upper_bound() { target.limit } else { 1.0 - target.limit };
-        let is_at_replication_limit =
-            search.checkpoints().last().is_some_and(|last| self.runs[case].len() >= last as usize);
-        let (min_failures, min_days) = if is_at_replication_limit {
-            (FINAL_MIN_EXPECTED_FAILURES, FINAL_MIN_DAYS)
+        let min_failures = if search.is_at_limit(runs) {
+            FINAL_MIN_EXPECTED_FAILURES
         } else {
-            (MIN_EXPECTED_FAILURES, MIN_DAYS)
+            MIN_EXPECTED_FAILURES
         };
-        let days = self.criteria.sampled_days(check, self.runs[case].len());
+        // Only full runs show the backlog that builds up on a busy day.
+        let full_runs = self.runs[case].len();
+        let min_days = if search.is_at_limit(full_runs) { FINAL_MIN_DAYS } else { MIN_DAYS };
+        let days = self.criteria.sampled_days(check, full_runs);
         let has_too_few_days = days.is_some_and(|days| days < min_days);
         let has_too_few_events = sample
             .total_weight_if_varying()
@@ -138,7 +293,8 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
         let sample_size_margin = sample
             .total_weight_if_varying()
             .map_or(0.0, |total| FINAL_MIN_EXPECTED_FAILURES / total);
-        Some(search.margin(&sample.excess_over(0.0))?.max(sample_size_margin))
+        let search = search.after(self.largest_sample(case, check).len());
+        Some(search.margin(&self.tested_excess(case, check))?.max(sample_size_margin))
     }
 
     /// Returns the worst verdict over all checks and cases.
@@ -153,22 +309,22 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
 
     /// Returns the index of a missed target, if there is one.
     pub(crate) fn missed_target(&self) -> Option<usize> {
-        let check = self
-            .verdicts
-            .iter()
-            .find_map(|case| case.iter().position(|verdict| *verdict == TargetVerdict::No))?;
-        Some(self.criteria.checks[check].target)
+        let missed = |case: &Vec<_>| case.iter().position(|verdict| *verdict == TargetVerdict::No);
+        match self.verdicts.iter().find_map(missed) {
+            Some(check) => Some(self.criteria.checks[check].target),
+            None => self.excerpts.as_ref()?.missed_target(),
+        }
     }
 
     /// Returns the moments from which the value of `check` in `case` is estimated.
     pub(crate) fn moments(&self, case: usize, check: usize) -> Moments {
-        self.sample(case, check).excess_over(0.0)
+        self.excess_over(case, check, 0.0)
     }
 
     fn sample(&self, case: usize, check: usize) -> WeightedSample {
         WeightedSample::new(
             &self.criteria.checks[check],
-            &mut self.runs[case].iter().map(R::as_ref),
+            &mut self.largest_sample(case, check).iter().map(R::as_ref),
         )
     }
 
@@ -215,10 +371,7 @@ impl WeightedSample {
     /// Collects the values of `check` from `runs`, each of which holds one value per probe. Skips
     /// runs that have no value, and those without faxes if the check requires some.
     pub(crate) fn new(check: &TargetCheck, runs: &mut dyn Iterator<Item = &[Option<f64>]>) -> Self {
-        let runs = runs.filter(|run| check.offered_probe.is_none_or(|at| run[at] > Some(0.0)));
-        let weight =
-            |run: &[Option<f64>]| check.weight_probe.and_then(|at| run[at]).unwrap_or(1.0).max(1.0);
-        Self(runs.filter_map(|run| Some((run[check.value_probe]?, weight(run)))).collect())
+        Self(runs.filter_map(|run| check.value_and_weight(run)).collect())
     }
 
     /// Returns the moments of one value per run, adjusted so that their mean is the estimate minus

@@ -27,7 +27,19 @@ pub struct Search {
     /// The number of statistical tests that each candidate must pass, such as one for each time
     /// window.
     checks: usize,
+    /// The candidates that are expected to be inconclusive, followed by the expected answer.
+    expected: Option<Range<usize>>,
+    /// Whether each verdict has 95 % confidence by itself, instead of all verdicts jointly.
+    is_rough: bool,
+    /// Whether the next test is a candidate's last, however few values it has.
+    is_last_test: bool,
 }
+
+/// The first checkpoint of a rough search.
+const MIN_ROUGH_REPLICATIONS: u32 = 4;
+/// A candidate gets no more replications if they would have to move its mean by more than this many
+/// standard deviations to decide it. That happens in under 7 % of cases.
+const FUTILITY_DEVIATIONS: f64 = 1.5;
 
 impl Search {
     /// Creates a search over `count` candidates, with at most `max_replications` for each.
@@ -39,29 +51,76 @@ impl Search {
             undecided: None,
             max_replications,
             checks: 1,
+            expected: None,
+            is_rough: false,
+            is_last_test: false,
         }
     }
 
     /// Sets the number of statistical tests that a candidate must pass to meet the target. The
     /// confidence level is corrected for this number.
     #[must_use]
-    pub const fn with_checks(self, checks: usize) -> Self {
-        Self { checks, ..self }
+    pub const fn with_checks(mut self, checks: usize) -> Self {
+        self.checks = checks;
+        self
+    }
+
+    /// Makes the search start at `expected.end` and just below `expected.start`, and move away from
+    /// there in growing steps.
+    pub(super) fn expecting(self, expected: Range<usize>) -> Self {
+        Self { expected: Some(expected), ..self }
+    }
+
+    /// Makes this a search for an estimate, which takes far fewer runs: it starts with fewer, and
+    /// does not correct the confidence level for multiple testing.
+    pub(super) fn rough(self) -> Self {
+        Self { is_rough: true, ..self }
+    }
+
+    /// Returns this search for the test of a candidate that has had `replications` so far.
+    pub(super) fn after(&self, replications: usize) -> Self {
+        Self { is_last_test: self.is_at_limit(replications), ..self.clone() }
+    }
+
+    /// Returns whether a candidate with so many `replications` gets no more.
+    pub(super) const fn is_at_limit(&self, replications: usize) -> bool {
+        replications >= self.max_replications as usize
     }
 
     /// Returns the index to try next, or `None` when the search is finished. The last candidate is
     /// tried first, and the search ends there unless it meets the target. Then the search bisects.
     /// If some results are inconclusive, it bisects first above their range and then below it.
     pub fn next(&self) -> Option<usize> {
-        if self.upper_bound == self.count {
-            let is_first_try = self.lower_bound == 0 && self.undecided.is_none();
-            return is_first_try.then(|| self.count - 1);
-        }
         let (lowest, highest) = self.undecided.unzip();
         let above = highest.map_or(self.lower_bound, |highest| highest + 1)..self.upper_bound;
         let below = self.lower_bound..lowest.unwrap_or(self.upper_bound);
+        if self.upper_bound == self.count && (above.is_empty() || self.expected.is_none()) {
+            let is_first_try = self.lower_bound == 0 && self.undecided.is_none();
+            return is_first_try.then(|| self.count - 1);
+        }
         let remaining = [above, below].into_iter().find(|remaining| !remaining.is_empty())?;
-        Some(remaining.start.midpoint(remaining.end))
+        Some(match &self.expected {
+            Some(expected) => self.next_near(expected, &remaining),
+            None => remaining.start.midpoint(remaining.end),
+        })
+    }
+
+    /// Returns the index in `remaining` to try next, given the `expected` result.
+    fn next_near(&self, expected: &Range<usize>, remaining: &Range<usize>) -> usize {
+        let (first, answer) = (expected.start, expected.end);
+        let ends = [Some(answer), first.checked_sub(1), answer.checked_sub(1), Some(first)];
+        let middle = remaining.start.midpoint(remaining.end);
+        if let Some(index) = ends.into_iter().flatten().find(|it| remaining.contains(it)) {
+            index
+        } else if remaining.start > answer {
+            // Double the distance from the expected answer, and bisect once a step has overshot.
+            let furthest = if remaining.end == self.count { self.count - 1 } else { middle };
+            furthest.min(remaining.start + (remaining.start - answer).saturating_sub(2))
+        } else if remaining.end < first {
+            middle.max(first.saturating_sub(2 * (first - remaining.end)))
+        } else {
+            middle
+        }
     }
 
     /// Records the verdict for the candidate at `index`.
@@ -102,7 +161,8 @@ impl Search {
     /// Returns the replication counts at which a candidate is evaluated.
     pub fn checkpoints(&self) -> impl Iterator<Item = u32> {
         let max_replications = self.max_replications;
-        std::iter::successors(Some(MIN_REPLICATIONS.min(max_replications)), move |&completed| {
+        let first = if self.is_rough { MIN_ROUGH_REPLICATIONS } else { MIN_REPLICATIONS };
+        std::iter::successors(Some(first.min(max_replications)), move |&completed| {
             (completed < max_replications)
                 .then(|| (completed + completed / 2).min(max_replications))
         })
@@ -131,7 +191,7 @@ impl Search {
 
     /// Tests whether a mean is below its limit if `wants_less`, or above it otherwise. `excess`
     /// holds the moments of each replication's value minus the limit. The confidence level is
-    /// corrected for multiple testing, so that it applies to all verdicts of a search jointly.
+    /// corrected for multiple testing, so that it applies to the answer of a search as a whole.
     pub fn evaluate(&self, excess: &Moments, wants_less: bool) -> TargetVerdict {
         let difference = self.difference(excess);
         match (difference.map(|Difference { verdict, .. }| verdict), wants_less) {
@@ -145,22 +205,39 @@ impl Search {
         }
     }
 
+    /// Returns whether `excess`, from so many `replications`, is unlikely to become conclusive by
+    /// the last checkpoint, even if the remaining replications move it away from zero.
+    pub(super) fn is_futile(&self, excess: &Moments, replications: usize) -> bool {
+        let (Some(mean), Some(variance)) = (excess.mean(), excess.variance()) else { return false };
+        if variance == 0.0 {
+            return false;
+        }
+        let growth = (f64::from(self.max_replications) / replications as f64).max(1.0);
+        let [count, final_count] = [1.0, growth].map(|factor| excess.count() as f64 * factor);
+        let shift = FUTILITY_DEVIATIONS * (variance * (1.0 / count - 1.0 / final_count)).sqrt();
+        let at_best = Moments::from_summary(final_count as u64, mean.abs() + shift, variance);
+        self.after(usize::MAX).evaluate(&at_best, true) == TargetVerdict::Undecided
+    }
+
     /// Returns how far a mean must be from the limit for a conclusive verdict.
     pub(crate) fn margin(&self, values: &Moments) -> Option<f64> {
         let interval = self.difference(values)?.interval?;
         Some((interval.high - interval.low) / 2.0)
     }
 
-    /// Tests whether the mean of `values` differs from zero, correcting for the largest number of
-    /// tests that one search can make.
+    /// Tests whether the mean of `values` differs from zero.
+    ///
+    /// The answer of a search is wrong only if a candidate below the true minimum passes, or one
+    /// from there on fails. All candidates have the same random numbers and more is never worse, so
+    /// either error is by far the most likely at the candidate next to the minimum. Each gets half
+    /// of the error probability, divided among the checks; a single check counts as two, to allow
+    /// for the other candidates. Half of that goes to the last checkpoint, which decides whether
+    /// the answer is a range, and the rest to the earlier ones.
     fn difference(&self, values: &Moments) -> Option<Difference> {
-        // The last candidate, plus one bisection on each side of the inconclusive range.
-        let max_tries = 2 * self.count.ilog2() as usize + 3;
-        significance::difference(
-            values,
-            DEFAULT_CONFIDENCE,
-            max_tries * self.checkpoints().count() * self.checks,
-        )
+        let is_last = self.is_last_test || self.is_at_limit(values.count() as usize);
+        let tests = if is_last { 1 } else { self.checkpoints().count().saturating_sub(1).max(1) };
+        let family_size = if self.is_rough { 1 } else { 2 * tests * self.checks.max(2) };
+        significance::difference(values, DEFAULT_CONFIDENCE, family_size)
     }
 }
 
@@ -250,6 +327,16 @@ mod tests {
     }
 
     #[test]
+    fn sampling_is_futile_only_late_and_close_to_the_limit() {
+        let search = Search::new(4, 200);
+        let is_futile = |runs: u64, mean: f64| {
+            search.is_futile(&Moments::from_summary(runs, mean, 1.0), runs as usize)
+        };
+        assert!(is_futile(109, 0.02) && is_futile(109, -0.02));
+        assert!(!is_futile(22, 0.0) && !is_futile(109, 0.15) && !is_futile(109, -0.15));
+    }
+
+    #[test]
     fn checkpoints_grow_geometrically_up_to_the_maximum() {
         assert_eq!(Search::new(4, 30).checkpoints().collect::<Vec<_>>(), [10, 15, 22, 30]);
         assert_eq!(Search::new(4, 5).checkpoints().collect::<Vec<_>>(), [5]);
@@ -281,6 +368,33 @@ mod tests {
             let (answer, tried) = search(count, threshold);
             prop_assert_eq!(answer, (threshold < count).then_some(threshold));
             prop_assert!(tried.len() <= count.ilog2() as usize + 2);
+        }
+
+        #[test]
+        fn any_expectation_leads_to_the_same_answer(
+            count in 1_usize..200, bounds in [0_usize..220, 0_usize..220],
+            expected in [0_usize..200, 0_usize..200], is_right in any::<bool>(),
+        ) {
+            let range = |[a, b]: [usize; 2]| a.min(b).min(count)..a.max(b).min(count);
+            let undecided = range(bounds);
+            let expected = if is_right { undecided.clone() } else { range(expected) };
+            let mut search = Search::new(count, 100).expecting(expected);
+            let mut conclusive_tries = 0;
+            while let Some(index) = search.next() {
+                conclusive_tries += usize::from(!undecided.contains(&index));
+                let verdict = match index {
+                    _ if index < undecided.start => TargetVerdict::No,
+                    _ if index < undecided.end => TargetVerdict::Undecided,
+                    _ => TargetVerdict::Yes,
+                };
+                search.record(index, verdict);
+            }
+            prop_assert_eq!(search.answer(), (undecided.end < count).then_some(undecided.end));
+            if search.answer().is_some() {
+                prop_assert_eq!(search.undecided(), undecided);
+            }
+            let max_tries = if is_right { 2 } else { 4 * count.ilog2() as usize + 4 };
+            prop_assert!(conclusive_tries <= max_tries);
         }
 
         #[test]

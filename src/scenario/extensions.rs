@@ -24,6 +24,7 @@ use super::server_behaviour::{ServerBehaviour, WrongNumbers};
 use super::standby::{Standby, StandbyKeys};
 use super::tree::{Table, Value};
 use super::v34::{FacsimileV34, ServerV34, TrunkV34};
+use crate::record::window::Window;
 
 /// The section `S` with the further keys of `E`. Reading it yields the output of `S`;
 /// [`Extensions::read`] reads `E`.
@@ -70,6 +71,8 @@ pub(crate) struct Extensions {
     /// Has entries only for the servers that are standbys.
     pub(super) standbys: BTreeMap<String, Standby>,
     pub(super) failure_domains: Vec<Named<FailureDomain>>,
+    /// Not a key: the windows with traffic, if capacity planning has made this an excerpt.
+    pub(super) excerpt: Vec<Window>,
     /// Filled in once the extensions above have been read.
     pub(super) notes: Notes,
 }
@@ -106,6 +109,7 @@ impl Extensions {
             wrong_numbers: read_each(named_tables(root, EntityKind::Facsimile), reader)?,
             trunk_v34: read_each(named_tables(root, EntityKind::Trunk), reader)?,
             day_variation: read_each(traffic_tables, reader)?,
+            excerpt: Vec::new(),
             notes: Notes::default(),
         })
     }

@@ -58,6 +58,7 @@ mod drains;
 mod entity_tables;
 pub(crate) mod equivalence;
 mod error;
+mod excerpt;
 mod expect;
 mod explain;
 mod extensions;

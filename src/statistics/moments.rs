@@ -11,6 +11,11 @@ pub struct Moments {
 }
 
 impl Moments {
+    /// Creates the moments of `count` values with the given mean and sample variance.
+    pub(crate) fn from_summary(count: u64, mean: f64, variance: f64) -> Self {
+        Self { count, mean, squared_deviations: variance * count.saturating_sub(1) as f64 }
+    }
+
     /// Adds a value. The order of the values can affect the last bits of the results.
     pub fn add(&mut self, value: f64) {
         self.count += 1;

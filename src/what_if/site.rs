@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::experiment::Source;
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::situations::default_failure_time;
-use crate::experiment::capacity::{CapacityRequest, default_targets};
+use crate::experiment::capacity::{CapacityRequest, default_max_runs, default_targets};
 use crate::experiment::criteria::Targets;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::report::format;
@@ -19,8 +19,6 @@ use crate::scenario::{
 use crate::systems;
 use crate::units::Time;
 
-/// The maximum number of runs for each capacity (number of lines or channels), as in `faxsim plan`.
-const MAX_RUNS: u32 = 200;
 /// The approximate number of capacities that are plotted on each curve of results against capacity.
 const CURVE_POINTS: usize = 12;
 /// The selectable fax volumes, as percentages of the scenario's own volume.
@@ -395,8 +393,14 @@ impl Site {
         let request = |slider: usize| {
             let (resource, situations) =
                 (self.resources[slider].clone(), vec![(kind.clone(), targets.clone())]);
-            let request =
-                CapacityRequest::new(source, &[], scenario, resource, situations, MAX_RUNS);
+            let request = CapacityRequest::new(
+                source,
+                &[],
+                scenario,
+                resource,
+                situations,
+                default_max_runs(scenario),
+            );
             Ok((slider, request?))
         };
         sliders.into_iter().map(request).collect()

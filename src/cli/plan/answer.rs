@@ -2,13 +2,15 @@
 //! sufficient, as a summary and optionally as an HTML page. If `--choose` is given without
 //! `--report`, `--also` or costs, the `search` module handles the command instead.
 
-use super::{Plan, parse_target, usage};
+use super::{Plan, early_verdict, parse_target, usage};
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::reporting::ReportWriter;
 use crate::cli::{screen, what_if};
 use crate::experiment::Source;
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::capacity::{CapacityRequest, plan_capacity, situations};
+use crate::experiment::capacity::{
+    CapacityRequest, default_max_runs, plan_capacity_reporting, situations,
+};
 use crate::experiment::criteria::Targets;
 use crate::record::capacity::{CapacityPlan, OutageSubject, SituationKind};
 use crate::report::origin::Command;
@@ -18,9 +20,6 @@ use crate::report::{capacity, json};
 use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::study_store::fingerprint::fingerprint;
 use crate::what_if::PageInput;
-
-/// The default limit on the runs for each number of lines or channels.
-pub(super) const DEFAULT_REPLICATIONS: u32 = 200;
 
 /// Renders a report's page from the scenario, the command and the names of the files beside it.
 type RenderPage<'f> = &'f dyn Fn(&ScenarioSource<'_>, &Command, &[&str]) -> String;
@@ -37,8 +36,11 @@ impl Plan {
         let command = self.report_command(loaded)?;
         let report = self.start_report(&command)?;
         let request = self.build_request(loaded, targets, axis)?;
-        let answer =
-            plan_capacity(&request, &mut |status, runs, work| self.run_batch(status, runs, work))?;
+        let answer = plan_capacity_reporting(
+            &request,
+            &mut |status, runs, work| self.run_batch(status, runs, work),
+            &mut |assessment| early_verdict::print(&loaded.scenario, &request.resource, assessment),
+        )?;
         // The first situation is the baseline.
         if answer.situations[0].expected_faxes <= 0.0 {
             return Err(Failure::new(
@@ -164,7 +166,7 @@ impl Plan {
         if let Some(factor) = scenario.busy_day_factor() {
             situations.insert(1, (SituationKind::BusyDay(factor), targets.clone()));
         }
-        let max_runs = self.replications.unwrap_or(DEFAULT_REPLICATIONS);
+        let max_runs = self.replications.unwrap_or_else(|| default_max_runs(scenario));
         let request =
             CapacityRequest::new(source, &self.set, scenario, resource, situations, max_runs);
         let (wants_curves, prices) = (self.report.is_some(), self.prices.parse(axis)?);

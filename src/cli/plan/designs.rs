@@ -1,10 +1,10 @@
 //! `faxsim plan` with several `--choose` options or with equipment prices: lists the minimal
 //! designs that meet the targets in all situations, or the cheapest ones.
 
-use super::answer::DEFAULT_REPLICATIONS;
 use super::{Plan, usage};
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::screen;
+use crate::experiment::capacity::default_max_runs;
 use crate::experiment::capacity::designs::DesignRequest;
 use crate::ordering::StableSort as _;
 use crate::record::designs::DesignPlan;
@@ -34,7 +34,7 @@ impl Plan {
             situations: &|design| {
                 self.situations(design, &super::parse_targets(&self.targets, design)?)
             },
-            max_runs: self.replications.unwrap_or(DEFAULT_REPLICATIONS),
+            max_runs: self.replications.unwrap_or_else(|| default_max_runs(&loaded.scenario)),
             invalid: usage,
         };
         let plan = request.search(&mut |status, runs, work| self.run_batch(status, runs, work))?;

@@ -4,6 +4,7 @@
 mod answer;
 mod candidate;
 mod designs;
+mod early_verdict;
 mod prices;
 mod search;
 mod theory;
@@ -78,7 +79,8 @@ pub(super) struct Plan {
     /// Override a scenario value in all runs, such as `rules=hardened`; can be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<String>,
-    /// Maximum number of runs for each value. Default: 1000 for a plain --choose search, otherwise 200
+    /// Maximum number of runs for each value. Default: 1000 for a plain --choose search, otherwise 200, or 25 for a site with
+    /// over 2,500 faxes in its busy hour and 25,000 in a run
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(2..))]
     replications: Option<u32>,
     #[command(flatten)]

@@ -2,9 +2,9 @@
 //! as the faxes that it saves are worth more than its price. Each line saves fewer faxes than the
 //! previous one, so the first that does not pay off marks the optimum.
 
+use super::effort::MIN_REPORTED_RUNS;
 use super::formula::has_redials;
 use super::planner::Planner;
-use super::trial::MIN_REPORTED_RUNS;
 use crate::experiment::sizing::Search;
 use crate::record::capacity::{CostAnalysis, CostEstimate, Counter, Prices, SituationKind};
 use crate::record::sizing::TargetVerdict;
@@ -24,8 +24,10 @@ impl<E> Planner<'_, '_, E> {
         // Search for the first index at which the step to the next capacity does not pay off. The
         // last candidate has no next capacity, so it is left out. With a single candidate, the loop
         // does not run at all.
+        let steps = candidates.len().saturating_sub(1).max(1);
+        // Savings are rare and skewed, so count every try of the bisection as a test of its own.
         let mut search =
-            Search::new(candidates.len().saturating_sub(1).max(1), self.request.max_runs);
+            Search::new(steps, self.request.max_runs).with_checks(2 * steps.ilog2() as usize + 3);
         while let (Some(index), Some(_)) = (search.next(), candidates.get(1)) {
             let [capacity, next_capacity] = [candidates[index], candidates[index + 1]];
             let progress = match search.best_so_far().map(|index| candidates[index]) {

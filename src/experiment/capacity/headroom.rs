@@ -1,6 +1,9 @@
-//! Finds the headroom: how far the fax volume, page count and call duration can grow before a
+//! Estimates the headroom: how far the fax volume, page count and call duration can grow before a
 //! target is missed, or how far they must shrink before all targets are met.
 
+use std::collections::BTreeMap;
+
+use super::guided_search;
 use super::situations::has_rate;
 use super::trial::{RunExecutor, Situation, Trial};
 use crate::engine::Distribution;
@@ -10,7 +13,7 @@ use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 
 /// The maximum number of runs for each scale factor of an input.
-const MAX_RUNS: u32 = 50;
+const MAX_RUNS: u32 = 24;
 
 /// Finds the headroom of a situation (an operating condition) in one of its cases, such as the
 /// outage of one particular server. `verdict` tells whether that case meets the targets, and
@@ -40,19 +43,23 @@ pub(super) fn find_headroom<E>(
         let Some(current) = current_value(input, situation.scenario(), expected_faxes) else {
             continue;
         };
-        let check_count = situation.criteria.checks.len();
-        let mut search =
-            Search::new(factors.len(), MAX_RUNS.min(max_runs)).with_checks(check_count);
+        let mut search = Search::new(factors.len(), MAX_RUNS.min(max_runs)).rough();
+        // Start next to the current value, because runs far beyond the limit can be very slow.
+        let mut start = 0;
         if verdict == TargetVerdict::Yes {
             // The last factor is 1, which is already known to meet the targets.
-            search.record(factors.len() - 1, TargetVerdict::Yes);
+            start = factors.len() - 1;
+            search.record(start, TargetVerdict::Yes);
         }
-        while let Some(index) = search.next() {
-            let mut trial = Trial::for_cases(situation, case..case + 1, &|it| {
-                scale_input(input, factors[index], it);
-            });
-            search.record(index, trial.decide(&search, executor, "headroom")?);
-        }
+        let mut trials = BTreeMap::new();
+        let search = guided_search::run(&search, start, &mut |index, pass, search| {
+            let scale = |scenario: &mut Scenario| scale_input(input, factors[index], scenario);
+            let new_trial = || Trial::for_cases(situation, case..case + 1, &scale);
+            trials
+                .entry(index)
+                .or_insert_with(new_trial)
+                .evaluate(pass, search, executor, "headroom")
+        })?;
         let missed_at = search.undecided().start.checked_sub(1).map(|index| factors[index]);
         let missed_at = missed_at.or((verdict == TargetVerdict::No).then_some(1.0));
         results.extend(search.answer().map(|index| Headroom {

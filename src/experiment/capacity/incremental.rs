@@ -7,44 +7,46 @@
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 
+use super::effort::reported_runs;
 use super::observer::RunObservation;
 use super::planner::MIN_CURVE_RUNS;
-use super::trial::MIN_REPORTED_RUNS;
 use super::{CapacityRequest, RunFn, RunSpec, plan_capacity, preliminary_answer};
 use crate::experiment::criteria::Criteria;
-use crate::experiment::sampling::WeightedSample;
+use crate::experiment::sampling::{Extent, WeightedSample};
 use crate::record::capacity::CapacityPlan;
 
 /// The number of runs at each curve point before the search for the required capacity starts.
-const INITIAL_CURVE_RUNS: u64 = 2;
+const INITIAL_CURVE_RUNS: u32 = 2;
+
+/// Identifies a run of a site by its capacity (lines or channels), its extent and its seed.
+type RunKey = (u32, Extent, u32);
 
 /// The completed runs of one site.
 pub(crate) struct RunCache {
     /// The criteria for which the runs were measured. They define the meaning and order of each
     /// run's values.
     criteria: Criteria,
-    /// Keyed by capacity (lines or channels) and seed.
-    runs: BTreeMap<(u32, u64), RunObservation>,
+    runs: BTreeMap<RunKey, RunObservation>,
 }
 
 impl RunCache {
-    /// Returns the number of cached runs at `capacity` with consecutive seeds from 1.
+    /// Returns the number of full runs at `capacity` with consecutive seeds from 1.
     fn run_count(&self, capacity: u32) -> u32 {
         (1..=u32::MAX)
-            .take_while(|seed| self.runs.contains_key(&(capacity, (*seed).into())))
+            .take_while(|seed| self.runs.contains_key(&(capacity, Extent::Full, *seed)))
             .count() as u32
     }
 
     /// Returns a curve for each target, as `(capacity, mean in the worst time window)` for each of
     /// `capacities`. All points use the same number of runs.
     fn curves(&self, capacities: &[u32]) -> Vec<Vec<(u32, f64)>> {
-        let common_run_count: u64 =
-            capacities.iter().map(|&capacity| self.run_count(capacity)).min().unwrap_or(0).into();
+        let common_run_count =
+            capacities.iter().map(|&capacity| self.run_count(capacity)).min().unwrap_or(0);
         let Criteria { claims, checks, .. } = &self.criteria;
         let point = |target: usize, capacity: u32| {
             let means = self.criteria.checks_of(target).filter_map(|check| {
-                let mut values =
-                    (1..=common_run_count).map(|seed| self.runs[&(capacity, seed)].as_ref());
+                let mut values = (1..=common_run_count)
+                    .map(|seed| self.runs[&(capacity, Extent::Full, seed)].as_ref());
                 WeightedSample::new(&checks[check], &mut values).excess_over(0.0).mean()
             });
             Some((
@@ -101,30 +103,32 @@ impl IncrementalPlanner {
     /// Executes the next missing run, as chosen by `next_run`. Returns `false` if no run is
     /// missing.
     pub(crate) fn step(&mut self) -> bool {
-        let Some((capacity, seed)) = self.next_run() else { return false };
+        let Some(key @ (capacity, extent, seed)) = self.next_run() else { return false };
         let situation = &self.request.situations[0];
         let mut scenario = situation.scenario().clone();
         self.request.resource.set_capacity(&mut scenario, capacity);
-        scenario.seed = seed;
-        let observation = situation.simulate(&RunSpec { case: 0, scenario }, &mut || true);
-        self.cache.runs.insert((capacity, seed), observation.expect("the run cannot be cancelled"));
+        let run = situation.run(0, &scenario, extent, seed);
+        let observation = situation.simulate(&run, &mut || true);
+        self.cache.runs.insert(key, observation.expect("the run cannot be cancelled"));
         true
     }
 
-    /// Returns the capacity and seed of the next run to execute. Stores the final answer once the
+    /// Returns the next run to execute. Stores the final answer once the
     /// search is complete. Runs are executed in this order:
     ///
     /// 1. those at the current capacity;
     /// 2. a few for each curve point;
     /// 3. those that the search needs;
     /// 4. the remaining ones for the curves.
-    fn next_run(&mut self) -> Option<(u32, u64)> {
-        let first_missing = |capacities: &[u32], run_count: u64| {
-            let required = (1..=run_count)
-                .flat_map(|seed| capacities.iter().map(move |capacity| (*capacity, seed)));
+    fn next_run(&mut self) -> Option<RunKey> {
+        let first_missing = |capacities: &[u32], run_count: u32| {
+            let required = (1..=run_count).flat_map(|seed| {
+                capacities.iter().map(move |capacity| (*capacity, Extent::Full, seed))
+            });
             required.into_iter().find(|key| !self.cache.runs.contains_key(key))
         };
-        let initial = first_missing(&[self.current_capacity], MIN_REPORTED_RUNS.into())
+        let reported = reported_runs(self.request.situations[0].scenario(), self.request.max_runs);
+        let initial = first_missing(&[self.current_capacity], reported)
             .or_else(|| first_missing(&self.curve_capacities, INITIAL_CURVE_RUNS));
         if initial.is_some() {
             return initial;
@@ -135,15 +139,17 @@ impl IncrementalPlanner {
                 Err(missing) => return Some(missing),
             }
         }
-        first_missing(&self.curve_capacities, MIN_CURVE_RUNS.into())
+        first_missing(&self.curve_capacities, MIN_CURVE_RUNS)
     }
 
-    /// Returns the answer, or the capacity and seed of the first run that the cache lacks.
-    fn plan_from_cache(&self) -> Result<CapacityPlan, (u32, u64)> {
+    /// Returns the answer, or the first run that the cache lacks.
+    fn plan_from_cache(&self) -> Result<CapacityPlan, RunKey> {
         let resource = &self.request.resource;
         let mut executor = |_: &str, batch: &[RunSpec], _: RunFn<'_>| {
             let observations = batch.iter().map(|RunSpec { scenario, .. }| {
-                let key = (resource.capacity(scenario), scenario.seed);
+                let extent =
+                    if scenario.excerpt().is_empty() { Extent::Full } else { Extent::Excerpt };
+                let key = (resource.capacity(scenario), extent, scenario.seed as u32);
                 self.cache.runs.get(&key).cloned().ok_or(key)
             });
             observations.collect()
@@ -162,9 +168,9 @@ impl IncrementalPlanner {
             return (final_answer.clone(), true);
         }
         let mut executor = |_: &str, batch: &[RunSpec], _: RunFn<'_>| {
-            let observations = batch
-                .iter()
-                .map(|run| self.cache.runs[&(self.current_capacity, run.scenario.seed)].clone());
+            let key =
+                |run: &RunSpec| (self.current_capacity, Extent::Full, run.scenario.seed as u32);
+            let observations = batch.iter().map(|run| self.cache.runs[&key(run)].clone());
             Ok::<_, Infallible>(observations.collect())
         };
         let Ok(answer) = preliminary_answer(&self.request, self.completed_runs(), &mut executor);

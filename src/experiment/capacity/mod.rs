@@ -4,11 +4,15 @@
 //! inputs such as the load can change before the verdict does. This module does no I/O.
 
 mod blind_spots;
+#[cfg(test)]
+mod cost_tests;
 mod costs;
 pub(crate) mod designs;
+mod effort;
 mod failure_sets;
 pub(crate) mod formula;
 mod frontier;
+mod guided_search;
 mod headroom;
 pub(crate) mod incremental;
 mod observer;
@@ -21,6 +25,7 @@ pub(crate) mod resource;
 pub(crate) mod situations;
 mod trial;
 
+pub(crate) use self::effort::default_max_runs;
 pub(crate) use self::observer::RunObservation;
 pub(crate) use self::request::CapacityRequest;
 pub(crate) use self::trial::{RunExecutor, RunFn, RunSpec, Situation};
@@ -47,7 +52,18 @@ pub(crate) fn plan_capacity<E>(
     request: &CapacityRequest,
     executor: RunExecutor<'_, E>,
 ) -> Result<CapacityPlan, E> {
+    plan_capacity_reporting(request, executor, &mut |_| {})
+}
+
+/// Like [`plan_capacity`], but first passes the assessment of the current capacity in the baseline
+/// to `on_verdict`. That takes a small part of the time.
+pub(crate) fn plan_capacity_reporting<E>(
+    request: &CapacityRequest,
+    executor: RunExecutor<'_, E>,
+    on_verdict: &mut dyn FnMut(&Assessment),
+) -> Result<CapacityPlan, E> {
     let mut planner = Planner::new(request, executor);
+    on_verdict(&planner.assess_current_capacity(0)?);
     let situations = (0..request.situations.len()).map(|index| planner.evaluate_situation(index));
     let situations = situations.collect::<Result<_, _>>()?;
     let answer = request.build_answer(situations, planner.trial(0, request.current_capacity()).0);

@@ -154,6 +154,7 @@ impl CapacityObserver {
 
     /// Accounts for the start or the end of a call. A call between two servers occupies a line at
     /// each.
+    #[inline(never)]
     fn record_call(&mut self, now: Time, parties: CallParties, is_start: bool) {
         for server in [Some(parties.server), parties.peer].into_iter().flatten() {
             self.update_usage(now, server.index(), is_start);
@@ -171,6 +172,7 @@ impl CapacityObserver {
         };
     }
 
+    #[inline(never)]
     fn on_call_over(&mut self, now: Time, call: &FinishedCall) {
         if call.is_complete() {
             self.counts.add(Counter::CompletedCalls, 1.0);

@@ -4,15 +4,16 @@
 
 use std::collections::BTreeMap;
 
+use super::guided_search::{self, Pass};
 use super::headroom::find_headroom;
-use super::remedy;
 use super::request::CapacityRequest;
 use super::trial::{RunExecutor, Situation, Trial};
+use super::{effort, formula, remedy};
+use crate::experiment::sizing::Search;
 use crate::record::capacity::{
     Assessment, Bottleneck, Remedy, RequiredCapacity, SituationKind, SituationResult,
 };
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::{Scenario, Traffic};
 
 /// Minimum runs for each point of a curve that plots a metric against capacity.
 pub(super) const MIN_CURVE_RUNS: u32 = 10;
@@ -32,6 +33,8 @@ pub(super) struct Planner<'q, 'r, E> {
     pub(super) current_capacity: u32,
     /// Keyed by situation index and capacity.
     trials: BTreeMap<(usize, u32), Trial<'q>>,
+    /// The capacity that the baseline requires, once that is known.
+    baseline_capacity: Option<u32>,
     executor: RunExecutor<'r, E>,
 }
 
@@ -41,6 +44,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             request,
             current_capacity: request.current_capacity(),
             trials: BTreeMap::new(),
+            baseline_capacity: None,
             executor,
         }
     }
@@ -82,6 +86,15 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         candidates.iter().copied().filter(|capacity| *capacity >= min_capacity).collect()
     }
 
+    /// Assesses the current capacity in the situation at `index`. The runs are kept, so a second
+    /// call costs nothing.
+    pub(super) fn assess_current_capacity(&mut self, index: usize) -> Result<Assessment, E> {
+        let (request, current) = (self.request, self.current_capacity);
+        let progress = format!("are {current} {} enough?", request.resource.noun());
+        let (trial, executor) = self.trial(index, current);
+        trial.run_and_assess(request.max_runs, executor, &progress)
+    }
+
     /// Evaluates the situation at `index`: whether the current capacity meets the targets, and what
     /// capacity is required. Where they apply, also finds the remedy (what to change if more
     /// capacity does not help), the curve of a metric against capacity, and the headroom (how far
@@ -89,18 +102,16 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
     pub(super) fn evaluate_situation(&mut self, index: usize) -> Result<SituationResult, E> {
         let (request, current) = (self.request, self.current_capacity);
         let situation = &request.situations[index];
-        let (trial, executor) = self.trial(index, current);
-        let assessment = trial.run_and_assess(
-            request.max_runs,
-            executor,
-            &format!("are {current} {} enough?", request.resource.noun()),
-        )?;
-        let worst_case = trial.sequential_test.worst_case();
+        let assessment = self.assess_current_capacity(index)?;
+        let worst_case = self.trials[&(index, current)].sequential_test.worst_case();
         let mut result = SituationResult::for_current_capacity(situation, assessment, current);
         if result.at_current_capacity.is_vacuous() {
             return Ok(result);
         }
-        result.needed = self.find_required_capacity(index, result.at_current_capacity.verdict)?;
+        result.needed = self.find_required_capacity(index, &result)?;
+        if situation.kind == SituationKind::Baseline {
+            self.baseline_capacity = result.needed.min_sufficient;
+        }
         let insufficient_trial =
             result.needed.max_insufficient.map(|capacity| &self.trials[&(index, capacity)]);
         let missed_target =
@@ -127,60 +138,51 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         Ok(result)
     }
 
-    /// Finds the smallest sufficient capacity for the situation at `index`. `verdict` is the
+    /// Returns the capacity at which the search starts: Erlang's estimate for the baseline, and the
+    /// baseline's result for the other situations.
+    fn first_guess(&self, situation: &Situation, result: &SituationResult) -> u32 {
+        let (scenario, claims) = (situation.scenario(), &situation.criteria.claims);
+        let growth = scenario.load / self.request.situations[0].scenario().load;
+        let from_baseline = self.baseline_capacity.map(|it| (f64::from(it) * growth) as u32);
+        let erlang = formula::analytic_estimate(scenario, &self.request.resource, claims, result);
+        erlang.map(|it| it.required).or(from_baseline).unwrap_or(self.current_capacity)
+    }
+
+    /// Finds the smallest sufficient capacity for the situation at `index`. `result` has the
     /// verdict at the current capacity. The search goes below that capacity if the targets are met,
     /// above it if they are missed, and to both sides otherwise.
     fn find_required_capacity(
         &mut self,
         index: usize,
-        verdict: TargetVerdict,
+        result: &SituationResult,
     ) -> Result<RequiredCapacity, E> {
         let (request, current) = (self.request, self.current_capacity);
-        let (situation, noun) = (&request.situations[index], request.resource.noun());
-        let mut candidates = self.candidate_capacities(&situation.kind);
-        candidates.retain(|&capacity| match verdict {
+        let (situation, verdict) = (&request.situations[index], result.at_current_capacity.verdict);
+        let mut all = self.candidate_capacities(&situation.kind);
+        all.retain(|&capacity| match verdict {
             TargetVerdict::Yes => capacity < current,
             TargetVerdict::No => capacity > current,
             TargetVerdict::Undecided => capacity != current,
         });
-        candidates.push(current);
-        candidates.sort_unstable();
-        let mut search = situation.new_search(candidates.len(), request.max_runs);
-        while let Some(position) = search.next() {
-            let too_few =
-                search.undecided().start.checked_sub(1).map(|position| candidates[position]);
-            let progress =
-                match (search.best_so_far().map(|position| candidates[position]), too_few) {
-                    (None, _) => format!("how many {noun} are enough?"),
-                    (Some(enough), None) => format!("{enough} {noun} are enough"),
-                    (Some(enough), Some(too_few)) => {
-                        format!("{enough} {noun} are enough, {too_few} are not")
-                    }
-                };
-            let (trial, executor) = self.trial(index, candidates[position]);
-            let candidate_verdict = if candidates[position] == current {
-                verdict
-            } else {
-                trial.decide(&search, executor, &progress)?
-            };
-            search.record(position, candidate_verdict);
+        let position_of =
+            |capacities: &[u32], capacity: u32| capacities.partition_point(|it| *it < capacity);
+        let mut tried = effort::capacities_to_try(situation.scenario(), request.max_runs, &all);
+        for capacities in [&mut all, &mut tried] {
+            capacities.insert(position_of(capacities, current), current);
         }
-        let undecided_positions = search.undecided();
-        let largest_ruled_out =
-            undecided_positions.start.checked_sub(1).map(|position| candidates[position]);
-        let max_insufficient =
-            largest_ruled_out.or((verdict == TargetVerdict::No).then_some(current));
-        let undecided = candidates[undecided_positions]
-            .iter()
-            .copied()
-            .filter(|&capacity| Some(capacity) > max_insufficient)
-            .collect();
-        Ok(RequiredCapacity {
-            min_sufficient: search.answer().map(|position| candidates[position]),
-            max_insufficient,
-            undecided,
-            max_tried: candidates[candidates.len() - 1],
-        })
+        let mut search = situation.new_search(tried.len(), request.max_runs);
+        search.record(position_of(&tried, current), verdict);
+        let start = position_of(&tried, self.first_guess(situation, result));
+        let search = guided_search::run(&search, start, &mut |position, pass, search| {
+            let progress = describe_progress(search, pass, &tried, request.resource.noun());
+            let (trial, executor) = self.trial(index, tried[position]);
+            trial.evaluate(pass, search, executor, &progress)
+        })?;
+        let min_sufficient = search.answer().map(|position| tried[position]);
+        let max_insufficient = search.undecided().start.checked_sub(1).map(|it| tried[it]);
+        let max_tried = all[all.len() - 1];
+        all.retain(|&it| Some(it) > max_insufficient && min_sufficient.is_none_or(|min| it < min));
+        Ok(RequiredCapacity { min_sufficient, undecided: all, max_insufficient, max_tried })
     }
 
     /// Finds the remedy for a situation in which `target` is missed even at `max_capacity`. The
@@ -195,7 +197,10 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
     ) -> Result<Option<Remedy>, E> {
         let request = self.request;
         let situation = &request.situations[index];
-        let bottleneck = remedy::find_bottleneck(&self.trials[&(index, max_capacity)], target);
+        // Excerpts may have ruled out this capacity without any full run.
+        let (trial, executor) = self.trial(index, max_capacity);
+        trial.extend_all(MIN_CURVE_RUNS.min(request.max_runs), executor, "causes")?;
+        let bottleneck = remedy::find_bottleneck(trial, target);
         let resource = situation.resource.as_ref().unwrap_or(&request.resource);
         let Some(bottleneck) =
             bottleneck.filter(|it| !remedy::is_sized_resource(it, resource, situation.scenario()))
@@ -281,6 +286,7 @@ impl SituationResult {
         assessment: Assessment,
         current: u32,
     ) -> Self {
+        let scenario = situation.scenario();
         Self {
             kind: situation.kind.clone(),
             at_current_capacity: assessment,
@@ -294,21 +300,17 @@ impl SituationResult {
             curve: Vec::new(),
             remedy: None,
             headroom: Vec::new(),
-            expected_faxes: expected_faxes(situation.scenario()),
+            expected_faxes: scenario.expected_faxes_in(scenario.measured_window()),
         }
     }
 }
 
-/// Returns the expected number of faxes after the warm-up.
-fn expected_faxes(scenario: &Scenario) -> f64 {
-    let active = scenario.traffic.iter().filter(|traffic| traffic.active);
-    let (measured_window, arrivals_until) = (scenario.measured_window(), |it: &Traffic, at| {
-        it.expected_arrivals_until(scenario.load, at)
-    });
-    active
-        .map(|traffic| {
-            arrivals_until(traffic, measured_window.until)
-                - arrivals_until(traffic, measured_window.from)
-        })
-        .sum()
+/// Describes how far a `pass` of the `search` among `capacities` has got.
+fn describe_progress(search: &Search, pass: Pass, capacities: &[u32], noun: &str) -> String {
+    let enough = search.best_so_far().filter(|_| pass == Pass::Confirm).map(|it| capacities[it]);
+    match (enough, search.undecided().start.checked_sub(1).map(|it| capacities[it])) {
+        (None, _) => format!("how many {noun} are enough?"),
+        (Some(enough), None) => format!("{enough} {noun} are enough"),
+        (Some(enough), Some(too_few)) => format!("{enough} {noun} are enough, {too_few} are not"),
+    }
 }

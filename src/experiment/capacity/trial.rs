@@ -3,12 +3,15 @@
 //! targets.
 
 use super::blind_spots::BlindSpotProbes;
+use super::effort;
+use super::guided_search::Pass;
 use super::observer::{CapacityObserver, ObservationScope, RunObservation};
 use super::resource::SizedResource;
 use super::situations::{Case, expand_cases};
 use crate::experiment::busy_hour::busy_hour;
 use crate::experiment::criteria::{Criteria, Period, Targets};
-use crate::experiment::sampling::{self, Sampler};
+use crate::experiment::excerpts::ExcerptPlan;
+use crate::experiment::sampling::{self, Extent, ExtentSampler};
 use crate::experiment::sizing::Search;
 use crate::record::capacity::{
     Assessment, Counter, Counters, ServiceTarget, SituationKind, TargetResult,
@@ -21,9 +24,8 @@ use crate::simulation;
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
 use crate::units::{Span, Time};
 
-/// The minimum number of runs on which the figures in a report are based, unless the user allows
-/// fewer.
-pub(super) const MIN_REPORTED_RUNS: u32 = 20;
+/// Without excerpts, the first pass of a search gives each candidate this many runs.
+const LOCATING_RUNS: u32 = 3;
 /// A cause of waiting is reported only if it affects more than this fraction of outgoing faxes.
 const MIN_WAIT_FRACTION: f64 = 0.005;
 /// The delivery deadline to assume if no target has one.
@@ -53,6 +55,8 @@ pub(crate) struct Situation {
     /// verdict.
     pub(super) cases: Vec<Case>,
     pub(super) criteria: Criteria,
+    /// The shorter runs that can measure some of the checks, if any can.
+    pub(super) excerpts: Option<ExcerptPlan>,
     /// The lines or channels being sized, if any.
     pub(super) resource: Option<SizedResource>,
     /// The start of the day for which hourly usage is reported.
@@ -80,6 +84,7 @@ impl Situation {
         scenario.study.metrics = Some(criteria.probes.iter().map(|it| it.metric.clone()).collect());
         let day_start = busy_day_start(&scenario);
         Ok(Self {
+            excerpts: ExcerptPlan::new(&scenario, &criteria),
             cases: expand_cases(&kind, scenario)?,
             kind,
             criteria,
@@ -99,6 +104,21 @@ impl Situation {
     pub(super) fn new_search(&self, candidate_count: usize, max_runs: u32) -> Search {
         Search::new(candidate_count, max_runs)
             .with_checks(self.criteria.checks.len() * self.cases.len())
+    }
+
+    /// Returns the run of `scenario`, which is that of `case` with any changes applied.
+    pub(super) fn run(
+        &self,
+        case: usize,
+        scenario: &Scenario,
+        extent: Extent,
+        seed: u32,
+    ) -> RunSpec {
+        let mut scenario = Scenario { seed: seed.into(), ..scenario.clone() };
+        if let (Extent::Excerpt, Some(excerpts)) = (extent, &self.excerpts) {
+            scenario.restrict_traffic_to(&excerpts.windows);
+        }
+        RunSpec { case, scenario }
     }
 
     /// Simulates `run`. Returns `None` if `should_continue` cancels it.
@@ -184,7 +204,8 @@ impl<'s> Trial<'s> {
             change(&mut scenario);
             (case, scenario)
         };
-        let sequential_test = sampling::SequentialTest::new(&situation.criteria, cases.len());
+        let sequential_test = sampling::SequentialTest::new(&situation.criteria, cases.len())
+            .with_excerpts(situation.excerpts.as_ref().map(|it| &it.criteria));
         Self { situation, cases: cases.map(changed).collect(), sequential_test }
     }
 
@@ -195,17 +216,14 @@ impl<'s> Trial<'s> {
         progress_message: &str,
         action: impl FnOnce(
             &mut sampling::SequentialTest<'s, RunObservation>,
-            Sampler<'_, RunObservation, E>,
+            ExtentSampler<'_, RunObservation, E>,
         ) -> Result<T, E>,
     ) -> Result<T, E> {
         let Self { situation, cases, sequential_test } = self;
-        action(sequential_test, &mut |requested| {
+        action(sequential_test, &mut |extent, requested| {
             let run = |&(index, seed): &(usize, u32)| {
                 let (case, scenario) = &cases[index];
-                RunSpec {
-                    case: *case,
-                    scenario: Scenario { seed: seed.into(), ..scenario.clone() },
-                }
+                situation.run(*case, scenario, extent, seed)
             };
             executor(
                 progress_message,
@@ -225,7 +243,7 @@ impl<'s> Trial<'s> {
         progress_message: &str,
     ) -> Result<(), E> {
         self.with_sampler(executor, progress_message, |sequential_test, sampler| {
-            sequential_test.extend(cases, count, sampler)
+            sequential_test.extend(cases, count, &mut |runs| sampler(Extent::Full, runs))
         })
     }
 
@@ -247,8 +265,35 @@ impl<'s> Trial<'s> {
         progress_message: &str,
     ) -> Result<TargetVerdict, E> {
         self.with_sampler(executor, progress_message, |sequential_test, sampler| {
-            sequential_test.decide(search, sampler)
+            sequential_test.decide_with_excerpts(search, sampler)
         })
+    }
+
+    /// Returns the verdict in a `pass` of a search. Unlike [`Self::decide`], this may leave the
+    /// trial without full runs.
+    pub(super) fn evaluate<E>(
+        &mut self,
+        pass: Pass,
+        search: &Search,
+        executor: RunExecutor<'_, E>,
+        progress_message: &str,
+    ) -> Result<TargetVerdict, E> {
+        let screened = self.with_sampler(executor, progress_message, |test, sampler| {
+            test.screen(search, sampler)
+        })?;
+        match (screened, pass) {
+            (Some(verdict @ (TargetVerdict::No | TargetVerdict::Undecided)), _) => {
+                return Ok(verdict);
+            }
+            (_, Pass::Confirm) => return self.decide(search, executor, progress_message),
+            (None, Pass::Locate) => {
+                let count = search.checkpoints().fold(LOCATING_RUNS, u32::min);
+                self.extend_all(count, executor, progress_message)?;
+            }
+            (Some(TargetVerdict::Yes), Pass::Locate) => {}
+        }
+        let is_likely_met = self.sequential_test.means_meet_targets();
+        Ok(if is_likely_met { TargetVerdict::Yes } else { TargetVerdict::No })
     }
 
     /// Decides whether this configuration meets the targets, treating it as a search with a single
@@ -261,8 +306,9 @@ impl<'s> Trial<'s> {
     ) -> Result<Assessment, E> {
         let search = self.situation.new_search(1, max_runs);
         let verdict = self.decide(&search, executor, progress_message)?;
-        self.extend_all(MIN_REPORTED_RUNS.min(max_runs), executor, progress_message)?;
-        if verdict == TargetVerdict::No {
+        let reported_runs = effort::reported_runs(self.situation.scenario(), max_runs);
+        self.extend_all(reported_runs, executor, progress_message)?;
+        if verdict != TargetVerdict::Yes {
             // Sampling stops at the first missed check, but the report needs verdicts for the
             // others too.
             self.sequential_test.update_verdicts(&search);

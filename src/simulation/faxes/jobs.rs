@@ -450,6 +450,12 @@ impl JobTable {
         id
     }
 
+    /// Uses up the next ID for a fax that an excerpt leaves out. Random numbers are keyed by ID, so
+    /// later faxes get the same ones as in the full run.
+    pub(crate) fn skip_id(&mut self) {
+        self.slot_by_id.push(REMOVED);
+    }
+
     #[inline]
     fn slot(&self, id: JobId) -> Option<usize> {
         // An ID that is too low wraps around to an index that is too high.

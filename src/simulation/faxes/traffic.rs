@@ -153,7 +153,8 @@ impl<O: Observer> Simulation<'_, O> {
             // arrival once the sender's previous job is settled.
             Arrivals::Sources { .. } => None,
         };
-        if let Some(at) = at {
+        let excerpt_end = self.scenario.excerpt().last().map(|window| window.until);
+        if let Some(at) = at.filter(|at| excerpt_end.is_none_or(|end| *at < end)) {
             self.queue.push(at, SimEvent::Arrival { flow: flow_index });
         }
     }
@@ -212,6 +213,9 @@ impl<O: Observer> Simulation<'_, O> {
             return self.replay_row(flow_index, row);
         };
         let (endpoints, document_type) = sample_mix(mix, &mut flow.stream);
+        if !self.scenario.offers_traffic_at(self.now) {
+            return self.faxes.skip_id();
+        }
         match endpoints {
             JobEndpoints::Outgoing(from, to) => {
                 let job = self.new_outgoing_job(flow_index, from, to, document_type);

@@ -1,0 +1,45 @@
+//! Checks how much a plan simulates, in faxes, so that the tests need no clock.
+
+use std::convert::Infallible;
+
+use super::tests::build_request;
+use super::{CapacityRequest, RunFn, RunSpec, default_max_runs, plan_capacity_reporting};
+use crate::record::capacity::CapacityPlan;
+
+/// Plans the site `text` as `faxsim plan` does. Returns the answer, and the faxes simulated up to
+/// the first verdict and in all, as multiples of one run.
+fn plan_with_cost(text: &str) -> (CapacityPlan, [f64; 2]) {
+    let request = build_request(text, &[], &[]);
+    let scenario = request.situations[0].scenario();
+    let (max_runs, faxes_per_run) = (default_max_runs(scenario), scenario.simulated_faxes());
+    let request = CapacityRequest { max_runs, varies_other_inputs: true, ..request };
+    let cost = std::cell::Cell::new(0.0);
+    let mut executor = |_: &str, batch: &[RunSpec], simulate: RunFn<'_>| {
+        let faxes: f64 = batch.iter().map(|run| run.scenario.simulated_faxes()).sum();
+        cost.set(cost.get() + faxes / faxes_per_run);
+        Ok::<_, Infallible>(batch.iter().map(|run| simulate(run, &mut || true).unwrap()).collect())
+    };
+    let mut verdict_cost = 0.0;
+    let Ok(plan) =
+        plan_capacity_reporting(&request, &mut executor, &mut |_| verdict_cost = cost.get());
+    (plan, [verdict_cost, cost.get()])
+}
+
+#[test]
+fn three_server_site_is_planned_in_few_runs() {
+    let (plan, [verdict, total]) = plan_with_cost(include_str!("../../../benches/site.toml"));
+    assert!(verdict <= 25.0 && total <= 150.0, "{verdict}, {total}");
+    // Erlang B gives 19 channels, without the redials and the outbound queue.
+    let [fewest, enough] = plan.situations[0].needed.range().unwrap();
+    assert!(fewest >= 19 && enough <= 20 && plan.situations[0].headroom.len() == 2, "{plan:#?}");
+}
+
+#[test]
+#[ignore = "simulates three million faxes"]
+fn large_site_is_planned_in_few_runs() {
+    let (plan, [verdict, total]) = plan_with_cost(include_str!("../../../benches/large-site.toml"));
+    assert!(verdict <= 25.0 && total <= 100.0, "{verdict}, {total}");
+    // Erlang B gives 127 channels.
+    let [fewest, enough] = plan.situations[0].needed.range().unwrap();
+    assert!(fewest <= 129 && enough >= 127 && enough - fewest <= 12, "{plan:#?}");
+}

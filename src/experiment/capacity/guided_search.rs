@@ -1,0 +1,35 @@
+//! Searches in two passes, so that full runs are spent only where the answer is. The first pass
+//! finds the likely answer from cheap runs and proves nothing. The second starts there and decides
+//! each candidate with the confidence of the search.
+
+use crate::experiment::sizing::Search;
+use crate::record::sizing::TargetVerdict;
+
+/// How a candidate is evaluated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Pass {
+    /// From excerpts or a few runs. The verdict only tells where to look.
+    Locate,
+    /// Until the verdict is conclusive or the replication limit is reached.
+    Confirm,
+}
+
+/// Evaluates the candidate at an index, in a pass of the given search.
+pub(super) type Evaluator<'e, E> =
+    &'e mut dyn FnMut(usize, Pass, &Search) -> Result<TargetVerdict, E>;
+
+/// Completes `search`, which may hold verdicts already. The first candidate tried is `start`.
+pub(super) fn run<E>(
+    search: &Search,
+    start: usize,
+    evaluate: Evaluator<'_, E>,
+) -> Result<Search, E> {
+    let mut run_pass = |pass: Pass, mut search: Search| {
+        while let Some(index) = search.next() {
+            search.record(index, evaluate(index, pass, &search)?);
+        }
+        Ok(search)
+    };
+    let located = run_pass(Pass::Locate, search.clone().expecting(start..start))?;
+    run_pass(Pass::Confirm, search.clone().expecting(located.undecided()))
+}

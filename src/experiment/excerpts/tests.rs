@@ -1,0 +1,87 @@
+use rand::{RngExt as _, SeedableRng as _};
+use rand_chacha::ChaCha8Rng;
+
+use super::*;
+use crate::experiment::criteria::{Period, Targets};
+use crate::scenario::{Overrides, parse};
+use crate::simulation::measure_probes;
+use crate::statistics::interval::mean_from_moments;
+
+const BUSY_HOUR_TARGET: &str = "calls.incoming.answered.busiest_hour >= 99 %";
+
+/// Returns a site of two days whose inbound calls peak at `peak_hour`, and its outbound faxes at
+/// 09:00. `extra_toml` is appended to the table of the outbound traffic.
+fn site(lines: u32, peak_hour: u32, extra_toml: &str) -> (Scenario, Criteria) {
+    let stages = |peak_hour: u32| {
+        let rate = |hour| if hour == peak_hour { 60 } else { 20 };
+        let stage = |hour| format!("{{ at = \"{hour:02}:00\", rate = \"{} /h\" }}", rate(hour));
+        format!("every = \"day\"\nstages = [{}]", Vec::from_iter((0..24).map(stage)).join(", "))
+    };
+    let text = format!(
+        "start = \"Mon 00:00\"\nlength = \"2 d\"\n[servers.fax]\nlines = {lines}\n[facsimiles.remote]\n\
+         lines = 1000\nbusy = 0.1\n[documents.letter]\npages = [\"itu1\", \"itu4\"]\n\
+         count = {{ geometric = 2 }}\n[[traffic]]\nfrom = \"remote\"\n{}\n[[traffic]]\n{}\n{extra_toml}",
+        stages(peak_hour),
+        stages(9),
+    );
+    let loaded = parse("site.toml", &text, &Overrides::default()).unwrap();
+    let claims = vec![loaded.claim(BUSY_HOUR_TARGET).unwrap()];
+    let targets = Targets { claims, are_default: true };
+    let criteria = Criteria::new(&loaded.scenario, &targets, Period::WholeRun);
+    (loaded.scenario, criteria)
+}
+
+#[test]
+fn excerpt_has_the_calls_of_the_full_run_in_its_windows() {
+    let (mut runs_with_blocking, mut equal_runs) = (0, 0);
+    for seed in 0..20 {
+        let (scenario, criteria) = site(4, 3 + seed, "");
+        let plan = ExcerptPlan::new(&scenario, &criteria).unwrap();
+        assert_eq!((plan.windows.len(), plan.criteria.checks.len()), (2, 1));
+        let full = Scenario { seed: seed.into(), ..scenario };
+        let mut excerpt = full.clone();
+        excerpt.restrict_traffic_to(&plan.windows);
+        assert!(excerpt.simulated_faxes() < full.simulated_faxes() / 5.0);
+        let [full, excerpt] = [full, excerpt].map(|scenario| {
+            let values = measure_probes(&scenario, &criteria.probes, None, &mut (), &mut |_| true);
+            plan.criteria.checks[0].value_and_weight(&values.unwrap()).unwrap()
+        });
+        runs_with_blocking += u32::from(full.0 < 1.0);
+        equal_runs += u32::from(full == excerpt);
+    }
+    // The runs differ only if the lead-in has not absorbed the idle start.
+    assert!(runs_with_blocking >= 15 && equal_runs >= 15, "{runs_with_blocking}, {equal_runs}");
+}
+
+#[test]
+fn deferred_faxes_and_random_faults_rule_out_excerpts() {
+    let random_fault = "[[faults]]\npart = \"fax\"\nmean-time-to-failure = \"9 d\"\n\
+                        mean-time-to-repair = \"1 h\"";
+    for extra_toml in ["send-at = \"18:00\"", "hours = \"Mon-Fri 08:00-18:00\"", random_fault] {
+        let (scenario, criteria) = site(4, 10, extra_toml);
+        assert!(ExcerptPlan::new(&scenario, &criteria).is_none(), "{extra_toml}");
+    }
+}
+
+#[test]
+fn interval_covers_the_mean_of_full_runs_however_wrong_the_excerpts_are() {
+    let check =
+        TargetCheck { target: 0, value_probe: 0, weight_probe: Some(1), offered_probe: None };
+    let mut rng = ChaCha8Rng::seed_from_u64(1);
+    let mut covered = 0;
+    for _ in 0..1_000 {
+        let (bias, noise) = (rng.random_range(0.0..0.2), rng.random_range(0.001..0.1));
+        let (mut full_runs, mut excerpts) = (Vec::new(), Vec::new());
+        for run in 0..100 {
+            let (value, calls) = (rng.random_range(0.3..0.5), rng.random_range(50.0..150.0));
+            let excerpt_value = value - bias + rng.random_range(-noise..noise);
+            excerpts.push([Some(excerpt_value), Some(calls)]);
+            full_runs.extend((run < 10).then_some([Some(value), Some(calls)]));
+        }
+        let estimate = CorrectedEstimate::new(&check, &full_runs, &excerpts).unwrap();
+        let excess = mean_from_moments(&estimate.excess_over(0.4), 0.95).unwrap().interval.unwrap();
+        covered += u32::from((excess.low..=excess.high).contains(&0.0));
+    }
+    // 950 are expected, with a standard deviation of 7.
+    assert!((930..=990).contains(&covered), "{covered}");
+}
