@@ -604,6 +604,7 @@ impl<O: Observer> Simulation<'_, O> {
         for job in lost_jobs {
             self.fail_submission(server, job.id());
             self.on_copy_removed(server, job.id());
+            self.update_backlog(job.id());
         }
     }
 

@@ -236,6 +236,26 @@ fn backlog_clears_at_the_spare_capacity_or_is_said_not_to() {
 }
 
 #[test]
+fn faxes_lost_with_a_disk_are_no_backlog() {
+    let options = "--json|--replications|2|--part|big.storage|--for|10 min|--at|09:00";
+    let findings = failover(&TestDir::new(INBOUND), options).json();
+    let disk = failure(&findings, "big.storage");
+    assert!(number(&disk["lost"]) > 2.0 && number(&disk["missed"]) > number(&disk["lost"]));
+    assert!(number(&disk["recovery_s"]) < 900.0, "{disk}");
+}
+
+#[test]
+fn surviving_site_gets_the_channels_of_the_failed_one() {
+    let own_trunks = "[trunks.a]\nchannels = 8\nservers = ['big']\n\
+                      [trunks.b]\nchannels = 1\nservers = ['small']";
+    let dir = TestDir::new(&INBOUND.replace("[trunks.sip]\nchannels = 12", own_trunks));
+    let findings = failover(&dir, "--json|--replications|2|--part|big|--for|10 min").json();
+    let mut remedies = failure(&findings, "big")["remedies"].as_array().unwrap().iter();
+    let channels = remedies.find(|it| it["set"][0] == "b.channels=9").unwrap();
+    assert!(number(&channels["missed"]) < number(&failure(&findings, "big")["missed"]));
+}
+
+#[test]
 fn only_symmetric_parts_are_tried_once() {
     let with = |extra: &str| identical_sets(&format!("{THREE_SERVERS}{extra}"), "");
     assert_eq!(with(""), ["fax1 = fax2 = fax3"]);

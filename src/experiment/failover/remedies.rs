@@ -51,6 +51,9 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure) -> Vec<Remedy>
     }
     if can_fail_over {
         remedies.extend(has_survivors.then(|| more_lines(loaded, &servers, failure)));
+        if trunks.is_empty() {
+            remedies.extend(more_channels(scenario, &stranded_trunks(scenario, &servers)));
+        }
         remedies.push(one_more_server(loaded, servers[0]));
         remedies = remedies.into_iter().map(|it| it.with_failover(scenario)).collect();
         if has_survivors && !scenario.failover {
@@ -117,11 +120,20 @@ fn more_lines(loaded: &LoadedScenario, failed: &[usize], failure: &Failure) -> R
     Remedy::new(&format!("{extra} more {noun} on each survivor"), set)
 }
 
+/// Returns the trunks that only the `failed` servers use.
+fn stranded_trunks(scenario: &Scenario, failed: &[usize]) -> Vec<usize> {
+    let is_stranded = |trunk: &usize| {
+        let users = scenario.trunks[*trunk].servers.as_ref();
+        users.is_some_and(|users| users.iter().all(|it| failed.contains(&it.id().index())))
+    };
+    (0..scenario.trunks.len()).filter(is_stranded).collect()
+}
+
 /// Divides the channels of the `failed` trunks among the others, if there are any.
 fn more_channels(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
     let trunks = &scenario.trunks;
     let survivors: Vec<_> = (0..trunks.len()).filter(|index| !failed.contains(index)).collect();
-    if survivors.is_empty() {
+    if survivors.is_empty() || failed.is_empty() {
         return None;
     }
     let lost_channels: u32 = failed.iter().map(|&index| trunks[index].channels).sum();

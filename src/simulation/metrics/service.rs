@@ -266,19 +266,21 @@ impl ServiceTracker<'_> {
 
 /// Returns whether `job` waits for the fax system. A fax that is in a call, or waits for its send
 /// window, its reader or a retry of a busy number, does so only if a failed part is the reason.
-const fn is_waiting(job: &Job) -> bool {
+fn is_waiting(job: &Job) -> bool {
     job.outcome.is_none()
         && match job.time_account.cause() {
             Cause::Later => false,
             Cause::Call | Cause::Reader | Cause::Pause => job.time_account.blocked_by().is_some(),
             _ => true,
         }
+        // A lost fax has no outcome for as long as its client keeps asking for it.
+        && !job.has_no_copy()
 }
 
 impl Job {
     /// Notes whether the job belongs to the backlog, and returns the answer if it has changed.
     #[inline]
-    pub(crate) const fn update_backlog_flag(&mut self) -> Option<bool> {
+    pub(crate) fn update_backlog_flag(&mut self) -> Option<bool> {
         let is_waiting = is_waiting(self);
         let was_waiting = std::mem::replace(&mut self.is_in_backlog, is_waiting);
         if is_waiting == was_waiting { None } else { Some(is_waiting) }
