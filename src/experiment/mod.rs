@@ -22,6 +22,7 @@ pub mod stopping;
 pub mod theory;
 pub mod warm_up;
 pub mod workers;
+pub(crate) mod year;
 
 use std::num::{NonZeroU32, NonZeroUsize};
 

@@ -31,6 +31,8 @@ pub(crate) struct FailoverFindings {
     pub(crate) policies: Vec<PolicyFindings>,
     /// Reasons to doubt the scenario.
     pub(crate) caveats: Vec<String>,
+    /// An average year under the first policy, if the scenario has random failures.
+    pub(crate) year: Option<super::year::Year>,
 }
 
 impl FailoverFindings {

@@ -24,6 +24,7 @@ pub mod time_series;
 pub(crate) mod timeline;
 pub mod verdict;
 pub(crate) mod window;
+pub(crate) mod year;
 
 pub use results::{ExtendedMetrics, Results};
 

@@ -14,6 +14,7 @@ use crate::record::conclusion::{
     Comparison, Conclusion, FindingIndex, FindingsTable, IDEAL_POLICY,
 };
 use crate::record::metrics::{self, Better};
+use crate::record::service::is_unrecovered;
 use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 
@@ -344,7 +345,10 @@ impl<'a> StudySummary<'a> {
     pub(crate) fn display_unit(&self, metric: usize) -> DisplayUnit {
         let means =
             self.table.findings.iter().filter(|it| it.at[2] == metric).filter_map(|it| it.mean);
-        let max = means.map(|mean| mean.value.abs()).fold(0.0, f64::max);
+        let max = means
+            .map(|mean| mean.value.abs())
+            .filter(|it| !is_unrecovered(*it))
+            .fold(0.0, f64::max);
         let study_metric = &self.plan.metrics[metric];
         let (name, size) = match study_metric.unit {
             "s" => time_unit_for(max),
@@ -476,6 +480,9 @@ impl DisplayUnit {
     }
 
     fn format_with_suffix(&self, value: f64, interval: Option<Interval>) -> String {
+        if is_unrecovered(value) && ["s", "min", "h", "d"].contains(&self.name) {
+            return format::span(value);
+        }
         self.format_value(value, interval) + &self.suffix()
     }
 

@@ -28,6 +28,7 @@ pub mod story;
 pub mod tables;
 mod text_table;
 pub mod xferfaxlog;
+pub(crate) mod year;
 
 #[doc(hidden)]
 #[deprecated]

@@ -130,6 +130,9 @@ fn tried_values_table(
         let [mean_text, margin] = trial.mean.map_or_else(
             || ["-".to_owned(), String::new()],
             |mean| {
+                if unit == "s" && crate::record::service::is_unrecovered(mean.value) {
+                    return [super::format::span(mean.value), String::new()];
+                }
                 let scaled =
                     |it: Interval| Interval { low: it.low * factor, high: it.high * factor };
                 format_estimate(mean.value * factor, mean.interval.map(scaled).as_ref(), "")

@@ -28,6 +28,7 @@ mod observer;
 mod outages;
 mod pauses;
 mod reachability;
+mod reactions;
 mod send_path;
 mod servers;
 mod standby;
@@ -50,6 +51,7 @@ pub(crate) use metrics::time_series::results_with_time_series;
 pub use metrics::time_series::run_with_time_series;
 pub(crate) use metrics::timeline::TimelineRecorder;
 pub(crate) use metrics::windows::measure_probes;
+pub(crate) use reachability::{Served, ServiceModel, is_service_down};
 
 #[doc(hidden)]
 #[deprecated]

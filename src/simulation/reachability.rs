@@ -7,14 +7,18 @@
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
+use super::reactions::Reactions;
 use super::servers::site;
 use crate::ids::{LanId, Part, ServerId, TerminalId};
 use crate::network::lan::PathTable;
+use crate::ordering::StableSort as _;
 use crate::protocol::{Assumptions, Rules as ServerRules};
 use crate::record::events::Direction;
-use crate::scenario::{self, Arrivals, Endpoint, Name, PeerTopology, Route, Scenario, Traffic};
+use crate::scenario::{
+    self, Arrivals, Endpoint, Fault, Name, PeerTopology, Route, Routing, Scenario, Traffic,
+};
 use crate::systems::Rules;
-use crate::units::Time;
+use crate::units::{Span, Time};
 
 /// The fraction of the traffic that can get through, indexed by [`Direction`]. `None` for a
 /// direction without traffic.
@@ -30,8 +34,9 @@ pub(crate) fn is_service_down(served: Served) -> bool {
 enum Demand<'s> {
     /// Outbound faxes from clients on this LAN with this list of servers.
     Outgoing(LanId, &'s [ServerId]),
-    /// Inbound faxes. Each entry holds the servers of a number that the callers try.
-    Incoming(Vec<&'s [ServerId]>),
+    /// Inbound faxes, with the numbers that the callers try. A number is given by its servers and
+    /// the index of its load balancer, if any.
+    Incoming(Vec<(&'s [ServerId], Option<usize>)>),
     /// Internal faxes from clients on this LAN, submitted to this list of servers.
     Internal(LanId, &'s [ServerId]),
 }
@@ -89,15 +94,27 @@ impl<'s> ServiceModel<'s> {
         }
     }
 
-    /// Returns the traffic that can get through while the parts in `down` have failed. A line is
-    /// listed once for each failed line of its server.
+    /// Returns the traffic that can get through while the parts in `down` have failed, once all
+    /// standbys and health checks have acted. A line is listed once for each failed line.
     pub(crate) fn served(&self, down: &[Part]) -> Served {
-        let state = NetworkState { model: self, down, can_pool_send: OnceCell::new() };
+        self.served_after(&down.iter().map(|&part| (part, Span::MAX)).collect::<Vec<_>>())
+    }
+
+    /// Like [`Self::served`], but each part comes with the time since it failed.
+    pub(crate) fn served_after(&self, failures: &[(Part, Span)]) -> Served {
+        let down: Vec<_> = failures.iter().map(|&(part, _)| part).collect();
+        self.served_with(&down, &Reactions::expected(self.scenario, failures))
+    }
+
+    /// Like [`Self::served`], for a given state of the standbys and health checks.
+    pub(super) fn served_with(&self, down: &[Part], reactions: &Reactions) -> Served {
+        let state = NetworkState { model: self, down, reactions, can_pool_send: OnceCell::new() };
+        let is_intact = down.is_empty() && reactions.out_of_rotation.is_empty();
         // Both sums add the same terms if all faxes get through, so the quotient is exactly 1.
         let mut sums = [(0.0, 0.0); 3];
         for (demand, faxes) in &self.demands {
             let (served, offered) = &mut sums[demand.direction() as usize];
-            *served += faxes * if down.is_empty() { 1.0 } else { state.serves(demand) };
+            *served += faxes * if is_intact { 1.0 } else { state.serves(demand) };
             *offered += faxes;
         }
         sums.map(|(served, offered)| (offered > 0.0).then(|| served / offered))
@@ -112,6 +129,26 @@ impl<'s> ServiceModel<'s> {
         } else {
             0.0
         }
+    }
+
+    /// Returns the ages at which a failure's effect can change, in ascending order.
+    pub(crate) fn delays(&self) -> Vec<Span> {
+        let standbys = self.servers().filter_map(|server| self.scenario.standby(server));
+        let checks = self.scenario.load_balancers().iter().map(|(_, it)| it.health_check_delay);
+        let mut delays: Vec<_> = standbys.map(|it| it.switchover_time).chain(checks).collect();
+        delays.stable_sort_by_key(|delay| *delay);
+        delays.dedup();
+        delays
+    }
+
+    /// Returns whether `part` exists. The shared queue does so only under a policy that has one.
+    pub(crate) fn has(&self, part: Part) -> bool {
+        part.server().is_none_or(|server| server.index() < self.lans.len())
+    }
+
+    /// Returns whether `fault` pauses a server, which then resumes without a repair crew.
+    pub(crate) const fn pauses_server(&self, fault: &Fault) -> bool {
+        fault.paused_server().is_some() && !self.assumptions.one_dispatcher
     }
 
     fn peers_of(&self, server: ServerId) -> impl Iterator<Item = ServerId> + Clone {
@@ -145,10 +182,12 @@ pub(super) fn directions_in_use(scenario: &Scenario) -> [bool; 3] {
                 Endpoint::Facsimile(_) => mark(Direction::Outgoing),
             }),
             (Arrivals::Log(replay), None) => {
-                replay.rows.iter().for_each(|row| match row.direction {
-                    scenario::Direction::Outgoing => mark(Direction::Outgoing),
-                    scenario::Direction::Incoming => mark(Direction::Incoming),
-                })
+                for row in &replay.rows {
+                    match row.direction {
+                        scenario::Direction::Outgoing => mark(Direction::Outgoing),
+                        scenario::Direction::Incoming => mark(Direction::Incoming),
+                    }
+                }
             }
             (_, None) => {}
         }
@@ -165,10 +204,14 @@ fn for_each_demand<'s>(
     let client = |id: TerminalId| &scenario.terminals[id.index()];
     let outgoing = |from| Demand::Outgoing(client(from).lan.id(), &client(from).servers);
     let internal = |from, to| Demand::Internal(client(from).lan.id(), &client(to).servers);
+    let source = scenario.traffic.iter().position(|it| it.name == traffic.name);
+    let other_balancers = source.map(|it| scenario.balancers_of_traffic(it)).unwrap_or_default();
     let incoming = |to| {
         let retries = if traffic.redial_chance > 0.0 { traffic.redials as usize } else { 0 };
-        let numbers = [&client(to).number].into_iter().chain(&traffic.other_numbers);
-        Demand::Incoming(numbers.take(1 + retries).map(|it| &it.servers[..]).collect())
+        let own = (&client(to).number, scenario.balancer_of_terminal(to));
+        let others = traffic.other_numbers.iter().zip(other_balancers.iter().copied());
+        let numbers = [own].into_iter().chain(others).take(1 + retries);
+        Demand::Incoming(numbers.map(|(it, balancer)| (&it.servers[..], balancer)).collect())
     };
     let share = |count: usize| 1.0 / count as f64;
     // Only a sender's LAN matters for a fax that goes to its recipient's server. Grouping the
@@ -183,14 +226,20 @@ fn for_each_demand<'s>(
     };
     match (&traffic.arrivals, traffic.mix().map(|mix| &mix.route)) {
         (_, Some(Route::ToFacsimile(from, _))) => {
-            from.iter().for_each(|&sender| add(outgoing(sender), share(from.len())));
+            for &sender in from {
+                add(outgoing(sender), share(from.len()));
+            }
         }
         (_, Some(Route::ToTerminal(_, to))) => {
-            to.iter().for_each(|&recipient| add(incoming(recipient), share(to.len())));
+            for &recipient in to {
+                add(incoming(recipient), share(to.len()));
+            }
         }
         (_, Some(Route::BetweenTerminals(from, to))) => {
             for (sender, fraction) in by_lan(from) {
-                to.iter().for_each(|&it| add(internal(sender, it), fraction * share(to.len())));
+                for &recipient in to {
+                    add(internal(sender, recipient), fraction * share(to.len()));
+                }
             }
         }
         (_, Some(Route::ToAll(service, from, to))) => {
@@ -235,6 +284,7 @@ fn mean(values: impl Iterator<Item = f64>) -> f64 {
 struct NetworkState<'m, 's> {
     model: &'m ServiceModel<'s>,
     down: &'m [Part],
+    reactions: &'m Reactions,
     can_pool_send: OnceCell<bool>,
 }
 
@@ -244,8 +294,12 @@ impl NetworkState<'_, '_> {
         !self.down.contains(&part)
     }
 
+    /// Whether `server` takes work. An idle standby does not.
     fn is_up(&self, server: ServerId) -> bool {
-        self.works(Part::Server(server))
+        let is_active = || self.reactions.takeovers.iter().any(|&(_, standby)| standby == server);
+        let scenario = self.model.scenario;
+        let is_standby = server != scenario.queue_id() && scenario.standby(server).is_some();
+        self.works(Part::Server(server)) && (!is_standby || is_active())
     }
 
     fn can_store(&self, server: ServerId) -> bool {
@@ -299,7 +353,8 @@ impl NetworkState<'_, '_> {
             Demand::Outgoing(lan, servers) => self.submit(*lan, servers, &|it| self.can_send(it)),
             Demand::Internal(lan, servers) => self.submit(*lan, servers, &|_| true),
             Demand::Incoming(numbers) => {
-                1.0 - numbers.iter().map(|servers| 1.0 - self.receive(servers)).product::<f64>()
+                let failures = numbers.iter().map(|&(servers, it)| 1.0 - self.receive(servers, it));
+                1.0 - failures.product::<f64>()
             }
         }
     }
@@ -328,8 +383,9 @@ impl NetworkState<'_, '_> {
             f64::from(self.reaches(lan, server) && referrals.clone().any(takes))
         };
         let known = if assumptions.clients_go_on { servers } else { &servers[..1] };
-        match known.iter().find(|&&server| self.is_up(server)) {
-            Some(&server) => submit_to(server),
+        let mut acting = known.iter().map(|&server| self.reactions.acting_server(server));
+        match acting.find(|&server| self.is_up(server)) {
+            Some(server) => submit_to(server),
             None if scenario.failover => {
                 mean(self.model.peers_of(servers[0]).filter(|&it| self.is_up(it)).map(submit_to))
             }
@@ -398,21 +454,47 @@ impl NetworkState<'_, '_> {
     }
 
     /// Follows a call to the number of `servers` to the server that answers it.
-    fn receive(&self, servers: &[ServerId]) -> f64 {
+    fn receive(&self, servers: &[ServerId], balancer: Option<usize>) -> f64 {
         let ServiceModel { scenario, assumptions, .. } = self.model;
         let answers = |server: &ServerId| self.can_call(*server, Direction::Incoming);
         if assumptions.one_dispatcher {
             let mut all = self.model.servers();
             return (all.clone().any(|it| answers(&it)) && all.any(|it| self.can_store(it))).into();
         }
+        let spec = balancer.map(|index| &scenario.load_balancers()[index].1);
+        let members: Vec<_> = servers.iter().map(|&it| self.reactions.acting_server(it)).collect();
+        let is_in_rotation = |&position: &usize| {
+            balancer.is_none_or(|it| !self.reactions.out_of_rotation.contains(&(it, position)))
+        };
+        let rotation: Vec<_> = (0..servers.len()).filter(is_in_rotation).collect();
         let stores = |server| f64::from(self.can_receive(server));
-        match servers.iter().copied().find(answers) {
-            Some(server) => stores(server),
+        let fail_over = || {
             // A caller fails over from dead servers, but not from a dead trunk.
-            None if scenario.failover && !servers.iter().any(|&it| self.has_line(it)) => {
-                mean(self.model.peers_of(servers[0]).filter(answers).map(stores))
+            if !scenario.failover || rotation.iter().any(|&it| self.has_line(members[it])) {
+                return 0.0;
             }
-            None => 0.0,
+            let peers = self.model.peers_of(servers[0]).filter(|peer| !members.contains(peer));
+            mean(peers.filter(answers).map(stores))
+        };
+        let offer_from = |position: usize| {
+            let (before, from) = rotation.split_at(rotation.partition_point(|&it| it < position));
+            let tries = if spec.is_none_or(|it| it.overflow) { usize::MAX } else { 1 };
+            let mut offered = from.iter().chain(before).take(tries).map(|&it| members[it]);
+            // A call that a load balancer sends to a dead server is lost.
+            let taker = offered.find(|it| answers(it) || spec.is_some() && !self.is_up(*it));
+            taker.map_or_else(fail_over, |it| if answers(&it) { stores(it) } else { 0.0 })
+        };
+        match spec.filter(|_| !rotation.is_empty()).map(|it| (it, it.routing)) {
+            // A server that takes no calls is always the least busy.
+            None | Some((_, Routing::Ordered | Routing::LeastBusy)) => offer_from(0),
+            Some((_, Routing::RoundRobin)) => mean(rotation.iter().copied().map(offer_from)),
+            Some((_, Routing::Random)) => mean((0..servers.len()).map(offer_from)),
+            Some((spec, Routing::Weighted | Routing::WeightedRandom)) => {
+                let weights = spec.effective_weights(scenario);
+                let weight = |&position: &usize| f64::from(weights[position]);
+                let served: f64 = rotation.iter().map(|it| weight(it) * offer_from(*it)).sum();
+                served / rotation.iter().map(weight).sum::<f64>()
+            }
         }
     }
 
@@ -430,7 +512,12 @@ impl NetworkState<'_, '_> {
                 && scenario.facsimiles.iter().any(|remote| remote.ecm);
             let lan = self.model.lans[server.index()];
             let mut ring = peers.clone().skip_while(|&peer| peer < server).chain(peers);
-            let mirror = ring.find(|&peer| self.is_up(peer) && self.reaches(lan, peer));
+            // An idle standby declines at once, unless its disk has failed.
+            let is_tried = |peer| {
+                self.is_up(peer)
+                    || self.works(Part::Server(peer)) && !self.works(Part::Storage(peer))
+            };
+            let mirror = ring.find(|&peer| is_tried(peer) && self.reaches(lan, peer));
             return self.accepts(server) && (is_held || mirror.is_none_or(|it| self.can_store(it)));
         }
         let shares_disks = assumptions.knows_peers

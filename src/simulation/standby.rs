@@ -76,6 +76,7 @@ impl<O: Observer> Simulation<'_, O> {
             self.advance_switchover(index);
         }
         self.run_health_checks();
+        self.update_service_state();
     }
 
     /// Returns whether `server` has a failure that calls for a standby, or that disables one.

@@ -35,7 +35,7 @@ impl Observer for Successes {
 /// Generates a network with one client, in which up to three parts fail before the first fax and
 /// stay down. The faxes of `direction` are far enough apart not to meet.
 fn broken_network(seed: u64, direction: Direction) -> String {
-    let random = &mut stream(seed);
+    let (random, is_redundant) = (&mut stream(seed), seed.is_multiple_of(3));
     let policies = [
         "conventional",
         "patent",
@@ -57,6 +57,10 @@ fn broken_network(seed: u64, direction: Direction) -> String {
     let servers = &["a", "b", "c"][..pick(&[2, 2, 3], random)];
     for server in servers {
         let _ = writeln!(text, "[servers.{server}]\nlines = 2\nlan = \"{}\"", pick(&lans, random));
+        if is_redundant && *server == "c" {
+            let delay = pick(&["0 s", "0 s", "1 d"], random);
+            let _ = writeln!(text, "standby-for = \"a\"\nswitchover-time = \"{delay}\"");
+        }
         for component in ["", "", ".unit", ".line", ".storage", ".imaging"] {
             // The client's own server matters most.
             let copies = if *server == "a" { 3 } else { 1 };
@@ -72,6 +76,15 @@ fn broken_network(seed: u64, direction: Direction) -> String {
         parts.extend(vec![format!("t{index}"); 3]);
     }
     let _ = writeln!(text, "[hunt-groups.main]\nservers = {:?}", &servers[..2]);
+    if is_redundant {
+        let _ = writeln!(
+            text,
+            "routing = \"{}\"\noverflow = {}\nhealth-check-delay = \"{}\"",
+            pick(&["ordered", "round-robin", "weighted", "least-busy", "random"], random),
+            pick(&[true, false], random),
+            pick(&["0 s", "1 d"], random),
+        );
+    }
     let _ = writeln!(
         text,
         "[terminals.pc]\nlan = \"{}\"\nserver = {:?}\nnumber = \"{}\"",
@@ -190,4 +203,20 @@ fn downtime_under_random_failures_matches_the_trace() {
         assert!((metrics.get("downtime") - recount.outages.iter().sum::<f64>()).abs() < 1e-6);
         assert!((metrics.get("downtime.max") - longest).abs() < 1e-6);
     }
+}
+
+#[test]
+fn switchovers_and_health_checks_take_their_time() {
+    let site = "length = \"10 h\"\n[servers.a]\n[servers.b]\n[documents.letter]\npages = [\"itu1\"]\n\
+                [[traffic]]\nfrom = \"remote\"\nto = \"pc\"\nrate = \"2 /h\"\n\
+                [terminals.pc]\nserver = \"a\"\nnumber = \"main\"\n[hunt-groups.main]\n";
+    let run_with = |keys: &str| run(&format!("{site}{keys}\n{}", fault("a", 60, 120)));
+    let standby = "[servers.spare]\nstandby-for = \"a\"\nswitchover-time = \"30 min\"";
+    assert_eq!(run_with(&format!("servers = [\"a\"]\n{standby}")).get("downtime"), 1_800.0);
+    assert_eq!(run_with("servers = [\"a\"]\nreturn-delay = \"10 min\"").get("downtime"), 7_800.0);
+    let pair = "servers = [\"a\", \"b\"]\nhealth-check-delay = \"6 min\"";
+    assert_eq!(run_with(pair).get("downtime.max"), 360.0);
+    let weighted = run_with(&format!("{pair}\nrouting = \"weighted\"\nweights = [3, 1]"));
+    assert_eq!(weighted.get("downtime"), 0.0);
+    assert!((weighted.get("availability.weighted") - (1.0 - 0.75 * 6.0 / 600.0)).abs() < 1e-12);
 }

@@ -1,5 +1,7 @@
 //! Tests of the service metrics: availability, downtime, backlog and recovery time.
 
+#![expect(clippy::float_cmp, reason = "whole seconds and counts are exact")]
+
 mod downtime;
 mod recovery;
 

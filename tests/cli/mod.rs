@@ -43,6 +43,7 @@ mod test;
 mod trace;
 mod v34;
 mod verification_reports;
+mod year;
 
 use std::ffi::OsStr;
 use std::fs;

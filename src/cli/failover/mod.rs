@@ -18,11 +18,14 @@ use crate::experiment::Source;
 use crate::experiment::failover::{
     DEFAULT_REPLICATIONS, FailoverDesign, FailoverRequest, analyse, failure_runs,
 };
+use crate::experiment::year;
 use crate::record::failover::FailoverFindings;
 use crate::record::sizing::TargetVerdict;
+use crate::record::year::Year;
 use crate::report::origin::Command;
 use crate::report::{format, page};
-use crate::scenario::{LoadedScenario, Overrides};
+use crate::scenario::{LoadedScenario, Overrides, Scenario};
+use crate::simulation;
 use crate::study_store::fingerprint::fingerprint;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::shard::Shard;
@@ -160,8 +163,9 @@ impl Failover {
         if is_merge {
             store.require(&first_runs)?;
         }
-        let findings =
+        let mut findings =
             analyse(&design, self.replications, &mut |purpose, runs| store.fetch(purpose, runs))?;
+        findings.year = self.average_year(&loaded.scenario, findings.main().policy)?;
         if let StudyDir::Persistent(folder, ..) = &dir {
             dir.write_pending_manifest()?;
             let page = self.report.is_some().then(|| (design.baseline(), &command));
@@ -172,6 +176,19 @@ impl Failover {
             screen::open(&folder.join(page::FILE))?;
         }
         check_targets(&findings)
+    }
+
+    /// Estimates a year of the scenario's own random failures under the policy `rules`.
+    fn average_year(
+        &self,
+        scenario: &Scenario,
+        rules: &'static str,
+    ) -> Result<Option<Year>, Failure> {
+        year::analyse(&Scenario { rules, ..scenario.clone() }, &mut |runs| {
+            runner::run_parallel(runs, self.study.jobs, "runs (a year)", |run, progress| {
+                Some(simulation::run(run, &mut (), progress)?.results(run))
+            })
+        })
     }
 
     /// Returns the command line with only the options that define the results.

@@ -64,6 +64,7 @@ pub(crate) fn analyse<E>(
         runs: 0,
         policies: design.policies.iter().map(|cases| analysis.policy_findings(cases)).collect(),
         caveats: scenario.caveats(),
+        year: None,
     };
     if replications.is_none() && findings.verdict() == Some(TargetVerdict::Undecided) {
         analysis.settle_targets(&mut findings.policies)?;

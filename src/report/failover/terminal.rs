@@ -45,6 +45,9 @@ pub(crate) fn render_text(findings: &FailoverFindings, file: &str) -> String {
             let _ = writeln!(text, "  {}: {}", remedy.description, set_options(&remedy.set));
         }
     }
+    if let Some(year) = &findings.year {
+        let _ = write!(text, "\n{}", crate::report::year::text(year));
+    }
     if let Some(worst) = main.failures.first() {
         let (runs, command) = (findings.runs, replay_command(file, worst));
         let _ = writeln!(text, "\n{runs} runs in all. To replay one of {}:", worst.name());

@@ -29,6 +29,9 @@ pub(crate) fn render(findings: &FailoverFindings, file: &str) -> String {
     if findings.policies.len() > 1 {
         document["policies"] = findings.policies.iter().map(|it| policy_json(it, file)).collect();
     }
+    if let Some(year) = &findings.year {
+        document["year"] = super::year::to_json(year);
+    }
     if !findings.caveats.is_empty() {
         document["warnings"] = json!(findings.caveats);
     }

@@ -5,6 +5,7 @@ pub(crate) mod failover;
 pub(crate) mod plan;
 pub(crate) mod run;
 pub(crate) mod study;
+mod year;
 
 use serde_json::{Value as Json, json};
 

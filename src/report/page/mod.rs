@@ -26,6 +26,7 @@ pub mod study;
 mod timeline;
 pub mod violation;
 pub(crate) mod what_if;
+mod year;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 

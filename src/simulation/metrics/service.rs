@@ -49,6 +49,14 @@ impl Tally {
         }
     }
 
+    /// Adds consecutive `states`, each with its start, up to `now`.
+    fn add_states(&mut self, states: &[(Time, ServiceState)], now: Time) {
+        for (index, &(from, state)) in states.iter().enumerate() {
+            let until = states.get(index + 1).map_or(now, |&(next, _)| next.min(now));
+            self.add_state(Window { from, until }, state);
+        }
+    }
+
     /// Adds a `period` in which the service was in one state.
     fn add_state(&mut self, period: Window, state: ServiceState) {
         let Some(length) = period.intersection(self.window).map(Window::length) else { return };
@@ -71,7 +79,7 @@ impl Tally {
     }
 }
 
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug)]
 struct ServiceState {
     is_direction_down: [bool; 3],
     is_down: bool,
@@ -95,8 +103,9 @@ struct Disruption {
 pub(crate) struct ServiceTracker<'s> {
     /// Built at the first failure.
     model: Option<Box<ServiceModel<'s>>>,
-    state: ServiceState,
-    state_since: Time,
+    /// The states since the latest failure, repair or switchover, each with its start. There are
+    /// several if a health check has yet to change its verdict.
+    states: Vec<(Time, ServiceState)>,
     /// The number of failures that are not yet repaired.
     impairments: u32,
     disruption: Option<Disruption>,
@@ -114,11 +123,10 @@ pub(crate) struct ServiceTracker<'s> {
 }
 
 impl ServiceTracker<'_> {
-    pub(crate) fn new() -> Self {
+    pub(crate) const fn new() -> Self {
         Self {
             model: None,
-            state: ServiceState::default(),
-            state_since: Time::ZERO,
+            states: Vec::new(),
             impairments: 0,
             disruption: None,
             backlog: 0,
@@ -185,10 +193,9 @@ impl ServiceTracker<'_> {
         self.disruption = (self.impairments > 0).then_some(disruption);
     }
 
-    fn set_state(&mut self, now: Time, state: ServiceState) {
-        let (period, previous) = (Window { from: self.state_since, until: now }, self.state);
-        self.tallies().for_each(|tally| tally.add_state(period, previous));
-        (self.state, self.state_since) = (state, now);
+    fn set_states(&mut self, now: Time, states: Vec<(Time, ServiceState)>) {
+        let previous = std::mem::replace(&mut self.states, states);
+        self.tallies().for_each(|tally| tally.add_states(&previous, now));
     }
 
     fn on_failure(&mut self, now: Time) {
@@ -204,9 +211,9 @@ impl ServiceTracker<'_> {
         });
     }
 
-    fn on_repair(&mut self, now: Time) {
+    fn on_repair(&mut self, now: Time, serves_all: bool) {
         self.impairments = self.impairments.saturating_sub(1);
-        if let Some(disruption) = self.disruption.as_mut().filter(|_| self.state.cut_off == 0.0) {
+        if let Some(disruption) = self.disruption.as_mut().filter(|_| serves_all) {
             disruption.repaired_at.get_or_insert(now);
         }
     }
@@ -218,7 +225,8 @@ impl ServiceTracker<'_> {
         // normal, although it need not be normal at the last instant.
         let is_coping = repaired_at.is_none() && now.since(last_normal) <= last_normal.since(began);
         let has_backlog = self.backlog > normal_backlog && !is_coping;
-        (self.state.cut_off > 0.0 || has_backlog).then_some(began)
+        let state = self.states.iter().rfind(|&&(from, _)| from <= now);
+        (state.is_some_and(|(_, it)| it.cut_off > 0.0) || has_backlog).then_some(began)
     }
 
     /// Returns the metrics of the current measurement period up to `now`.
@@ -237,7 +245,7 @@ impl ServiceTracker<'_> {
         let elapsed = |from| Window { from, until: now }.intersection(tally.window);
         let Some(measured) = elapsed(Time::ZERO) else { return ServiceRecord::default() };
         let last_level = elapsed(self.backlog_since).map_or(0, |_| self.backlog);
-        tally.add_state(Window { from: self.state_since, until: now }, self.state);
+        tally.add_states(&self.states, now);
         let mut recovery_time = tally.longest_recovery.as_secs_f64();
         if let Some(Disruption { began, normal_backlog, repaired_at: Some(at), .. }) =
             self.disruption
@@ -312,19 +320,26 @@ impl<O: Observer> Simulation<'_, O> {
     /// Updates the service metrics after `outages` has recorded a repair.
     pub(crate) fn record_service_repair(&mut self) {
         self.update_service_state();
-        self.service.on_repair(self.now);
+        let down = self.outages.down();
+        let serves_all = |model: &ServiceModel| model.cut_off(model.served(down)) == 0.0;
+        self.service.on_repair(self.now, self.service.model.as_deref().is_none_or(serves_all));
     }
 
-    fn update_service_state(&mut self) {
-        let scenario = self.scenario;
+    /// Determines which traffic gets through from now on.
+    pub(crate) fn update_service_state(&mut self) {
+        let (scenario, upcoming) = (self.scenario, self.upcoming_reactions());
         let model = self.service.model.get_or_insert_with(|| Box::new(ServiceModel::new(scenario)));
-        let served = model.served(self.outages.down());
-        let state = ServiceState {
-            is_direction_down: served.map(|fraction| fraction == Some(0.0)),
-            is_down: is_service_down(served),
-            cut_off: model.cut_off(served),
-        };
+        let states = upcoming.iter().map(|(at, reactions)| {
+            let served = model.served_with(self.outages.down(), reactions);
+            let state = ServiceState {
+                is_direction_down: served.map(|fraction| fraction == Some(0.0)),
+                is_down: is_service_down(served),
+                cut_off: model.cut_off(served),
+            };
+            (*at, state)
+        });
+        let states = states.collect();
         self.service.advance(self.now);
-        self.service.set_state(self.now, state);
+        self.service.set_states(self.now, states);
     }
 }

@@ -68,12 +68,12 @@ pub(crate) fn measure_probes(
     };
     let values_by_collector: Vec<Vec<MetricValue>> =
         collectors.scoped.iter().map(metric_values_of).collect();
-    let probe_value = |position: usize| match service_probes[position] {
-        Some((get, window)) => get(&service_records[window?]),
-        None => {
-            let mut values = values_by_collector[indices[position]].iter();
-            values.find(|it| it.name == probes[position].metric)?.value
+    let probe_value = |position: usize| {
+        if let Some((get, window)) = service_probes[position] {
+            return get(&service_records[window?]);
         }
+        let mut values = values_by_collector[indices[position]].iter();
+        values.find(|it| it.name == probes[position].metric)?.value
     };
     Some((0..probes.len()).map(probe_value).collect())
 }

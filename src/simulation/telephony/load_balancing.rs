@@ -195,6 +195,29 @@ impl<'s, O: Observer> Simulation<'s, O> {
         &mut self.telephony.balancers.as_mut().expect("the scenario has a balancer").states[index]
     }
 
+    /// Returns the members that get no calls at `at`, if no server changes its state until then.
+    /// Each is the index of a balancer and a position in its hunt group.
+    pub(crate) fn out_of_rotation_at(&self, at: Time) -> Vec<(usize, usize)> {
+        let mut excluded = Vec::new();
+        for (index, state) in self.telephony.balancers.iter().flat_map(|it| &it.states).enumerate()
+        {
+            let servers = &self.scenario.load_balancers()[index].1.servers;
+            for (position, (member, &server)) in state.members.iter().zip(servers).enumerate() {
+                let is_drained = self.sites[self.acting_server(server).index()].active_drains > 0;
+                if is_drained || !member.passes_health_check(at) {
+                    excluded.push((index, position));
+                }
+            }
+        }
+        excluded
+    }
+
+    /// Returns the first time after `at` at which a health check's verdict is due.
+    pub(crate) fn next_health_verdict_after(&self, at: Time) -> Option<Time> {
+        let states = self.telephony.balancers.iter().flat_map(|it| &it.states);
+        states.flat_map(|it| &it.members).map(|it| it.verdict_due).filter(|&due| due > at).min()
+    }
+
     /// Shows all health checks the current state of their servers.
     pub(crate) fn run_health_checks(&mut self) {
         for index in 0..self.scenario.load_balancers().len() {

@@ -65,6 +65,7 @@ pub(crate) fn files(
             section { h2 { (tables::MATRIX_CAPTION) } (table(&matrix, &|_, name| html! { (name) })) }
         }
         @for failure in &main.failures { (remedies(findings, failure)) }
+        @if let Some(year) = &findings.year { (super::year::section(year)) }
         section {
             h2 { "Backlog over time" }
             p { "The mean number of faxes that wait, on one scale for all failures. Each command replays one run; with a report folder, it shows that run in detail." }

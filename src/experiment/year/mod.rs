@@ -1,0 +1,83 @@
+//! Estimates an average year of random failures without simulating years.
+//!
+//! The random faults of a scenario form a Markov chain (`chain`). Its stationary probabilities give
+//! the downtime (`downtime`). Missed faxes depend on retries, queues and policies, so a sample of
+//! outages (`outages`) is simulated in full (`missed`).
+
+mod chain;
+mod downtime;
+mod missed;
+mod outages;
+
+use self::chain::FaultChain;
+use crate::ordering::StableSort as _;
+use crate::record::Results;
+use crate::record::year::{PartShare, Year};
+use crate::scenario::calendar::WEEK;
+use crate::scenario::{FaultSchedule, Scenario};
+use crate::simulation::ServiceModel;
+use crate::units::Span;
+
+/// Runs each scenario once, and returns the results in the same order.
+pub(crate) type Executor<'e, E> = &'e mut dyn FnMut(&[Scenario]) -> Result<Vec<Results>, E>;
+
+/// Returns the average year of `scenario`, or `None` if none of its parts fails at random.
+pub(crate) fn analyse<E>(scenario: &Scenario, execute: Executor<E>) -> Result<Option<Year>, E> {
+    let finite_traffic = missed::check_traffic_repeats(scenario).err();
+    // The mix of the traffic is that of a whole week, however short the run is.
+    let length = if finite_traffic.is_some() { scenario.length } else { WEEK };
+    let week = Scenario { length, warm_up: Span::ZERO, ..scenario.clone() };
+    let model = ServiceModel::new(&week);
+    let chain = FaultChain::new(&week, &model);
+    if chain.processes.is_empty() {
+        return Ok(None);
+    }
+    let states = chain.stationary_distribution();
+    let mut shares: Vec<_> = (chain.processes.iter())
+        .map(|it| PartShare { part: it.name.clone(), failures: 0.0, downtime: 0.0, missed: 0.0 })
+        .collect();
+    let downtime = states.as_ref().map(|it| downtime::compute(&chain, &model, it, &mut shares));
+    let missed = match (finite_traffic, &states) {
+        (Some(obstacle), _) => Err(obstacle),
+        (None, Err(obstacle)) => Err(obstacle.clone()),
+        (None, Ok(states)) => match missed::plan(&week, &chain, &model, states.all_up()) {
+            Ok(plan) => Ok(plan.estimate(&execute(&plan.runs)?, &mut shares)),
+            Err(obstacle) => Err(obstacle),
+        },
+    };
+    let faults = scenario.faults.iter().filter(|fault| fault.active);
+    let scheduled = faults.filter(|fault| !matches!(fault.when, FaultSchedule::Random { .. }));
+    let mut scheduled_faults: Vec<_> = scheduled.map(|fault| fault.name.clone()).collect();
+    scheduled_faults.dedup();
+    let mut balancers = scenario.load_balancers().iter();
+    Ok(Some(Year {
+        downtime: downtime.map_err(Clone::clone),
+        missed,
+        parts: rank(shares),
+        scheduled_faults,
+        omits_drains: scenario.drains.iter().any(|it| it.active)
+            || scenario.disturbances.iter().any(|it| it.active),
+        omits_return_delay: balancers.any(|(_, it)| it.return_delay > Span::ZERO),
+    }))
+}
+
+/// Adds up the shares of faults of the same part, and sorts the parts, worst first.
+fn rank(shares: Vec<PartShare>) -> Vec<PartShare> {
+    let mut parts: Vec<PartShare> = Vec::new();
+    for share in shares {
+        if let Some(same) = parts.iter_mut().find(|it| it.part == share.part) {
+            same.failures += share.failures;
+            same.downtime += share.downtime;
+            same.missed += share.missed;
+        } else {
+            parts.push(share);
+        }
+    }
+    // Rounding to seconds keeps identical parts in the order of the file.
+    let key = |part: &PartShare| if part.downtime >= 1.0 { part.downtime.round() } else { 0.0 };
+    parts.stable_sort_by(|a, b| match key(b).total_cmp(&key(a)) {
+        order if order.is_eq() && key(a) == 0.0 => b.missed.total_cmp(&a.missed),
+        order => order,
+    });
+    parts
+}

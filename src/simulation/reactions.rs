@@ -1,0 +1,76 @@
+//! The state of standbys and health checks, as far as it decides which traffic gets through.
+
+use std::cmp::Reverse;
+
+use super::Simulation;
+use super::observer::Observer;
+use crate::ids::{Part, ServerId};
+use crate::scenario::Scenario;
+use crate::units::{Span, Time};
+
+/// The measures that standbys and health checks have taken against failures.
+#[derive(Debug, Default)]
+pub(super) struct Reactions {
+    /// Pairs of a primary and the standby that has taken over from it.
+    pub(super) takeovers: Vec<(ServerId, ServerId)>,
+    /// Pairs of a load balancer's index and a position in its hunt group that gets no calls.
+    pub(super) out_of_rotation: Vec<(usize, usize)>,
+}
+
+impl Reactions {
+    /// Returns the reactions to `failures`, each a part and the time since it failed. Assumes that
+    /// no earlier failure is still having an effect.
+    pub(super) fn expected(scenario: &Scenario, failures: &[(Part, Span)]) -> Self {
+        let age_of = |parts: &[Part]| {
+            failures.iter().filter(|(part, _)| parts.contains(part)).map(|&(_, age)| age).max()
+        };
+        let outage_of = |it| age_of(&[Part::Server(it), Part::Unit(it), Part::Storage(it)]);
+        let (mut reactions, mut covered) = (Self::default(), Vec::new());
+        let servers = if scenario.has_standby() { 0..scenario.servers.len() } else { 0..0 };
+        for server in servers.map(ServerId::from).filter(|&it| outage_of(it).is_none()) {
+            let Some(role) = scenario.standby(server) else { continue };
+            let uncovered = role.primaries.iter().copied().filter(|it| !covered.contains(it));
+            let failed =
+                uncovered.filter_map(|primary| Some((Reverse(outage_of(primary)?), primary)));
+            if let Some((Reverse(age), primary)) = failed.min() {
+                covered.push(primary);
+                reactions
+                    .takeovers
+                    .extend((age >= role.switchover_time).then_some((primary, server)));
+            }
+        }
+        for (index, (_, balancer)) in scenario.load_balancers().iter().enumerate() {
+            for (position, &server) in balancer.servers.iter().enumerate() {
+                let age = age_of(&[Part::Server(reactions.acting_server(server))]);
+                if age.is_some_and(|age| age >= balancer.health_check_delay) {
+                    reactions.out_of_rotation.push((index, position));
+                }
+            }
+        }
+        reactions
+    }
+
+    /// Returns the standby that has taken over from `server`, or else that server itself.
+    pub(super) fn acting_server(&self, server: ServerId) -> ServerId {
+        self.takeovers.iter().find(|it| it.0 == server).map_or(server, |&(_, standby)| standby)
+    }
+}
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Returns the reactions now, and at each later time at which a health check will change its
+    /// verdict unless something else happens first.
+    pub(super) fn upcoming_reactions(&self) -> Vec<(Time, Reactions)> {
+        let servers =
+            if self.scenario.has_standby() { 0..self.scenario.servers.len() } else { 0..0 };
+        let pairs = servers.map(ServerId::from).map(|server| (server, self.acting_server(server)));
+        let takeovers: Vec<_> = pairs.filter(|(primary, acting)| primary != acting).collect();
+        let mut upcoming = Vec::new();
+        let mut next = Some(self.now);
+        while let Some(at) = next {
+            let out_of_rotation = self.out_of_rotation_at(at);
+            upcoming.push((at, Reactions { takeovers: takeovers.clone(), out_of_rotation }));
+            next = self.next_health_verdict_after(at);
+        }
+        upcoming
+    }
+}
