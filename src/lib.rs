@@ -34,7 +34,8 @@
 //! [`simulation::run`] passes every event to an [`Observer`](simulation::Observer); use `&mut ()`
 //! if you need only the metrics. Its last argument is a progress callback, which returns `false` to
 //! cancel the run. The [`Results`](record::Results) hold the metrics as fields, and
-//! [`values`](record::Results::values) lists them by name.
+//! [`values`](record::Results::values) lists them by name. A run that exceeds a limit has no
+//! result either, and [`simulation::take_limit_error`] names the limit.
 //!
 //! ```
 //! use faxsim::scenario::{self, Overrides};

@@ -5,6 +5,8 @@
 use std::fmt::Write as _;
 use std::process::Command;
 
+use faxsim::scenario::limits::{self, Limit};
+
 use super::doc_figures;
 
 /// Runs a listing command and returns its tab-separated rows, without the header.
@@ -64,4 +66,13 @@ fn published_reference_lists_every_fact_for_policies() {
         writeln!(text, "| `{}` | {} | {} |", fact[0], fact[1], fact[2]).unwrap();
     }
     doc_figures::check_section("docs/reference.md", "facts", text.trim());
+}
+
+#[test]
+fn published_reference_lists_every_limit() {
+    let mut text = "| at most | of | to stay within it |\n|---:|---|---|\n".to_owned();
+    for Limit { maximum, subject, remedy, .. } in limits::all() {
+        writeln!(text, "| {maximum} | {subject} | {remedy} |").unwrap();
+    }
+    doc_figures::check_section("docs/reference.md", "limits", text.trim());
 }

@@ -22,6 +22,7 @@ mod fuzz;
 mod hardened_invariants;
 mod heartbeats;
 mod hylafax;
+mod ideal_pool_backlog;
 mod kamailio;
 mod keys;
 mod layers;

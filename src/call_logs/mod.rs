@@ -71,7 +71,7 @@ pub(crate) use options::ReadOptions;
 pub(crate) use reading::{FaxRule, Reading};
 pub(crate) use rows::field_start_column;
 pub(crate) use servers::LogServers;
-pub(crate) use text::{LogText, decode_utf16};
+pub(crate) use text::{LogText, MAX_LINE_BYTES, decode_utf16};
 pub(crate) use values::{is_phone_number, parse_duration};
 
 use hylafax::Row as HylafaxRow;

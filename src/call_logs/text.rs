@@ -13,7 +13,7 @@ use super::words::shorten;
 /// The maximum size of a log after decompression.
 const MAX_BYTES: u64 = 8 << 30;
 /// The maximum length of a line. The longest rows of known formats, Cisco's, have about 3 KiB.
-const MAX_LINE_BYTES: usize = 64 << 10;
+pub(crate) const MAX_LINE_BYTES: usize = 64 << 10;
 const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
 const GZIP_MAGIC: &[u8] = &[0x1f, 0x8b];
 /// Magic numbers of unsupported binary formats, each with its error message.

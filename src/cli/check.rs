@@ -194,6 +194,8 @@ impl Check {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let system = self.system()?;
         runner::listen_for_interrupts()?;
+        // The search polls often, and an interrupted one has a result to report.
+        super::interrupts::allow_finishing();
         let command = self.command_line();
         let report_writer = self.report.start(&command)?;
         let started = Instant::now();

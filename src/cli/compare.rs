@@ -14,7 +14,8 @@ use super::exit::{Exit, Failure};
 use super::policy_names::resolve;
 use super::study::figure_options::FigureArguments;
 use super::study::{
-    StudyArguments, StudyDir, StudyRunner, output, shard, to_failure, units_between,
+    StudyArguments, StudyDir, StudyRunner, check_replications, output, shard, to_failure,
+    units_between,
 };
 use super::{file_name, help_footer, load, option_args, queue_warning, runner, screen};
 use crate::experiment::Source;
@@ -194,6 +195,9 @@ impl Compare {
         let stopping = self.stopping_rule(study, &design.plan)?;
         if self.list {
             return screen::print(&self.format_plan(&design.plan, &stopping));
+        }
+        if self.precision.is_none() || self.shard.is_some() {
+            check_replications(u64::from(stopping.most) * design.plan.variations.len() as u64)?;
         }
         let precision = self.precision.clone();
         let (plan, command) = (&design.plan, self.command_line());

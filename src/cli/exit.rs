@@ -5,7 +5,7 @@ use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 
 use super::screen::with_program_name;
-use crate::scenario::ScenarioError;
+use crate::scenario::{ScenarioError, shorten_message};
 use crate::study_store::StoreError;
 
 /// A command's exit status.
@@ -94,7 +94,7 @@ pub(super) fn usage(message: impl std::fmt::Display) -> Failure {
 impl Failure {
     /// Creates a failure with the status `exit`. `message` is a sentence without a final full stop.
     pub fn new(exit: Exit, message: impl std::fmt::Display) -> Self {
-        Self { exit, message: format!("error: {message}") }
+        Self { exit, message: shorten_message(format!("error: {message}")) }
     }
 
     /// Creates the failure for an interruption by the user.

@@ -13,7 +13,7 @@ use std::path::{self, Path, PathBuf};
 use tempfile::TempDir;
 
 use super::exit::{Exit, Failure};
-use super::runner;
+use super::{interrupts, runner};
 use crate::report::origin::{self, Command, Origin};
 use crate::study_store::manifest::TEMP_PREFIX;
 
@@ -48,6 +48,7 @@ impl<'c> StagedFolder<'c> {
             destination.ancestors().find(|path| path.exists()).unwrap_or(&destination);
         let staging = tempfile::Builder::new().prefix(TEMP_PREFIX).tempdir_in(staging_parent);
         let staging = staging.map_err(|error| Failure::writing(staging_parent, error))?;
+        interrupts::remove_on_exit(staging.path());
         let folder = Self { destination, staging, force, command };
         fs::create_dir(folder.staged_path())
             .map_err(|error| Failure::writing(&folder.destination, error))?;
@@ -60,6 +61,7 @@ impl<'c> StagedFolder<'c> {
 
     /// Creates the file `name` in the folder.
     pub(super) fn create(&self, name: &str) -> Result<File, Failure> {
+        let _deferral = interrupts::defer_exit();
         File::create(self.staged_path().join(name))
             .map_err(|error| Failure::writing(&self.final_path(name), error))
     }
@@ -81,6 +83,7 @@ impl<'c> StagedFolder<'c> {
 
     /// Moves the staged files to the destination.
     pub(super) fn publish(self) -> Result<(), Failure> {
+        let _deferral = interrupts::defer_exit();
         check_replaceable(&self.destination, self.force, self.command)?;
         if self.destination.exists() {
             return self.replace_files();

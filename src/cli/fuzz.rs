@@ -45,6 +45,8 @@ const EXAMPLES: &str = "  faxsim fuzz office.toml
 
 /// Maximum number of additional failing seeds to print for each invariant.
 const MAX_SEEDS_LISTED: usize = 8;
+/// With up to this many servers, the runs in progress at Ctrl-C end soon enough by themselves.
+const MAX_SERVERS_FOR_SHORT_RUNS: usize = 10;
 
 /// Simulate a network many times with random faults, to find lost or duplicated faxes
 ///
@@ -91,6 +93,10 @@ impl Fuzz {
         runner::listen_for_interrupts()?;
         let overrides = Overrides { seed: None, set: self.overrides_with_mutant() };
         let loaded = load(&self.file, &overrides)?;
+        if loaded.scenario.servers.len() <= MAX_SERVERS_FOR_SHORT_RUNS {
+            // The runs in progress may have found violations, and are worth the wait.
+            super::interrupts::allow_finishing();
+        }
         // Logs contain this file name and may be read on other operating systems, so always use
         // `/`.
         let name = self.file.display().to_string().replace(path::MAIN_SEPARATOR, "/");
@@ -191,6 +197,9 @@ impl Fuzz {
             bar.set_length(config.runs);
         }
         let campaign_result = campaign::run(network, config, &mut |so_far| {
+            if !so_far.broken.is_empty() || runner::is_interrupted() {
+                super::interrupts::allow_finishing();
+            }
             let failed = match so_far.broken.len() {
                 0 => String::new(),
                 count => format!(", {count} failed"),
@@ -415,7 +424,7 @@ fn regression_expectation(invariant: &str, scenario: &Scenario) -> String {
         _ => return String::new(),
     };
     let run = simulation::run(scenario, &mut (), &mut |_| true);
-    let values = run.expect("the run was not cancelled").results(scenario).values();
+    let values = run.map_or_else(Vec::new, |run| run.results(scenario).values());
     let is_revealed = values.iter().any(|it| it.name == metric && it.value > Some(0.0));
     if is_revealed { format!("\n[[expect]]\nthat = \"{metric} == 0\"\n") } else { String::new() }
 }

@@ -136,6 +136,8 @@ impl Live {
         }
         check_supported(&loaded.scenario)?;
         runner::listen_for_interrupts()?;
+        // The server processes must be ended and their folder removed.
+        super::interrupts::allow_finishing();
         if self.sweep {
             return self.sweep(&loaded);
         }

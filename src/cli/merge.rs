@@ -9,7 +9,7 @@ use super::compare::OutputFormat;
 use super::exit::{Exit, Failure};
 use super::failover::Failover;
 use super::study::figure_options::FigureArguments;
-use super::study::{check_revisions, output, units_between};
+use super::study::{check_replications, check_revisions, output, units_between};
 use super::{help_footer, screen, spelling};
 use crate::experiment::findings::Findings;
 use crate::report::comparison;
@@ -74,6 +74,7 @@ impl Merge {
             .flatten();
         check_revisions(&mut journal, folder, false, design.as_ref(), None)?;
         let revision = journal.revision();
+        check_replications(u64::from(manifest.replications) * plan.variations.len() as u64)?;
         let replications = vec![manifest.replications; plan.variations.len()];
         // A unit is one replication of one variation under all policies.
         let units = units_between(&vec![0; plan.variations.len()], &replications);

@@ -15,6 +15,7 @@ mod failover;
 mod folder;
 mod fuzz;
 mod help;
+mod interrupts;
 mod job_file;
 mod keys;
 mod live;
@@ -44,6 +45,7 @@ mod what_if;
 mod window;
 
 use std::ffi::OsString;
+use std::io::{self, Write as _};
 use std::path::Path;
 use std::process::ExitCode;
 use std::sync::LazyLock;
@@ -56,6 +58,7 @@ use help::help_footer;
 
 use crate::record::revision::REVISION;
 use crate::report::format::set_program_name;
+use crate::scenario::shorten_message;
 use crate::systems::{self, Entry};
 
 /// Simulate a network of fax servers: size its lines, compare load sharing policies, and test failover.
@@ -150,15 +153,22 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
         return window::run_prompt();
     }
     let result = match parse(arguments) {
-        Ok(cli) => cli.command.run(),
+        Ok(cli) => interrupts::supervise(|| cli.command.run()),
         Err(error) if error.use_stderr() => {
-            let _ = error.print();
+            print_usage_error(&error);
             return Exit::Usage;
         }
         // Clap returns the text of `--help` and `--version` as an error.
         Err(help) => screen::print(&help.render().ansi().to_string()),
     };
     result.map_or_else(Failure::report, |()| Exit::Fine)
+}
+
+/// Prints the error of an invalid command line, in colour unless it has to be shortened.
+fn print_usage_error(error: &clap::Error) {
+    let text = error.to_string();
+    let shortened = shorten_message(text.clone());
+    let _ = if shortened == text { error.print() } else { write!(io::stderr(), "{shortened}") };
 }
 
 fn parse(arguments: Vec<OsString>) -> Result<Cli, clap::Error> {

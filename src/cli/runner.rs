@@ -4,13 +4,14 @@ use std::cell::RefCell;
 use std::num::NonZeroUsize;
 use std::panic;
 use std::sync::Once;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::exit::{Exit, Failure};
+use super::interrupts;
+pub(super) use super::interrupts::is_interrupted;
 use crate::experiment::in_order;
 use crate::record::Results;
 use crate::record::time_series::TimeSeries;
@@ -23,7 +24,8 @@ use crate::units::Time;
 /// Runs shorter than this show no progress bar.
 const PROGRESS_DELAY: Duration = Duration::from_secs(1);
 
-static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+/// More threads would gain nothing, and might fail to start.
+const MAX_THREADS: NonZeroUsize = NonZeroUsize::new(1_024).expect("not zero");
 
 /// Holds an observer's first write error. Filling it stops the run.
 pub(super) type ErrorSlot = RefCell<Option<Failure>>;
@@ -83,8 +85,8 @@ impl From<RunError> for Failure {
 }
 
 /// Calls `run` with a progress callback that updates a progress bar. The callback cancels the run
-/// on Ctrl-C, or once `should_continue` returns false. Only cancellation by Ctrl-C is returned as
-/// an error.
+/// on Ctrl-C, or once `should_continue` returns false. Only Ctrl-C and an exceeded limit are
+/// returned as errors.
 fn drive<T>(
     scenario: &Scenario,
     should_continue: &dyn Fn() -> bool,
@@ -102,7 +104,8 @@ fn drive<T>(
 
 /// Returns the number of threads to use: `threads` if given, otherwise the number of processors.
 pub(super) fn thread_count(threads: Option<NonZeroUsize>) -> NonZeroUsize {
-    threads.or_else(|| thread::available_parallelism().ok()).unwrap_or(NonZeroUsize::MIN)
+    let threads = threads.or_else(|| thread::available_parallelism().ok());
+    threads.unwrap_or(NonZeroUsize::MIN).min(MAX_THREADS)
 }
 
 /// Applies `work` to all `items` in parallel and returns the results in the order of `items`.
@@ -135,7 +138,8 @@ pub(super) fn try_run_parallel<T: Sync, A, R: Send>(
         };
         let result = if is_interrupted() { None } else { work(item, &mut progress) };
         bar.increment();
-        result
+        // Called even without a result, so that an exceeded limit stops the other threads.
+        if is_interrupted() { None } else { result }
     });
     bar.clear();
     results.into_iter().collect::<Option<_>>().ok_or(RunError::Interrupted)
@@ -190,10 +194,6 @@ impl CountProgress {
     }
 }
 
-pub(super) fn is_interrupted() -> bool {
-    INTERRUPTED.load(Ordering::Relaxed)
-}
-
 /// Makes Ctrl-C cancel the current run instead of terminating the process.
 pub(super) fn listen_for_interrupts() -> Result<(), Failure> {
     Ok(install_interrupt_handler()?)
@@ -202,11 +202,7 @@ pub(super) fn listen_for_interrupts() -> Result<(), Failure> {
 /// Like [`listen_for_interrupts`], but returns the library's error type. Only the first call has an
 /// effect.
 fn install_interrupt_handler() -> Result<(), RunError> {
-    static INSTALLED: Once = Once::new();
-    let mut result = Ok(());
-    INSTALLED.call_once(|| {
-        result = ctrlc::set_handler(|| INTERRUPTED.store(true, Ordering::Relaxed));
-    });
+    let result = interrupts::install_handler();
     result.map_err(|error| RunError::Setup(format!("cannot install the Ctrl-C handler: {error}")))
 }
 

@@ -313,13 +313,14 @@ fn resolve_metrics(
     scenarios: &[Scenario],
 ) -> Result<(Vec<StudyMetric>, Vec<String>), StudyError> {
     let length = Span::from_nanos(1);
-    let values: Vec<_> = scenarios
-        .iter()
-        .flat_map(|scenario| {
-            let scenario = Scenario { length, warm_up: Span::ZERO, ..scenario.clone() };
-            run_scenario(&scenario, &mut || true).expect("the run cannot be cancelled").values()
-        })
-        .collect();
+    let mut values = Vec::new();
+    for scenario in scenarios {
+        let scenario = Scenario { length, warm_up: Span::ZERO, ..scenario.clone() };
+        let results = run_scenario(&scenario, &mut || true).ok_or_else(|| {
+            simulation::take_limit_error().expect("only a limit can stop this run")
+        })?;
+        values.extend(results.values());
+    }
     let metric = |name: &String| {
         let found = values.iter().find(|value| value.name == *name);
         let unit = found.ok_or_else(|| unknown_metric_error(name, &values))?.unit;

@@ -7,7 +7,7 @@ use crate::scenario::ScenarioError;
 /// The reason why a study cannot be set up.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StudyError {
-    /// The scenario, a variation or a policy name is invalid.
+    /// The scenario, a variation or a policy name is invalid, or a limit is exceeded.
     Scenario(ScenarioError),
     /// The scenario has no such metric. Holds the unknown name and a hint for the user.
     NoMetric(String, String),

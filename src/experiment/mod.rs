@@ -25,12 +25,15 @@ pub mod workers;
 pub(crate) mod year;
 
 use std::num::{NonZeroU32, NonZeroUsize};
+use std::sync::OnceLock;
 
 use design::{Design, WorkUnit};
 pub use error::StudyError;
 pub use source::Source;
 
 pub use crate::record::study::Variation;
+use crate::scenario::limits::REPLICATIONS;
+use crate::simulation::take_limit_error;
 use crate::statistics::interval::{self, MeanEstimate};
 
 #[doc(hidden)]
@@ -45,9 +48,6 @@ pub struct Effort {
     /// Number of parallel runs. This affects only the wall-clock time, not the results.
     pub threads: NonZeroUsize,
 }
-
-/// The `expect` message for runs that cannot be cancelled.
-const NOT_CANCELLED: &str = "the run cannot be cancelled";
 
 /// A metric's value in every replication, in seed order; `None` where a run had no observations.
 #[derive(Clone, Debug, PartialEq)]
@@ -84,14 +84,28 @@ pub fn study(
 ) -> Result<Vec<Row>, StudyError> {
     let design = Design::new(source, variations.to_vec(), policies, 0, metrics)?;
     let replications = effort.replications.get();
+    if u64::from(replications) * variations.len() as u64 > REPLICATIONS.maximum {
+        return Err(REPLICATIONS.error(source.name).into());
+    }
     let units: Vec<_> = (0..variations.len() as u32)
         .flat_map(|variation| {
             (1..=replications).map(move |replication| WorkUnit { variation, replication })
         })
         .collect();
+    // One run that exceeds a limit decides the result, so the others need not finish.
+    let limit_error = OnceLock::new();
     let replication_values = in_order::map(&units, effort.threads, |&unit| {
-        design.run(unit, &mut || true).expect(NOT_CANCELLED)
+        let mut should_continue = || limit_error.get().is_none();
+        let values = should_continue().then(|| design.run(unit, &mut should_continue)).flatten();
+        if let Some(error) = take_limit_error() {
+            limit_error.get_or_init(|| error);
+        }
+        values
     });
+    if let Some(error) = limit_error.into_inner() {
+        return Err(error.into());
+    }
+    let replication_values: Vec<_> = replication_values.into_iter().flatten().collect();
     let by_variation = variations.iter().zip(replication_values.chunks(replications as usize));
     let rows = by_variation.flat_map(|(variation, replication_values)| {
         policies.iter().enumerate().map(move |(policy_index, &policy)| Row {

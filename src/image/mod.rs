@@ -37,7 +37,7 @@ pub(crate) use tiff::write as write_tiff;
 pub(crate) const MAX_FILE_MEGABYTES: u64 = 256;
 
 /// The maximum number of pages in a file.
-const MAX_PAGES: usize = 10_000;
+pub(crate) const MAX_PAGES: usize = 10_000;
 
 /// Reads a user's TIFF, PBM or PDF file, and passes one page at a time to `on_page`, each at the
 /// fax resolution closest to its own. Returns notes for the user, for example on damaged lines.

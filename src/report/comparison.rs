@@ -10,6 +10,7 @@ use std::io;
 use anstyle::Style;
 
 use super::conclusion::{StudySummary, prose_term};
+use super::csv::text_cell;
 use super::format::policy_name;
 use super::json::round_portably;
 pub use super::json::verdict_name;
@@ -286,7 +287,8 @@ pub fn csv(plan: &StudyPlan, findings: &[Finding], out: impl io::Write) -> csv::
             &cell(correlation.map(|it| it.value)),
             &cell(exact.as_ref().and_then(|exact| exact.values[variation])),
         ];
-        out.write_record(cells.into_iter().chain(varied_values(plan, variation, paths.len())))?;
+        let cells = cells.into_iter().chain(varied_values(plan, variation, paths.len()));
+        out.write_record(cells.map(text_cell))?;
     }
     Ok(out.flush()?)
 }
@@ -344,7 +346,7 @@ impl<W: io::Write> RunsWriter<W> {
                     let name = &plan.variations[variation].name;
                     let cells = [name.as_str(), policy, &number, &metric.name, &value];
                     let varied = varied_values(plan, variation, self.varied_columns);
-                    self.out.write_record(cells.into_iter().chain(varied))?;
+                    self.out.write_record(cells.into_iter().chain(varied).map(text_cell))?;
                 }
             }
         }

@@ -260,6 +260,14 @@ impl<W: Write> JobWriter<W> {
     }
 }
 
+/// Puts an apostrophe before a user's text that a spreadsheet would run as a formula. A number
+/// such as `-1` stays as it is.
+pub(crate) fn text_cell(text: &str) -> String {
+    let is_formula =
+        text.starts_with(['=', '+', '-', '@', '\t', '\r']) && text.parse::<f64>().is_err();
+    if is_formula { format!("'{text}") } else { text.to_owned() }
+}
+
 fn cell(value: Option<f64>) -> String {
     value.map_or_else(String::new, |value| value.to_string())
 }

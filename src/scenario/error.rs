@@ -5,6 +5,7 @@ use std::fmt;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
+use super::shorten::{shorten_message, shorten_quote};
 use crate::call_logs::CallLogError;
 
 /// Some editors put this invisible character at the start of a file.
@@ -32,7 +33,9 @@ impl ScenarioError {
     /// Creates an error without a source excerpt. `location` names a file, a row of a file, or an
     /// option.
     pub(super) fn new(location: impl Into<String>, message: impl Into<String>) -> Self {
-        Self { location: location.into(), line: None, message: message.into(), excerpt: None }
+        let (location, message) =
+            (shorten_message(location.into()), shorten_message(message.into()));
+        Self { location, line: None, message, excerpt: None }
     }
 
     /// Returns the 1-based line number, if the error points into the scenario file.
@@ -103,12 +106,13 @@ impl ScenarioSource {
                 ScenarioError {
                     location: format!("{}:{line}:{column}", self.name),
                     line: Some(line),
-                    message: message.into(),
+                    message: shorten_message(message.into()),
                     excerpt: self.excerpt(line, column, span),
                 }
             }
             SourceLocation::SetOption(index) => {
-                ScenarioError::new(format!("--set {}", self.set_options[*index]), message)
+                let option = shorten_quote(&self.set_options[*index]);
+                ScenarioError::new(format!("--set {option}"), message)
             }
             SourceLocation::SeedOption => ScenarioError::new("--seed", message),
             SourceLocation::Default | SourceLocation::Profile => {

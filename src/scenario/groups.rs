@@ -295,3 +295,56 @@ fn value_mut<'t>(table: &'t mut Table, key: &str) -> Option<&'t mut Value> {
     let entry = table.entries.iter_mut().find(|entry| entry.key == key)?;
     Some(&mut entry.node.value)
 }
+
+/// The size of one table after expansion.
+pub(super) struct ExpandedSize<'t> {
+    pub(super) location: &'t SourceLocation,
+    /// The number of tables that it becomes.
+    pub(super) copies: u64,
+    /// The number of values in each of them.
+    pub(super) values: u64,
+}
+
+/// Returns the size of each table of `root` after [`expand`], without expanding it.
+pub(super) fn expanded_sizes(root: &Table) -> Vec<ExpandedSize<'_>> {
+    /// Counts the values of `node`, in which the name of one of `groups` stands for its members.
+    fn count_values(node: &Node, groups: &Groups) -> u64 {
+        match &node.value {
+            Value::Text(text) => {
+                let group = text.split('.').next().and_then(|name| groups.get(name));
+                group.map_or(1, |group| group.count as u64)
+            }
+            Value::List(nodes) => nodes.iter().map(|node| count_values(node, groups)).sum(),
+            Value::Table(it) => it.entries.iter().map(|it| count_values(&it.node, groups)).sum(),
+            _ => 1,
+        }
+    }
+    let (groups, no_groups) = (collect_groups(root), Groups::new());
+    let mut sizes = Vec::new();
+    for Entry { key: section, node, .. } in &root.entries {
+        let nodes: Vec<_> = match &node.value {
+            Value::Table(table) => table.entries.iter().map(|entry| &entry.node).collect(),
+            Value::List(nodes) => nodes.iter().collect(),
+            _ => continue,
+        };
+        let is_section = |kind: &EntityKind| kind.key() == section;
+        let list_keys = LIST_KEYS.iter().find(|it| is_section(&it.0)).map_or(&[][..], |it| it.1);
+        let target_key = TARGET_KEYS.iter().find(|it| is_section(&it.0)).map(|it| it.1);
+        for node in nodes {
+            let Value::Table(table) = &node.value else { continue };
+            let copies = match target_key.and_then(|key| table.get(key)).map(|it| &it.value) {
+                Some(Value::Text(target)) => {
+                    target.split('.').next().and_then(|name| groups.get(name)).map(|it| it.count)
+                }
+                _ => group_size(node).filter(|_| GROUPABLE_KINDS.iter().any(is_section)),
+            };
+            let values = table.entries.iter().map(|Entry { key, node, .. }| {
+                let is_list = list_keys.contains(&key.as_str());
+                count_values(node, if is_list { &groups } else { &no_groups })
+            });
+            let copies = copies.unwrap_or(1) as u64;
+            sizes.push(ExpandedSize { location: &table.location, copies, values: values.sum() });
+        }
+    }
+    sizes
+}

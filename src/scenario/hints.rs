@@ -40,10 +40,13 @@ pub(crate) fn hint<S: AsRef<str>>(
 /// differ too much for `word` to be a typo are not considered.
 fn closest_match<'a, S: AsRef<str>>(word: &str, candidates: &'a [S]) -> Option<&'a str> {
     let word = word.to_lowercase();
-    let max_distance = (word.chars().count() / 3).max(1);
+    let length = word.chars().count();
+    let max_distance = (length / 3).max(1);
     candidates
         .iter()
         .map(AsRef::as_ref)
+        // The distance is slow to compute for a long word, and at least the difference in length.
+        .filter(|candidate| length <= candidate.len() + max_distance)
         .map(|candidate| (strsim::damerau_levenshtein(&word, &candidate.to_lowercase()), candidate))
         .filter(|&(distance, candidate)| {
             distance <= max_distance && distance < candidate.chars().count()

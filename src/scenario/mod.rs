@@ -73,6 +73,7 @@ pub mod hours;
 mod inline_logs;
 mod keys;
 mod kind;
+pub mod limits;
 mod load_balancers;
 mod logged_calls;
 mod logs;
@@ -94,6 +95,7 @@ mod section;
 mod sequence;
 mod server_behaviour;
 mod settings;
+mod shorten;
 mod source_edits;
 mod stand_ins;
 mod standby;
@@ -140,6 +142,7 @@ pub use settings::{
     BuiltinSettings, ConventionalSettings, HardenedSection, IdealPoolSettings, SeedSection,
     Settings, SharedQueueSection,
 };
+pub(crate) use shorten::shorten_message;
 pub use study::{Axis, Combine, Constraint, Study, unquote};
 pub(crate) use symmetry::NetworkGraph;
 pub use topology::{
@@ -324,6 +327,7 @@ pub fn parse(
     let mut page_notes = Vec::new();
     let inlined = PageSizeTables::read(&root, &source, &mut page_notes)?
         .map(|size_tables| size_tables.embed(&source, &root));
+    limits::check_groups(&root, &source)?;
     let (expanded, groups) = groups::expand(inlined.as_ref().map_or(&root, |(_, root)| root));
     let scenario = RootTable::read(&expanded, &build_reader(&source, &expanded, groups, &logs)?)?;
     Ok(LoadedScenario { scenario, source, root, inlined, page_notes, log_notes: logs.notes() })

@@ -11,6 +11,7 @@ use super::expect::{Expectation, FullTestOverrides};
 use super::extensions::Extended;
 use super::failure_domains::FailureDomains;
 use super::faults::{Fault, FaultKeys};
+use super::limits::MAX_LOAD;
 use super::load_balancers::LoadBalancer;
 use super::names::Named;
 use super::parsers::{
@@ -56,7 +57,7 @@ section! {
         /// Initial period that is excluded from metrics.
         warm_up: Span = quantity("0 s", "36525 d"), default r#""0 s""#;
         /// Multiplier for the random arrival rates in `traffic`.
-        load: f64 = float(0.0, 1_000.0), default "1.0";
+        load: f64 = float(0.0, MAX_LOAD), default "1.0";
         /// Weekday and time of day at the start.
         start: Clock = clock(), default r#""Mon 00:00""#;
         /// A fax whose result takes longer than this counts as late.

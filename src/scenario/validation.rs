@@ -5,6 +5,7 @@ use super::error::ScenarioError;
 use super::extensions::Extensions;
 use super::failure_domains;
 use super::faults::Part;
+use super::limits;
 use super::names::Named;
 use super::notes::Notes;
 use super::peers::{self, PeerTopology};
@@ -39,6 +40,7 @@ pub(super) fn check_scenario(
         let full_table = table.table("full").unwrap_or(table);
         return Err(reader.error_at_keys(full_table, &["length"], message));
     }
+    limits::check_network(&scenario, table, reader)?;
     check_mirror_peers(&scenario, table, reader)?;
     peers::check_neighbours(&scenario, table, reader)?;
     check_peer_lists(&scenario, table, reader)?;

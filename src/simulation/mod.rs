@@ -23,6 +23,7 @@ mod drain;
 mod faults;
 mod faxes;
 mod lans;
+mod limits;
 mod metrics;
 mod observer;
 mod outages;
@@ -42,6 +43,7 @@ use slab::Slab;
 
 pub use faxes::jobs::{Direction, Outcome};
 pub use faxes::ledger::Ledger;
+pub use limits::take_limit_error;
 pub use metrics::MetricsCollector;
 pub(crate) use metrics::batches::results_in_batches;
 pub use metrics::batches::run_in_batches;
@@ -202,6 +204,8 @@ pub struct Simulation<'s, O> {
     /// times that the server has stopped), and a reference that keeps its job in memory.
     diagnoses: Slab<(DiagnosisRequest, u32, Option<JobRef>)>,
     pool_bounds: servers::ideal_pool::PoolSpaceBounds,
+    pool_queue: servers::pool_queue::PoolQueue,
+    limits: limits::RunLimits,
     lans: Lans,
     telephony: Telephony,
     faxes: Faxes,
@@ -233,7 +237,8 @@ pub struct FinishedRun<O> {
 }
 
 /// Runs `scenario` to its end and collects metrics. `observer` receives every event; pass `&mut ()`
-/// to ignore them. Returns `None` if `progress` cancels the run.
+/// to ignore them. Returns `None` if `progress` cancels the run, or if the run exceeds a limit;
+/// [`take_limit_error`] tells which.
 pub fn run(
     scenario: &Scenario,
     observer: &mut dyn Observer,
@@ -258,9 +263,10 @@ fn measured_simulation<'s, 'o>(
 /// cancelled.
 pub type Progress<'a> = &'a mut dyn FnMut(Time) -> bool;
 
-/// The number of events, including heartbeat events, from one audit and progress callback to the
-/// next.
-const EVENTS_PER_PROGRESS_CHECK: u64 = 65_536;
+/// The number of events, including heartbeat events, from one progress callback to the next.
+const EVENTS_PER_PROGRESS_CHECK: u64 = 4_096;
+/// The same for audits, which take time in proportion to the backlog.
+const EVENTS_PER_AUDIT: u64 = 16 * EVENTS_PER_PROGRESS_CHECK;
 
 impl<'s, O: Observer> Simulation<'s, O> {
     /// Creates a simulation of `scenario` at time zero.
@@ -306,6 +312,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
             step_state: StepState::new(scenario, &streams, observer.follows_steps()),
             diagnoses: Slab::new(),
             pool_bounds: servers::ideal_pool::PoolSpaceBounds::default(),
+            pool_queue: servers::pool_queue::PoolQueue::default(),
+            limits: limits::RunLimits::start(),
             lans: Lans::new(scenario, &sites, heartbeats),
             telephony: Telephony::new(scenario, sites.len(), &streams),
             faxes: Faxes::new(scenario, &streams),
@@ -353,7 +361,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
     }
 
     /// Runs to the end of the scenario, calling `progress` periodically. Returns `None` if
-    /// `progress` cancels the run.
+    /// `progress` cancels the run, or if it exceeds a limit (see [`take_limit_error`]).
     pub fn run(mut self, progress: Progress) -> Option<FinishedRun<O>> {
         self.run_until(Time::ZERO + self.scenario.length, progress)?;
         Some(self.finish())
@@ -368,17 +376,22 @@ impl<'s, O: Observer> Simulation<'s, O> {
         Time::ZERO + *warm_up + Span::from_nanos(elapsed_nanos as u64)
     }
 
-    /// Runs up to and including `end`. Returns `None` if `progress` cancels the run.
+    /// Runs up to and including `end`. Returns `None` if `progress` or a limit stops the run.
     fn run_until(&mut self, end: Time, progress: Progress) -> Option<()> {
         let mut handled = 0_u64;
         while self.advance(end) {
             handled += 1;
             if handled.is_multiple_of(EVENTS_PER_PROGRESS_CHECK) {
-                self.audit();
+                if handled.is_multiple_of(EVENTS_PER_AUDIT) {
+                    self.audit();
+                }
                 if !progress(self.now) {
                     return None;
                 }
             }
+        }
+        if self.is_past_limit() {
+            return None;
         }
         self.now = end;
         self.audit();
@@ -386,10 +399,10 @@ impl<'s, O: Observer> Simulation<'s, O> {
     }
 
     /// Handles the next event and all the work it triggers at the same instant. Returns `false` if
-    /// no event is due by `end`.
+    /// no event is due by `end`, or if the run has exceeded a limit (see [`take_limit_error`]).
     pub fn advance(&mut self, end: Time) -> bool {
         self.time_limit = end;
-        if !self.handle_next_event(end) {
+        if self.is_past_limit() || !self.handle_next_event(end) {
             return false;
         }
         if !self.follow_ups.is_empty() || self.faxes.has_unreferenced() {

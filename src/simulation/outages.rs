@@ -18,6 +18,8 @@ pub(crate) struct Outages {
     /// The part whose impairment ended most recently, and the time it ended.
     last_repair: Option<(Part, Time)>,
     history: BTreeMap<Part, OutageHistory>,
+    /// The number of impairments that have begun, including those in the warm-up.
+    begun_count: u64,
 }
 
 #[derive(Debug)]
@@ -45,7 +47,13 @@ impl Outages {
         &self.down
     }
 
+    /// Returns the number of impairments so far, or `None` while a part is down.
+    pub(crate) fn count_if_all_up(&self) -> Option<u64> {
+        self.down.is_empty().then_some(self.begun_count)
+    }
+
     pub(crate) fn begin(&mut self, now: Time, part: Part, state: PartState) {
+        self.begun_count += 1;
         if state != PartState::Slow {
             self.down.push(part);
         }

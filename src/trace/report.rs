@@ -21,7 +21,8 @@ pub(crate) fn headline(
     let scenario = source.scenario;
     let Some(JobId(job)) = job else {
         let run = simulation::run(scenario, &mut (), &mut |_| true);
-        return Ok(headline::for_run(&run.expect("the run is never cancelled").results(scenario)));
+        let run = run.ok_or(super::RunError::Interrupted)?;
+        return Ok(headline::for_run(&run.results(scenario)));
     };
     let outcome_text =
         match source.settlement(JobId(job))?.and_then(|settlement| settlement.outcome) {

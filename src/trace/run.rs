@@ -25,7 +25,7 @@ pub(crate) trait RunDriver {
 /// Why a [`RunDriver`] did not complete a run.
 #[derive(Debug)]
 pub(crate) enum RunError {
-    /// The user cancelled the run.
+    /// The user cancelled the run, or it exceeded a limit.
     Interrupted,
     /// The driver could not be set up, for this reason.
     Setup(String),

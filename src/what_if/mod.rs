@@ -20,7 +20,7 @@ use crate::experiment::capacity::incremental::{IncrementalPlanner, RunCache};
 use crate::record::capacity::{CapacityPlan, SizedTrunk};
 use crate::report::page::what_if::{SliderResult, WhatIfView, render_controls, render_outputs};
 use crate::report::{format, tables};
-use crate::scenario::LoadedScenario;
+use crate::scenario::{LoadedScenario, ScenarioError};
 use crate::simulation;
 use site::Site;
 pub(crate) use site::{PageInput, self_contained_text};
@@ -58,6 +58,8 @@ pub struct WhatIfSession {
     planners: Vec<(usize, IncrementalPlanner)>,
     /// The runs for earlier choices, by [`cache_key`].
     caches: BTreeMap<(usize, Vec<usize>), RunCache>,
+    /// The reason why a run for `choices` has no result. Replaces the answer.
+    limit_error: Option<ScenarioError>,
 }
 
 /// Returns the key of the runs that size the capacity slider at index `slider`. The key omits that
@@ -73,9 +75,7 @@ impl WhatIfSession {
         let response = match serde_json::from_str(request) {
             Ok(Request::Open(input)) => self.open(&input),
             Ok(Request::Set { choices }) => self.set_choices(choices),
-            Ok(Request::Run) => {
-                Ok(json!({ "more": self.planners.iter_mut().any(|(_, planner)| planner.step()) }))
-            }
+            Ok(Request::Run) => Ok(json!({ "more": self.step() })),
             Ok(Request::Show) => Ok(self.show()),
             Ok(Request::Print) => Ok(self.print()),
             Err(error) => Err(error.to_string()),
@@ -117,12 +117,30 @@ impl WhatIfSession {
             self.planners.push((slider, planner));
         }
         let text = loaded.text_with_overrides();
-        (self.loaded, self.choices) = (Some(loaded), choices);
+        (self.loaded, self.choices, self.limit_error) = (Some(loaded), choices, None);
         Ok(json!({ "text": text }))
+    }
+
+    /// Executes one more run, and returns whether others remain.
+    fn step(&mut self) -> bool {
+        for (_, planner) in &mut self.planners {
+            if self.limit_error.is_some() {
+                break;
+            }
+            if planner.step() {
+                return true;
+            }
+            self.limit_error = simulation::take_limit_error();
+        }
+        false
     }
 
     fn show(&self) -> Json {
         let Some(site) = &self.site else { return json!({}) };
+        if let Some(error) = &self.limit_error {
+            let say = format::escape_xml(&format::capitalise(&format!("{error}.")));
+            return json!({ "html": { "asked": "", "say": say, "results": "", "more": "" } });
+        }
         let (Some(first), Some(loaded)) = (self.planners.first(), &self.loaded) else {
             let hint = "Edit the scenario below to see its results.";
             // The keys name the page's output areas: `asked` is the question, `say` the verdict,
@@ -168,7 +186,9 @@ impl WhatIfSession {
     fn print(&self) -> Json {
         let Some(loaded) = &self.loaded else { return Json::Null };
         let run = simulation::run(&loaded.scenario, &mut (), &mut |_| true);
-        let results = run.expect("the run cannot be cancelled").results(&loaded.scenario);
+        let Some(results) = run.map(|run| run.results(&loaded.scenario)) else {
+            return json!({ "printed": simulation::take_limit_error().map(|it| it.to_string()) });
+        };
         let text = tables::render_results(&results, false)
             + &tables::render_caveats(&loaded.scenario.caveats());
         json!({ "printed": strip_ansi_styles(&text) })

@@ -21,6 +21,7 @@ mod hardened;
 mod headings;
 mod hylafax_logs;
 mod info_commands;
+mod limits;
 mod live;
 mod log_replay;
 mod metrics;

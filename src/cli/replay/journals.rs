@@ -42,6 +42,9 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     // Simulate twice: first to check the invariants and find the end time, then to compare each
     // step with the journals.
     let checked_run = runner::with_silent_panics(|| trial::run_full_length(&scenario));
+    if runner::is_interrupted() {
+        return Err(Failure::interrupted());
+    }
     let end = end_time(&scenario, &checked_run);
     let mut simulation = Simulation::new(&scenario, &mut journals as &mut dyn Observer);
     while simulation.advance(end) {}

@@ -20,6 +20,7 @@ use tempfile::TempDir;
 
 use super::exit::{Exit, Failure};
 use super::folder::is_ignorable;
+use super::interrupts;
 use super::runner::{self, CountProgress};
 use crate::experiment::design::{Design, WorkUnit};
 use crate::experiment::findings::Findings;
@@ -28,6 +29,7 @@ use crate::experiment::{StudyError, workers};
 use crate::record::revision::REVISION;
 use crate::record::study::ReplicationValues;
 use crate::scenario::LoadedScenario;
+use crate::scenario::limits::REPLICATIONS;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::journal::{Journal, is_journal, read_headers};
 use crate::study_store::manifest::{StudyManifest, is_read_only};
@@ -120,9 +122,11 @@ impl StudyDir {
         let Some(folder) = folder else {
             let temp_dir = TempDir::with_prefix("faxsim-");
             return temp_dir
+                .inspect(|folder| interrupts::remove_on_exit(folder.path()))
                 .map(Self::Temporary)
                 .map_err(|error| Failure::writing(&std::env::temp_dir(), error));
         };
+        let _deferral = interrupts::defer_exit();
         fs::create_dir_all(folder).map_err(|error| Failure::writing(folder, error))?;
         let mut existing = StudyManifest::read(folder)?;
         if existing.is_none() && !is_empty_folder(folder)? {
@@ -185,6 +189,14 @@ pub(super) fn units_between(completed: &[u32], target: &[u32]) -> Vec<WorkUnit> 
     units
 }
 
+/// Fails if `total`, the replications of all variations together, exceeds its limit.
+pub(super) fn check_replications(total: u64) -> Result<(), Failure> {
+    if total > REPLICATIONS.maximum {
+        return Err(Failure::new(Exit::Usage, REPLICATIONS.message()));
+    }
+    Ok(())
+}
+
 /// Runs the missing replications of a study and records them in its journal.
 pub(super) struct StudyRunner<'a> {
     pub(super) design: &'a Design,
@@ -245,6 +257,7 @@ impl<'a> StudyRunner<'a> {
             if target == completed {
                 return Ok((findings, completed));
             }
+            check_replications(target.iter().copied().map(u64::from).sum())?;
             let units = units_between(&completed, &target);
             self.run_units(&units)?;
             for unit in units {
@@ -302,10 +315,17 @@ impl RunBatch<'_> {
         // The simulation calls `should_continue` only now and then, and a short run may never call
         // it. So `work` also calls it before each run.
         let work = |unit: &WorkUnit| {
-            if should_continue() { run_unit(*unit, &mut &should_continue) } else { None }
+            let outcome =
+                if should_continue() { run_unit(*unit, &mut &should_continue) } else { None };
+            if outcome.is_none() {
+                // If the run exceeded a limit, this stops the other threads.
+                runner::is_interrupted();
+            }
+            outcome
         };
         let all_finished =
             workers::run_parallel(&missing, runner::thread_count(*jobs), work, |unit, outcome| {
+                let _deferral = interrupts::defer_exit();
                 let written = journal.append(*unit, &outcome);
                 bar.increment();
                 finished_count += 1;

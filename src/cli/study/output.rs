@@ -6,6 +6,7 @@ use std::path::Path;
 
 use super::figure_options::FigureOptions;
 use crate::cli::exit::Failure;
+use crate::cli::interrupts;
 use crate::record::study::{Finding, StudyPlan};
 use crate::report::page::study::StudyProvenance;
 use crate::study_store::journal::Journal;
@@ -22,6 +23,7 @@ pub(in crate::cli) fn write_tables(
     replications: &[u32],
     summaries: &[Finding],
 ) -> Result<(), Failure> {
+    let _deferral = interrupts::defer_exit();
     if results::write_tables(folder, plan, journal, replications, summaries)?
         == WriteStatus::ReadOnly
     {
@@ -41,6 +43,7 @@ pub(in crate::cli) fn write_report(
     provenance: &StudyProvenance,
     FigureOptions { size, format }: FigureOptions,
 ) -> Result<(), Failure> {
+    let _deferral = interrupts::defer_exit();
     results::write_report(folder, findings, runs, provenance, size, &|path, svg| {
         if let Some(format) = format {
             let converted = format.convert(svg)?;

@@ -101,15 +101,15 @@ impl IncrementalPlanner {
     }
 
     /// Executes the next missing run, as chosen by `next_run`. Returns `false` if no run is
-    /// missing.
+    /// missing, or if the run exceeded a limit.
     pub(crate) fn step(&mut self) -> bool {
         let Some(key @ (capacity, extent, seed)) = self.next_run() else { return false };
         let situation = &self.request.situations[0];
         let mut scenario = situation.scenario().clone();
         self.request.resource.set_capacity(&mut scenario, capacity);
         let run = situation.run(0, &scenario, extent, seed);
-        let observation = situation.simulate(&run, &mut || true);
-        self.cache.runs.insert(key, observation.expect("the run cannot be cancelled"));
+        let Some(observation) = situation.simulate(&run, &mut || true) else { return false };
+        self.cache.runs.insert(key, observation);
         true
     }
 

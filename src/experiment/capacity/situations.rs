@@ -4,6 +4,7 @@
 use super::failure_sets::{failure_sets, select_parts};
 use crate::experiment::busy_hour::busy_hour;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
+use crate::scenario::limits::MAX_LOAD;
 use crate::scenario::{Arrivals, Fault, FaultSchedule, LoadedScenario, Part, Scenario, Traffic};
 use crate::units::{Span, Time};
 
@@ -194,6 +195,9 @@ pub(super) fn expand_cases(
             ));
         }
         scenario.load *= factor;
+        if scenario.load > MAX_LOAD {
+            return Err(format!("the limit of {MAX_LOAD} for `load` is exceeded; ask for less"));
+        }
     }
     let Some(OutageSpec { part: subject, at, duration, .. }) = kind.outage() else {
         return Ok(vec![Case { scenario, failed: Vec::new() }]);

@@ -10,6 +10,7 @@ use super::{
 };
 use crate::ordering::StableSort as _;
 use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
+use crate::report::csv::text_cell;
 use crate::report::figure::{Figure, deviations};
 use crate::report::headline::pluralise;
 use crate::report::origin::Command;
@@ -43,7 +44,7 @@ pub fn csv(checks: &[CheckRecord], out: impl Write) -> csv::Result<()> {
     out.write_record(["file", "line", "check", "verdict", "seen"])?;
     for CheckRecord { file, line, name, verdict, seen, .. } in checks {
         let line = line.map_or(String::new(), |line| line.to_string());
-        out.write_record([file, &line, name, verdict.word(), seen])?;
+        out.write_record([file, &line, name, verdict.word(), seen].map(text_cell))?;
     }
     Ok(out.flush()?)
 }
@@ -60,7 +61,7 @@ pub fn write_exact_values_csv(checks: &[CheckRecord], out: impl Write) -> csv::R
     for (CheckRecord { file, name, .. }, exact) in with_exact(checks) {
         let ExactComparison { value, mean, low, high, .. } = exact;
         let [value, mean, low, high] = [value, mean, low, high].map(|it| it.to_string());
-        out.write_record([file, name, &value, &mean, &low, &high])?;
+        out.write_record([text_cell(file), text_cell(name), value, mean, low, high])?;
     }
     Ok(out.flush()?)
 }

@@ -470,6 +470,16 @@ impl JobTable {
         self.slot(id).is_some()
     }
 
+    /// Returns the number of jobs in memory.
+    pub(crate) fn alive_count(&self) -> u64 {
+        self.slots.len() as u64
+    }
+
+    /// Returns the highest ID so far, which is 0 before the first job.
+    pub(crate) fn newest_id(&self) -> JobId {
+        JobId(self.id_offset + self.slot_by_id.len() as u32)
+    }
+
     /// Returns a live job. Panics if the job has been removed; a [reference](Self::reference)
     /// prevents that.
     #[inline]

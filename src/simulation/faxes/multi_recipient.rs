@@ -54,6 +54,7 @@ impl<O: Observer> Simulation<'_, O> {
                 job.submitted_for = sender;
             }
         }
+        self.count_new_pages(first, jobs.len());
         let submitted = if service == Service::Circulation { &jobs[..1] } else { &jobs[..] };
         for &id in submitted {
             self.record_arrival(id);

@@ -199,7 +199,13 @@ impl<O: Observer> Simulation<'_, O> {
         let sampled_size = spec.batch.sample(&mut flow.stream).round().max(1.0) as u64;
         let batch_size = sampled_size.min(remaining_quota);
         flow.document_count += batch_size;
-        (0..batch_size).for_each(|_| self.generate_document(flow_index));
+        self.check_room_for_documents(spec, batch_size);
+        for _ in 0..batch_size {
+            if self.is_past_limit() {
+                return;
+            }
+            self.generate_document(flow_index);
+        }
         self.faxes.flows[flow_index as usize].arrival_count += 1;
         if batch_size < remaining_quota {
             self.schedule_arrival(flow_index);
@@ -241,6 +247,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Samples a new job's pages and records its arrival.
     pub(super) fn offer_job(&mut self, id: JobId, document_type: usize, page_count: Option<u32>) {
         self.sample_pages(id, document_type, page_count);
+        self.count_new_pages(id, 1);
         self.record_arrival(id);
     }
 

@@ -37,7 +37,11 @@ impl AdmissionQueue {
         priority: u8,
     ) {
         self.queued_count += 1;
-        let rank = (is_from_terminal, priority, self.queued_count);
+        self.insert(session_id, token, (is_from_terminal, priority, self.queued_count));
+    }
+
+    /// Queues a transfer at `rank`.
+    pub(crate) fn insert(&mut self, session_id: Direction, token: u32, rank: AdmissionRank) {
         let session = self.sessions.entry(session_id).or_default();
         let index = session.partition_point(|&(other, _)| other < rank);
         if index == 0 {

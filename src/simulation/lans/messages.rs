@@ -146,13 +146,23 @@ impl<O: Observer> Simulation<'_, O> {
             self.lans.sessions.mark_unadmitted(token);
             self.mark_if_stranded(server, job);
             self.schedule_referrals(server);
-            if self.assumptions.one_dispatcher {
-                self.record_pool_wait(server, job);
-            }
         }
         let payload = self.lans.sessions.get(token).payload;
         self.set_transfer_cause(payload.job(), &payload.message(), Cause::Storage);
+        if is_submission && self.assumptions.one_dispatcher {
+            return self.queue_in_pool(server, token, priority);
+        }
         self.sites[server.index()].admission_queue.push(session_id, token, is_submission, priority);
+    }
+
+    /// Takes a document out of the admission queue of `server`, if it is there.
+    fn leave_admission_queue(&mut self, server: ServerId, session_id: Direction, token: u32) {
+        let queue = &mut self.sites[server.index()].admission_queue;
+        if !(self.assumptions.one_dispatcher && self.lans.sessions.get(token).is_submission()) {
+            queue.remove(session_id, token);
+        } else if let Some(sequence) = self.pool_queue.remove(token, queue) {
+            self.lans.sessions.set_sequence(token, sequence);
+        }
     }
 
     /// Returns whether a document must wait behind others in the admission queue of `server`.
@@ -193,6 +203,9 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Admits as many queued documents as fit on the server's disk.
     fn admit_queued_documents(&mut self, server: ServerId) {
+        if self.assumptions.one_dispatcher {
+            self.pool_queue.apply_moves(server, &mut self.sites[server.index()].admission_queue);
+        }
         let mut previous_rank = None;
         // The priority of a submission that did not fit, if there has been one.
         let mut blocked_priority = None;
@@ -209,7 +222,7 @@ impl<O: Observer> Simulation<'_, O> {
             let is_eligible = !self.is_resubmission(token)
                 || !self.sites[server.index()].admission_queue.has_submission_before(rank);
             if is_eligible && self.try_allocate_space(server, from, payload.job(), octets) {
-                self.sites[server.index()].admission_queue.remove(session_id, token);
+                self.leave_admission_queue(server, session_id, token);
                 self.admit_transfer(token);
             } else if rank.0 && is_eligible {
                 blocked_priority = Some(rank.1);
@@ -492,7 +505,7 @@ impl<O: Observer> Simulation<'_, O> {
             });
         }
         let server = server_id(to).filter(|_| payload.is_document())?;
-        self.sites[server.index()].admission_queue.remove(session_id, token);
+        self.leave_admission_queue(server, session_id, token);
         was_admitted.then_some(server)
     }
 

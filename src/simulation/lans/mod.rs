@@ -75,6 +75,10 @@ impl Lans {
         &self.sessions
     }
 
+    pub(crate) const fn sessions_mut(&mut self) -> &mut Sessions {
+        &mut self.sessions
+    }
+
     pub(crate) const fn heartbeats_mut(&mut self) -> &mut HeartbeatScheduler {
         &mut self.heartbeats
     }

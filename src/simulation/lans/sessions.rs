@@ -158,7 +158,7 @@ pub(crate) struct Sessions {
     document_tokens: FastMap<JobId, SmallVec<[u32; 2]>>,
     /// The job and token of each submission that its server has not admitted.
     unadmitted: BTreeSet<(JobId, u32)>,
-    /// The number of transfers ever created.
+    /// The last sequence number that was used.
     created_count: u64,
 }
 
@@ -221,6 +221,22 @@ impl Sessions {
 
     pub(crate) fn get(&self, token: u32) -> &Transfer {
         &self.transfers[token]
+    }
+
+    /// Returns a new sequence number.
+    pub(crate) const fn next_sequence(&mut self) -> u64 {
+        self.created_count += 1;
+        self.created_count
+    }
+
+    /// Makes the next sequence number at least `sequence`.
+    pub(crate) fn skip_to_sequence(&mut self, sequence: u64) {
+        self.created_count = self.created_count.max(sequence - 1);
+    }
+
+    /// Orders a transfer as if it had been created with `sequence`.
+    pub(crate) fn set_sequence(&mut self, token: u32, sequence: u64) {
+        self.transfers[token].sequence = sequence;
     }
 
     /// Records that a submission is waiting for admission.

@@ -4,9 +4,12 @@
 //! occurs.
 
 use std::cell::Cell;
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
 
+use super::pool_queue::{GroupId, GroupKey, Pass, Submission};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{HandoverSide, Input, Node, Output, Part};
+use crate::protocol::{HandoverSide, Input, Output, Part};
 use crate::scenario;
 use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs::Direction;
@@ -111,34 +114,99 @@ impl<O: Observer> Simulation<'_, O> {
         self.servers_starting_with(servers).find(is_large_enough).unwrap_or(servers[0])
     }
 
-    /// Updates the cached bounds for a document that waits at its terminal for space on `server`.
-    pub(crate) fn record_pool_wait(&mut self, server: ServerId, id: JobId) {
+    /// Makes the submission `token` wait at its terminal for space on `server`.
+    pub(crate) fn queue_in_pool(&mut self, server: ServerId, token: u32, priority: u8) {
+        let transfer = self.lans.sessions().get(token);
+        let (id, session_id) = (transfer.payload.job(), transfer.session_id);
+        let job = self.faxes.get(id);
+        let (size, submitted_for) = (job.raw_size(&self.scenario.documents), job.submitted_for);
         let is_at_fallback = self.pool_fallback_server(id) == server;
-        let octets = self.faxes.get(id).raw_size(&self.scenario.documents);
+        // Submitting any other document again may change its server, its priority, the bytes to
+        // transfer or the cause of its delay.
+        let is_ordinary = is_at_fallback
+            && server == self.scenario.terminals[submitted_for.index()].servers[0]
+            && !self.needs_resubmission(id)
+            && !self.has_shared_image(id)
+            && job.attribution.failed.is_none();
+        let outage_count = self.outages.count_if_all_up().filter(|_| is_ordinary);
+        let key = GroupKey { server, session_id, submitted_for, priority, size, outage_count };
+        let sequence = self.lans.sessions_mut().next_sequence();
+        let queue = &mut self.sites[server.index()].admission_queue;
+        self.pool_queue.push(key, (id, token), sequence, queue);
         let bounds = &mut self.pool_bounds;
         bounds.all_at_fallback &= is_at_fallback;
-        bounds.min_waiting_size = bounds.min_waiting_size.min(octets);
+        bounds.min_waiting_size = bounds.min_waiting_size.min(size);
     }
 
-    /// Redirects documents waiting at their terminals to servers that have space.
-    pub(crate) fn redirect_pool_submissions(&mut self) {
+    /// Returns the most free space on any server that accepts jobs.
+    fn max_free_space(&self) -> Octets {
         let sites = self.sites.iter().filter(|site| site.accepts_jobs());
-        let max_free = sites.map(|site| site.station.storage.free()).max().unwrap_or_default();
+        sites.map(|site| site.station.storage.free()).max().unwrap_or_default()
+    }
+
+    /// Redirects documents waiting at their terminals to servers that have space, oldest first.
+    /// Those that fit at first but come too late lose their place in the queue.
+    pub(crate) fn redirect_pool_submissions(&mut self) {
+        let max_free = self.max_free_space();
         if self.pool_bounds.all_at_fallback && max_free < self.pool_bounds.min_waiting_size {
             return;
         }
         self.pool_bounds.max_free.set(max_free);
         let mut min_waiting_size = Octets::new(u64::MAX);
-        let should_move = |&(job, token): &(JobId, u32)| {
-            min_waiting_size =
-                min_waiting_size.min(self.faxes.get(job).raw_size(&self.scenario.documents));
-            self.lans.sessions().get(token).to != Node::Server(self.pool_submission_server(job))
-        };
-        let redirected: Vec<(JobId, u32)> =
-            self.lans.sessions().unadmitted_submissions().filter(should_move).collect();
+        let mut redirected = Vec::new();
+        for (group, key) in self.pool_queue.groups() {
+            min_waiting_size = min_waiting_size.min(key.size);
+            let should_move = if key.outage_count.is_some() {
+                // These documents wait at their first choice, so no search is needed.
+                let site = &self.sites[key.server.index()];
+                key.size <= max_free
+                    && !(site.station.storage.fits(key.size) && site.accepts_jobs())
+            } else {
+                self.pool_submission_server(self.pool_queue.oldest(group).0) != key.server
+            };
+            if should_move {
+                redirected.push(Reverse((self.pool_queue.oldest(group), group)));
+            }
+        }
         self.pool_bounds.min_waiting_size = min_waiting_size;
         self.pool_bounds.all_at_fallback = max_free < min_waiting_size && redirected.is_empty();
-        self.resubmit_queued(redirected);
+        self.resubmit_groups(redirected.into(), max_free);
+    }
+
+    /// Submits the documents of some groups again, oldest first. `groups` has the oldest document
+    /// of each, and `max_free` is the most free space on a server.
+    fn resubmit_groups(
+        &mut self,
+        mut groups: BinaryHeap<Reverse<(Submission, GroupId)>>,
+        mut max_free: Octets,
+    ) {
+        let pass = Pass { base: self.lans.sessions_mut().next_sequence() };
+        let outage_count = self.outages.count_if_all_up();
+        while let Some(Reverse((submission, group))) = groups.pop() {
+            let (job, token) = submission;
+            let may_fit = self.pool_queue.key(group).size <= max_free;
+            let next = self.pool_queue.next_after(group, submission);
+            groups.extend(next.map(|next| Reverse((next, group))));
+            self.lans.sessions_mut().skip_to_sequence(pass.transfer_sequence(job));
+            self.withdraw_submission(token);
+            self.submit_document(job);
+            if !may_fit || outage_count.is_none() {
+                continue;
+            }
+            let former_max_free = std::mem::replace(&mut max_free, self.max_free_space());
+            if max_free < former_max_free {
+                groups.retain(|&Reverse((_, group))| {
+                    let key = self.pool_queue.key(group);
+                    let only_moves_back = key.size > max_free && key.outage_count == outage_count;
+                    if only_moves_back {
+                        self.pool_queue.move_to_back(group, pass);
+                    }
+                    !only_moves_back
+                });
+            }
+        }
+        let newest = self.faxes.newest_id();
+        self.lans.sessions_mut().skip_to_sequence(pass.queue_sequence(newest) + 1);
     }
 
     /// Moves the data of job `id` from `from` to another server, if one has space.

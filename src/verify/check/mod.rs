@@ -114,7 +114,7 @@ pub struct Progress {
 
 /// The number of expanded states between [`Progress`] reports. A new violation triggers an extra
 /// report.
-const PROGRESS_INTERVAL: u32 = 512;
+const PROGRESS_INTERVAL: u32 = 64;
 
 /// Explores the state space of `system` until every state has been explored, the state limit is
 /// reached or `should_continue` returns false.

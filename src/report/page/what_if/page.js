@@ -3,6 +3,10 @@ let worker, busy = true, waiting, former, stopped
 const inputs = () => [...$('controls').querySelectorAll('input,select')]
 const choice = it => +(it.selectedIndex ?? it.value)
 const trouble = text => { $('trouble').hidden = !text; $('trouble').textContent = text }
+// Quotes an argument for a shell, by the rules of `format::shell_quote`.
+const quote = text => /^[\p{L}\p{N}/._+=:@%,-]+$/u.test(text) ? text
+  : /["$`\\!]/.test(text) ? "'" + text.replaceAll("'", "'\\''") + "'" : '"' + text + '"'
+const quotePath = path => quote(path.startsWith('-') ? './' + path : path)
 // One request at a time; of those that come meanwhile the last one counts.
 const send = request => {
   if (busy) return waiting = request
@@ -54,8 +58,8 @@ const tell = data => {
   if (data.to == 'open' && !data.problem) {
     if (document.activeElement != $('text')) $('text').value = site.text
     $('back').disabled = true
-    $('command').textContent = 'faxsim run ' + site.name + '\nfaxsim plan ' + site.name +
-      (site.targets ?? []).map(it => ' --target "' + it + '"').join('')
+    $('command').textContent = 'faxsim run ' + quotePath(site.name) + '\nfaxsim plan ' + quotePath(site.name) +
+      (site.targets ?? []).map(it => ' --target ' + quote(it)).join('')
     document.title = 'What if? ' + data.title
     $('title').textContent = data.title + '.'
     // Without a question there is what comes of a run.

@@ -1,0 +1,123 @@
+//! Stops a command early, on Ctrl-C or when one of its runs exceeds a limit.
+//!
+//! Commands poll [`is_interrupted`] and wind down by themselves. Some work cannot poll, such as
+//! setting up a large network. If a command is still busy [`GRACE_PERIOD`] after Ctrl-C, its
+//! temporary folders are removed and the process exits. Files stay whole, because output is staged
+//! and renamed, and the exit waits for steps that must not be split.
+
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard, Once, PoisonError};
+use std::time::Duration;
+use std::{fs, process, thread};
+
+use super::exit::{Exit, Failure, usage};
+use crate::scenario::ScenarioError;
+use crate::simulation;
+
+/// The time that a command has for winding down, so that Ctrl-C is answered within a second.
+const GRACE_PERIOD: Duration = Duration::from_millis(700);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+
+static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+static STATE: Mutex<State> = Mutex::new(State {
+    deferrals: 0,
+    is_finishing: false,
+    temporary_folders: Vec::new(),
+    limit_error: None,
+});
+
+struct State {
+    /// The number of [`ExitDeferral`]s that exist.
+    deferrals: usize,
+    /// Whether the command may take as long as it needs.
+    is_finishing: bool,
+    temporary_folders: Vec<PathBuf>,
+    /// The reason why the first run that exceeded a limit stopped.
+    limit_error: Option<ScenarioError>,
+}
+
+fn state() -> MutexGuard<'static, State> {
+    STATE.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Makes Ctrl-C cancel the command instead of terminating the process. Only the first call has an
+/// effect.
+pub(super) fn install_handler() -> Result<(), ctrlc::Error> {
+    static INSTALLED: Once = Once::new();
+    let mut result = Ok(());
+    INSTALLED.call_once(|| result = ctrlc::set_handler(on_interrupt));
+    result
+}
+
+/// Runs on the handler's own thread.
+fn on_interrupt() {
+    INTERRUPTED.store(true, Ordering::Relaxed);
+    thread::sleep(GRACE_PERIOD);
+    loop {
+        let state = state();
+        if state.is_finishing {
+            return;
+        }
+        if state.deferrals == 0 {
+            // The lock stays held, so the command can neither write more nor report an error.
+            for folder in &state.temporary_folders {
+                let _ = fs::remove_dir_all(folder);
+            }
+            let _ = writeln!(io::stderr(), "interrupted");
+            process::exit(Exit::Interrupted.code().into());
+        }
+        drop(state);
+        thread::sleep(POLL_INTERVAL);
+    }
+}
+
+/// Returns whether the command should stop: the user has pressed Ctrl-C, or a run has exceeded a
+/// limit. A thread whose run ends without a result must call this to tell the other threads.
+pub(super) fn is_interrupted() -> bool {
+    if let Some(error) = simulation::take_limit_error() {
+        state().limit_error.get_or_insert(error);
+        INTERRUPTED.store(true, Ordering::Relaxed);
+    }
+    INTERRUPTED.load(Ordering::Relaxed)
+}
+
+/// Runs `command`. If one of its runs exceeded a limit, that is the failure, whatever the command
+/// made of the missing result.
+pub(super) fn supervise(command: impl FnOnce() -> Result<(), Failure>) -> Result<(), Failure> {
+    state().is_finishing = false;
+    let result = command();
+    is_interrupted();
+    let mut state = state();
+    state.is_finishing = true;
+    let Some(error) = state.limit_error.take() else { return result };
+    INTERRUPTED.store(false, Ordering::Relaxed);
+    Err(usage(error))
+}
+
+/// Lets the command take as long as it needs after Ctrl-C, because it has findings to report or
+/// processes to end.
+pub(super) fn allow_finishing() {
+    state().is_finishing = true;
+}
+
+/// Registers a folder to be removed if the process exits without dropping its owner.
+pub(super) fn remove_on_exit(folder: &Path) {
+    state().temporary_folders.push(folder.to_owned());
+}
+
+/// Keeps Ctrl-C from ending the process for as long as it exists.
+#[must_use]
+pub(super) struct ExitDeferral(());
+
+pub(super) fn defer_exit() -> ExitDeferral {
+    state().deferrals += 1;
+    ExitDeferral(())
+}
+
+impl Drop for ExitDeferral {
+    fn drop(&mut self) {
+        state().deferrals -= 1;
+    }
+}

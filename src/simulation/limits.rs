@@ -1,0 +1,78 @@
+//! Stops a run whose backlog would exhaust the memory. Limits that the scenario alone decides are
+//! checked when it is parsed.
+
+use std::cell::Cell;
+
+use super::{Observer, Simulation};
+use crate::ids::JobId;
+use crate::scenario::limits::{FAXES_ALIVE, Limit, PAGES_ALIVE};
+use crate::scenario::{Route, ScenarioError, Traffic};
+use crate::units::Time;
+
+thread_local! {
+    /// The functions that run a simulation return an `Option`, which has no room for a reason.
+    static LIMIT_ERROR: Cell<Option<ScenarioError>> = const { Cell::new(None) };
+}
+
+/// Returns the reason if this thread's latest run stopped at one of the
+/// [limits](crate::scenario::limits::all), and forgets it. Such a run has no result: [`run`]
+/// returns `None`, as it does when cancelled, and [`Simulation::advance`] returns `false`.
+///
+/// [`run`]: super::run
+pub fn take_limit_error() -> Option<ScenarioError> {
+    LIMIT_ERROR.take()
+}
+
+/// The state of a run's limits.
+#[derive(Debug)]
+pub(super) struct RunLimits {
+    is_exceeded: bool,
+    /// An upper bound on the pages of the jobs in memory, which saves counting them for every job.
+    page_bound: u64,
+}
+
+impl RunLimits {
+    /// Starts a run, and forgets the error of an earlier one.
+    pub(super) fn start() -> Self {
+        LIMIT_ERROR.set(None);
+        Self { is_exceeded: false, page_bound: 0 }
+    }
+}
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Returns whether the run has stopped at a limit.
+    pub(crate) const fn is_past_limit(&self) -> bool {
+        self.limits.is_exceeded
+    }
+
+    /// Stops the run unless there is room for the jobs of `count` more documents of `traffic`.
+    pub(super) fn check_room_for_documents(&mut self, traffic: &Traffic, count: u64) {
+        let recipients = match traffic.mix().map(|mix| &mix.route) {
+            Some(Route::ToAll(_, _, recipients)) => recipients.len() as u64,
+            _ => 1,
+        };
+        let alive = count.saturating_mul(recipients).saturating_add(self.faxes.alive_count());
+        if alive > FAXES_ALIVE.maximum {
+            self.stop_at(FAXES_ALIVE);
+        }
+    }
+
+    /// Counts the pages of the new job `id` for each of its `recipients`, and stops the run if
+    /// there are too many.
+    pub(super) fn count_new_pages(&mut self, id: JobId, recipients: usize) {
+        self.limits.page_bound += u64::from(self.faxes.get(id).page_count()) * recipients as u64;
+        if self.limits.page_bound > PAGES_ALIVE.maximum {
+            self.limits.page_bound = self.faxes.iter().map(|job| u64::from(job.page_count())).sum();
+            if self.limits.page_bound > PAGES_ALIVE.maximum {
+                self.stop_at(PAGES_ALIVE);
+            }
+        }
+    }
+
+    #[cold]
+    fn stop_at(&mut self, limit: Limit) {
+        self.limits.is_exceeded = true;
+        let place = format!("run stopped at {:.0} s", self.now.since(Time::ZERO).as_secs_f64());
+        LIMIT_ERROR.set(Some(limit.error(place)));
+    }
+}
