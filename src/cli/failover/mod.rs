@@ -12,7 +12,7 @@ use self::runs::RunStore;
 use super::compare::OutputFormat;
 use super::exit::{Exit, Failure, usage};
 use super::plan::{parse_span, parse_targets};
-use super::study::{StudyArguments, StudyDir, shard};
+use super::study::{StudyArguments, StudyDir, check_replications, shard};
 use super::{file_name, help_footer, load, option_args, policy_names, runner, screen};
 use crate::experiment::Source;
 use crate::experiment::failover::{
@@ -142,6 +142,7 @@ impl Failover {
         let design = FailoverDesign::new(&request, &loaded.scenario).map_err(usage)?;
         let (plan, command) = (design.study_plan(), self.command_line(&loaded));
         let replications = self.replications.unwrap_or(DEFAULT_REPLICATIONS);
+        check_replications(u64::from(replications) * plan.variations.len() as u64)?;
         let options = serde_json::to_value(&self.options).expect("the options are serializable");
         let manifest = StudyManifest::new(&self.file, &loaded, &plan, replications, None, &command)
             .for_failover(FailoverEntry { options, replications: self.replications });

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use crate::cli::compare::OutputFormat;
 use crate::cli::exit::Failure;
+use crate::cli::interrupts;
 use crate::cli::study::output::report_location;
 use crate::record::failover::FailoverFindings;
 use crate::report::failover::{csv, render_text};
@@ -43,6 +44,7 @@ pub(super) fn write_files(
     file: &str,
     page: Option<(&Scenario, &Command)>,
 ) -> Result<(), Failure> {
+    let _deferral = interrupts::defer_exit();
     if is_read_only(folder) {
         let folder = folder.display();
         let _ = writeln!(io::stderr(), "note: {folder} is read-only; its files are unchanged");

@@ -203,7 +203,7 @@ impl HarmMap<'_> {
         let stops_service = impact.is_some_and(|it| it.stops_service());
         let figure = impact
             .map_or_else(|| "not tried".to_owned(), |it| tables::number(it.faxes.missed.value));
-        let figure = if stops_service { format!("✕ {figure}") } else { figure };
+        let caption = if stops_service { format!("✕ {caption}") } else { caption.to_owned() };
         let colour = impact.and_then(|impact| {
             let missed = &impact.faxes.missed;
             if is_above_zero(missed) {
@@ -213,7 +213,7 @@ impl HarmMap<'_> {
                 impact.is_harmful().then_some(("help", 0.3))
             }
         });
-        let shown = format::abbreviate(caption, BOX_CHARACTERS - figure.chars().count().min(12));
+        let shown = format::abbreviate(&caption, BOX_CHARACTERS - figure.chars().count().min(12));
         let frame = |class: &str, style: String| {
             html! { rect class=(class) x=(x) y=(y) width=(BOX_WIDTH) height=(BOX_HEIGHT) style=(style) {} }
         };
