@@ -87,7 +87,7 @@ impl<E> Entry<E> {
 pub struct EventQueue<E> {
     /// The current time, in nanoseconds.
     now: u64,
-    /// The entries whose time, XORed with `now`, is below `sorted_span`, latest first.
+    /// The entries whose time, combined with `now` by XOR, is below `sorted_span`, latest first.
     sorted: Vec<Entry<E>>,
     /// The width in nanoseconds of the bucket that was sorted last, or zero while `sorted` is not
     /// in use.

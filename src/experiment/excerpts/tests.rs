@@ -15,7 +15,7 @@ fn site(lines: u32, peak_hour: u32, extra_toml: &str) -> (Scenario, Criteria) {
     let stages = |peak_hour: u32| {
         let rate = |hour| if hour == peak_hour { 60 } else { 20 };
         let stage = |hour| format!("{{ at = \"{hour:02}:00\", rate = \"{} /h\" }}", rate(hour));
-        format!("every = \"day\"\nstages = [{}]", Vec::from_iter((0..24).map(stage)).join(", "))
+        format!("every = \"day\"\nstages = [{}]", (0..24).map(stage).collect::<Vec<_>>().join(", "))
     };
     let text = format!(
         "start = \"Mon 00:00\"\nlength = \"2 d\"\n[servers.fax]\nlines = {lines}\n[facsimiles.remote]\n\

@@ -141,7 +141,7 @@ pub(super) fn label(failure: &FailureFinding) -> String {
     match others.len() {
         0 => failure.name(),
         count if failure.is_pair() => format!("{} (and {count} like it)", failure.name()),
-        ..=MAX_IN_ROW => format!("{} (= {})", failure.name(), others.join(", ")),
+        1..=MAX_IN_ROW => format!("{} (= {})", failure.name(), others.join(", ")),
         _ => format!("{} (= {})", failure.name(), list(others, MAX_IN_ROW)),
     }
 }

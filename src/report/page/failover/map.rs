@@ -9,7 +9,9 @@ use maud::{Markup, PreEscaped, html};
 
 use super::anchor;
 use crate::ids::{LanId, Part, ServerId};
-use crate::record::failover::{DOMAIN_KIND, FailoverFindings, FailureFinding, is_above_zero};
+use crate::record::failover::{
+    DOMAIN_KIND, FailoverFindings, FailureFinding, Impact, is_above_zero,
+};
 use crate::report::chart::svg::{LegendEntry, standalone_svg};
 use crate::report::failover::{describe_harm, tables};
 use crate::report::format;
@@ -200,7 +202,7 @@ impl HarmMap<'_> {
     fn add_box(&mut self, [x, y]: [i32; 2], name: &str, caption: &str) {
         let found = self.findings.get(name).copied();
         let impact = found.map(|(_, failure)| &failure.impact);
-        let stops_service = impact.is_some_and(|it| it.stops_service());
+        let stops_service = impact.is_some_and(Impact::stops_service);
         let figure = impact
             .map_or_else(|| "not tried".to_owned(), |it| tables::number(it.faxes.missed.value));
         let caption = if stops_service { format!("✕ {caption}") } else { caption.to_owned() };
