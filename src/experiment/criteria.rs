@@ -77,6 +77,8 @@ pub(crate) struct Criteria {
     pub(crate) probes: Vec<WindowedMetric>,
     /// If the volume varies from day to day, the number of days in a run, which is at least 1.
     days_per_run: Option<f64>,
+    /// Whether large batches make some runs far worse than most.
+    pub(super) has_random_surges: bool,
 }
 
 impl Criteria {
@@ -87,6 +89,7 @@ impl Criteria {
             checks: Vec::new(),
             probes: Vec::new(),
             days_per_run: scenario.has_day_variation().then_some(days.max(1.0)),
+            has_random_surges: scenario.has_random_surges(),
         };
         let has_whole_run = !matches!(period, Period::Outage(_));
         let mut outages = Vec::from_iter(period.outage());

@@ -5,10 +5,12 @@
 //! look missed, provided that less traffic is never worse. Before a target counts as met, the mean
 //! over many excerpts is corrected by its mean difference from a few full runs with the same seeds.
 //! This is a two-level Monte Carlo estimator (Giles 2008, Operations Research 56, 607-617). It is
-//! unbiased for any lead-in: one that is too short only widens the interval.
+//! unbiased for any lead-in, but a few full runs cannot reveal a difference that is large and rare.
+//! So excerpts are not used where a backlog may reach into their windows on some days only.
 
 use super::criteria::{Criteria, TargetCheck};
 use crate::ordering::StableSort as _;
+use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::window::Window;
 use crate::scenario::{FaultSchedule, Scenario};
@@ -17,6 +19,9 @@ use crate::units::{Span, Time};
 
 /// The shortest time for which traffic is offered before a window.
 const MIN_LEAD_IN: Span = Span::from_secs(900);
+/// If a fax of a full run waits this long for a line or channel, a longer backlog on another day
+/// could outlast the lead-in.
+pub(super) const LONG_LINE_WAIT: Span = Span::from_secs(300);
 /// The lead-in also covers this many mean call durations, where the scenario states them.
 const LEAD_IN_CALLS: f64 = 8.0;
 /// Excerpts are worthwhile only up to this fraction of the faxes of a run.
@@ -40,7 +45,7 @@ impl ExcerptPlan {
             .faults
             .iter()
             .any(|fault| fault.active && !matches!(fault.when, FaultSchedule::At { .. }));
-        if has_random_faults || !scenario.allows_excerpts() {
+        if has_random_faults || scenario.has_random_surges() || !scenario.allows_excerpts() {
             return None;
         }
         let cost = |windows: &[Window]| -> f64 {
@@ -65,9 +70,16 @@ impl ExcerptPlan {
 /// Returns the windows that an excerpt needs for the check at index `check`, or `None` if the check
 /// depends on the whole run.
 fn windows_for(scenario: &Scenario, criteria: &Criteria, check: usize) -> Option<Vec<Window>> {
-    // Only for a fraction of calls or faxes is less traffic known to be no worse.
+    // Less traffic is known to be no worse only for a fraction of the faxes offered, or of inbound
+    // calls. A backlog adds outbound calls, which may succeed and so improve a fraction of calls.
     criteria.checks[check].weight_probe?;
     let probe = criteria.probe_of(check);
+    let counts_outbound_calls = probe.metric.contains("calls.")
+        && !probe.metric.contains("calls.incoming.")
+        && scenario.has_traffic(scenario.measured_window(), Some(Direction::Outgoing));
+    if counts_outbound_calls {
+        return None;
+    }
     let is_busy_hour = metrics::without_busy_hour(&probe.metric) != probe.metric;
     let measured = match probe.window {
         Some(window) => vec![window],

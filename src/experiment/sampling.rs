@@ -7,6 +7,7 @@ use super::excerpts::CorrectedEstimate;
 use super::sizing::Search;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
+use crate::scenario::MetricClaim;
 use crate::statistics::moments::Moments;
 
 /// A target on a fraction allows some calls or faxes to fail. It counts as met only if the runs
@@ -18,7 +19,8 @@ const MIN_EXPECTED_FAILURES: f64 = 10.0;
 const FINAL_MIN_EXPECTED_FAILURES: f64 = 3.0;
 /// If the volume varies from day to day, most failures fall on a few busy days, and a sample
 /// without such a day shows neither them nor their variance. A target counts as met only after this
-/// many days, which include one of the busiest 5 % with a probability of 95 %.
+/// many days, which include one of the busiest 5 % with a probability of 95 %. With large random
+/// batches, the same holds for runs.
 const MIN_DAYS: f64 = 60.0;
 /// Replaces `MIN_DAYS` once the replication limit is reached. The same holds for the busiest 10 %.
 const FINAL_MIN_DAYS: f64 = 30.0;
@@ -67,6 +69,11 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
         Self { excerpts: criteria.map(|it| Box::new(Self::new(it, self.runs.len()))), ..self }
     }
 
+    /// Makes the verdicts depend on full runs alone.
+    pub(super) fn drop_excerpts(&mut self) {
+        self.excerpts = None;
+    }
+
     /// Returns the run results of `case`.
     pub(crate) fn runs(&self, case: usize) -> &[R] {
         &self.runs[case]
@@ -108,6 +115,10 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
         search: &Search,
         sampler: ExtentSampler<'_, R, E>,
     ) -> Result<TargetVerdict, E> {
+        let first_count = search.checkpoints().next().unwrap_or(0) as usize;
+        if self.runs.iter().all(|runs| runs.len() >= first_count) {
+            self.update_verdicts(search);
+        }
         for count in search.checkpoints() {
             let cases = self.cases_to_sample(search);
             if cases.is_empty() {
@@ -151,8 +162,7 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
             let target = self.criteria.claim(check);
             let sample =
                 WeightedSample::new(&self.criteria.checks[check], &mut runs.iter().map(R::as_ref));
-            let excess = sample.excess_over(target.limit).mean().unwrap_or(0.0);
-            if target.is_upper_bound() { excess <= 0.0 } else { excess >= 0.0 }
+            is_on_passing_side(target, &sample.excess_over(target.limit))
         };
         runs.iter().all(|runs| (0..self.criteria.checks.len()).all(|check| is_met(runs, check)))
     }
@@ -242,11 +252,20 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
         }
     }
 
-    /// Evaluates the undecided checks again, using all runs so far.
+    /// Evaluates the undecided checks again, using all runs so far. A check that passed is reopened
+    /// if further runs have moved its mean to the failing side.
     pub(crate) fn update_verdicts(&mut self, search: &Search) {
         for case in 0..self.runs.len() {
             for check in 0..self.criteria.checks.len() {
-                if self.verdicts[case][check] == TargetVerdict::Undecided {
+                let is_open = match self.verdicts[case][check] {
+                    TargetVerdict::Undecided => true,
+                    TargetVerdict::Yes => {
+                        let target = self.criteria.claim(check);
+                        !is_on_passing_side(target, &self.excess_over(case, check, target.limit))
+                    }
+                    TargetVerdict::No => false,
+                };
+                if is_open {
                     self.verdicts[case][check] = self.evaluate_check(case, check, search);
                 }
             }
@@ -271,7 +290,10 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
         let full_runs = self.runs[case].len();
         let min_days = if search.is_at_limit(full_runs) { FINAL_MIN_DAYS } else { MIN_DAYS };
         let days = self.criteria.sampled_days(check, full_runs);
-        let has_too_few_days = days.is_some_and(|days| days < min_days);
+        let may_lack_surges = self.criteria.has_random_surges
+            && (full_runs as f64) < MIN_DAYS
+            && !search.is_at_limit(full_runs);
+        let has_too_few_days = may_lack_surges || days.is_some_and(|days| days < min_days);
         let has_too_few_events = sample
             .total_weight_if_varying()
             .is_some_and(|total| allowed_fraction > 0.0 && total * allowed_fraction < min_failures);
@@ -402,6 +424,12 @@ impl WeightedSample {
             .any(|(previous, next)| previous.total_cmp(&next).is_ne());
         varies.then(|| weights().sum())
     }
+}
+
+/// Returns whether the mean of `excess`, the distance from the limit, does not miss `target`.
+fn is_on_passing_side(target: &MetricClaim, excess: &Moments) -> bool {
+    let mean = excess.mean().unwrap_or(0.0);
+    if target.is_upper_bound() { mean <= 0.0 } else { mean >= 0.0 }
 }
 
 /// Orders verdicts from worst to best.

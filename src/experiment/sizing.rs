@@ -29,7 +29,7 @@ pub struct Search {
     checks: usize,
     /// The candidates that are expected to be inconclusive, followed by the expected answer.
     expected: Option<Range<usize>>,
-    /// Whether each verdict has 95 % confidence by itself, instead of all verdicts jointly.
+    /// Whether each verdict has about 95 % confidence by itself, instead of all verdicts jointly.
     is_rough: bool,
     /// Whether the next test is a candidate's last, however few values it has.
     is_last_test: bool,
@@ -37,6 +37,8 @@ pub struct Search {
 
 /// The first checkpoint of a rough search.
 const MIN_ROUGH_REPLICATIONS: u32 = 4;
+/// A rough search corrects its earlier checkpoints for at most this many tests.
+const MAX_ROUGH_FAMILY: usize = 4;
 /// A candidate gets no more replications if they would have to move its mean by more than this many
 /// standard deviations to decide it. That happens in under 7 % of cases.
 const FUTILITY_DEVIATIONS: f64 = 1.5;
@@ -72,7 +74,7 @@ impl Search {
     }
 
     /// Makes this a search for an estimate, which takes far fewer runs: it starts with fewer, and
-    /// does not correct the confidence level for multiple testing.
+    /// hardly corrects the confidence level for multiple testing.
     pub(super) fn rough(self) -> Self {
         Self { is_rough: true, ..self }
     }
@@ -209,7 +211,7 @@ impl Search {
     /// the last checkpoint, even if the remaining replications move it away from zero.
     pub(super) fn is_futile(&self, excess: &Moments, replications: usize) -> bool {
         let (Some(mean), Some(variance)) = (excess.mean(), excess.variance()) else { return false };
-        if variance == 0.0 {
+        if variance == 0.0 || self.checkpoints().all(|count| replications < count as usize) {
             return false;
         }
         let growth = (f64::from(self.max_replications) / replications as f64).max(1.0);
@@ -236,7 +238,11 @@ impl Search {
     fn difference(&self, values: &Moments) -> Option<Difference> {
         let is_last = self.is_last_test || self.is_at_limit(values.count() as usize);
         let tests = if is_last { 1 } else { self.checkpoints().count().saturating_sub(1).max(1) };
-        let family_size = if self.is_rough { 1 } else { 2 * tests * self.checks.max(2) };
+        let family_size = if self.is_rough {
+            tests.min(MAX_ROUGH_FAMILY)
+        } else {
+            2 * tests * self.checks.max(2)
+        };
         significance::difference(values, DEFAULT_CONFIDENCE, family_size)
     }
 }

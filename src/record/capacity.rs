@@ -247,6 +247,10 @@ pub(crate) enum Bottleneck {
     SinglePoint(Component),
     /// No other part can stand in for this failed part, but it is not the only part that fails.
     Outage(Component),
+    /// A standby or a health check replaces this part, but too late.
+    SlowTakeover(Component),
+    /// A load balancer keeps sending calls to a server that this part's failure has disabled.
+    NoOverflow(Component),
     /// A peer is up, but `failover` is off.
     NoFailover,
     /// The lines of the named server, or of several servers if `None`.

@@ -4,7 +4,7 @@
 //! so their wording may differ from the display names.
 
 /// The identifier of each invariant, and its display name.
-const INVARIANT_NAMES: [(&str, &str); 18] = [
+const INVARIANT_NAMES: [(&str, &str); 19] = [
     ("no job is lost", "no fax is lost"),
     ("nobody is told twice", "at most one result per fax"),
     ("no document is doubled without a doubt", "no undetected duplicates"),
@@ -23,6 +23,7 @@ const INVARIANT_NAMES: [(&str, &str); 18] = [
     ("no fax starves beside an idle peer", "no fax starves while a peer is idle"),
     ("the same plan gives the same run", "runs are deterministic"),
     ("nothing panics", "no panics"),
+    ("the run stays within the limits", "the run stays within the limits"),
 ];
 
 /// The identifier and the display name of each coverage point for which the two differ.

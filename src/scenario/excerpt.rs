@@ -6,8 +6,12 @@
 use super::busy_hour::{busiest_hours, disjoint_hours, step_times};
 use super::root::Scenario;
 use super::traffic::{Arrivals, Route, Traffic};
+use crate::engine::Distribution;
 use crate::record::window::Window;
 use crate::units::Time;
+
+/// Batches with this mean size can leave a backlog that outlasts the lead-in of an excerpt.
+const LARGE_BATCH: f64 = 10.0;
 
 impl Scenario {
     /// Returns whether faxes can be left out without changing the others. Each must arrive
@@ -24,6 +28,17 @@ impl Scenario {
             Arrivals::Sources { .. } | Arrivals::Log(_) => false,
         };
         self.traffic.iter().filter(|traffic| traffic.active).all(is_separable)
+    }
+
+    /// Returns whether large batches of faxes arrive at random times or have random sizes. Most
+    /// failures then fall on a few runs.
+    pub(crate) fn has_random_surges(&self) -> bool {
+        let is_surge = |traffic: &Traffic| {
+            let is_fixed = matches!(traffic.arrivals, Arrivals::At { .. })
+                && matches!(traffic.batch, Distribution::Constant(_));
+            traffic.active && traffic.batch.mean() >= LARGE_BATCH && !is_fixed
+        };
+        self.traffic.iter().any(is_surge)
     }
 
     /// Makes this scenario an excerpt with traffic in `windows`, which are disjoint and in order.

@@ -404,9 +404,11 @@ impl NetworkState<'_, '_> {
     /// Whether a fax that `server` has stored gets the copies that the policy demands.
     fn has_second_copy(&self, server: ServerId) -> bool {
         let Assumptions { copies, accepts_one_copy, .. } = self.model.assumptions;
+        // A peer that is cut off, or whose disk has failed, does not count as dead.
+        let is_last_server = || self.model.peers_of(server).all(|it| !self.works(Part::Server(it)));
         copies < 2
             || self.model.peers_of(server).next().is_none()
-            || accepts_one_copy
+            || accepts_one_copy && is_last_server()
             || self.model.peers_of(server).any(|it| self.can_store_on(server, it))
     }
 

@@ -50,6 +50,7 @@ fn broken_network(seed: u64, direction: Direction) -> String {
     let (policy, failover) = (pick(&policies, random), pick(&[true, false], random));
     let mut text = format!("rules = \"{policy}\"\nfailover = {failover}\nlength = \"4 h\"\n");
     let _ = writeln!(text, "[settings.hardened]\ncopies = {}", pick(&[1, 2], random));
+    let _ = writeln!(text, "accept-one-copy = {}", seed.is_multiple_of(2));
     text += "[lans.west]\n[lans.east]\n[bridges.link]\njoins = [\"west\", \"east\"]\n";
     let lans = ["west", "west", "east"];
     let _ = writeln!(text, "[queues.store]\nlan = \"{}\"", pick(&lans, random));

@@ -309,6 +309,67 @@ fn service_resumes_when_the_standby_has_taken_over() {
     assert_eq!(failure(&findings, "fax")["downtime_s"], 600.0);
 }
 
+/// Two servers behind a load balancer that is slow to notice a crash, and that never overflows.
+fn balanced() -> String {
+    let keys = "routing = 'round-robin'\noverflow = false\nhealth-check-delay = '20 min'\n";
+    INBOUND.replace("[terminals.office]", &format!("{keys}[terminals.office]"))
+}
+
+#[test]
+fn remedies_reroute_calls_sooner() {
+    let standby = OUTBOUND.replace("7 h", "3 h")
+        + "[servers.spare]\nlines = 4\nstandby-for = 'fax'\nswitchover-time = '50 min'";
+    for (scenario, part, remedy, figure) in [
+        (balanced(), "small.unit", "overflow in main", "missed"),
+        (balanced(), "small", "a faster health check in main", "missed"),
+        (standby, "fax", "a faster switchover to spare", "downtime_s"),
+    ] {
+        let options = format!("--json|--replications|4|--part|{part}");
+        let findings = failover(&TestDir::new(&scenario), &options).json();
+        let failure = failure(&findings, part);
+        let mut remedies = failure["remedies"].as_array().unwrap().iter();
+        let after = remedies.find(|it| it["remedy"] == remedy).unwrap();
+        assert!(number(&after[figure]) < number(&failure[figure]) / 2.0, "{findings}");
+    }
+}
+
+#[test]
+fn added_server_fails_with_the_domain_of_the_original() {
+    let dir = TestDir::new(&format!("{INBOUND}[failure-domains.rack]\nparts = ['big', 'small']"));
+    let findings = failover(&dir, "--json|--replications|2|--part|big").json();
+    let mut remedies = failure(&findings, "big")["remedies"].as_array().unwrap().iter();
+    let remedy = remedies.find(|it| it["remedy"] == "one more server").unwrap();
+    let set = texts(&remedy["set"]).collect::<Vec<_>>().join("|--set|");
+    let applied = failover(&dir, &format!("--json|--replications|2|--part|rack|--set|{set}"));
+    assert_eq!(failure(&applied.json(), "rack")["single_point"], true);
+}
+
+#[test]
+fn plan_calls_no_redundant_part_a_single_point() {
+    let dir = TestDir::new(&balanced());
+    for (part, limit) in
+        [("small", "switchover"), ("small.unit", "overflow"), ("sip", "single_point")]
+    {
+        let also = format!("{part} down at 09:00 for 1 h");
+        let options = ["--also", &also, "--set", "faults=[]", "--set", "drains=[]", "--json"];
+        let plan = dir.run(["plan", "office.toml", "--replications", "15"].iter().chain(&options));
+        assert_eq!(plan.json()["situations"][1]["remedy"]["limit"], limit, "{part}");
+    }
+}
+
+#[test]
+fn total_outage_misses_the_targets_however_few_the_runs() {
+    let output = failover(&TestDir::new(INBOUND), "--replications|2|--part|sip");
+    assert_eq!(output.code, 1, "{output:?}");
+}
+
+#[test]
+fn summary_warns_of_harm_that_the_targets_do_not_measure() {
+    let options = "--part|small|--target|calls.busy < 90 %";
+    let text = failover(&TestDir::new(&balanced()), options).expect_success();
+    assert!(text.contains("Faxes are missed in the failure of small, although"), "{text}");
+}
+
 #[test]
 fn policies_are_analysed_as_they_would_be_alone() {
     let (dir, options) = (TestDir::new(THREE_SERVERS), "--replications|2|--for|10 min");

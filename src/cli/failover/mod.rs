@@ -254,6 +254,9 @@ impl AnalysisOptions {
 fn check_targets(findings: &FailoverFindings) -> Result<(), Failure> {
     let (exit, message) = match findings.verdict() {
         Some(TargetVerdict::Yes) => return Ok(()),
+        Some(TargetVerdict::No) if findings.policies.len() > 1 => {
+            (Exit::CheckFailed, "a target is missed under at least one of the policies")
+        }
         Some(TargetVerdict::No) => (Exit::CheckFailed, "a target is missed"),
         Some(TargetVerdict::Undecided) => {
             (Exit::Undecided, "a target is inconclusive; increase --replications or --for")

@@ -15,7 +15,7 @@ use clap::{Args, value_parser};
 
 use self::prices::PriceOptions;
 use super::exit::{Failure, usage};
-use super::study::StudyArguments;
+use super::study::{StudyArguments, check_replications};
 use super::what_if::SliderArguments;
 use super::{file_name, help_footer, option_args, runner};
 use crate::cli::load;
@@ -113,6 +113,7 @@ impl Plan {
 
     pub(super) fn run(&self) -> Result<(), Failure> {
         runner::listen_for_interrupts()?;
+        check_replications(self.replications.unwrap_or(0).into())?;
         let overrides = Overrides { seed: None, set: self.set.clone() };
         let loaded = load(&self.file, &overrides)?;
         super::scenario_notes::print(&[&loaded.scenario]);
@@ -177,7 +178,7 @@ pub(super) fn parse_targets(texts: &[String], loaded: &LoadedScenario) -> Result
     };
     if targets.is_empty() {
         return Err(
-            "the scenario sends and receives no faxes, so no default target applies; give one with --target".to_owned(),
+            "the scenario sends and receives no faxes by phone, so no default target applies; give one with --target".to_owned(),
         );
     }
     let claims = targets.iter().map(|target| parse_target(target, loaded));

@@ -1,5 +1,5 @@
-//! Limits the work on large sites, where one line more or less makes little difference and every
-//! run is expensive.
+//! Limits the number of runs and candidates. Large sites get fewer, because one line more or less
+//! makes little difference there and every run is expensive.
 
 use crate::experiment::busy_hour::busy_hour;
 use crate::record::window::Window;
@@ -9,8 +9,10 @@ use crate::scenario::Scenario;
 const MAX_RUNS: u32 = 200;
 /// Replaces `MAX_RUNS` at a large site.
 const LARGE_SITE_RUNS: u32 = 25;
-/// Replaces `LARGE_SITE_RUNS` if the volume varies from day to day, so that busy days are sampled.
-const LARGE_SITE_DAYS: u32 = 60;
+/// The limit on the runs for each step of headroom, if a run has `MANY_FAXES`.
+const HEADROOM_RUNS: u32 = 24;
+/// Replaces the two limits above if runs differ a lot, so that the bad ones are sampled.
+const UNEVEN_RUNS: u32 = 60;
 /// A large site has more faxes than this in its busy hour, and ten times as many in a run.
 const LARGE_SITE_HOURLY_FAXES: f64 = 2_500.0;
 /// At a large site, the capacities tried differ by at least this factor. With `LARGE_SITE_RUNS`,
@@ -19,7 +21,7 @@ const LARGE_SITE_STEP: f64 = 1.03;
 
 /// The figures of a report are based on at least this many runs, unless the user allows fewer.
 pub(super) const MIN_REPORTED_RUNS: u32 = 20;
-/// Half of `MIN_REPORTED_RUNS` are enough if a run has more faxes than this.
+/// With more faxes than this in a run, half of `MIN_REPORTED_RUNS` are enough.
 const MANY_FAXES: f64 = 3_000.0;
 
 fn is_large_site(scenario: &Scenario) -> bool {
@@ -28,12 +30,22 @@ fn is_large_site(scenario: &Scenario) -> bool {
     hourly_faxes.min(scenario.simulated_faxes() / 10.0) > LARGE_SITE_HOURLY_FAXES
 }
 
+fn has_uneven_runs(scenario: &Scenario) -> bool {
+    scenario.has_day_variation() || scenario.has_random_surges()
+}
+
+/// Returns the limit on the runs for each step of a search for headroom.
+pub(super) fn headroom_runs(scenario: &Scenario) -> u32 {
+    let has_many_faxes = scenario.simulated_faxes() > MANY_FAXES;
+    if has_many_faxes && !has_uneven_runs(scenario) { HEADROOM_RUNS } else { UNEVEN_RUNS }
+}
+
 /// Returns the default limit on the runs for each capacity.
 pub(crate) fn default_max_runs(scenario: &Scenario) -> u32 {
-    match (is_large_site(scenario), scenario.has_day_variation()) {
+    match (is_large_site(scenario), has_uneven_runs(scenario)) {
         (false, _) => MAX_RUNS,
         (true, false) => LARGE_SITE_RUNS,
-        (true, true) => LARGE_SITE_DAYS,
+        (true, true) => UNEVEN_RUNS,
     }
 }
 

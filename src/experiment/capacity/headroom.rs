@@ -3,17 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use super::guided_search;
 use super::situations::has_rate;
 use super::trial::{RunExecutor, Situation, Trial};
+use super::{effort, guided_search};
 use crate::engine::Distribution;
 use crate::experiment::sizing::Search;
 use crate::record::capacity::{Headroom, PlanningInput, SituationKind};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
-
-/// The maximum number of runs for each scale factor of an input.
-const MAX_RUNS: u32 = 24;
 
 /// Finds the headroom of a situation (an operating condition) in one of its cases, such as the
 /// outage of one particular server. `verdict` tells whether that case meets the targets, and
@@ -38,12 +35,13 @@ pub(super) fn find_headroom<E>(
     // Scale factors in steps of 0.1, from the heaviest load to the lightest.
     let tenths = if verdict == TargetVerdict::Yes { 10..=30 } else { 1..=9 };
     let factors: Vec<f64> = tenths.rev().map(|tenths| f64::from(tenths) / 10.0).collect();
+    let max_runs = max_runs.min(effort::headroom_runs(situation.scenario()));
     let mut results = Vec::new();
     for &input in inputs {
         let Some(current) = current_value(input, situation.scenario(), expected_faxes) else {
             continue;
         };
-        let mut search = Search::new(factors.len(), MAX_RUNS.min(max_runs)).rough();
+        let mut search = Search::new(factors.len(), max_runs).rough();
         // Start next to the current value, because runs far beyond the limit can be very slow.
         let mut start = 0;
         if verdict == TargetVerdict::Yes {

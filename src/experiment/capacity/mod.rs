@@ -3,6 +3,8 @@
 //! capacity, and the bottleneck if no capacity is enough. It also finds the headroom: how far
 //! inputs such as the load can change before the verdict does. This module does no I/O.
 
+#[cfg(test)]
+mod backlog_tests;
 mod blind_spots;
 #[cfg(test)]
 mod cost_tests;

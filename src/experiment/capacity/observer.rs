@@ -28,6 +28,8 @@ pub(crate) struct RunObservation {
     pub(super) obstacles: Vec<(Affected, Obstacle, u32)>,
     /// The `[mean, peak]` number of lines or channels in use, for each hour of the busiest day.
     pub(super) in_use: Vec<[f64; 2]>,
+    /// The longest time that a fax waited for lines and channels.
+    pub(super) longest_line_wait: Span,
 }
 
 impl AsRef<[Option<f64>]> for RunObservation {
@@ -82,6 +84,7 @@ pub(super) struct CapacityObserver {
     hours: [HourlyUsage; HOURS_PER_DAY],
     counts: Counters,
     obstacles: Vec<(Affected, Obstacle, u32)>,
+    longest_line_wait: Span,
 }
 
 impl CapacityObserver {
@@ -101,6 +104,7 @@ impl CapacityObserver {
             hours: [HourlyUsage::default(); HOURS_PER_DAY],
             counts: Counters::default(),
             obstacles: Vec::new(),
+            longest_line_wait: Span::ZERO,
         }
     }
 
@@ -113,6 +117,7 @@ impl CapacityObserver {
             counts: self.counts,
             in_use: in_use.collect(),
             obstacles: self.obstacles,
+            longest_line_wait: self.longest_line_wait,
         }
     }
 
@@ -354,6 +359,7 @@ impl Observer for CapacityObserver {
     // Called with each fax's final record and the breakdown of its time by cause.
     fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         let line_wait = breakdown.spent.on(Cause::Line) + breakdown.spent.on(Cause::Channel);
+        self.longest_line_wait = self.longest_line_wait.max(line_wait);
         // A fax without an outcome is still in progress at the end of the run. It counts as
         // undelivered only if it has waited for a line or channel.
         let is_undelivered =

@@ -8,7 +8,9 @@ use super::trial::Trial;
 use crate::record::capacity::{Bottleneck, Counter};
 use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
-use crate::scenario::Scenario;
+use crate::scenario::{Part, Scenario};
+use crate::simulation::{ServiceModel, is_service_down};
+use crate::units::Span;
 
 /// Returns the bottleneck that keeps the target with index `target` from being met, or `None` if
 /// the runs do not reveal one. Examines only the case (scenario variant) with the worst result for
@@ -74,12 +76,31 @@ fn affects_metric(subject: Affected, metric: &str) -> bool {
     }
 }
 
+/// Returns why the outage of `part` makes calls or faxes fail.
+fn outage_bottleneck(part: Part, scenario: &Scenario) -> Bottleneck {
+    let (model, component) = (ServiceModel::new(scenario), scenario.component(part));
+    let down: Vec<_> = scenario.faults.iter().filter(|it| it.active).map(|it| it.part).collect();
+    if down != [part] {
+        return Bottleneck::Outage(component);
+    }
+    let [at_once, in_the_end] =
+        [Span::ZERO, Span::MAX].map(|age| model.served_after(&[(part, age)]));
+    let lacks_overflow = scenario.load_balancers().iter().any(|(_, balancer)| !balancer.overflow);
+    if is_service_down(in_the_end) {
+        Bottleneck::SinglePoint(component)
+    } else if model.cut_off(at_once) > model.cut_off(in_the_end) {
+        Bottleneck::SlowTakeover(component)
+    } else if lacks_overflow && in_the_end[Direction::Incoming as usize].is_some_and(|it| it < 1.0)
+    {
+        Bottleneck::NoOverflow(component)
+    } else {
+        Bottleneck::Outage(component)
+    }
+}
+
 fn to_bottleneck(obstacle: Obstacle, scenario: &Scenario) -> Bottleneck {
     match obstacle {
-        Obstacle::Outage(part) if scenario.faults.iter().filter(|it| it.active).count() == 1 => {
-            Bottleneck::SinglePoint(scenario.component(part))
-        }
-        Obstacle::Outage(part) => Bottleneck::Outage(scenario.component(part)),
+        Obstacle::Outage(part) => outage_bottleneck(part, scenario),
         Obstacle::NoFailover => Bottleneck::NoFailover,
         Obstacle::Lines(server) => {
             Bottleneck::Lines(server.map(|it| scenario.server_name(it).to_owned()))

@@ -10,7 +10,7 @@ use super::resource::SizedResource;
 use super::situations::{Case, expand_cases};
 use crate::experiment::busy_hour::busy_hour;
 use crate::experiment::criteria::{Criteria, Period, Targets};
-use crate::experiment::excerpts::ExcerptPlan;
+use crate::experiment::excerpts::{ExcerptPlan, LONG_LINE_WAIT};
 use crate::experiment::sampling::{self, Extent, ExtentSampler};
 use crate::experiment::sizing::Search;
 use crate::record::capacity::{
@@ -264,6 +264,13 @@ impl<'s> Trial<'s> {
         executor: RunExecutor<'_, E>,
         progress_message: &str,
     ) -> Result<TargetVerdict, E> {
+        if self.situation.excerpts.is_some() {
+            self.extend_all(search.checkpoints().next().unwrap_or(0), executor, progress_message)?;
+            let mut runs = (0..self.cases.len()).flat_map(|case| self.sequential_test.runs(case));
+            if runs.any(|run| run.longest_line_wait >= LONG_LINE_WAIT) {
+                self.sequential_test.drop_excerpts();
+            }
+        }
         self.with_sampler(executor, progress_message, |sequential_test, sampler| {
             sequential_test.decide_with_excerpts(search, sampler)
         })
@@ -297,7 +304,7 @@ impl<'s> Trial<'s> {
     }
 
     /// Decides whether this configuration meets the targets, treating it as a search with a single
-    /// candidate. Then adds enough runs to report its figures, and returns the assessment.
+    /// candidate, and returns the assessment. The verdict is based on all runs behind its figures.
     pub(super) fn run_and_assess<E>(
         &mut self,
         max_runs: u32,
@@ -305,14 +312,9 @@ impl<'s> Trial<'s> {
         progress_message: &str,
     ) -> Result<Assessment, E> {
         let search = self.situation.new_search(1, max_runs);
-        let verdict = self.decide(&search, executor, progress_message)?;
         let reported_runs = effort::reported_runs(self.situation.scenario(), max_runs);
         self.extend_all(reported_runs, executor, progress_message)?;
-        if verdict != TargetVerdict::Yes {
-            // Sampling stops at the first missed check, but the report needs verdicts for the
-            // others too.
-            self.sequential_test.update_verdicts(&search);
-        }
+        self.decide(&search, executor, progress_message)?;
         Ok(self.assess(&search))
     }
 

@@ -9,6 +9,7 @@ use crate::record::causes::LatencyBreakdown;
 use crate::record::events::{Annotation, AnnotationKind, Direction};
 use crate::record::failover::{HarmEstimates, Impact};
 use crate::record::findings::HarmKind;
+use crate::record::metrics;
 use crate::record::service::is_unrecovered;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::{Window, WindowedMetric};
@@ -116,6 +117,10 @@ impl Measurement {
             [false, false, true] => vec![Direction::Internal],
             [false, false, false] => Vec::new(),
         };
+        let mut targets = self.judge(runs);
+        for result in targets.iter_mut().filter(|it| self.is_missed_by_stop(it, &stopped)) {
+            result.verdict = TargetVerdict::No;
+        }
         let uncleared_runs = column(self.recovery_probe).filter(|it| is_unrecovered(*it)).count();
         let first_interval = first_count + HarmEstimates::NAMES.len();
         Impact {
@@ -127,8 +132,21 @@ impl Measurement {
             recovery: (uncleared_runs == 0).then(|| estimate(&mut column(self.recovery_probe))),
             uncleared_runs: uncleared_runs as u32,
             backlog: (first_interval..first_interval + BACKLOG_INTERVALS).map(average).collect(),
-            targets: self.judge(runs),
+            targets,
         }
+    }
+
+    /// Returns whether an inconclusive target must be missed, because the `stopped` directions carry
+    /// nothing during the outage. A few runs, or a quiet site, give no significant result even then.
+    fn is_missed_by_stop(&self, result: &TargetResult, stopped: &[Direction]) -> bool {
+        let ServiceTarget { metric, limit, is_upper_bound, .. } = &result.target;
+        let needs_service = metric.starts_with("calls.incoming.answered")
+            || metric.starts_with("outgoing.within(")
+                && metrics::span(metric).is_some_and(|allowed| allowed * 2 <= self.outage.length());
+        let is_stopped = metrics::direction(metric).is_some_and(|it| stopped.contains(&it));
+        let misses_limit = result.mean.is_none_or(|mean| mean.value < *limit);
+        let is_open = result.applies && result.verdict == TargetVerdict::Undecided;
+        is_open && needs_service && is_stopped && !is_upper_bound && *limit > 0.5 && misses_limit
     }
 
     /// Evaluates the targets on `runs`, to which no more will be added.

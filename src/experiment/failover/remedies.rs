@@ -2,10 +2,14 @@
 //! options. Runs decide whether they do.
 
 use super::failures::Failure;
+use crate::ids::ServerId;
 use crate::scenario::{LoadedScenario, Part, Scenario};
+use crate::units::Span;
 
 const FAILOVER: &str = "failover=true";
 const HARDENED: &str = "rules=hardened";
+/// The value to which a longer switchover time or health-check delay is cut.
+const SHORT_DELAY: Span = Span::from_secs(30);
 
 /// A change to the design.
 #[derive(Clone, Debug)]
@@ -71,10 +75,40 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure) -> Vec<Remedy>
         remedies.push(Remedy::new(&format!("{description} trunk"), vec![copy]));
         remedies.extend(more_channels(scenario, &trunks));
     }
+    remedies.extend(faster_rerouting(scenario, &servers, &trunks));
     for part in parts {
         if let Part::Bridge(_) = part {
             let copy = copy_option(loaded, "bridges", part.owner(scenario), "backup", &[]);
             remedies.push(Remedy::new("a second bridge", vec![copy]));
+        }
+    }
+    remedies
+}
+
+/// Returns the changes to standbys and load balancers that move calls away from the failed `servers`
+/// and `trunks` sooner.
+fn faster_rerouting(scenario: &Scenario, servers: &[usize], trunks: &[usize]) -> Vec<Remedy> {
+    let is_failed = |server: &ServerId| servers.contains(&server.index());
+    let loses_trunk =
+        |server: &ServerId| scenario.trunks_of(*server).any(|it| trunks.contains(&it.index()));
+    let mut remedies = Vec::new();
+    for (name, balancer) in scenario.load_balancers() {
+        let has_failed_server = balancer.servers.iter().any(is_failed);
+        if !balancer.overflow && (has_failed_server || balancer.servers.iter().any(loses_trunk)) {
+            let set = vec![format!("{name}.overflow=true")];
+            remedies.push(Remedy::new(&format!("overflow in {name}"), set));
+        }
+        if has_failed_server && balancer.health_check_delay > SHORT_DELAY {
+            let set = vec![format!("{name}.health-check-delay={SHORT_DELAY}")];
+            remedies.push(Remedy::new(&format!("a faster health check in {name}"), set));
+        }
+    }
+    for (index, server) in scenario.servers.iter().enumerate() {
+        let standby =
+            scenario.standby(index.into()).filter(|it| it.primaries.iter().any(is_failed));
+        if standby.is_some_and(|it| it.switchover_time > SHORT_DELAY) {
+            let set = vec![format!("{}.switchover-time={SHORT_DELAY}", server.name)];
+            remedies.push(Remedy::new(&format!("a faster switchover to {}", server.name), set));
         }
     }
     remedies
@@ -147,7 +181,7 @@ fn more_channels(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
 }
 
 /// Adds a server like the one at `index`: to its group, or else as a copy without clients that
-/// joins its hunt groups, trunks and peers.
+/// joins its hunt groups, trunks, failure domains and peers.
 fn one_more_server(loaded: &LoadedScenario, index: usize) -> Remedy {
     const DESCRIPTION: &str = "one more server";
     let scenario = &loaded.scenario;
@@ -172,6 +206,12 @@ fn one_more_server(loaded: &LoadedScenario, index: usize) -> Remedy {
     for trunk in scenario.trunks_of(id).map(|trunk| &scenario.trunks[trunk.index()]) {
         if let Some(users) = &trunk.servers {
             append(format!("{}.servers", trunk.name), &mut users.iter().map(ToString::to_string));
+        }
+    }
+    for domain in scenario.failure_domains() {
+        if domain.parts.contains(&Part::Server(id)) {
+            let mut parts = domain.parts.iter().map(|part| scenario.component(*part).path());
+            append(format!("failure-domains.{}.parts", domain.name), &mut parts);
         }
     }
     // The copy's peers are all other servers, and some policies need peers to be mutual.

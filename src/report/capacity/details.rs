@@ -208,7 +208,9 @@ pub(crate) fn describe_headroom(plan: &CapacityPlan, headroom: &Headroom) -> [St
                 percent_change(missed_at)
             )
         }
-        None if met_percent == 0.0 => "may have no room to grow".to_owned(),
+        None if met_percent == 0.0 => {
+            "may have no room to grow; the runs were inconclusive".to_owned()
+        }
         None => format!("can grow by {met_percent} % or more (targets met at {met_value})"),
     };
     [input, limit_phrase]

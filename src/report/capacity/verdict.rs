@@ -202,6 +202,14 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
         Bottleneck::Outage(part) => {
             format!("nothing takes the place of {} while it is down", component_name(part))
         }
+        Bottleneck::SlowTakeover(part) => format!(
+            "it takes too long to replace {}; shorten `switchover-time` or `health-check-delay`",
+            component_name(part)
+        ),
+        Bottleneck::NoOverflow(part) => format!(
+            "calls that cannot get through {} go nowhere else; set `overflow = true`",
+            component_name(part)
+        ),
         Bottleneck::NoFailover => {
             "calls and faxes still go to the failed server; set `failover = true`".to_owned()
         }

@@ -72,7 +72,7 @@ pub(super) fn summary(findings: &FailoverFindings) -> Vec<String> {
                 describe_harm(&worst.impact)
             )
         }
-        None => format!("No failure does significant harm{under}."),
+        None => format!("No failure does significant harm{under}{}.", backlog_clause(main)),
     }];
     let single_points: Vec<_> = main.single_points().flat_map(FailureFinding::all_names).collect();
     let fatal_pairs = main.failures.iter().filter(|it| it.is_pair() && it.impact.stops_service());
@@ -102,7 +102,30 @@ pub(super) fn summary(findings: &FailoverFindings) -> Vec<String> {
         }
         _ => format!("The targets hold{under} in every failure tried."),
     });
+    let is_unnoticed = |impact: &Impact| {
+        impact.verdict() == Some(TargetVerdict::Yes) && is_above_zero(&impact.faxes.missed)
+    };
+    let unnoticed = main.failures.iter().filter(|it| is_unnoticed(&it.impact));
+    let unnoticed: Vec<_> = unnoticed.flat_map(FailureFinding::all_names).collect();
+    if !unnoticed.is_empty() {
+        let names = list(unnoticed, MAX_LISTED);
+        sentences.push(format!(
+            "Faxes are missed in the failure of {names}, although the targets hold."
+        ));
+    }
     sentences
+}
+
+/// Returns a clause on the failure with the largest backlog, if that is well above the usual one.
+/// Received faxes that nobody can read are neither missed nor late.
+fn backlog_clause(policy: &PolicyFindings) -> String {
+    let peak = |failure: &FailureFinding| failure.impact.peak_backlog.value;
+    let largest = policy.failures.iter().max_by(|a, b| peak(a).total_cmp(&peak(b)));
+    let notable = largest.filter(|it| peak(it) > 2.0 * policy.baseline.peak_backlog.value + 10.0);
+    notable.map_or_else(String::new, |failure| {
+        let faxes = tables::number(peak(failure));
+        format!(", but {faxes} faxes wait to be sent or read when {} is down", failure.name())
+    })
 }
 
 /// Describes what a failure adds, such as "498 more faxes missed and 120 more late".
@@ -173,6 +196,9 @@ pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
     if failures.iter().any(|it| it.impact.recovery.is_none()) {
         notes
             .push("To see when a backlog clears, simulate longer with --set length=...".to_owned());
+    }
+    if failures.iter().any(|it| it.impact.cut_off > 0.0 && it.impact.service_stop == 0.0) {
+        notes.push("The share that is cut off is an average over the outage.".to_owned());
     }
     if failures.iter().any(|it| it.loses_data) {
         notes.push(
