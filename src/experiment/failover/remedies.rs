@@ -2,7 +2,6 @@
 //! options. Runs decide whether they do.
 
 use super::failures::Failure;
-use crate::ids::ServerId;
 use crate::scenario::{LoadedScenario, Part, Scenario};
 use crate::units::Span;
 
@@ -88,13 +87,13 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure) -> Vec<Remedy>
 /// Returns the changes to standbys and load balancers that move calls away from the failed `servers`
 /// and `trunks` sooner.
 fn faster_rerouting(scenario: &Scenario, servers: &[usize], trunks: &[usize]) -> Vec<Remedy> {
-    let is_failed = |server: &ServerId| servers.contains(&server.index());
-    let loses_trunk =
-        |server: &ServerId| scenario.trunks_of(*server).any(|it| trunks.contains(&it.index()));
+    let loses_trunk = |server| scenario.trunks_of(server).any(|it| trunks.contains(&it.index()));
     let mut remedies = Vec::new();
     for (name, balancer) in scenario.load_balancers() {
-        let has_failed_server = balancer.servers.iter().any(is_failed);
-        if !balancer.overflow && (has_failed_server || balancer.servers.iter().any(loses_trunk)) {
+        let has_failed_server = balancer.servers.iter().any(|it| servers.contains(&it.index()));
+        if !balancer.overflow
+            && (has_failed_server || balancer.servers.iter().copied().any(loses_trunk))
+        {
             let set = vec![format!("{name}.overflow=true")];
             remedies.push(Remedy::new(&format!("overflow in {name}"), set));
         }
@@ -104,8 +103,9 @@ fn faster_rerouting(scenario: &Scenario, servers: &[usize], trunks: &[usize]) ->
         }
     }
     for (index, server) in scenario.servers.iter().enumerate() {
-        let standby =
-            scenario.standby(index.into()).filter(|it| it.primaries.iter().any(is_failed));
+        let standby = scenario
+            .standby(index.into())
+            .filter(|it| it.primaries.iter().any(|primary| servers.contains(&primary.index())));
         if standby.is_some_and(|it| it.switchover_time > SHORT_DELAY) {
             let set = vec![format!("{}.switchover-time={SHORT_DELAY}", server.name)];
             remedies.push(Remedy::new(&format!("a faster switchover to {}", server.name), set));
