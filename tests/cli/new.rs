@@ -164,8 +164,13 @@ fn sizing_guide_commands_print_the_documented_output() {
         // Run through a shell so that quotes work as they do for a user.
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("\"$0\" {command}"), env!("CARGO_BIN_EXE_faxsim")]);
-        printed += &CommandOutput::from(shell.current_dir(dir.path("")).output().unwrap())
-            .expect_success();
+        let mut output = CommandOutput::from(shell.current_dir(dir.path("")).output().unwrap());
+        // `plan` may print its first verdict to stderr, but nothing else.
+        if let Some(verdict) = output.stderr.strip_suffix(" Searching for the minimum...\n") {
+            assert!(command.starts_with("plan") && verdict.lines().count() == 1, "{verdict}");
+            output.stderr.clear();
+        }
+        printed += &output.expect_success();
     }
     let documented = guide.split("```text\n").skip(1).filter_map(|block| block.split("```").next());
     let mut documented_lines = documented.flat_map(str::lines).peekable();

@@ -354,3 +354,12 @@ fn answer_is_limited_to_the_allowed_values() {
         "{stderr}"
     );
 }
+
+#[test]
+fn verdict_on_present_capacity_precedes_the_answer() {
+    let site = "length = '4 h'\n[servers.fax]\nlines = 6\n[documents.letter]\npages = ['itu1']\n\
+                holding-time = '1 min'\n[[traffic]]\nfrom = 'remote'\nrate = '300 /h'\nredials = 0";
+    let output = TestDir::new(site).faxsim("plan office.toml --replications 10");
+    assert!(output.stderr.starts_with("In the baseline, 6 lines are not enough."), "{output:?}");
+    assert!(output.stdout.starts_with("6 lines are too few"), "{output:?}");
+}
