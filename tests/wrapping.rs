@@ -75,12 +75,16 @@ macro_rules! wrapper {
     };
 }
 
-// Forwards no further methods.
-wrapper!(Minimal {});
+// Forwards only the optional method that is documented to change outcomes: without it, queued faxes
+// join no batches and keep their priority.
+wrapper!(Minimal {
+    fn waits_for_line(&self, job: JobId) -> bool { self.0.waits_for_line(job) }
+});
 
 // `Protocol::heartbeat` lets the simulator send a node's heartbeats on its behalf, in batches. This
 // wrapper allows that only while the node has no jobs.
 wrapper!(Intermittent {
+    fn waits_for_line(&self, job: JobId) -> bool { self.0.waits_for_line(job) }
     fn heartbeat(&self) -> Option<Message> {
         self.0.heartbeat().filter(|_| self.0.view().jobs == 0)
     }
