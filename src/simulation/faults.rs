@@ -240,9 +240,9 @@ impl<O: Observer> Simulation<'_, O> {
             }
             _ => {
                 for (position, part) in self.failing_parts(index).into_iter().enumerate() {
-                    // A central dispatcher acts just before each failure, so it must first have
-                    // handled the effects of the previous one.
-                    if position > 0 && self.assumptions.one_dispatcher {
+                    // The effects of one failure must be complete before the next, as if the faults
+                    // were separate. Otherwise a queued dial could outlive its server's crash.
+                    if position > 0 {
                         self.run_follow_ups();
                     }
                     self.fail_part(part);

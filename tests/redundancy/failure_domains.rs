@@ -69,6 +69,27 @@ fn ideal_pool_leaks_nothing_when_a_site_fails() {
     assert!(violation.is_none(), "{violation:?}");
 }
 
+/// The trunk's failure drops a call, which lets its server dial again just as it crashes.
+#[test]
+fn server_that_fails_with_its_trunk_leaves_no_call_behind() {
+    let shared_trunk = include_str!("../fixtures/networks/shared-trunk.toml");
+    let network = BaseNetwork::new("site.toml", &parse(shared_trunk, &[]).unwrap());
+    let actions = [
+        "traffic at = '40 s', documents = 'drawing', from = 'pc2', to = 'pc1'",
+        "traffic at = '44 s', documents = 'drawing', from = 'far', to = 'pc2'",
+        "traffic at = '47 s', documents = 'letter', from = 'far', to = 'pc2'",
+        "traffic at = '47 s', documents = 'drawing', from = 'pc2', to = 'far'",
+        "traffic at = '48 s', documents = 'letter', from = 'pc1', to = ['far']",
+        "traffic at = '65 s', documents = 'drawing', from = 'pc2', to = 'far'",
+        "set failure-domains.site.parts = ['sip', 's1', 's3']",
+        "fault part = 'site', at = '81 s', repair-after = '1 s'",
+    ];
+    let actions = actions.map(|line| PlanAction::parse(line).unwrap()).to_vec();
+    let plan = FuzzPlan { seed: 388, length: Span::from_secs(11 * 3_600), actions };
+    let violation = trial::run_full_length(&network.apply_plan(&plan).unwrap()).broken;
+    assert!(violation.is_none(), "{violation:?}");
+}
+
 #[test]
 fn all_keys_round_trip_through_explain() {
     let text = format!(
