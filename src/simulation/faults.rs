@@ -241,7 +241,7 @@ impl<O: Observer> Simulation<'_, O> {
             _ => {
                 for (position, part) in self.failing_parts(index).into_iter().enumerate() {
                     // The effects of one failure must be complete before the next, as if the faults
-                    // were separate. Otherwise a queued dial could outlive its server's crash.
+                    // were separate.
                     if position > 0 {
                         self.run_follow_ups();
                     }
@@ -316,7 +316,16 @@ impl<O: Observer> Simulation<'_, O> {
                 self.update_imaging_speed(server);
                 self.notify_if_imaging_healthy(server);
             }
-            _ => self.failing_parts(index).into_iter().for_each(|part| self.repair_part(part)),
+            _ => {
+                for (position, part) in self.failing_parts(index).into_iter().enumerate() {
+                    // Otherwise a repaired trunk could offer a server a channel before that server
+                    // has handled its restart.
+                    if position > 0 {
+                        self.run_follow_ups();
+                    }
+                    self.repair_part(part);
+                }
+            }
         }
         self.schedule_next_failure(index);
     }

@@ -69,18 +69,19 @@ fn ideal_pool_leaks_nothing_when_a_site_fails() {
     assert!(violation.is_none(), "{violation:?}");
 }
 
-/// The trunk's failure drops a call, which lets its server dial again just as it crashes.
+/// Faxes wait for a channel when the trunk and their server are repaired at the same instant.
 #[test]
-fn server_that_fails_with_its_trunk_leaves_no_call_behind() {
+fn server_that_returns_with_its_trunk_restarts_before_it_dials() {
     let shared_trunk = include_str!("../fixtures/networks/shared-trunk.toml");
     let network = BaseNetwork::new("site.toml", &parse(shared_trunk, &[]).unwrap());
     let actions = [
-        "traffic at = '40 s', documents = 'drawing', from = 'pc2', to = 'pc1'",
-        "traffic at = '44 s', documents = 'drawing', from = 'far', to = 'pc2'",
-        "traffic at = '47 s', documents = 'letter', from = 'far', to = 'pc2'",
         "traffic at = '47 s', documents = 'drawing', from = 'pc2', to = 'far'",
         "traffic at = '48 s', documents = 'letter', from = 'pc1', to = ['far']",
         "traffic at = '65 s', documents = 'drawing', from = 'pc2', to = 'far'",
+        "traffic at = '66 s', documents = 'drawing', from = 'far', to = 'pc2'",
+        "traffic at = '69 s', documents = 'drawing', from = 'pc2', to = 'far'",
+        "traffic at = '70 s', documents = 'letter', from = 'pc1', to = 'far'",
+        "traffic at = '75.652 s', documents = 'drawing', from = 'pc2', to = 'far'",
         "set failure-domains.site.parts = ['sip', 's1', 's3']",
         "fault part = 'site', at = '81 s', repair-after = '1 s'",
     ];
