@@ -16,7 +16,7 @@ const UNEVEN_RUNS: u32 = 60;
 /// A large site has more faxes than this in its busy hour, and ten times as many in a run.
 const LARGE_SITE_HOURLY_FAXES: f64 = 2_500.0;
 /// At a large site, the capacities tried differ by at least this factor. With `LARGE_SITE_RUNS`,
-/// closer ones cannot be told apart.
+/// closer ones do not differ significantly.
 const LARGE_SITE_STEP: f64 = 1.03;
 
 /// The figures of a report are based on at least this many runs, unless the user allows fewer.
