@@ -94,6 +94,12 @@ impl LogCache {
                 format!("expected {EXPECTED_VALUE}, found {}", node.type_name()),
             )
         })?;
+        if cfg!(target_family = "wasm") {
+            // Returning here also keeps the log readers and time zones out of `what-if.html`.
+            let message = "this page cannot read log files; `faxsim run FILE --report DIR` writes \
+                           a page that includes the log";
+            return Err(source.error_at(&node.location, message));
+        }
         let options = parse_options(traffic, source)?;
         let read_error = |path: &Path, reason: &str| {
             let subject =

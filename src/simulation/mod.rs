@@ -249,6 +249,15 @@ pub fn run(
     Some(FinishedRun { observer, ledger, digest, events, parts })
 }
 
+/// Like [`run`] without an observer, but slightly slower: it shares its machine code with
+/// [`measure_probes`], which keeps a second copy of the simulator out of `what-if.html`.
+pub(crate) fn run_with_shared_code(scenario: &Scenario) -> Option<FinishedRun<MetricsCollector>> {
+    let mut observer = MetricsCollector::new(scenario);
+    let FinishedRun { ledger, digest, events, parts, .. } =
+        Simulation::new(scenario, &mut observer as &mut dyn Observer).run(&mut |_| true)?;
+    Some(FinishedRun { observer, ledger, digest, events, parts })
+}
+
 /// A simulation that collects metrics and also notifies a second observer.
 type MeasuredSimulation<'s, 'o> = Simulation<'s, (MetricsCollector, &'o mut dyn Observer)>;
 

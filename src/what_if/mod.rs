@@ -185,7 +185,7 @@ impl WhatIfSession {
 
     fn print(&self) -> Json {
         let Some(loaded) = &self.loaded else { return Json::Null };
-        let run = simulation::run(&loaded.scenario, &mut (), &mut |_| true);
+        let run = simulation::run_with_shared_code(&loaded.scenario);
         let Some(results) = run.map(|run| run.results(&loaded.scenario)) else {
             return json!({ "printed": simulation::take_limit_error().map(|it| it.to_string()) });
         };
