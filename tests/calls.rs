@@ -364,6 +364,34 @@ expires-after = "1 h"
 }
 
 #[test]
+fn call_that_needs_two_channels_waits_while_only_one_is_idle() {
+    const ODD_TRUNK: &str = r#"
+        length = "4 h"
+        servers.fax = { count = 2, lines = 4 }
+        trunks.sip.channels = 3
+        [[traffic]]
+        rate = "30 /h"
+        channels = 2
+    "#;
+    let results = |overrides: &[&str]| simulate(ODD_TRUNK, overrides).0;
+    for policy in ["patent", "hardened", "ranked", "static-proxy", "ordered-list", "shared-queue"] {
+        let rules = format!("rules={policy}");
+        // One call fits at a time, as on a trunk with a single channel and ordinary calls.
+        let single = results(&[&rules, "sip.channels=1", "traffic.1.channels=1"]);
+        let double = results(&[&rules]);
+        assert!(
+            double.record.events < 2 * single.record.events,
+            "{policy}: {} events",
+            double.record.events
+        );
+        assert!(
+            double.record.outgoing.delivered + 2 >= single.record.outgoing.delivered,
+            "{policy}"
+        );
+    }
+}
+
+#[test]
 fn hung_modem_leaves_callers_unanswered() {
     const HUNG_MODEM: &str = r#"
 length = "400 h"

@@ -135,13 +135,22 @@ impl<W: Environment> EventContext<'_, W> {
         let space_level =
             storage.space_level_after(needed_space.unwrap_or_default() + readings.withheld_space);
         let document_size = |job| storage.size(self.env.document(job).image, job);
+        // Otherwise the node would dial, be refused and diagnose again without end.
+        let lacks_channels = match subject {
+            DiagnosisReason::Job(job)
+            | DiagnosisReason::Peer { job, about: RequestTopic::Trouble(_), .. } => {
+                self.env.lacks_channels_for(job)
+            }
+            _ => false,
+        };
+        let spare_lines = if lacks_channels { 0 } else { self.spare_lines() };
         let status = ResourceStatus {
             storage_is_short: space_level != SpaceLevel::Plenty,
             fits: fits_shared_store
                 && (!parts.has(Part::Storage) || space_level != SpaceLevel::None),
             unit_works: *unit_works,
             imaging_works: readings.imaging_is_healthy,
-            idle_lines: volatile.reservable_lines(self.spare_lines()),
+            idle_lines: volatile.reservable_lines(spare_lines),
             own_lines: readings.client_only_lines,
             lines_in_all: readings.lines_in_service,
             memory: storage.free().saturating_sub(readings.withheld_space),

@@ -318,6 +318,12 @@ pub(crate) trait Environment {
         false
     }
 
+    /// Returns whether the job's call needs several trunk channels, and the server has too few.
+    #[doc(hidden)]
+    fn lacks_channels_for(&self, _: JobId) -> bool {
+        false
+    }
+
     /// Returns the number of concurrent calls that a destination accepts.
     fn destination_lines(&self, _: FacsimileId) -> u32 {
         1

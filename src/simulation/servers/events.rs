@@ -432,6 +432,17 @@ impl Environment for SimEnvironment<'_> {
         }
     }
 
+    #[inline]
+    fn lacks_channels_for(&self, job: JobId) -> bool {
+        self.telephony.trunks().has_multi_channel_calls() && self.faxes.is_alive(job) && {
+            let job = self.faxes.get(job);
+            let channels = self.scenario.traffic[job.flow as usize].channels;
+            job.direction == Direction::Outgoing
+                && channels > 1
+                && self.telephony.trunks_are_full(self.server, channels)
+        }
+    }
+
     fn destination_lines(&self, to: FacsimileId) -> u32 {
         self.scenario.facsimiles[to.index()].lines
     }

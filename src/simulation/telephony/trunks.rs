@@ -224,6 +224,11 @@ impl TrunkTable {
         trunks.iter().copied().find(|trunk| self.trunks[trunk.index()].is_up == is_up)
     }
 
+    /// Returns whether any traffic takes more than one channel for a call.
+    pub(crate) const fn has_multi_channel_calls(&self) -> bool {
+        self.max_channels_per_call > 1
+    }
+
     pub(crate) fn first_working(&self, server: ServerId) -> Option<TrunkId> {
         self.first_in_state(server, true)
     }
