@@ -143,6 +143,14 @@ impl TrunkGroup {
         self.ringing_hung_lines.contains(&line)
     }
 
+    /// Returns the number of hung lines that an incoming call meets before any line in service.
+    pub(crate) fn leading_hung_lines(&self) -> usize {
+        let lines = 0..self.lowest_in_service().unwrap_or(self.lines.len() as u32);
+        lines
+            .filter(|&it| self.line(it) == LineState::Hangs || self.is_ringing_unanswered(it))
+            .count()
+    }
+
     fn lowest_hung(&self) -> Option<u32> {
         // Fast path for the usual case that all lines are in service.
         if self.in_service as usize == self.lines.len() {

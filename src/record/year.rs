@@ -16,8 +16,6 @@ pub(crate) struct Year {
     pub(crate) scheduled_faults: Vec<String>,
     /// Whether drains or disturbances are left out.
     pub(crate) omits_drains: bool,
-    /// Whether the downtime leaves out the `return-delay` of a hunt group.
-    pub(crate) omits_return_delay: bool,
 }
 
 /// The reason why a figure is not given.
@@ -41,6 +39,8 @@ pub(crate) struct YearlyDowntime {
     /// The time in combinations of failures that were too rare to examine. Each downtime may be
     /// longer by this much.
     pub(crate) unexamined: f64,
+    /// The half-width of the 95 % interval of `any`, which is 0 unless a part of it was sampled.
+    pub(crate) margin: f64,
 }
 
 /// The faxes that failures add to those that never arrive.

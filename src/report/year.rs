@@ -152,10 +152,15 @@ pub(super) fn rows(year: &Year) -> impl Iterator<Item = Vec<String>> {
 /// Returns the method and the limits of the figures as sentences.
 pub(super) fn notes(year: &Year) -> Vec<String> {
     let Ok(yearly) = &year.downtime else { return Vec::new() };
-    let mut notes = Vec::new();
+    let mut notes = vec![if yearly.margin > 0.0 {
+        let margin = downtime(yearly.margin);
+        format!("Downtime is computed, but takeovers are sampled: ± {margin} at 95 % confidence.")
+    } else {
+        "Downtime is computed.".to_owned()
+    }];
     if let Ok(YearlyMissed { outages, unrecovered, simulated_days, .. }) = year.missed {
         notes.push(format!(
-            "Downtime is computed. Missed faxes are estimated from {outages} simulated outages \
+            "Missed faxes are estimated from {outages} simulated outages \
              ({simulated_days:.0} days); their shares are rough."
         ));
         if unrecovered * 10 > outages {
@@ -177,9 +182,6 @@ pub(super) fn notes(year: &Year) -> Vec<String> {
             "Left out, as not recurring at random: {}.",
             format::join_with_and(&omitted)
         ));
-    }
-    if year.omits_return_delay {
-        notes.push("The downtime leaves out the `return-delay` after each repair.".to_owned());
     }
     notes
 }

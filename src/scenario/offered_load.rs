@@ -79,7 +79,12 @@ impl Traffic {
 
     /// Returns the expected number of faxes that become due in `window`. A fax is due when it
     /// arrives or, if it is deferred with `send-at`, at its send time.
-    fn due_in(&self, scenario: &Scenario, window: Window, direction: Option<Direction>) -> f64 {
+    pub(crate) fn due_in(
+        &self,
+        scenario: &Scenario,
+        window: Window,
+        direction: Option<Direction>,
+    ) -> f64 {
         // A deferred fax that becomes due exactly at a window boundary belongs to the later window,
         // so count only up to 1 ns before the boundary.
         let cutoff = |at: Time| {

@@ -243,7 +243,7 @@ impl<O: Observer> Simulation<'_, O> {
                     // The effects of one failure must be complete before the next, as if the faults
                     // were separate.
                     if position > 0 {
-                        self.run_follow_ups();
+                        self.finish_part_of_joint_fault();
                     }
                     self.fail_part(part);
                 }
@@ -321,7 +321,7 @@ impl<O: Observer> Simulation<'_, O> {
                     // Otherwise a repaired trunk could offer a server a channel before that server
                     // has handled its restart.
                     if position > 0 {
-                        self.run_follow_ups();
+                        self.finish_part_of_joint_fault();
                     }
                     self.repair_part(part);
                 }
@@ -472,6 +472,9 @@ impl<O: Observer> Simulation<'_, O> {
             self.emit_fault(part, Some(line));
             self.start_outage(part, PartState::Down, &mut |sim| sim.fail_line(server, line, hangs));
             failed.push(line);
+        }
+        if hangs {
+            self.update_service_state();
         }
         failed
     }

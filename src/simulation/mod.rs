@@ -18,10 +18,12 @@
 #![expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
 
 mod availability;
+mod call_loads;
 mod connections;
 mod drain;
 mod faults;
 mod faxes;
+mod health_check;
 mod lans;
 mod limits;
 mod metrics;
@@ -54,6 +56,7 @@ pub use metrics::time_series::run_with_time_series;
 pub(crate) use metrics::timeline::TimelineRecorder;
 pub(crate) use metrics::windows::measure_probes;
 pub(crate) use reachability::{Served, ServiceModel, is_service_down};
+pub(crate) use reactions::{ReactionReplay, Reactions};
 
 #[doc(hidden)]
 #[deprecated]

@@ -3,13 +3,16 @@
 //! An outbound fax gets through if its client reaches a server that accepts it, and that server or
 //! a peer can render it and call. An inbound fax gets through if a server answers and stores it, and
 //! an internal fax if a server accepts it. Capacity plays no part: a busy line is a working line.
+//! The exceptions are in `call_loads`.
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
+use super::call_loads::{self, CallLoad, overflow_fraction};
 use super::reactions::Reactions;
 use super::servers::site;
 use crate::ids::{LanId, Part, ServerId, TerminalId};
+use crate::network::call_timing::ANSWER_TIMEOUT;
 use crate::network::lan::PathTable;
 use crate::ordering::StableSort as _;
 use crate::protocol::{Assumptions, Rules as ServerRules};
@@ -56,8 +59,10 @@ pub(crate) struct ServiceModel<'s> {
     scenario: &'s Scenario,
     rules: Rules,
     assumptions: Assumptions,
-    /// Each demand with its expected number of faxes.
-    demands: Vec<(Demand<'s>, f64)>,
+    /// Each demand with the trunk channels that its calls take, and its expected number of faxes.
+    demands: Vec<((u32, Demand<'s>), f64)>,
+    /// The load on each number. Filled on demand.
+    call_loads: OnceCell<BTreeMap<&'s [ServerId], CallLoad>>,
     /// The expected number of faxes, indexed by [`Direction`].
     volumes: [f64; 3],
     /// The LAN of each server, and then of the shared queue.
@@ -76,7 +81,7 @@ impl<'s> ServiceModel<'s> {
         for (traffic, faxes) in active_traffic(scenario) {
             for_each_demand(scenario, traffic, &mut |demand, fraction| {
                 volumes[demand.direction() as usize] += faxes * fraction;
-                *demands.entry(demand).or_insert(0.0) += faxes * fraction;
+                *demands.entry((traffic.channels, demand)).or_insert(0.0) += faxes * fraction;
             });
         }
         let lans: Vec<_> = scenario.lans.iter().map(|it| site::lan_config(it)).collect();
@@ -86,6 +91,7 @@ impl<'s> ServiceModel<'s> {
             rules,
             assumptions: rules.assumptions(),
             demands: demands.into_iter().collect(),
+            call_loads: OnceCell::new(),
             volumes,
             lans: scenario.sites().iter().map(|site| site.lan.id()).collect(),
             paths: PathTable::new(&lans, &bridges),
@@ -97,25 +103,41 @@ impl<'s> ServiceModel<'s> {
     /// Returns the traffic that can get through while the parts in `down` have failed, once all
     /// standbys and health checks have acted. A line is listed once for each failed line.
     pub(crate) fn served(&self, down: &[Part]) -> Served {
-        self.served_after(&down.iter().map(|&part| (part, Span::MAX)).collect::<Vec<_>>())
+        self.served_after(&down.iter().map(|&part| (part, Span::MAX)).collect::<Vec<_>>(), &[])
     }
 
-    /// Like [`Self::served`], but each part comes with the time since it failed.
-    pub(crate) fn served_after(&self, failures: &[(Part, Span)]) -> Served {
+    /// Like [`Self::served`], but each part comes with the time since it failed. `hung_lines` are
+    /// those of the failed lines that still get calls.
+    pub(crate) fn served_after(&self, failures: &[(Part, Span)], hung_lines: &[Part]) -> Served {
         let down: Vec<_> = failures.iter().map(|&(part, _)| part).collect();
-        self.served_with(&down, &Reactions::expected(self.scenario, failures))
+        self.served_with(&down, hung_lines, &Reactions::expected(self.scenario, failures))
     }
 
-    /// Like [`Self::served`], for a given state of the standbys and health checks.
-    pub(super) fn served_with(&self, down: &[Part], reactions: &Reactions) -> Served {
-        let state = NetworkState { model: self, down, reactions, can_pool_send: OnceCell::new() };
+    /// Like [`Self::served_after`], for a given state of the standbys and health checks.
+    pub(crate) fn served_with(
+        &self,
+        down: &[Part],
+        hung_lines: &[Part],
+        reactions: &Reactions,
+    ) -> Served {
         let is_intact = down.is_empty() && reactions.out_of_rotation.is_empty();
         // Both sums add the same terms if all faxes get through, so the quotient is exactly 1.
         let mut sums = [(0.0, 0.0); 3];
-        for (demand, faxes) in &self.demands {
-            let (served, offered) = &mut sums[demand.direction() as usize];
-            *served += faxes * if is_intact { 1.0 } else { state.serves(demand) };
-            *offered += faxes;
+        for demands in self.demands.chunk_by(|(a, _), (b, _)| a.0 == b.0) {
+            let (((channels, _), _), can_pool_send) = (&demands[0], OnceCell::new());
+            let state = NetworkState {
+                model: self,
+                down,
+                hung_lines,
+                reactions,
+                channels: *channels,
+                can_pool_send,
+            };
+            for ((_, demand), faxes) in demands {
+                let (served, offered) = &mut sums[demand.direction() as usize];
+                *served += faxes * if is_intact { 1.0 } else { state.serves(demand) };
+                *offered += faxes;
+            }
         }
         sums.map(|(served, offered)| (offered > 0.0).then(|| served / offered))
     }
@@ -139,6 +161,29 @@ impl<'s> ServiceModel<'s> {
         delays.stable_sort_by_key(|delay| *delay);
         delays.dedup();
         delays
+    }
+
+    /// Returns whether the service can depend on more than the parts that are down now.
+    pub(crate) fn depends_on_history(&self) -> bool {
+        let mut balancers = self.scenario.load_balancers().iter();
+        self.scenario.has_standby()
+            || balancers.any(|(_, it)| it.health_check_delay.max(it.return_delay) > Span::ZERO)
+    }
+
+    /// Returns the load on the number of `servers`.
+    fn call_load(&self, servers: &[ServerId]) -> CallLoad {
+        let numbers_of = |traffic: &'s Traffic| {
+            let mut numbers = Vec::new();
+            for_each_demand(self.scenario, traffic, &mut |demand, fraction| {
+                if let Demand::Incoming(tried) = demand {
+                    numbers.push((tried[0].0, fraction));
+                }
+            });
+            numbers
+        };
+        let loads =
+            self.call_loads.get_or_init(|| call_loads::by_number(self.scenario, &numbers_of));
+        loads.get(servers).copied().unwrap_or_default()
     }
 
     /// Returns whether `part` exists. The shared queue does so only under a policy that has one.
@@ -284,7 +329,10 @@ fn mean(values: impl Iterator<Item = f64>) -> f64 {
 struct NetworkState<'m, 's> {
     model: &'m ServiceModel<'s>,
     down: &'m [Part],
+    hung_lines: &'m [Part],
     reactions: &'m Reactions,
+    /// The trunk channels that one call takes.
+    channels: u32,
     can_pool_send: OnceCell<bool>,
 }
 
@@ -320,19 +368,40 @@ impl NetworkState<'_, '_> {
         self.is_up(server) && self.works(Part::Unit(server)) && self.working_lines(server) > 0
     }
 
-    /// Whether `server` has a line and, if it uses trunks, a channel for a call in `direction`.
-    fn can_call(&self, server: ServerId, direction: Direction) -> bool {
+    /// Whether `server` uses no trunks, or has one that can carry a call in `direction`.
+    fn has_trunk(&self, server: ServerId, direction: Direction) -> bool {
         let scenario = self.model.scenario;
         let mut trunks = scenario.trunks_of(server).peekable();
-        self.has_line(server)
-            && (trunks.peek().is_none()
-                || trunks.any(|trunk| {
-                    let spec = &scenario.trunks[trunk.index()];
-                    let is_incoming = direction == Direction::Incoming;
-                    let reserved =
-                        if is_incoming { spec.outgoing_only } else { spec.incoming_only };
-                    self.works(Part::Trunk(trunk)) && spec.channels > reserved
-                }))
+        trunks.peek().is_none()
+            || trunks.any(|trunk| {
+                let spec = &scenario.trunks[trunk.index()];
+                let is_incoming = direction == Direction::Incoming;
+                let reserved = if is_incoming { spec.outgoing_only } else { spec.incoming_only };
+                self.works(Part::Trunk(trunk)) && spec.channels >= reserved + self.channels
+            })
+    }
+
+    fn can_call(&self, server: ServerId, direction: Direction) -> bool {
+        self.has_line(server) && self.has_trunk(server, direction)
+    }
+
+    /// Whether an inbound call rings at `server`, if only on a hung line.
+    fn takes_calls(&self, server: ServerId) -> bool {
+        let has_hung_line = self.hung_lines.contains(&Part::Line(server))
+            && self.is_up(server)
+            && self.works(Part::Unit(server));
+        (has_hung_line || self.has_line(server)) && self.has_trunk(server, Direction::Incoming)
+    }
+
+    /// Returns the fraction of the calls at `server` that pass its hung lines, which they do only
+    /// while other calls ring there.
+    fn answered_fraction(&self, server: ServerId, calls_per_sec: &dyn Fn() -> f64) -> f64 {
+        let ring_time = self.model.scenario.setup_time + ANSWER_TIMEOUT;
+        match self.hung_lines.iter().filter(|&&it| it == Part::Line(server)).count() {
+            0 => 1.0,
+            _ if !self.has_line(server) => 0.0,
+            lines => overflow_fraction(lines, calls_per_sec() * ring_time.as_secs_f64()),
+        }
     }
 
     fn reaches(&self, from: LanId, server: ServerId) -> bool {
@@ -449,7 +518,9 @@ impl NetworkState<'_, '_> {
     fn can_any_server_send(&self) -> bool {
         let mut callers = self.model.servers().filter(|&it| self.can_call(it, Direction::Outgoing));
         if self.model.assumptions.one_dispatcher {
-            return callers.next().is_some() && self.model.servers().any(|it| self.can_render(it));
+            // The pool renders on an idle standby too.
+            let renders = |it| self.works(Part::Server(it)) && self.works(Part::Imaging(it));
+            return callers.next().is_some() && self.model.servers().any(renders);
         }
         let queue = self.model.scenario.queue_id();
         callers.any(|it| self.can_render(it) && self.can_store_on(queue, it))
@@ -458,10 +529,11 @@ impl NetworkState<'_, '_> {
     /// Follows a call to the number of `servers` to the server that answers it.
     fn receive(&self, servers: &[ServerId], balancer: Option<usize>) -> f64 {
         let ServiceModel { scenario, assumptions, .. } = self.model;
-        let answers = |server: &ServerId| self.can_call(*server, Direction::Incoming);
+        let answers = |server: &ServerId| self.takes_calls(*server);
         if assumptions.one_dispatcher {
             let mut all = self.model.servers();
-            return (all.clone().any(|it| answers(&it)) && all.any(|it| self.can_store(it))).into();
+            let has_line = all.clone().any(|it| self.can_call(it, Direction::Incoming));
+            return (has_line && all.any(|it| self.can_store(it))).into();
         }
         let spec = balancer.map(|index| &scenario.load_balancers()[index].1);
         let members: Vec<_> = servers.iter().map(|&it| self.reactions.acting_server(it)).collect();
@@ -469,7 +541,15 @@ impl NetworkState<'_, '_> {
             balancer.is_none_or(|it| !self.reactions.out_of_rotation.contains(&(it, position)))
         };
         let rotation: Vec<_> = (0..servers.len()).filter(is_in_rotation).collect();
-        let stores = |server| f64::from(self.can_receive(server));
+        let is_spread =
+            spec.is_some_and(|it| !matches!(it.routing, Routing::Ordered | Routing::LeastBusy));
+        let call_rate = || {
+            let shares = if is_spread { rotation.len().max(1) } else { 1 };
+            self.model.call_load(servers).calls_per_sec / shares as f64
+        };
+        let stores = |server| {
+            f64::from(self.can_receive(server)) * self.answered_fraction(server, &call_rate)
+        };
         let fail_over = || {
             // A caller fails over from dead servers, but not from a dead trunk.
             if !scenario.failover || rotation.iter().any(|&it| self.has_line(members[it])) {
@@ -487,8 +567,16 @@ impl NetworkState<'_, '_> {
             taker.map_or_else(fail_over, |it| if answers(&it) { stores(it) } else { 0.0 })
         };
         match spec.filter(|_| !rotation.is_empty()).map(|it| (it, it.routing)) {
-            // A server that takes no calls is always the least busy.
-            None | Some((_, Routing::Ordered | Routing::LeastBusy)) => offer_from(0),
+            None | Some((_, Routing::Ordered)) => offer_from(0),
+            Some((_, Routing::LeastBusy)) => {
+                // A server that takes no calls is the least busy once all before it have a call.
+                let first = offer_from(0);
+                let Some(idle) = rotation.iter().position(|&it| !answers(&members[it])) else {
+                    return first;
+                };
+                let share = overflow_fraction(idle, self.model.call_load(servers).erlangs);
+                first + share * (offer_from(rotation[idle]) - first)
+            }
             Some((_, Routing::RoundRobin)) => mean(rotation.iter().copied().map(offer_from)),
             Some((_, Routing::Random)) => mean((0..servers.len()).map(offer_from)),
             Some((spec, Routing::Weighted | Routing::WeightedRandom)) => {

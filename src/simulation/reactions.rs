@@ -3,14 +3,16 @@
 use std::cmp::Reverse;
 
 use super::Simulation;
+use super::health_check::HealthCheck;
 use super::observer::Observer;
+use super::standby::StandbyState;
 use crate::ids::{Part, ServerId};
 use crate::scenario::Scenario;
 use crate::units::{Span, Time};
 
 /// The measures that standbys and health checks have taken against failures.
-#[derive(Debug, Default)]
-pub(super) struct Reactions {
+#[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Reactions {
     /// Pairs of a primary and the standby that has taken over from it.
     pub(super) takeovers: Vec<(ServerId, ServerId)>,
     /// Pairs of a load balancer's index and a position in its hunt group that gets no calls.
@@ -30,9 +32,8 @@ impl Reactions {
         for server in servers.map(ServerId::from).filter(|&it| outage_of(it).is_none()) {
             let Some(role) = scenario.standby(server) else { continue };
             let uncovered = role.primaries.iter().copied().filter(|it| !covered.contains(it));
-            let failed =
-                uncovered.filter_map(|primary| Some((Reverse(outage_of(primary)?), primary)));
-            if let Some((Reverse(age), primary)) = failed.min() {
+            let failed = uncovered.filter_map(|primary| Some((outage_of(primary)?, primary)));
+            if let Some((age, primary)) = failed.min_by_key(|&(age, _)| Reverse(age)) {
                 covered.push(primary);
                 reactions
                     .takeovers
@@ -56,14 +57,55 @@ impl Reactions {
     }
 }
 
+/// The standbys and health checks of a scenario on their own, driven by a sequence of failures and
+/// repairs.
+pub(crate) struct ReactionReplay<'s> {
+    scenario: &'s Scenario,
+    standbys: Vec<StandbyState>,
+    /// For each load balancer, the check of each position in its hunt group.
+    checks: Vec<Vec<HealthCheck>>,
+}
+
+impl<'s> ReactionReplay<'s> {
+    pub(crate) fn new(scenario: &'s Scenario) -> Self {
+        let balancers = scenario.load_balancers().iter();
+        let checks = balancers.map(|(_, it)| vec![HealthCheck::PASSING; it.servers.len()]);
+        Self { scenario, standbys: StandbyState::all_idle(scenario), checks: checks.collect() }
+    }
+
+    /// Reacts to the parts that are `down` from `now` on. Returns the reactions, and the time at
+    /// which they may next change, when this must be called again.
+    pub(crate) fn advance(&mut self, now: Time, down: &[Part]) -> (Reactions, Option<Time>) {
+        for standby in &mut self.standbys {
+            standby.release_if_due(down);
+        }
+        for index in 0..self.standbys.len() {
+            StandbyState::start_if_needed((&mut self.standbys, index), self.scenario, now, down);
+            self.standbys[index].activate_if_due(now);
+        }
+        let takeovers = self.standbys.iter().filter_map(StandbyState::takeover).collect();
+        let mut reactions = Reactions { takeovers, out_of_rotation: Vec::new() };
+        for (index, (_, balancer)) in self.scenario.load_balancers().iter().enumerate() {
+            for (position, &server) in balancer.servers.iter().enumerate() {
+                let responds = !down.contains(&Part::Server(reactions.acting_server(server)));
+                let check = &mut self.checks[index][position];
+                check.observe(now, responds, balancer);
+                if !check.passes(now) {
+                    reactions.out_of_rotation.push((index, position));
+                }
+            }
+        }
+        let verdicts = self.checks.iter().flatten().map(|check| check.verdict_due);
+        let changes = self.standbys.iter().filter_map(StandbyState::ready_at).chain(verdicts);
+        (reactions, changes.filter(|&at| at > now).min())
+    }
+}
+
 impl<O: Observer> Simulation<'_, O> {
     /// Returns the reactions now, and at each later time at which a health check will change its
     /// verdict unless something else happens first.
     pub(super) fn upcoming_reactions(&self) -> Vec<(Time, Reactions)> {
-        let servers =
-            if self.scenario.has_standby() { 0..self.scenario.servers.len() } else { 0..0 };
-        let pairs = servers.map(ServerId::from).map(|server| (server, self.acting_server(server)));
-        let takeovers: Vec<_> = pairs.filter(|(primary, acting)| primary != acting).collect();
+        let takeovers: Vec<_> = self.standbys.iter().filter_map(StandbyState::takeover).collect();
         let mut upcoming = Vec::new();
         let mut next = Some(self.now);
         while let Some(at) = next {

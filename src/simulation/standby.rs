@@ -7,6 +7,7 @@ use super::observer::Observer;
 use super::{FollowUp, SimEvent, Simulation};
 use crate::ids::{Part, ServerId};
 use crate::protocol::Input;
+use crate::scenario::Scenario;
 use crate::units::Time;
 
 /// The state of one standby server.
@@ -32,15 +33,81 @@ impl Phase {
     }
 }
 
+/// Returns whether `server` has a failure that calls for a standby, or that disables one.
+fn is_out_of_service(server: ServerId, down: &[Part]) -> bool {
+    [Part::Server(server), Part::Unit(server), Part::Storage(server)]
+        .iter()
+        .any(|part| down.contains(part))
+}
+
+/// The rules of a switchover. `down` lists the parts that are down.
+impl StandbyState {
+    /// Returns the standbys of `scenario`, all idle.
+    pub(super) fn all_idle(scenario: &Scenario) -> Vec<Self> {
+        let servers = (0..scenario.servers.len()).map(ServerId::from);
+        let standbys = servers.filter(|&server| scenario.standby(server).is_some());
+        standbys.map(|server| Self { server, phase: Phase::Idle }).collect()
+    }
+
+    /// Returns the primary and this standby, if it has taken over.
+    pub(super) const fn takeover(&self) -> Option<(ServerId, ServerId)> {
+        if let Phase::Active { primary } = self.phase { Some((primary, self.server)) } else { None }
+    }
+
+    /// Returns the end of the switchover in progress.
+    pub(super) const fn ready_at(&self) -> Option<Time> {
+        if let Phase::Starting { ready_at, .. } = self.phase { Some(ready_at) } else { None }
+    }
+
+    /// Makes the standby idle if its primary is back or it has failed itself. Returns whether that
+    /// ends a takeover.
+    pub(super) fn release_if_due(&mut self, down: &[Part]) -> bool {
+        let is_needed = self.phase.primary().is_some_and(|it| is_out_of_service(it, down));
+        if is_needed && !is_out_of_service(self.server, down) {
+            return false;
+        }
+        matches!(std::mem::replace(&mut self.phase, Phase::Idle), Phase::Active { .. })
+    }
+
+    /// Starts the switchover of the standby at `index` if it is idle and a primary needs it.
+    /// Returns the time at which that switchover will end.
+    pub(super) fn start_if_needed(
+        (standbys, index): (&mut [Self], usize),
+        scenario: &Scenario,
+        now: Time,
+        down: &[Part],
+    ) -> Option<Time> {
+        let Self { server, phase } = standbys[index];
+        let is_available = phase == Phase::Idle && !is_out_of_service(server, down);
+        let role = scenario.standby(server).filter(|_| is_available)?;
+        let primary = role.primaries.iter().copied().find(|&primary| {
+            is_out_of_service(primary, down)
+                && standbys.iter().all(|it| it.phase.primary() != Some(primary))
+        })?;
+        let ready_at = now + role.switchover_time;
+        standbys[index].phase = Phase::Starting { primary, ready_at };
+        Some(ready_at)
+    }
+
+    /// Completes a switchover that is due, and returns whether there was one.
+    pub(super) fn activate_if_due(&mut self, now: Time) -> bool {
+        match self.phase {
+            Phase::Starting { primary, ready_at } if ready_at <= now => {
+                self.phase = Phase::Active { primary };
+                true
+            }
+            _ => false,
+        }
+    }
+}
+
 impl<O: Observer> Simulation<'_, O> {
     /// Makes every standby idle, at the start of the run.
     pub(super) fn park_standbys(&mut self) {
-        for server in (0..self.scenario.servers.len()).map(ServerId::from) {
-            if self.scenario.standby(server).is_some() {
-                self.standbys.push(StandbyState { server, phase: Phase::Idle });
-                self.sites[server.index()].active_drains += 1;
-                self.enqueue_input(server, Input::Drain(true));
-            }
+        self.standbys = StandbyState::all_idle(self.scenario);
+        for StandbyState { server, .. } in self.standbys.clone() {
+            self.sites[server.index()].active_drains += 1;
+            self.enqueue_input(server, Input::Drain(true));
         }
     }
 
@@ -79,21 +146,9 @@ impl<O: Observer> Simulation<'_, O> {
         self.update_service_state();
     }
 
-    /// Returns whether `server` has a failure that calls for a standby, or that disables one.
-    fn is_out_of_service(&self, server: ServerId) -> bool {
-        let parts = [Part::Server(server), Part::Unit(server), Part::Storage(server)];
-        parts.into_iter().any(|part| self.part_if_down(part).is_some())
-    }
-
-    /// Makes a standby idle if its primary is back or it has failed itself.
     fn release_standby_if_due(&mut self, index: usize) {
-        let StandbyState { server, phase } = self.standbys[index];
-        let Some(primary) = phase.primary() else { return };
-        if self.is_out_of_service(primary) && !self.is_out_of_service(server) {
-            return;
-        }
-        self.standbys[index].phase = Phase::Idle;
-        if matches!(phase, Phase::Active { .. }) {
+        let server = self.standbys[index].server;
+        if self.standbys[index].release_if_due(self.outages.down()) {
             self.sites[server.index()].active_drains += 1;
             self.enqueue_input(server, Input::Drain(true));
             self.return_postponed_dials(server);
@@ -104,31 +159,25 @@ impl<O: Observer> Simulation<'_, O> {
     /// Starts the switchover of an idle standby if a primary needs it, and completes one that is
     /// due.
     fn advance_switchover(&mut self, index: usize) {
-        let StandbyState { server, phase } = self.standbys[index];
-        let Some(role) = self.scenario.standby(server) else { return };
-        let needs_standby = |&primary: &ServerId| {
-            self.is_out_of_service(primary)
-                && self.standbys.iter().all(|it| it.phase.primary() != Some(primary))
-        };
-        if phase == Phase::Idle
-            && !self.is_out_of_service(server)
-            && let Some(primary) = role.primaries.iter().copied().find(needs_standby)
-        {
-            let ready_at = self.now + role.switchover_time;
-            self.standbys[index].phase = Phase::Starting { primary, ready_at };
-            if ready_at > self.now {
-                self.queue.push(ready_at, SimEvent::SwitchoverDue);
-            }
+        let (server, now, down) = (self.standbys[index].server, self.now, self.outages.down());
+        let standby = (&mut self.standbys[..], index);
+        let ready_at = StandbyState::start_if_needed(standby, self.scenario, now, down);
+        if let Some(ready_at) = ready_at.filter(|&it| it > now) {
+            self.queue.push(ready_at, SimEvent::SwitchoverDue);
         }
-        if let Phase::Starting { primary, ready_at } = self.standbys[index].phase
-            && ready_at <= self.now
-        {
-            self.standbys[index].phase = Phase::Active { primary };
+        if self.standbys[index].activate_if_due(now) {
             self.sites[server.index()].active_drains -= 1;
             self.enqueue_input(server, Input::Drain(false));
             self.offer_lines_to_dispatcher(server);
             self.notify_space_freed(server);
             self.redirect_queued_submissions();
         }
+    }
+
+    /// Completes the effects of one part's failure or repair, before the next part of the same
+    /// fault. Standbys react only to the whole fault, so that they follow their own preference.
+    pub(super) fn finish_part_of_joint_fault(&mut self) {
+        self.follow_ups.retain(|it| !matches!(it, FollowUp::ReviewRedundancy));
+        self.run_follow_ups();
     }
 }

@@ -72,8 +72,11 @@ fn broken_network(seed: u64, direction: Direction) -> String {
         &[vec![], vec![servers], vec![&servers[..1], &servers[1..]], vec![servers, &servers[..1]]],
         random,
     );
+    let takes_two_channels = seed % 4 == 1 && trunks.len() == 2 && trunks[0] == servers;
     for (index, users) in trunks.iter().enumerate() {
-        let _ = writeln!(text, "[trunks.t{index}]\nchannels = 9\nservers = {users:?}");
+        // A call that takes two channels never fits on the second trunk.
+        let channels = if index == 1 && takes_two_channels { 1 } else { 9 };
+        let _ = writeln!(text, "[trunks.t{index}]\nchannels = {channels}\nservers = {users:?}");
         parts.extend(vec![format!("t{index}"); 3]);
     }
     let _ = writeln!(text, "[hunt-groups.main]\nservers = {:?}", &servers[..2]);
@@ -98,11 +101,15 @@ fn broken_network(seed: u64, direction: Direction) -> String {
     let times: Vec<_> = (0..12).map(|fax| format!("{} min", 30 + 10 * fax)).collect();
     let _ = writeln!(text, "[[traffic]]\nfrom = \"{from}\"\nto = \"{to}\"\nat = {times:?}");
     text += "redials = 0\n";
+    if takes_two_channels && direction != Direction::Internal {
+        text += "channels = 2\n";
+    }
     for _ in 0..=random.below(3) {
         let part = pick(&parts, random);
         text += &fault(&part, 10, 1_000);
         if part.contains(".line") {
-            let _ = writeln!(text, "lines = {}", pick(&[1, 2, 2], random));
+            let lines = pick(&[1, 2, 2], random);
+            let _ = writeln!(text, "lines = {lines}\nhangs = {}", lines == 2 && seed % 2 == 1);
         }
     }
     text
@@ -220,4 +227,36 @@ fn switchovers_and_health_checks_take_their_time() {
     let weighted = run_with(&format!("{pair}\nrouting = \"weighted\"\nweights = [3, 1]"));
     assert_eq!(weighted.get("downtime"), 0.0);
     assert!((weighted.get("availability.weighted") - (1.0 - 0.75 * 6.0 / 600.0)).abs() < 1e-12);
+}
+
+#[test]
+fn reach_of_a_hung_modem_or_an_idle_dead_end_follows_the_load() {
+    let hung = "[[faults]]\npart = \"a.line\"\nhangs = true\nat = \"0 s\"\nlines = ";
+    let dead_end = "routing = \"least-busy\"\noverflow = false\n\
+                    [[faults]]\npart = \"b.unit\"\nat = \"0 s\"";
+    for seed in 0..9 {
+        let rate = 10 + stream(seed).below(200);
+        let keys = [format!("{hung}1"), format!("{hung}2"), dead_end.to_owned()];
+        let text = format!(
+            "rules = \"conventional\"\nlength = \"{} h\"\nservers.a.lines = 20\nservers.b.lines = 20\n\
+             terminals.pc = {{ server = \"a\", number = \"main\" }}\n[documents.letter]\n\
+             pages = [\"itu1\"]\nholding-time = \"2 min\"\n[[traffic]]\nfrom = \"remote\"\n\
+             rate = \"{rate} /h\"\nredials = 0\n[hunt-groups.main]\nservers = [\"a\", \"b\"]\n{}\n",
+            2_000 / rate,
+            keys[seed as usize % 3],
+        );
+        let metrics = run(&text);
+        let [available, answered] =
+            ["availability.weighted", "calls.incoming.answered"].map(|name| metrics.get(name));
+        assert!((available - answered).abs() < 0.04, "{available} for {answered}\n{text}");
+    }
+}
+
+#[test]
+fn ideal_pool_renders_on_an_idle_standby() {
+    let site = "rules = \"ideal-pool\"\nlength = \"4 h\"\n[servers.main]\n[servers.spare]\n\
+                standby-for = \"main\"\nswitchover-time = \"5 min\"\n[documents.letter]\n\
+                pages = [\"itu1\"]\n[[traffic]]\ninterval = \"10 min\"\n";
+    let metrics = run(&format!("{site}{}", fault("main.imaging", 60, 120)));
+    assert_eq!([metrics.get("downtime"), metrics.get("late")], [0.0; 2]);
 }

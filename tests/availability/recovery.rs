@@ -132,3 +132,15 @@ fn deferred_and_unread_faxes_are_no_backlog() {
         assert!(metrics.get("in_flight") > 4.0 && metrics.get("backlog.max") <= 2.0, "{text}");
     }
 }
+
+#[test]
+fn earlier_failure_during_a_backlog_does_not_hide_a_recovery() {
+    let burst = "[[traffic]]\nat = \"1 h\"\nbatch = 100\nexpires-after = \"9 d\"\n";
+    let text = site("length = \"20 h\"", 4, "interval = \"40 s\"")
+        + burst
+        + "[trunks.spare]\nchannels = 1\n"
+        + &fault("fax.unit", 720, 60);
+    // The hour adds 90 faxes, which meet a spare capacity of 30 an hour.
+    let hours = run(&(text + &fault("spare", 65, 9_999))).get("recovery_time") / 3_600.0;
+    assert!((2.5..3.5).contains(&hours), "{hours}");
+}

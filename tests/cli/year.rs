@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use faxsim::engine::RandomStreams;
+use faxsim::statistics::interval::{self, Interval};
 use serde_json::Value;
 
 use super::TestDir;
@@ -146,6 +147,72 @@ fn year_agrees_with_a_plain_long_run_if_failures_are_frequent() {
     // The tolerances are about three standard errors of these runs and of the sampled outages.
     assert_close(&year["downtime_s"], per_year("downtime", 30, 0.001), 0.05);
     assert_close(&year["missed"], per_year("refused", 4, 1.0), 0.25);
+}
+
+/// Generates two primaries with one standby, and a third server behind a load balancer. Failures
+/// are frequent enough for a plain run to measure.
+fn redundant_site(seed: u64) -> String {
+    let random = &mut RandomStreams::new(seed, 0).stream("takeovers");
+    let [first, second] = if seed.is_multiple_of(2) { ["a", "b"] } else { ["b", "a"] };
+    let mut minutes = || 1 + random.below(40);
+    let mut text = format!(
+        "rules = 'conventional'\nlength = '1 d'\n{}servers.a = {{}}\nservers.b = {{}}\nservers.c = {{}}\n\
+         servers.spare = {{ standby-for = ['{first}', '{second}'], switchover-time = '{} min' }}\n\
+         trunks.sip.channels = 4\ntrunks.backup.channels = 4\nfailure-domains.rack.parts = ['b', 'a']\n\
+         terminals.out.server = 'a'\nterminals.in = {{ server = 'c', number = 'main' }}\n\
+         [hunt-groups.main]\nservers = ['b', 'c']\nhealth-check-delay = '{} min'\n\
+         return-delay = '{} min'\n[documents.letter]\npages = ['itu1']\n\
+         [[traffic]]\nfrom = 'out'\nrate = '1 /d'\nat-most = 1\n\
+         [[traffic]]\nfrom = 'remote'\nto = 'in'\nrate = '1 /d'\nat-most = 1\n",
+        if seed.is_multiple_of(3) { "repair-crews = 1\n" } else { "" },
+        minutes(),
+        minutes(),
+        minutes(),
+    );
+    for part in ["a", "b", "c", "spare", "backup", "rack"] {
+        let (up, down) = (f64::from(100 + random.below(200)), f64::from(1 + random.below(8)));
+        text += &random_fault(part, up, down);
+    }
+    text
+}
+
+#[test]
+fn takeovers_agree_with_plain_long_runs() {
+    for seed in 0..4 {
+        let text = redundant_site(seed);
+        let (year, dir) = (year_of(&text), TestDir::new(&text));
+        let runs = (1..=20).map(|run| {
+            let command = format!("run office.toml --seed {run} --set length=3650d --json");
+            dir.faxsim(&command).json()["metrics"].take()
+        });
+        let runs: Vec<_> = runs.collect();
+        for direction in ["outgoing", "incoming"] {
+            let yearly = runs.iter().map(|it| number(&it[format!("{direction}.downtime")]) / 10.0);
+            let mean = interval::mean(&yearly.collect::<Vec<_>>(), 0.999).expect("there are runs");
+            let Interval { low, high } = mean.interval.expect("there are several runs");
+            // The year has a sampling error of its own, of about 3 %.
+            let downtime = number(&year[direction]["downtime_s"]);
+            assert!((0.97 * low..1.03 * high).contains(&downtime), "{downtime}: {mean:?}\n{text}");
+        }
+        let parts = year["parts"].as_array().expect("a list of parts");
+        assert_close(
+            &year["downtime_s"],
+            parts.iter().map(|it| number(&it["downtime_s"])).sum(),
+            0.01,
+        );
+    }
+}
+
+#[test]
+fn return_delay_and_hung_lines_have_their_closed_forms() {
+    let group = "[hunt-groups.main]\nservers = [\"fax\"]\nreturn-delay = \"1 h\"\n\
+                 [terminals.pc]\nserver = \"fax1\"\nnumber = \"main\"\n";
+    let fault = random_fault("fax1", 720.0, 8.0);
+    let year = year_of(&(site("", 1, FEW_CALLS) + group + &fault));
+    assert_close(&year["downtime_s"], 9.0 / 728.0 * YEAR, 2e-3);
+    let hung = random_fault("fax1.line", 720.0, 8.0) + "lines = 8\nhangs = true\n";
+    let year = year_of(&(site("", 2, FEW_CALLS) + group + &hung));
+    assert_close(&year["downtime_s"], 8.0 / 728.0 * YEAR, 1e-6);
 }
 
 #[test]

@@ -105,3 +105,17 @@ fn all_keys_round_trip_through_explain() {
     assert_eq!(explained.settings, loaded.scenario.settings);
     assert_eq!(explained.faults, loaded.scenario.faults);
 }
+
+#[test]
+fn shared_standby_follows_its_own_preference_when_a_domain_fails() {
+    for parts in ["['a', 'b']", "['b', 'a']"] {
+        let text = format!(
+            "rules = 'conventional'\nlength = '3 h'\nservers.a = {{}}\nservers.b = {{}}\n\
+             servers.spare = {{ standby-for = ['b', 'a'], switchover-time = '5 min' }}\n\
+             terminals.pc.server = 'b'\nfailure-domains.rack.parts = {parts}\n\
+             [[traffic]]\nrate = '5 /h'\n{}",
+            super::fault("rack", 60, 120)
+        );
+        assert!((metric(&run_with(&text, &[], &mut ()), "downtime") - 300.0).abs() < 1e-6);
+    }
+}

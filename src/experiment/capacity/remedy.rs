@@ -84,7 +84,7 @@ fn outage_bottleneck(part: Part, scenario: &Scenario) -> Bottleneck {
         return Bottleneck::Outage(component);
     }
     let [at_once, in_the_end] =
-        [Span::ZERO, Span::MAX].map(|age| model.served_after(&[(part, age)]));
+        [Span::ZERO, Span::MAX].map(|age| model.served_after(&[(part, age)], &[]));
     let lacks_overflow = scenario.load_balancers().iter().any(|(_, balancer)| !balancer.overflow);
     if is_service_down(in_the_end) {
         Bottleneck::SinglePoint(component)

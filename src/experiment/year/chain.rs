@@ -31,6 +31,8 @@ pub(super) struct FaultProcess {
     pub(super) faults: Range<usize>,
     /// The parts that it takes out of service. None, for one that only slows a part.
     pub(super) parts: Vec<Part>,
+    /// Whether its parts are lines that hang, and so still get calls.
+    hangs_lines: bool,
     /// Failures per second of uptime.
     pub(super) failure_rate: f64,
     /// Repairs per second of repair work.
@@ -102,6 +104,7 @@ impl FaultChain {
                     .map_or_else(|| scenario.component(fault.part).path(), |it| it.name.clone()),
                 faults,
                 parts,
+                hangs_lines: fault.hangs && matches!(fault.part, Part::Line(_)),
                 failure_rate: 1.0 / mean_time_to_failure.as_secs_f64(),
                 repair_rate: 1.0 / mean_time_to_repair.as_secs_f64(),
                 needs_crew: !model.pauses_server(fault),
@@ -111,6 +114,21 @@ impl FaultChain {
         let repairs = processes.iter().filter(|it| it.needs_crew).count();
         let crews = scenario.repair_crews.map(|it| it as usize).filter(|&crews| crews < repairs);
         Self { processes, crews }
+    }
+
+    /// Returns whether a repair may have to wait for a crew.
+    pub(super) const fn lacks_crews(&self) -> bool {
+        self.crews.is_some()
+    }
+
+    /// Returns the parts that `processes` take out of service.
+    pub(super) fn parts_of(&self, processes: impl Iterator<Item = usize>) -> Vec<Part> {
+        processes.flat_map(|it| self.processes[it].parts.iter().copied()).collect()
+    }
+
+    /// Returns the lines that `processes` hang.
+    pub(super) fn hung_lines(&self, processes: impl Iterator<Item = usize>) -> Vec<Part> {
+        self.parts_of(processes.filter(|&it| self.processes[it].hangs_lines))
     }
 
     /// Returns the processes that can fail next.

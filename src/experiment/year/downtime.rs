@@ -1,12 +1,13 @@
 //! Computes the downtime of a year from the probabilities of the fault states.
 //!
 //! A standby or a health check acts only after a delay, so the service also depends on the age of
-//! each failure. Given that a part is down, that age is exponential like its repair time.
+//! each failure. Given that a part is down, that age is exponential like its repair time, unless
+//! repairs wait for a crew. `takeovers` adds what the ages do not capture.
 
 use super::chain::{FaultChain, StateProbabilities};
 use crate::record::year::{PartShare, YEAR, YearlyDowntime};
 use crate::simulation::{Served, ServiceModel, is_service_down};
-use crate::units::Span;
+use crate::units::{Span, Time};
 
 /// A combination of ages that is less likely than this is counted with the older ones.
 const MIN_PROBABILITY: f64 = 1e-13;
@@ -14,16 +15,38 @@ const MIN_PROBABILITY: f64 = 1e-13;
 /// A process that is down, and the time since it failed.
 pub(super) type AgedFault = (usize, Span);
 
+/// The ages that the computation tells apart, as ascending lower bounds. `None` if the distribution
+/// of the ages is unknown, so that all failures count as old.
+pub(super) struct AgeClasses(Option<Vec<Span>>);
+
+impl AgeClasses {
+    pub(super) fn new(chain: &FaultChain, model: &ServiceModel) -> Self {
+        Self((!chain.lacks_crews()).then(|| model.delays()))
+    }
+
+    /// Returns the age that stands for the class of `age`.
+    pub(super) fn of(&self, age: Span) -> Span {
+        let Some(delays) = &self.0 else { return Span::MAX };
+        delays.iter().copied().rfind(|&delay| delay <= age).unwrap_or(Span::ZERO)
+    }
+
+    /// Returns the first time after `now` at which a failure from `since` changes its class.
+    pub(super) fn next_change(&self, since: Time, now: Time) -> Option<Time> {
+        self.0.iter().flatten().map(|&delay| since + delay).find(|&at| at > now)
+    }
+}
+
 /// Returns the traffic that gets through despite `faults`.
 pub(super) fn served(
     chain: &FaultChain,
     model: &ServiceModel,
-    faults: impl Iterator<Item = AgedFault>,
+    faults: impl Iterator<Item = AgedFault> + Clone,
 ) -> Served {
     let parts_of = |(process, age): AgedFault| {
         chain.processes[process].parts.iter().map(move |&part| (part, age))
     };
-    model.served_after(&faults.flat_map(parts_of).collect::<Vec<_>>())
+    let hung_lines = chain.hung_lines(faults.clone().map(|(process, _)| process));
+    model.served_after(&faults.flat_map(parts_of).collect::<Vec<_>>(), &hung_lines)
 }
 
 /// Returns the downtime, and sets the failures and downtime in each process's entry of `shares`.
@@ -38,39 +61,56 @@ pub(super) fn compute(
         unexamined: probabilities.unexamined * YEAR,
         ..YearlyDowntime::default()
     };
-    let delays = model.delays();
+    let classes = AgeClasses::new(chain, model);
     for (state, probability) in &probabilities.states {
         for process in chain.working(state) {
             shares[process].failures += probability * chain.processes[process].failure_rate * YEAR;
         }
-        for (faults, probability) in split_by_age(chain, state.down(), *probability, &delays) {
+        for (faults, probability) in split_by_age(chain, state.down(), *probability, &classes) {
             let (served, seconds) =
                 (served(chain, model, faults.iter().copied()), probability * YEAR);
-            total.weighted += model.cut_off(served) * seconds;
-            if !is_service_down(served) {
-                continue;
-            }
-            total.any += seconds;
-            for (downtime, served) in total.by_direction.iter_mut().zip(served) {
-                *downtime = downtime.map(|it| if served == Some(0.0) { it + seconds } else { it });
-            }
-            let culprits = culprits(chain, model, &faults);
-            for &process in &culprits {
-                shares[process].downtime += seconds / culprits.len() as f64;
+            add(&mut total, model, served, seconds);
+            if is_service_down(served) {
+                blame(chain, model, &faults, seconds, shares);
             }
         }
     }
     total
 }
 
-/// Divides a state's `probability` among the combinations of its faults' ages. Only the position of
-/// an age among the ascending `delays` matters.
+/// Adds `seconds` in which `served` gets through to `total`.
+pub(super) fn add(total: &mut YearlyDowntime, model: &ServiceModel, served: Served, seconds: f64) {
+    total.weighted += model.cut_off(served) * seconds;
+    total.any += if is_service_down(served) { seconds } else { 0.0 };
+    for (downtime, served) in total.by_direction.iter_mut().zip(served) {
+        *downtime = downtime.map(|it| if served == Some(0.0) { it + seconds } else { it });
+    }
+}
+
+/// Divides `seconds` of downtime among those of `faults` that are to blame.
+pub(super) fn blame(
+    chain: &FaultChain,
+    model: &ServiceModel,
+    faults: &[AgedFault],
+    seconds: f64,
+    shares: &mut [PartShare],
+) {
+    let culprits = culprits(chain, model, faults);
+    for &process in &culprits {
+        shares[process].downtime += seconds / culprits.len() as f64;
+    }
+}
+
+/// Divides a state's `probability` among the combinations of its faults' ages.
 fn split_by_age(
     chain: &FaultChain,
     down: impl Iterator<Item = usize>,
     probability: f64,
-    delays: &[Span],
+    classes: &AgeClasses,
 ) -> Vec<(Vec<AgedFault>, f64)> {
+    let Some(delays) = &classes.0 else {
+        return vec![(down.map(|process| (process, Span::MAX)).collect(), probability)];
+    };
     let mut cases: Vec<(Vec<AgedFault>, f64)> = vec![(Vec::new(), probability)];
     for process in down {
         let rate = chain.processes[process].repair_rate;

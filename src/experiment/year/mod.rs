@@ -1,13 +1,15 @@
 //! Estimates an average year of random failures without simulating years.
 //!
 //! The random faults of a scenario form a Markov chain (`chain`). Its stationary probabilities give
-//! the downtime (`downtime`). Missed faxes depend on retries, queues and policies, so a sample of
-//! outages (`outages`) is simulated in full (`missed`).
+//! the downtime (`downtime`), apart from effects of the order of events (`takeovers`). Missed faxes
+//! depend on retries, queues and policies, so a sample of outages (`outages`) is simulated in full
+//! (`missed`).
 
 mod chain;
 mod downtime;
 mod missed;
 mod outages;
+mod takeovers;
 
 use self::chain::FaultChain;
 use crate::ordering::StableSort as _;
@@ -36,7 +38,10 @@ pub(crate) fn analyse<E>(scenario: &Scenario, execute: Executor<E>) -> Result<Op
     let mut shares: Vec<_> = (chain.processes.iter())
         .map(|it| PartShare { part: it.name.clone(), failures: 0.0, downtime: 0.0, missed: 0.0 })
         .collect();
-    let downtime = states.as_ref().map(|it| downtime::compute(&chain, &model, it, &mut shares));
+    let downtime = states.as_ref().map_err(Clone::clone).and_then(|states| {
+        let computed = downtime::compute(&chain, &model, states, &mut shares);
+        takeovers::correct(&week, (&chain, &model), states.all_up(), computed, &mut shares)
+    });
     let missed = match (finite_traffic, &states) {
         (Some(obstacle), _) => Err(obstacle),
         (None, Err(obstacle)) => Err(obstacle.clone()),
@@ -49,15 +54,13 @@ pub(crate) fn analyse<E>(scenario: &Scenario, execute: Executor<E>) -> Result<Op
     let scheduled = faults.filter(|fault| !matches!(fault.when, FaultSchedule::Random { .. }));
     let mut scheduled_faults: Vec<_> = scheduled.map(|fault| fault.name.clone()).collect();
     scheduled_faults.dedup();
-    let mut balancers = scenario.load_balancers().iter();
     Ok(Some(Year {
-        downtime: downtime.map_err(Clone::clone),
+        downtime,
         missed,
         parts: rank(shares),
         scheduled_faults,
         omits_drains: scenario.drains.iter().any(|it| it.active)
             || scenario.disturbances.iter().any(|it| it.active),
-        omits_return_delay: balancers.any(|(_, it)| it.return_delay > Span::ZERO),
     }))
 }
 

@@ -21,6 +21,9 @@ use crate::units::{Span, Time};
 const CANDIDATES: u32 = 200;
 /// The lowest probability that a candidate continues with a failure rather than a repair.
 const FAILURE_BIAS: f64 = 0.3;
+/// Only this many failures of an outage are biased. The weights of longer outages would otherwise
+/// vary too much.
+const BIASED_FAILURES: usize = 4;
 /// The guessed fraction of faxes that are missed for lack of capacity while anything is down.
 const CAPACITY_HARM: f64 = 0.03;
 /// A failure is guessed to destroy the faxes of this many seconds: those in calls or on a disk.
@@ -121,7 +124,8 @@ impl<'a> OutageSampler<'a> {
         Outage { weight: total / f64::from(CANDIDATES) / chosen.guessed_harm(), ..chosen }
     }
 
-    fn draw_candidate(&mut self, random: &mut RandomStream) -> Outage {
+    /// Draws an outage without regard to its harm.
+    pub(super) fn draw_candidate(&mut self, random: &mut RandomStream) -> Outage {
         let chain = self.chain;
         let start = random.unit_open() * WEEK.as_secs_f64();
         let mut state = FaultState::default();
@@ -134,7 +138,8 @@ impl<'a> OutageSampler<'a> {
             let total_rate = failure_rate + chain.repair_rate(&state);
             self.add_time(&mut outage, &state, -libm::log(random.unit_open()) / total_rate);
             let probability = failure_rate / total_rate;
-            let biased = if probability > 0.0 { probability.max(FAILURE_BIAS) } else { 0.0 };
+            let is_biased = probability > 0.0 && outage.failures.len() < BIASED_FAILURES;
+            let biased = if is_biased { probability.max(FAILURE_BIAS) } else { probability };
             if random.unit_open() < biased {
                 outage.weight *= probability / biased;
                 self.add_failure(&mut outage, &mut state, random);
@@ -157,7 +162,9 @@ impl<'a> OutageSampler<'a> {
     fn add_failure(&self, outage: &mut Outage, state: &mut FaultState, random: &mut RandomStream) {
         let (total_rate, count) = (self.failure_rate(state), self.chain.working(state).count());
         let probability = |process: usize| self.chain.processes[process].failure_rate / total_rate;
-        let biased = |process: usize| f64::midpoint(probability(process), 1.0 / count as f64);
+        let even_share = if outage.failures.len() < BIASED_FAILURES { 0.5 } else { 0.0 };
+        let biased =
+            |process: usize| (1.0 - even_share) * probability(process) + even_share / count as f64;
         let choices: Vec<_> = self.chain.working(state).map(|it| (it, biased(it))).collect();
         let process = choose_weighted(&choices, random);
         outage.weight *= probability(process) / biased(process);

@@ -25,6 +25,7 @@ pub(super) fn to_json(year: &Year) -> Json {
         "availability": availability(downtime.map(|it| it.any)),
         "weighted_availability": availability(downtime.map(|it| it.weighted)),
         "downtime_s": number(downtime.map(|it| it.any)),
+        "downtime_margin_s": number(downtime.map(|it| it.margin)),
         "unexamined_s": number(downtime.map(|it| it.unexamined)),
         "offered": number(missed.map(|it| it.offered)),
         "missed": number(missed.map(|it| it.faxes)),

@@ -9,7 +9,7 @@
 //! Only a level that lasts counts. Levels that come and go within one instant are artefacts of the
 //! order in which events are handled.
 
-use crate::ids::JobId;
+use crate::ids::{JobId, Part};
 use crate::record::causes::Cause;
 use crate::record::events::{Annotation, AnnotationKind};
 use crate::record::service::{ServiceRecord, UNRECOVERED};
@@ -202,13 +202,12 @@ impl ServiceTracker<'_> {
         self.impairments += 1;
         let mean = self.undisturbed_integral / u128::from(self.undisturbed_time.as_nanos().max(1));
         let normal_backlog = self.previous_backlog.max(mean as u64);
-        let began = now;
-        self.disruption.get_or_insert(Disruption {
-            began,
-            normal_backlog,
-            repaired_at: None,
-            last_normal: now,
-        });
+        let fresh = Disruption { began: now, normal_backlog, repaired_at: None, last_normal: now };
+        let disruption = self.disruption.get_or_insert(fresh);
+        // The level before an earlier failure is outdated if the site has been coping with that one.
+        if self.previous_backlog <= disruption.normal_backlog {
+            disruption.normal_backlog = normal_backlog;
+        }
     }
 
     fn on_repair(&mut self, now: Time, serves_all: bool) {
@@ -328,9 +327,18 @@ impl<O: Observer> Simulation<'_, O> {
     /// Determines which traffic gets through from now on.
     pub(crate) fn update_service_state(&mut self) {
         let (scenario, upcoming) = (self.scenario, self.upcoming_reactions());
+        let mut hung_lines = Vec::new();
+        for part in self.outages.down() {
+            if let Part::Line(server) = *part
+                && !hung_lines.contains(part)
+            {
+                let count = self.sites[server.index()].lines.leading_hung_lines();
+                hung_lines.extend(std::iter::repeat_n(*part, count));
+            }
+        }
         let model = self.service.model.get_or_insert_with(|| Box::new(ServiceModel::new(scenario)));
         let states = upcoming.iter().map(|(at, reactions)| {
-            let served = model.served_with(self.outages.down(), reactions);
+            let served = model.served_with(self.outages.down(), &hung_lines, reactions);
             let state = ServiceState {
                 is_direction_down: served.map(|fraction| fraction == Some(0.0)),
                 is_down: is_service_down(served),

@@ -10,8 +10,9 @@ use std::cmp::Reverse;
 use super::calls::CallKind;
 use crate::engine::{KeyedStreams, RandomStreams};
 use crate::ids::{JobId, ServerId};
-use crate::scenario::{LoadBalancer, Routing, Scenario, dialled_number_index};
+use crate::scenario::{Routing, Scenario, dialled_number_index};
 use crate::simulation::Simulation;
+use crate::simulation::health_check::HealthCheck;
 use crate::simulation::observer::Observer;
 use crate::units::Time;
 
@@ -107,29 +108,12 @@ struct Member {
     weight: u32,
     /// Under weighted routing, how far the member is behind its share of the calls.
     credit: i64,
-    responds: bool,
-    /// The time at which the health check's verdict becomes `responds`.
-    verdict_due: Time,
-    /// The verdict until then.
-    earlier_verdict: bool,
+    health: HealthCheck,
 }
 
 impl Member {
     const fn new(weight: u32) -> Self {
-        Self { weight, credit: 0, responds: true, verdict_due: Time::ZERO, earlier_verdict: true }
-    }
-
-    fn passes_health_check(&self, now: Time) -> bool {
-        if now >= self.verdict_due { self.responds } else { self.earlier_verdict }
-    }
-
-    fn observe(&mut self, now: Time, responds: bool, spec: &LoadBalancer) {
-        if responds != self.responds {
-            self.earlier_verdict = self.passes_health_check(now);
-            self.responds = responds;
-            self.verdict_due =
-                now + if responds { spec.return_delay } else { spec.health_check_delay };
-        }
+        Self { weight, credit: 0, health: HealthCheck::PASSING }
     }
 }
 
@@ -204,7 +188,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             let servers = &self.scenario.load_balancers()[index].1.servers;
             for (position, (member, &server)) in state.members.iter().zip(servers).enumerate() {
                 let is_drained = self.sites[self.acting_server(server).index()].active_drains > 0;
-                if is_drained || !member.passes_health_check(at) {
+                if is_drained || !member.health.passes(at) {
                     excluded.push((index, position));
                 }
             }
@@ -215,7 +199,11 @@ impl<'s, O: Observer> Simulation<'s, O> {
     /// Returns the first time after `at` at which a health check's verdict is due.
     pub(crate) fn next_health_verdict_after(&self, at: Time) -> Option<Time> {
         let states = self.telephony.balancers.iter().flat_map(|it| &it.states);
-        states.flat_map(|it| &it.members).map(|it| it.verdict_due).filter(|&due| due > at).min()
+        states
+            .flat_map(|it| &it.members)
+            .map(|it| it.health.verdict_due)
+            .filter(|&due| due > at)
+            .min()
     }
 
     /// Shows all health checks the current state of their servers.
@@ -234,8 +222,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
             let site = &self.sites[self.acting_server(server).index()];
             let (responds, is_drained) = (site.is_responsive(), site.active_drains > 0);
             let member = &mut self.balancer_mut(index).members[position];
-            member.observe(now, responds, spec);
-            if member.passes_health_check(now) && !is_drained {
+            member.health.observe(now, responds, spec);
+            if member.health.passes(now) && !is_drained {
                 usable.push(position);
             }
         }

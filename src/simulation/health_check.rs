@@ -1,0 +1,32 @@
+//! A load balancer's health check of one server, whose verdict follows the server's state after a
+//! delay.
+
+use crate::scenario::LoadBalancer;
+use crate::units::Time;
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct HealthCheck {
+    responds: bool,
+    /// The time at which the verdict becomes `responds`.
+    pub(super) verdict_due: Time,
+    /// The verdict until then.
+    earlier_verdict: bool,
+}
+
+impl HealthCheck {
+    pub(super) const PASSING: Self =
+        Self { responds: true, verdict_due: Time::ZERO, earlier_verdict: true };
+
+    pub(super) fn passes(&self, now: Time) -> bool {
+        if now >= self.verdict_due { self.responds } else { self.earlier_verdict }
+    }
+
+    pub(super) fn observe(&mut self, now: Time, responds: bool, spec: &LoadBalancer) {
+        if responds != self.responds {
+            self.earlier_verdict = self.passes(now);
+            self.responds = responds;
+            self.verdict_due =
+                now + if responds { spec.return_delay } else { spec.health_check_delay };
+        }
+    }
+}
