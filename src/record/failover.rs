@@ -14,8 +14,9 @@ pub(crate) const DOMAIN_KIND: &str = "failure domain";
 /// The findings for all policies.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct FailoverFindings {
-    /// The time for which each part is down.
-    pub(crate) outage: Window,
+    /// The times at which each part is down, in separate runs. The first is the busy hour, or the
+    /// time that the user chose.
+    pub(crate) outages: Vec<Window>,
     /// The part of each run in which faxes are counted.
     pub(crate) measured: Window,
     /// The start of a run, as an offset from Monday 00:00.
@@ -146,6 +147,8 @@ impl HarmEstimates {
 /// The figures of one scenario, averaged over its runs.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Impact {
+    /// The outage that the figures describe. `targets` may come from other outage times.
+    pub(crate) outage: Window,
     pub(crate) faxes: HarmEstimates,
     /// The directions in which no fax gets through for the whole outage.
     pub(crate) stopped: Vec<Direction>,
@@ -153,6 +156,8 @@ pub(crate) struct Impact {
     pub(crate) service_stop: f64,
     /// The fraction of the traffic that cannot get through, averaged over the outage.
     pub(crate) cut_off: f64,
+    /// If service stops and resumes during the outage, the fraction that stays cut off.
+    pub(crate) cut_off_at_end: f64,
     pub(crate) peak_backlog: MeanEstimate,
     /// The seconds from the repair until the backlog is back to normal. `None` if any run ends
     /// before that, because a mean of the other runs would be too low.
@@ -179,6 +184,16 @@ impl Impact {
         worst_verdict(&mut self.targets.iter().filter(|it| it.applies).map(|it| it.verdict))
     }
 
+    /// Replaces the result of each target with that in `others`, if that one is worse.
+    pub(crate) fn include_targets(&mut self, others: Vec<TargetResult>) {
+        let rank = |it: &TargetResult| (!it.applies, severity_rank(it.verdict));
+        for (result, other) in self.targets.iter_mut().zip(others) {
+            if rank(&other) < rank(result) {
+                *result = other;
+            }
+        }
+    }
+
     /// Orders impacts from the mildest to the worst.
     pub(crate) fn compare(&self, other: &Self) -> std::cmp::Ordering {
         let key = |Self { faxes, service_stop, peak_backlog, .. }: &Self| {
@@ -195,9 +210,14 @@ pub(crate) fn is_above_zero(mean: &MeanEstimate) -> bool {
 }
 
 fn worst_verdict(verdicts: &mut dyn Iterator<Item = TargetVerdict>) -> Option<TargetVerdict> {
-    verdicts.min_by_key(|verdict| match verdict {
+    verdicts.min_by_key(|verdict| severity_rank(*verdict))
+}
+
+/// Returns 0 for the worst verdict.
+const fn severity_rank(verdict: TargetVerdict) -> u8 {
+    match verdict {
         TargetVerdict::No => 0,
         TargetVerdict::Undecided => 1,
         TargetVerdict::Yes => 2,
-    })
+    }
 }

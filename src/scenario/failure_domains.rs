@@ -40,14 +40,18 @@ impl Scenario {
     }
 
     /// Returns the indices of the faults that make up one fault together with the one at `index`.
-    /// Unless that is the fault of a failure domain, the range holds only `index`.
+    /// Unless parts fail together, as those of a failure domain do, the range holds only `index`.
     pub(crate) fn joint_faults(&self, index: usize) -> Range<usize> {
-        if self.failure_domains().is_empty() {
+        let fault = &self.faults[index];
+        let is_plain = |it: &Fault| {
+            !matches!(it.part, Part::Line(_) | Part::Hook(_)) && !it.hangs && it.slows_to.is_none()
+        };
+        if !is_plain(fault) {
             return index..index + 1;
         }
-        let fault = &self.faults[index];
         let is_joint = |other: &&Fault| {
-            other.name == fault.name && other.when == fault.when && other.active == fault.active
+            (&other.name, &other.when, other.active) == (&fault.name, &fault.when, fault.active)
+                && is_plain(other)
         };
         let before = self.faults[..index].iter().rev().take_while(is_joint).count();
         index - before..index + self.faults[index..].iter().take_while(is_joint).count()

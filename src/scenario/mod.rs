@@ -83,6 +83,7 @@ mod offered_load;
 mod overrides;
 mod page_files;
 mod parsers;
+pub(crate) mod peaks;
 mod peers;
 mod phone_numbers;
 mod policy_names;

@@ -125,6 +125,9 @@ impl NetworkGraph {
                 let name = &scenario.trunks[trunk.index()].name;
                 self.add_edge(node, &format!("trunk {position}"), name);
             }
+            for (position, standby) in scenario.standbys_for(index.into()).enumerate() {
+                self.add_edge(node, &format!("standby {position}"), scenario.server_name(standby));
+            }
             if scenario.neighbours.is_some() {
                 for (position, peer) in topology.peers_of(index.into()).into_iter().enumerate() {
                     self.add_edge(node, &format!("peer {position}"), scenario.server_name(peer));
@@ -198,7 +201,24 @@ fn is_distinct(kind: EntityKind, scenario: &Scenario) -> bool {
             // With two servers, each has one peer, and there is no order to follow.
             rules.assumptions().one_dispatcher || follows_order && scenario.servers.len() > 2
         }
+        // Among several paths, the order in the file decides.
+        EntityKind::Lan | EntityKind::Bridge => scenario.has_redundant_bridges(),
         _ => false,
+    }
+}
+
+impl Scenario {
+    /// Returns whether some LANs are joined by more than one path.
+    pub(crate) fn has_redundant_bridges(&self) -> bool {
+        let mut segments: Vec<_> = (0..self.lans.len()).collect();
+        self.bridges.iter().any(|bridge| {
+            let first = bridge.joins[0].id().index();
+            bridge.joins[1..].iter().any(|lan| {
+                let (kept, merged) = (segments[first], segments[lan.id().index()]);
+                segments.iter_mut().filter(|it| **it == merged).for_each(|it| *it = kept);
+                kept == merged
+            })
+        })
     }
 }
 

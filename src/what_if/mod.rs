@@ -17,6 +17,7 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use crate::experiment::capacity::incremental::{IncrementalPlanner, RunCache};
+use crate::experiment::capacity::situations::untested_peak_warning;
 use crate::record::capacity::{CapacityPlan, SizedTrunk};
 use crate::report::page::what_if::{SliderResult, WhatIfView, render_controls, render_outputs};
 use crate::report::{format, tables};
@@ -156,6 +157,9 @@ impl WhatIfSession {
         let (mut answer, is_final) = planner.answer();
         let trunk = site.resources[*slider].distinct_trunk(&loaded.scenario);
         answer.trunks.extend(trunk.map(|name| SizedTrunk { name: name.to_owned(), floor: 0 }));
+        if let Some(outage) = answer.situations[0].kind.outage() {
+            answer.caveats.extend(untested_peak_warning(outage, &loaded.scenario));
+        }
         let initial_choices: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
         // The baseline, shown for comparison, is the scenario with every control at its initial
         // value.

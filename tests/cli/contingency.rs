@@ -202,7 +202,7 @@ fn printed_options_reproduce_each_remedy() {
         "fax2: failover",
         "fax2: one more server, with failover",
         "fax: one more server, with failover",
-        "link: a second bridge",
+        "link: the policy hardened",
     ] {
         assert!(tried.iter().any(|it| it == expected), "{expected}: {tried:?}");
     }
@@ -273,6 +273,48 @@ fn only_symmetric_parts_are_tried_once() {
     let chain = THREE_SERVERS.replace("count = 3", "count = 3\nlan = 'net'")
         + "[lans.net]\ncount = 3\n[bridges.x]\njoins = ['net1', 'net2']\n[bridges.y]\njoins = ['net2', 'net3']";
     assert_eq!(identical_sets(&chain, ""), ["fax1 = fax3", "net1 = net3", "x = y"]);
+    // Only the first of two parallel bridges is used.
+    let parallel = chain + "\n[bridges.z]\njoins = ['net1', 'net2']";
+    assert_eq!(identical_sets(&parallel, ""), [""; 0]);
+    // Standbys are used in the order of the file.
+    let standbys = |order: [(&str, u32); 4]| {
+        let table = |(index, (primary, minutes))| {
+            format!(
+                "[servers.s{index}]\nstandby-for = '{primary}'\nswitchover-time = '{minutes} min'\n"
+            )
+        };
+        with(&order.into_iter().enumerate().map(table).collect::<String>())
+    };
+    assert_eq!(standbys([("fax1", 1), ("fax1", 9), ("fax2", 9), ("fax2", 1)]), [""; 0]);
+    let alike = standbys([("fax1", 1), ("fax1", 9), ("fax2", 1), ("fax2", 9)]);
+    assert_eq!(alike, ["fax1 = fax2", "s0 = s2", "s1 = s3"]);
+}
+
+#[test]
+fn standby_that_replaces_one_of_two_servers_leaves_the_other_cut_off() {
+    let scenario = THREE_SERVERS.replace("count = 3", "count = 2")
+        + "[servers.spare]\nstandby-for = 'fax'\nswitchover-time = '2 min'\n\
+           [failure-domains.rack]\nparts = ['fax']";
+    let text =
+        failover(&TestDir::new(&scenario), "--replications|2|--for|10 min|--part|rack").stdout;
+    assert!(text.contains("down for 2 min, then 50 % cut off"), "{text}");
+}
+
+#[test]
+fn parts_of_a_planned_outage_need_no_further_crews() {
+    let scenario = OUTBOUND.replace("length = \"7 h\"", "length = \"4 h\"\nrepair-crews = 1");
+    for (parts, domain) in [
+        ("fax.unit and sip", ""),
+        ("fax.unit and fax.line and sip", "[failure-domains.x]\nparts = ['lan']"),
+    ] {
+        let also = format!("{parts} down at 09:00 for 30 min");
+        let target = "outgoing.within(40 min) >= 95 %";
+        let arguments = ["--also", &also, "--target", target, "--replications", "10", "--json"];
+        let dir = TestDir::new(&format!("{scenario}{domain}"));
+        let plan = dir.run(["plan", "office.toml"].into_iter().chain(arguments)).json();
+        // If one repair waited for another, the first faxes would wait for an hour.
+        assert_eq!(plan["situations"][1]["verdict"], "met", "{parts}");
+    }
 }
 
 #[test]
@@ -414,6 +456,7 @@ fn invalid_requests_get_one_clear_error() {
         ("--at|08:10|--set|warm-up=30 min", "starts outside the run"),
         ("--for|0 s", "at least 1 s"),
         ("--for|60", "--for 60: "),
+        ("--at|9", "09:00"),
         ("--at|noon", "--at noon: "),
         ("--rules|hardend", "did you mean `hardened`?"),
         ("--target|lost == 0", "upper or lower limit"),

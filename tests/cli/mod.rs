@@ -29,6 +29,7 @@ mod mutants;
 mod new;
 mod output_folders;
 mod page_images;
+mod peaks;
 mod plan;
 mod plan_designs;
 mod policies;

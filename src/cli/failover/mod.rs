@@ -73,7 +73,8 @@ pub(super) struct Failover {
 /// The options that determine the results of single runs. A study's folder stores them.
 #[derive(Debug, Args, Serialize, Deserialize)]
 struct AnalysisOptions {
-    /// When the outage starts, such as 14:00, "Tue 09:30" or "90 min". Default: the start of the busy hour
+    /// When the outage starts, such as 14:00, "Tue 09:30" or "90 min". Default: the start of the busy hour, and of
+    /// any other peak of traffic
     #[arg(long, value_name = "TIME")]
     at: Option<String>,
     /// How long the outage lasts, such as "4 h". Default: 1 h
@@ -230,7 +231,16 @@ impl AnalysisOptions {
             policies.push(policy);
         }
         let parse_start = |text: &String| {
-            text.parse().map_err(|message: String| usage(format_args!("--at {text}: {message}")))
+            let message = match text.parse() {
+                Ok(moment) => return Ok(moment),
+                Err(_) if text.parse::<u32>().is_ok_and(|hour| hour < 24) => {
+                    format!(
+                        "write a time of day as {text:0>2}:00, or a time since the start as \"{text} h\""
+                    )
+                }
+                Err(message) => message,
+            };
+            Err(usage(format_args!("--at {text}: {message}")))
         };
         let parse_duration = |text: &String| match parse_span(text) {
             Ok(duration) if duration >= Span::from_secs(1) => Ok(duration),

@@ -11,7 +11,7 @@ use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{
     CapacityRequest, default_max_runs, plan_capacity_reporting, situations,
 };
-use crate::experiment::criteria::Targets;
+use crate::experiment::criteria::{Criteria, Period, Targets};
 use crate::record::capacity::{CapacityPlan, OutageSubject, SituationKind};
 use crate::report::origin::Command;
 use crate::report::page;
@@ -115,16 +115,18 @@ impl Plan {
     }
 
     /// Returns the baseline and the situations of `--also` and `--survive-server`, each with its
-    /// targets.
+    /// targets. Outages at other peaks come last, so that the rest keep their positions, and
+    /// are left out if no target covers their traffic.
     pub(super) fn situations(
         &self,
         loaded: &LoadedScenario,
         targets: &Targets,
     ) -> Result<Vec<(SituationKind, Targets)>, String> {
         let mut situations = vec![(SituationKind::Baseline, targets.clone())];
+        let mut at_other_peaks = Vec::new();
         for text in &self.also {
             let invalid = |message: String| format!("--also \"{text}\": {message}");
-            let (kind, target_texts) = situations::parse(text, loaded).map_err(invalid)?;
+            let (mut kinds, target_texts) = situations::parse(text, loaded).map_err(invalid)?;
             let claims: Vec<_> = target_texts
                 .into_iter()
                 .map(|target| parse_target(target, loaded))
@@ -134,13 +136,22 @@ impl Plan {
             } else {
                 Targets { claims, are_default: false }
             };
-            situations.push((kind, situation_targets));
+            at_other_peaks.extend(kinds.drain(1..).map(|kind| (kind, situation_targets.clone())));
+            situations.push((kinds.remove(0), situation_targets));
         }
         if let Some(duration) = self.survive_server {
             let (subject, scenario) = (OutageSubject::EachServer, &loaded.scenario);
             let outage = situations::schedule_outage(subject, None, duration, scenario)?;
-            situations.push((SituationKind::Outage(outage), targets.clone()));
+            let situation = |outage| (SituationKind::Outage(outage), targets.clone());
+            let others = situations::at_other_peaks(&outage, scenario);
+            at_other_peaks.extend(others.into_iter().map(situation));
+            situations.push(situation(outage));
         }
+        at_other_peaks.retain(|(kind, targets)| {
+            let period = kind.outage().map_or(Period::WholeRun, |it| Period::Outage(it.window));
+            !Criteria::new(&loaded.scenario, targets, period).checks.is_empty()
+        });
+        situations.extend(at_other_peaks);
         Ok(situations)
     }
 

@@ -59,7 +59,8 @@ pub(super) struct Plan {
     /// Another situation to check: "40 % more", "server down at 10:00 for 4 h", "provider down for 30 min" (a carrier
     /// outage), "2 servers down", named parts as in "fax1 and sip down", or changed scenario values such as
     /// remote.busy=0.2. Join several with "and". Its own targets can follow a colon: "server down:
-    /// outgoing.within(1 h) >= 95 %". An outage is evaluated over its duration and in its busy hour. Can be repeated
+    /// outgoing.within(1 h) >= 95 %". An outage is evaluated over its duration and in its busy hour. Without a time,
+    /// it is tried at each peak of traffic. Can be repeated
     #[arg(long, value_name = "SITUATION")]
     also: Vec<String>,
     /// Meet the targets even if one server fails in the busy hour (N+1 redundancy)

@@ -17,7 +17,7 @@ use crate::experiment::criteria::{Criteria, Period, Targets};
 use crate::experiment::design::{Design, variations};
 use crate::experiment::sizing::Search;
 use crate::record::capacity::{
-    Assessment, Bottleneck, BusyDaySizing, OutageSubject, SituationKind,
+    Assessment, Bottleneck, BusyDaySizing, OutageSpec, OutageSubject, SituationKind,
 };
 use crate::record::metrics::{canonical_name, offered_metric};
 use crate::record::sizing::{ServerOutage, Sizing, TargetVerdict};
@@ -121,12 +121,13 @@ impl Plan {
             )?,
         };
         let busy_day = self.search_busy_day(loaded, targets, axis, replications)?;
+        let caveats = self.caveats(scenario);
         screen::print(&if self.json {
             json::plan::render_search(
                 &sizing,
                 &self.assess(loaded, targets, axis, None, replications)?,
                 busy_day.as_ref(),
-                &scenario.caveats(),
+                &caveats,
             )
         } else {
             let reported_index = answer_index.unwrap_or(axis.values.len() - 1);
@@ -139,20 +140,24 @@ impl Plan {
             );
             let (warnings, notes) = self.explain(loaded, targets, axis, &search)?;
             let days = busy_day.map(|it| days::describe_search(&sizing, &it)).unwrap_or_default();
-            let caveats = scenario.caveats().into_iter().map(|it| verdict::warning(&it) + "\n");
+            let caveats = caveats.iter().map(|it| verdict::warning(it) + "\n");
             let warnings = days + &caveats.collect::<String>() + &warnings;
             sizing::text_with_notes(&sizing, &warnings, &(notes + &busy_calls_note))
         })?;
-        match (answer_index, largest_verdict) {
-            (Some(_), _) => Ok(()),
-            (None, TargetVerdict::No) => {
-                Err(Failure::new(Exit::CheckFailed, "the largest value does not meet the target"))
-            }
-            (None, _) => Err(Failure::new(
-                Exit::Undecided,
-                "it is inconclusive whether the largest value meets the target; increase --replications",
-            )),
-        }
+        if answer_index.is_some() { Ok(()) } else { Err(no_answer(largest_verdict)) }
+    }
+
+    /// Returns the outage of `--survive-server`, if that is given.
+    fn scheduled_outage(&self, scenario: &Scenario) -> Option<OutageSpec> {
+        let duration = self.survive_server?;
+        situations::schedule_outage(OutageSubject::EachServer, None, duration, scenario).ok()
+    }
+
+    /// Returns the scenario's caveats, and a warning if the outage leaves a peak untested.
+    fn caveats(&self, scenario: &Scenario) -> Vec<String> {
+        let outage = self.scheduled_outage(scenario);
+        let warning = outage.and_then(|it| situations::untested_peak_warning(&it, scenario));
+        scenario.caveats().into_iter().chain(warning).collect()
     }
 
     /// Repeats the search for a busy day, if the volume varies from day to day.
@@ -275,11 +280,8 @@ impl Plan {
         let name = self.file.display().to_string();
         let resource =
             SizedResource::from_axis(Source { name: &name, text: loaded.text() }, &self.set, axis);
-        let outage = self.survive_server.map(|duration| {
-            situations::schedule_outage(OutageSubject::EachServer, None, duration, &loaded.scenario)
-        });
-        let kinds = std::iter::once(SituationKind::Baseline)
-            .chain(outage.into_iter().flatten().map(SituationKind::Outage));
+        let outage = self.scheduled_outage(&loaded.scenario).map(SituationKind::Outage);
+        let kinds = std::iter::once(SituationKind::Baseline).chain(outage);
         let assess_kind = |kind: SituationKind| {
             let situation =
                 Situation::new(kind.clone(), scenario.clone(), targets, resource.clone())
@@ -331,6 +333,16 @@ impl Plan {
         }
         Ok(SearchStudy { design, cases })
     }
+}
+
+/// Returns the failure of a search without an answer, given the verdict on its largest value.
+fn no_answer(verdict: TargetVerdict) -> Failure {
+    if verdict == TargetVerdict::No {
+        return Failure::new(Exit::CheckFailed, "the largest value does not meet the target");
+    }
+    let message =
+        "it is inconclusive whether the largest value meets the target; increase --replications";
+    Failure::new(Exit::Undecided, message)
 }
 
 /// Formats the busy-signal rates at one candidate value. They supplement targets on blocked faxes,

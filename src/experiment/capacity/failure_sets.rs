@@ -108,7 +108,8 @@ pub(super) fn failure_sets(
             let needed = count + total - pool.len();
             let plural = if needed == 1 { "" } else { "s" };
             return Err(format!(
-                "{needed} {noun}{plural} cannot fail, because the scenario has {total}"
+                "{needed} {noun}{plural} cannot fail, because the scenario has {total}; add \
+                 {noun}s, or with --choose start the range higher"
             ));
         }
         let extended = sets.iter().flat_map(|set| {

@@ -31,6 +31,10 @@ pub(super) fn analytic_estimate(
         let source = sources.next().filter(|_| sources.next().is_none())?;
         return broadcast_estimate(scenario, source, resource, result);
     }
+    // Deferred faxes become due all at once, which no Erlang formula describes.
+    if sources.any(|traffic| traffic.send_at.is_some()) {
+        return None;
+    }
     let hour = busy_hour(scenario);
     let hour = Window { from: hour.begin, until: hour.end };
     let mut streams = Vec::new();

@@ -178,7 +178,8 @@ pub(crate) mod tests {
         };
         let mut situations = vec![(SituationKind::Baseline, targets.clone())];
         for text in extra_situations {
-            let (kind, own_targets) = situations::parse(text, &loaded).unwrap();
+            let (mut kinds, own_targets) = situations::parse(text, &loaded).unwrap();
+            let kind = kinds.remove(0);
             situations.push((
                 kind,
                 if own_targets.is_empty() {

@@ -104,7 +104,8 @@ impl CapacityRequest {
         });
         let busiest_hour = busy_hour(baseline);
         let active = || baseline.traffic.iter().filter(|it| it.active);
-        let has_fixed_times = |it: &Traffic| matches!(it.arrivals, Arrivals::At { .. });
+        let has_fixed_times =
+            |it: &Traffic| matches!(it.arrivals, Arrivals::At { .. }) || it.send_at.is_some();
         // The load has a peak if the busy hour is more than 5 % above the mean.
         let has_peak = busiest_hour.ratio > 1.05 && !active().any(has_fixed_times);
         let trunks = match &self.resource {

@@ -4,6 +4,7 @@
 use super::failure_sets::{failure_sets, select_parts};
 use crate::experiment::busy_hour::busy_hour;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
+use crate::record::window::Window;
 use crate::scenario::limits::MAX_LOAD;
 use crate::scenario::{Arrivals, Fault, FaultSchedule, LoadedScenario, Part, Scenario, Traffic};
 use crate::units::{Span, Time};
@@ -14,18 +15,19 @@ pub(super) const UNKNOWN: &str = "unknown situation; use a form such as \"40 % m
     \"remote.busy=0.2\", or join several with \"and\"";
 
 /// Parses `SITUATION` or `SITUATION: TARGET, TARGET`, where a target is a service target such as
-/// `calls.busy <= 2 %`. Returns the situation and the texts of its own targets, if it has any.
+/// `calls.busy <= 2 %`. Returns the situation, followed by its copies for [other
+/// peaks](at_other_peaks), and the texts of its own targets, if it has any.
 pub(crate) fn parse<'t>(
     text: &'t str,
     baseline: &LoadedScenario,
-) -> Result<(SituationKind, Vec<&'t str>), String> {
+) -> Result<(Vec<SituationKind>, Vec<&'t str>), String> {
     let (description, targets) = text.split_once(": ").unwrap_or((text, ""));
     let targets = targets.split(", ").map(str::trim).filter(|target| !target.is_empty());
-    Ok((parse_kind(description.trim(), baseline)?, targets.collect()))
+    Ok((parse_kinds(description.trim(), baseline)?, targets.collect()))
 }
 
 /// Parses a situation without its targets: one change, or several that are joined by "and".
-fn parse_kind(description: &str, baseline: &LoadedScenario) -> Result<SituationKind, String> {
+fn parse_kinds(description: &str, baseline: &LoadedScenario) -> Result<Vec<SituationKind>, String> {
     let (mut overrides, mut factor, mut outage_clauses) = (Vec::new(), None, Vec::new());
     for clause in description.split(" and ").map(str::trim) {
         if clause.contains('=') {
@@ -36,22 +38,25 @@ fn parse_kind(description: &str, baseline: &LoadedScenario) -> Result<SituationK
             return Err("the volume changes twice; give one percentage".to_owned());
         }
     }
+    let combine = |outage: Option<OutageSpec>| {
+        let changes = [
+            (!overrides.is_empty()).then(|| SituationKind::Overrides(overrides.clone())),
+            factor.map(SituationKind::HigherLoad),
+            outage.map(SituationKind::Outage),
+        ];
+        let mut changes: Vec<_> = changes.into_iter().flatten().collect();
+        if changes.len() == 1 { changes.remove(0) } else { SituationKind::Combined(changes) }
+    };
     // Overrides may add servers or move the busy hour, so they apply before the outage is read.
-    let outage = match (&outage_clauses[..], &overrides[..]) {
-        ([], _) => None,
-        (clauses, []) => Some(parse_outage(clauses, baseline)?),
+    let outages = match (&outage_clauses[..], &overrides[..]) {
+        ([], _) => return Ok(vec![combine(None)]),
+        (clauses, []) => parse_outage(clauses, baseline)?,
         (clauses, overrides) => {
             let changed = baseline.with_overrides(overrides).map_err(|it| it.to_string())?;
-            Some(parse_outage(clauses, &changed)?)
+            parse_outage(clauses, &changed)?
         }
     };
-    let changes = [
-        (!overrides.is_empty()).then_some(SituationKind::Overrides(overrides)),
-        factor.map(SituationKind::HigherLoad),
-        outage.map(SituationKind::Outage),
-    ];
-    let mut changes: Vec<_> = changes.into_iter().flatten().collect();
-    Ok(if changes.len() == 1 { changes.remove(0) } else { SituationKind::Combined(changes) })
+    Ok(outages.into_iter().map(Some).map(combine).collect())
 }
 
 /// Parses "40 % more" or "20 % fewer faxes" into a multiple of the volume.
@@ -70,8 +75,8 @@ fn parse_load_factor(clause: &str) -> Option<f64> {
 }
 
 /// Parses the clauses of an outage, such as "fax1, fax2" and "sip down at 10:00". The last one must
-/// contain "down".
-fn parse_outage(clauses: &[&str], loaded: &LoadedScenario) -> Result<OutageSpec, String> {
+/// contain "down". An outage without a time is followed by its copies for other peaks.
+fn parse_outage(clauses: &[&str], loaded: &LoadedScenario) -> Result<Vec<OutageSpec>, String> {
     let (mut subjects, mut timing, mut is_complete) = (Vec::new(), None, false);
     for clause in clauses {
         let words: Vec<_> = clause.split_whitespace().collect();
@@ -94,7 +99,9 @@ fn parse_outage(clauses: &[&str], loaded: &LoadedScenario) -> Result<OutageSpec,
         return Err(UNKNOWN.to_owned());
     }
     let (at, duration) = timing.unwrap_or_default();
-    schedule_outage(select_parts(&subjects, loaded)?, at, duration, &loaded.scenario)
+    let outage = schedule_outage(select_parts(&subjects, loaded)?, at, duration, &loaded.scenario)?;
+    let others = if at.is_none() { at_other_peaks(&outage, &loaded.scenario) } else { Vec::new() };
+    Ok([vec![outage], others].concat())
 }
 
 /// Parses the words of "at 10:00 for 4 h" into the time of day and the duration. Either may be
@@ -166,6 +173,27 @@ pub(crate) fn schedule_outage(
     Ok(OutageSpec { part: outage_target, at: from, duration, window })
 }
 
+/// Returns copies of `outage` for the peaks of traffic that it does not test.
+pub(crate) fn at_other_peaks(outage: &OutageSpec, scenario: &Scenario) -> Vec<OutageSpec> {
+    const QUARTER_HOUR: Span = Span::from_secs(900);
+    let windows = scenario.outages_at_other_peaks(outage.window, &|peak| {
+        // Targets cover the faxes that are offered during the outage, so it must not miss a burst.
+        let delay = if peak.is_burst { Span::ZERO } else { QUARTER_HOUR };
+        scenario.outage_window(peak.from + delay, outage.duration)
+    });
+    let copy = |window: Window| OutageSpec { at: window.from, window, ..outage.clone() };
+    windows.into_iter().map(copy).collect()
+}
+
+/// Returns a warning for an answer that covers only `outage`, if that leaves a peak untested.
+pub(crate) fn untested_peak_warning(outage: &OutageSpec, scenario: &Scenario) -> Option<String> {
+    let peak = scenario.start.after(at_other_peaks(outage, scenario).first()?.at);
+    Some(format!(
+        "This outage misses the traffic around {peak}, so a failure then may need more. \
+         `faxsim plan --also \"server down\"` tries each peak."
+    ))
+}
+
 /// One scenario of a situation. For example, "server down" has one case for each server.
 #[derive(Clone, Debug)]
 pub(super) struct Case {
@@ -207,9 +235,14 @@ pub(super) fn expand_cases(
     }
     let case_with_failed = |failed: Vec<Part>| {
         let mut scenario = scenario.clone();
-        // Faults of the same name are one failure, which one crew repairs.
+        // Consecutive faults of the same name are one failure, which one crew repairs. Lines fail
+        // one by one, so they come last, and get crews of their own.
+        let (lines, others): (Vec<Part>, Vec<Part>) =
+            failed.iter().partition(|it| matches!(it, Part::Line(_) | Part::Hook(_)));
+        let more_crews = lines.len() - usize::from(others.is_empty());
+        scenario.repair_crews = scenario.repair_crews.map(|crews| crews + more_crews as u32);
         let name = format!("{} stops", failed[0].owner(&scenario));
-        scenario.faults.extend(failed.iter().map(|&part| Fault {
+        scenario.faults.extend(others.into_iter().chain(lines).map(|part| Fault {
             name: name.clone(),
             part,
             active: true,

@@ -1,8 +1,10 @@
 //! Turns the user's request into a numbered list of cases. A case is the scenario with some `--set`
-//! options, so the options that reports print are the ones that were simulated. The numbering does
-//! not depend on any result, which lets shards and resumed studies share their runs.
+//! options, measured for one outage time, so the options that reports print are the ones that were
+//! simulated. The numbering does not depend on any result, which lets shards and resumed studies
+//! share their runs.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::OnceLock;
 
 use super::failures::{self, Failure};
@@ -39,8 +41,8 @@ pub(crate) struct FailoverRequest<'a> {
 #[derive(Debug)]
 pub(crate) struct FailoverDesign<'a> {
     source: Source<'a>,
-    pub(super) outage: Window,
-    pub(super) measurement: Measurement,
+    /// One for each outage time, starting with the busy hour.
+    pub(super) measurements: Vec<Measurement>,
     pub(super) failures: Vec<Failure>,
     /// Whether the user chose the parts.
     pub(super) has_chosen_parts: bool,
@@ -52,44 +54,60 @@ pub(crate) struct FailoverDesign<'a> {
     pub(super) failure_case_count: usize,
 }
 
-/// The indices of one policy's cases.
+/// The indices of the cases of one design and failure, one for each outage time.
+pub(super) type Cases = Vec<usize>;
+
+/// One policy's cases.
 #[derive(Debug)]
 pub(super) struct PolicyCases {
     pub(super) policy: &'static str,
-    pub(super) baseline: usize,
-    /// Pairs of the index of a failure and of its case.
-    pub(super) failures: Vec<(usize, usize)>,
+    pub(super) baseline: Cases,
+    /// Pairs of the index of a failure and its cases.
+    pub(super) failures: Vec<(usize, Cases)>,
 }
 
-/// A remedy and the indices of its cases, without and with the failure.
+/// A remedy and its cases, without and with the failure.
 #[derive(Debug)]
 pub(super) struct RemedyCases {
     pub(super) remedy: Remedy,
-    pub(super) baseline: usize,
-    pub(super) failed: usize,
+    pub(super) baseline: Cases,
+    pub(super) failed: Cases,
+}
+
+impl RemedyCases {
+    pub(super) fn cases(&self) -> impl Iterator<Item = usize> {
+        self.baseline.iter().chain(&self.failed).copied()
+    }
 }
 
 #[derive(Debug)]
 struct Case {
     set: Vec<String>,
+    /// The index of the outage time.
+    time: usize,
     /// Parsed when first needed. `None` if the options give no valid scenario.
     scenario: OnceLock<Option<Scenario>>,
 }
 
-/// Numbers distinct lists of options.
-#[derive(Default)]
-struct CaseList {
+/// Numbers distinct cases.
+struct CaseList<'a> {
+    scenario: &'a Scenario,
+    outages: &'a [Window],
     cases: Vec<Case>,
-    indices: BTreeMap<Vec<String>, usize>,
+    indices: BTreeMap<(usize, Vec<String>), usize>,
 }
 
-impl CaseList {
-    fn index_of(&mut self, options: &[&[String]]) -> usize {
-        let set = options.concat();
-        *self.indices.entry(set.clone()).or_insert_with(|| {
-            self.cases.push(Case { set, scenario: OnceLock::new() });
-            self.cases.len() - 1
-        })
+impl CaseList<'_> {
+    /// Returns the cases in which `parts` fail in the design that `options` give.
+    fn cases_of(&mut self, options: [&[String]; 2], parts: &[String]) -> Cases {
+        let case = |(time, &outage): (usize, &Window)| {
+            let set = [options.concat(), fault_options(self.scenario, outage, parts)].concat();
+            *self.indices.entry((time, set.clone())).or_insert_with(|| {
+                self.cases.push(Case { set, time, scenario: OnceLock::new() });
+                self.cases.len() - 1
+            })
+        };
+        self.outages.iter().enumerate().map(case).collect()
     }
 }
 
@@ -97,8 +115,8 @@ impl<'a> FailoverDesign<'a> {
     /// Plans the analysis of `scenario`, which is the request's source with its `--set` options.
     /// The error is a message for the user.
     pub(crate) fn new(request: &FailoverRequest<'a>, scenario: &Scenario) -> Result<Self, String> {
-        let outage = outage::schedule(scenario, request.at, request.duration)?;
-        let faults = |names: &[String]| fault_options(scenario, outage, names);
+        let outages = outage::schedule(scenario, request.at, request.duration)?;
+        let faults = |names: &[String]| fault_options(scenario, outages[0], names);
         let load = |options: &[&[String]]| parse(request.source, options.concat());
         let mut common = request.set.to_vec();
         let sets_length =
@@ -108,7 +126,7 @@ impl<'a> FailoverDesign<'a> {
             let is_valid = |option: &String| {
                 load(&[request.set, std::slice::from_ref(option), &faults(&[])]).is_ok()
             };
-            common.extend(outage::shortening_option(scenario, outage).filter(is_valid));
+            common.extend(outage::shortening_option(scenario, &outages).filter(is_valid));
         }
         let mut policy_options: Vec<_> = (request.policies.iter())
             .map(|policy| vec![format!("rules={}", display_policy_name(policy))])
@@ -121,10 +139,11 @@ impl<'a> FailoverDesign<'a> {
         let failures = list_failures(request, &baselines, &|name| {
             load(&[&common, &faults(&[name.to_owned()])])
         })?;
-        let mut list = CaseList::default();
+        let mut list =
+            CaseList { scenario, outages: &outages, cases: Vec::new(), indices: BTreeMap::new() };
         let mut policies = Vec::new();
         for (policy, LoadedScenario { scenario, .. }) in policy_options.iter().zip(&baselines) {
-            let mut case = |names: &[String]| list.index_of(&[&common, policy, &faults(names)]);
+            let mut case = |names: &[String]| list.cases_of([&common, policy], names);
             let baseline = case(&[]);
             let applicable = failures.iter().enumerate().filter(|(_, it)| it.applies_to(scenario));
             let failures = applicable.map(|(index, it)| (index, case(&it.names))).collect();
@@ -135,8 +154,8 @@ impl<'a> FailoverDesign<'a> {
             if !remedy.set.iter().any(|option| option.starts_with("rules=")) {
                 remedy.set.splice(0..0, policy_options[0].iter().cloned());
             }
-            let [baseline, failed] = [&[][..], &failure.names]
-                .map(|names| list.index_of(&[&common, &remedy.set, &faults(names)]));
+            let [baseline, failed] =
+                [&[][..], &failure.names].map(|names| list.cases_of([&common, &remedy.set], names));
             RemedyCases { remedy, baseline, failed }
         };
         let remedies = failures.iter().map(|failure| {
@@ -144,10 +163,11 @@ impl<'a> FailoverDesign<'a> {
             proposed.map(|remedy| remedy_cases(failure, remedy)).collect()
         });
         let remedies = remedies.collect();
+        let measurement =
+            |&outage| Measurement::new(&baselines[0].scenario, &request.targets, outage);
         Ok(Self {
             source: request.source,
-            outage,
-            measurement: Measurement::new(&baselines[0].scenario, &request.targets, outage),
+            measurements: outages.iter().map(measurement).collect(),
             failures,
             has_chosen_parts: !request.parts.is_empty(),
             policies,
@@ -164,23 +184,39 @@ impl<'a> FailoverDesign<'a> {
 
     /// Returns the scenario of `case`, or `None` if its remedy conflicts with another key.
     pub(super) fn scenario(&self, case: usize) -> Option<&Scenario> {
-        let Case { set, scenario } = &self.cases[case];
+        let Case { set, scenario, .. } = &self.cases[case];
         scenario.get_or_init(|| parse(self.source, set.clone()).ok().map(|it| it.scenario)).as_ref()
     }
 
     /// Returns the scenario under the first policy, without a failure.
     pub(crate) fn baseline(&self) -> &Scenario {
-        self.scenario(self.policies[0].baseline).expect("the baseline was validated")
+        self.scenario(self.policies[0].baseline[0]).expect("the baseline was validated")
     }
 
-    /// Runs one replication of `case`. Returns `None` if `should_continue` cancels it.
+    pub(super) fn measurement(&self, case: usize) -> &Measurement {
+        &self.measurements[self.cases[case].time]
+    }
+
+    /// Returns the columns of a stored run that hold the values of `case`. Each outage time has its
+    /// own.
+    pub(super) fn columns(&self, case: usize) -> Range<usize> {
+        let earlier = &self.measurements[..self.cases[case].time];
+        let start = earlier.iter().map(Measurement::value_count).sum();
+        start..start + self.measurement(case).value_count()
+    }
+
+    /// Runs one replication of `case`, and returns a value for each metric of [`Self::study_plan`].
+    /// Returns `None` if `should_continue` cancels the run.
     pub(crate) fn run(
         &self,
         (case, replication): (usize, u32),
         should_continue: &mut dyn FnMut() -> bool,
     ) -> Option<RunValues> {
         let scenario = self.scenario(case).expect("only valid cases are run");
-        self.measurement.run(scenario, replication, should_continue)
+        let values = self.measurement(case).run(scenario, replication, should_continue)?;
+        let mut row = vec![None; self.measurements.iter().map(Measurement::value_count).sum()];
+        row[self.columns(case)].copy_from_slice(&values);
+        Some(row)
     }
 
     /// Describes the cases as the variations of a study, so that a journal can store their runs.
@@ -190,11 +226,15 @@ impl<'a> FailoverDesign<'a> {
             set: case.set.clone(),
         };
         let metric = |name| StudyMetric { name, unit: "1", better: None, exact: None };
+        let names = self.measurements.iter().enumerate().flat_map(|(time, measurement)| {
+            let prefix = if time == 0 { String::new() } else { format!("outage{}:", time + 1) };
+            measurement.names().into_iter().map(move |name| format!("{prefix}{name}"))
+        });
         StudyPlan {
             variations: (1..).zip(&self.cases).map(variation).collect(),
             rules: vec![self.policies[0].policy.to_owned()],
             baseline: 0,
-            metrics: self.measurement.names().into_iter().map(metric).collect(),
+            metrics: names.map(metric).collect(),
             batches: 1,
         }
     }

@@ -33,7 +33,7 @@ const WHOLE_OUTAGE: f64 = 1.0 - 1e-9;
 #[derive(Debug)]
 pub(super) struct Measurement {
     pub(super) criteria: Criteria,
-    outage: Window,
+    pub(super) outage: Window,
     /// The indices of the probes for outgoing, incoming and any traffic.
     downtime_probes: [usize; 3],
     availability_probe: usize,
@@ -58,6 +58,10 @@ impl Measurement {
             backlog_probe,
             recovery_probe,
         }
+    }
+
+    pub(super) fn value_count(&self) -> usize {
+        self.criteria.probes.len() + HarmEstimates::NAMES.len() + BACKLOG_INTERVALS
     }
 
     /// Returns the name of each value.
@@ -124,10 +128,12 @@ impl Measurement {
         let uncleared_runs = column(self.recovery_probe).filter(|it| is_unrecovered(*it)).count();
         let first_interval = first_count + HarmEstimates::NAMES.len();
         Impact {
+            outage: self.outage,
             faxes: HarmEstimates { missed, late, lost, duplicated, unfinished },
             stopped,
             service_stop: downtimes[2],
             cut_off: runs[0][self.availability_probe].map_or(0.0, |available| 1.0 - available),
+            cut_off_at_end: 0.0,
             peak_backlog: estimate(&mut column(self.backlog_probe)),
             recovery: (uncleared_runs == 0).then(|| estimate(&mut column(self.recovery_probe))),
             uncleared_runs: uncleared_runs as u32,

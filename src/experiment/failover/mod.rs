@@ -14,16 +14,18 @@ mod remedies;
 
 use std::collections::BTreeMap;
 
+use self::design::{Cases, PolicyCases, RemedyCases};
 pub(crate) use self::design::{FailoverDesign, FailoverRequest};
-use self::design::{PolicyCases, RemedyCases};
 pub(crate) use self::measurement::RunValues;
 use super::sampling::SequentialTest;
 use crate::ordering::StableSort as _;
+use crate::record::capacity::TargetResult;
 use crate::record::failover::{
     FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding,
 };
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Part;
+use crate::simulation::ServiceModel;
 
 /// The number of runs of each case, unless the user chooses it.
 pub(crate) const DEFAULT_REPLICATIONS: u32 = 20;
@@ -31,6 +33,9 @@ pub(crate) const DEFAULT_REPLICATIONS: u32 = 20;
 const MAX_REPLICATIONS: u32 = 200;
 /// The number of failures for which remedies are simulated.
 const REMEDIED_FAILURES: usize = 3;
+
+const NO_REROUTING: &str = "faxsim does not reroute around a failed bridge or LAN, so redundant \
+    bridges give no protection here. With spanning tree or dynamic routing, real ones do.";
 
 /// Returns the values of runs, each given as a case and a replication number, in the same order.
 /// The text says what they are for.
@@ -51,23 +56,26 @@ pub(crate) fn analyse<E>(
     source: RunSource<'_, E>,
 ) -> Result<FailoverFindings, E> {
     let count = replications.unwrap_or(DEFAULT_REPLICATIONS);
-    let mut analysis = Analysis { design, replications: count, source, runs: BTreeMap::new() };
+    let (runs, settled) = (BTreeMap::new(), BTreeMap::new());
+    let mut analysis = Analysis { design, replications: count, source, runs, settled };
     analysis.fetch("failures", &failure_runs(design, count))?;
     let scenario = design.baseline();
     let mut findings = FailoverFindings {
-        outage: design.outage,
+        outages: design.measurements.iter().map(|it| it.outage).collect(),
         measured: scenario.measured_window(),
         start: scenario.start.since_monday(),
         late_after: scenario.late_after,
         has_chosen_parts: design.has_chosen_parts,
         replications: count,
         runs: 0,
-        policies: design.policies.iter().map(|cases| analysis.policy_findings(cases)).collect(),
+        policies: analysis.findings_by_policy(),
         caveats: scenario.caveats(),
         year: None,
     };
+    findings.caveats.extend(scenario.has_redundant_bridges().then(|| NO_REROUTING.to_owned()));
     if replications.is_none() && findings.verdict() == Some(TargetVerdict::Undecided) {
-        analysis.settle_targets(&mut findings.policies)?;
+        analysis.settle_targets()?;
+        findings.policies = analysis.findings_by_policy();
     }
     analysis.add_remedies(&mut findings.policies[0].failures)?;
     for policy in &mut findings.policies {
@@ -84,6 +92,8 @@ struct Analysis<'a, 's, E> {
     source: RunSource<'s, E>,
     /// The runs of each case so far, by replication.
     runs: BTreeMap<usize, Vec<RunValues>>,
+    /// The targets of the cases that got further runs.
+    settled: BTreeMap<usize, Vec<TargetResult>>,
 }
 
 impl<E> Analysis<'_, '_, E> {
@@ -94,63 +104,89 @@ impl<E> Analysis<'_, '_, E> {
         };
         let missing: Vec<_> = wanted.iter().copied().filter(is_missing).collect();
         for (&(case, _), run) in missing.iter().zip((self.source)(purpose, &missing)?) {
-            self.runs.entry(case).or_default().push(run);
+            self.runs.entry(case).or_default().push(run[self.design.columns(case)].to_vec());
         }
         Ok(())
     }
 
-    fn impact(&self, case: usize, baseline: Option<usize>) -> Impact {
+    fn impact_of_case(&self, case: usize, baseline: Option<usize>) -> Impact {
         let runs = |case: usize| &self.runs[&case][..self.replications as usize];
-        self.design.measurement.summarise(runs(case), baseline.map(runs))
+        let mut impact = self.design.measurement(case).summarise(runs(case), baseline.map(runs));
+        if let Some(targets) = self.settled.get(&case) {
+            impact.targets.clone_from(targets);
+        }
+        if impact.service_stop > 0.0 && !impact.stops_service() {
+            let scenario = self.design.scenario(case).expect("only valid cases are run");
+            let age = impact.outage.length();
+            let down: Vec<_> = scenario.faults.iter().map(|fault| (fault.part, age)).collect();
+            let model = ServiceModel::new(scenario);
+            impact.cut_off_at_end = model.cut_off(model.served_after(&down, &[]));
+        }
+        impact
+    }
+
+    /// Returns the case with the worst of the outage times, and its impact. Each target has its
+    /// worst result at any of the times.
+    fn worst_impact(&self, cases: &Cases, baseline: Option<&Cases>) -> (usize, Impact) {
+        let impacts = cases.iter().enumerate().map(|(time, &case)| {
+            (case, self.impact_of_case(case, baseline.map(|baseline| baseline[time])))
+        });
+        let worse_of = |a: (usize, Impact), b: (usize, Impact)| {
+            let (mut worse, milder) = if b.1.compare(&a.1).is_gt() { (b, a) } else { (a, b) };
+            worse.1.include_targets(milder.1.targets);
+            worse
+        };
+        impacts.reduce(worse_of).expect("there is an outage time")
+    }
+
+    fn findings_by_policy(&self) -> Vec<PolicyFindings> {
+        self.design.policies.iter().map(|cases| self.policy_findings(cases)).collect()
     }
 
     fn policy_findings(&self, cases: &PolicyCases) -> PolicyFindings {
-        let finding = |&(index, case): &(usize, usize)| {
-            let failure = &self.design.failures[index];
+        let finding = |(index, failed): &(usize, Cases)| {
+            let failure = &self.design.failures[*index];
+            let (case, impact) = self.worst_impact(failed, Some(&cases.baseline));
             FailureFinding {
                 parts: failure.names.clone(),
                 kind: failure.kind,
                 loses_data: failure.parts.iter().any(|part| matches!(part, Part::Storage(_))),
                 identical: failure.identical.clone(),
-                impact: self.impact(case, Some(cases.baseline)),
+                impact,
                 replay: self.design.options(case).to_vec(),
                 remedies: None,
             }
         };
         PolicyFindings {
             policy: cases.policy,
-            baseline: self.impact(cases.baseline, None),
+            baseline: self.worst_impact(&cases.baseline, None).1,
             failures: cases.failures.iter().map(finding).collect(),
         }
     }
 
     /// Adds runs to the cases with an inconclusive target, until one misses a target.
-    fn settle_targets(&mut self, policies: &mut [PolicyFindings]) -> Result<(), E> {
+    fn settle_targets(&mut self) -> Result<(), E> {
         let design = self.design;
-        let measurement = &design.measurement;
-        let search = measurement.search(MAX_REPLICATIONS);
-        for (cases, policy) in design.policies.iter().zip(policies) {
-            let failures = cases.failures.iter().zip(&mut policy.failures);
-            let failures = failures.map(|(&(_, case), failure)| (case, &mut failure.impact));
-            for (case, impact) in failures.chain([(cases.baseline, &mut policy.baseline)]) {
-                if impact.verdict() != Some(TargetVerdict::Undecided) {
-                    continue;
-                }
-                let mut test = SequentialTest::new(&measurement.criteria, 1);
-                let mut sampler = |requested: &[(usize, u32)]| {
-                    let wanted: Vec<_> = requested.iter().map(|it| (case, it.1)).collect();
-                    self.fetch("inconclusive targets", &wanted)?;
-                    Ok(wanted
-                        .iter()
-                        .map(|it| self.runs[&case][it.1 as usize - 1].clone())
-                        .collect())
-                };
-                test.extend(&[0], DEFAULT_REPLICATIONS, &mut sampler)?;
-                let verdict = test.decide(&search, &mut sampler)?;
-                impact.targets = measurement.target_results(&test, &search);
-                if verdict == TargetVerdict::No {
-                    return Ok(());
-                }
+        let cases = design.policies.iter().flat_map(|policy| {
+            policy.failures.iter().flat_map(|(_, cases)| cases).chain(&policy.baseline)
+        });
+        for &case in cases {
+            if self.impact_of_case(case, None).verdict() != Some(TargetVerdict::Undecided) {
+                continue;
+            }
+            let measurement = design.measurement(case);
+            let search = measurement.search(MAX_REPLICATIONS);
+            let mut test = SequentialTest::new(&measurement.criteria, 1);
+            let mut sampler = |requested: &[(usize, u32)]| {
+                let wanted: Vec<_> = requested.iter().map(|it| (case, it.1)).collect();
+                self.fetch("inconclusive targets", &wanted)?;
+                Ok(wanted.iter().map(|it| self.runs[&case][it.1 as usize - 1].clone()).collect())
+            };
+            test.extend(&[0], DEFAULT_REPLICATIONS, &mut sampler)?;
+            let verdict = test.decide(&search, &mut sampler)?;
+            self.settled.insert(case, measurement.target_results(&test, &search));
+            if verdict == TargetVerdict::No {
+                break;
             }
         }
         Ok(())
@@ -177,12 +213,11 @@ impl<E> Analysis<'_, '_, E> {
         }
         let remedies_for = |index: usize| {
             let proposed = design.remedies[design.policies[0].failures[index].0].iter();
-            proposed.filter(|it| {
-                [it.baseline, it.failed].map(|case| design.scenario(case).is_some()) == [true; 2]
-            })
+            let proposed = proposed.filter(|it| it.remedy.is_simulated);
+            proposed.filter(|it| it.cases().all(|case| design.scenario(case).is_some()))
         };
         let all_remedies = worst.iter().flat_map(|&index| remedies_for(index));
-        let mut cases: Vec<_> = all_remedies.flat_map(|it| [it.baseline, it.failed]).collect();
+        let mut cases: Vec<_> = all_remedies.flat_map(RemedyCases::cases).collect();
         cases.sort_unstable();
         cases.dedup();
         let of_replication = |number| cases.iter().map(move |&case| (case, number));
@@ -192,8 +227,8 @@ impl<E> Analysis<'_, '_, E> {
             let finding = |RemedyCases { remedy, baseline, failed }: &RemedyCases| RemedyFinding {
                 description: remedy.description.clone(),
                 set: remedy.set.clone(),
-                impact: self.impact(*failed, Some(*baseline)),
-                missed_without_failure: self.impact(*baseline, None).faxes.missed,
+                impact: self.worst_impact(failed, Some(baseline)).1,
+                missed_without_failure: self.impact_of_case(baseline[0], None).faxes.missed,
             };
             let mut remedies: Vec<_> = remedies_for(index).map(finding).collect();
             // A remedy that makes ordinary days worse must not rank first.

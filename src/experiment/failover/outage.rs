@@ -4,6 +4,7 @@ use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::busy_hour::busy_periods;
 use crate::scenario::calendar::{DAY, Moment};
+use crate::scenario::peaks::Peak;
 use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
@@ -12,9 +13,25 @@ const QUARTER_HOUR: Span = Span::from_secs(900);
 /// A long run is cut off this long after the repair. Later days would only add cost and noise.
 const MAX_AFTERMATH: Span = Span::from_secs(2 * 86_400);
 
+/// Returns the outages to try: the one that starts `at`, or else one in the busy hour and one at
+/// each other peak of traffic.
+pub(super) fn schedule(
+    scenario: &Scenario,
+    at: Option<Moment>,
+    duration: Option<Span>,
+) -> Result<Vec<Window>, String> {
+    let first = first_outage(scenario, at, duration)?;
+    let mut outages = vec![first];
+    if at.is_none() {
+        let outage_at = |peak: Peak| scenario.outage_window(peak.from, Some(first.length()));
+        outages.extend(scenario.outages_at_other_peaks(first, &outage_at));
+    }
+    Ok(outages)
+}
+
 /// Returns the outage that starts `at` and lasts for `duration`. The defaults are the start of the
 /// busy hour, and one hour or else the rest of a shorter run.
-pub(super) fn schedule(
+fn first_outage(
     scenario: &Scenario,
     at: Option<Moment>,
     duration: Option<Span>,
@@ -52,16 +69,20 @@ pub(super) fn schedule(
 
 /// Returns the start of the first busy hour. If the traffic stays at its peak from the start of the
 /// run, up to an hour is skipped, because a failure in an empty network drops and loses nothing.
+/// The busy hour of a batch starts with the batch.
 fn busy_hour_start(scenario: &Scenario) -> Time {
     let (from, until) = busy_periods(scenario)[0];
+    if let Some(burst) = scenario.burst_after(from) {
+        return burst;
+    }
     let slack = until.since(from).saturating_sub(HOUR);
     let delay = QUARTER_HOUR * (slack.as_nanos() / 2 / QUARTER_HOUR.as_nanos());
     from.max(Time::ZERO + delay.min(HOUR))
 }
 
 /// Returns the option that shortens a long run, if it is long.
-pub(super) fn shortening_option(scenario: &Scenario, outage: Window) -> Option<String> {
-    let length = outage.until.since(Time::ZERO) + MAX_AFTERMATH;
+pub(super) fn shortening_option(scenario: &Scenario, outages: &[Window]) -> Option<String> {
+    let length = outages.iter().map(|it| it.until).max()?.since(Time::ZERO) + MAX_AFTERMATH;
     (length < scenario.length).then(|| format!("length={length}"))
 }
 

@@ -15,11 +15,13 @@ const SHORT_DELAY: Span = Span::from_secs(30);
 pub(super) struct Remedy {
     pub(super) description: String,
     pub(super) set: Vec<String>,
+    /// If not, the remedy is not reported, and only holds its case numbers in stored studies.
+    pub(super) is_simulated: bool,
 }
 
 impl Remedy {
     fn new(description: &str, set: Vec<String>) -> Self {
-        Self { description: description.to_owned(), set }
+        Self { description: description.to_owned(), set, is_simulated: true }
     }
 
     /// Adds failover if it is off, because the change is of little use without it.
@@ -75,11 +77,10 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure) -> Vec<Remedy>
         remedies.extend(more_channels(scenario, &trunks));
     }
     remedies.extend(faster_rerouting(scenario, &servers, &trunks));
-    for part in parts {
-        if let Part::Bridge(_) = part {
-            let copy = copy_option(loaded, "bridges", part.owner(scenario), "backup", &[]);
-            remedies.push(Remedy::new("a second bridge", vec![copy]));
-        }
+    for part in parts.iter().filter(|it| matches!(it, Part::Bridge(_))) {
+        let copy = copy_option(loaded, "bridges", part.owner(scenario), "backup", &[]);
+        // Routes are fixed, so runs would show no benefit, although a real network has one.
+        remedies.push(Remedy { is_simulated: false, ..Remedy::new("a second bridge", vec![copy]) });
     }
     remedies
 }

@@ -159,6 +159,8 @@ fn sampling_error_note(result: &TargetResult, runs: u32, days_differ: bool) -> O
     if result.verdict != TargetVerdict::Undecided {
         return None;
     }
+    // A target may have had shortened runs in addition to the full ones.
+    let runs = result.mean.map_or(0, |mean| mean.count as u32).max(runs);
     let labels = TargetLabels::new(&result.target);
     let reason = match result.margin {
         Some(margin) => {
@@ -219,11 +221,12 @@ pub(crate) fn describe_headroom(plan: &CapacityPlan, headroom: &Headroom) -> [St
 /// Describes when traffic peaks. Returns `None` unless there are one or two peaks.
 pub(crate) fn describe_peak_hours(plan: &CapacityPlan) -> Option<String> {
     let time = |at| RunClock::for_plan(plan).time_of_day(at);
-    let times: Vec<_> = plan
+    let mut times: Vec<_> = plan
         .busy_hours
         .iter()
         .map(|&(from, to)| format!("from {} to {}", time(from), time(to)))
         .collect();
+    times.dedup();
     match &times[..] {
         [first] => Some(format!("Traffic peaks {first}")),
         [first, second] => Some(format!("Traffic peaks {first} and {second}")),

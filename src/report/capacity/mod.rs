@@ -119,7 +119,7 @@ impl RunClock {
 
     /// Formats `at`, with the weekday if the run is longer than a day, and also the day number if
     /// it is longer than a week.
-    fn format_instant(self, at: Time) -> String {
+    pub(crate) fn format_instant(self, at: Time) -> String {
         const DAY: f64 = 86_400.0;
         let with_weekday = format::time_of_week(self.start, at.as_secs_f64());
         match self.end.as_secs_f64() / DAY {

@@ -24,6 +24,7 @@ pub(crate) fn failures(findings: &FailoverFindings, out: &mut dyn Write) -> Resu
         headings.extend(["", "_low", "_high"].map(|suffix| format!("{name}{suffix}")));
     }
     headings.extend(["downtime_s", "peak_backlog", "recovery_s", "verdict"].map(str::to_owned));
+    headings.push("outage_from_s".to_owned());
     writer.write_record(&headings)?;
     for policy in &findings.policies {
         for failure in &policy.failures {
@@ -39,6 +40,7 @@ pub(crate) fn failures(findings: &FailoverFindings, out: &mut dyn Write) -> Resu
             row.extend([impact.service_stop, impact.peak_backlog.value].map(number));
             row.push(impact.recovery.map(|it| number(it.value)).unwrap_or_default());
             row.push(impact.verdict().map(verdict_name).unwrap_or_default().to_owned());
+            row.push(number(impact.outage.from.as_secs_f64()));
             writer.write_record(&row)?;
         }
     }

@@ -171,13 +171,21 @@ pub(super) fn label(failure: &FailureFinding) -> String {
 
 /// Describes the experiment, such as "Each part is down from 10:00 to 11:00 ...".
 pub(super) fn method(findings: &FailoverFindings) -> String {
-    let clock = RunClock { start: findings.start, end: findings.measured.until };
+    let windows = findings.outages.iter().map(|&outage| clock(findings).format_window(outage));
+    let reason = match findings.outages.len() {
+        1 => "",
+        _ => ", in separate runs, because traffic has several peaks. The worst time counts",
+    };
     format!(
-        "Each part is down {}. Counts are additional faxes, compared with the same traffic without \
-         the failure: means of {} runs, ± 95 % confidence.",
-        clock.format_window(findings.outage),
+        "Each part is down {}{reason}. Counts are additional faxes, compared with the same traffic \
+         without the failure: means of {} runs, ± 95 % confidence.",
+        join_with_and(&windows.collect::<Vec<_>>()),
         findings.replications
     )
+}
+
+const fn clock(findings: &FailoverFindings) -> RunClock {
+    RunClock { start: findings.start, end: findings.measured.until }
 }
 
 /// Returns the explanations of the tables' terms, as far as the findings need them.
@@ -198,7 +206,9 @@ pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
             .push("To see when a backlog clears, simulate longer with --set length=...".to_owned());
     }
     if failures.iter().any(|it| it.impact.cut_off > 0.0 && it.impact.service_stop == 0.0) {
-        notes.push("The share that is cut off is an average over the outage.".to_owned());
+        let note = "The share that is cut off refers to the traffic of the whole run, and is an \
+                    average over the outage.";
+        notes.push(note.to_owned());
     }
     if failures.iter().any(|it| it.loses_data) {
         notes.push(

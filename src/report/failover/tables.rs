@@ -1,6 +1,6 @@
 //! The headings and cells of the tables of failures, remedies and policies.
 
-use super::label;
+use super::{clock, label};
 use crate::record::failover::{
     FailoverFindings, FailureFinding, HarmEstimates, Impact, PolicyFindings, RemedyFinding,
     is_above_zero,
@@ -51,8 +51,13 @@ fn leaves_unfinished(impact: &Impact) -> bool {
 }
 
 fn service(impact: &Impact) -> String {
-    if impact.service_stop > 0.0 {
-        format!("back after {}", format::short_span(impact.service_stop))
+    let stop = format::short_span(impact.service_stop);
+    if impact.stops_service() {
+        format!("down for {stop}")
+    } else if impact.cut_off_at_end > 0.0 {
+        format!("down for {stop}, then {} cut off", format::short_percentage(impact.cut_off_at_end))
+    } else if impact.service_stop > 0.0 {
+        format!("back after {stop}")
     } else if impact.cut_off > 0.0 {
         format!("{} cut off", format::short_percentage(impact.cut_off))
     } else {
@@ -83,30 +88,41 @@ fn shown_counts(findings: &FailoverFindings) -> usize {
     HarmEstimates::NAMES.len() - usize::from(!has_unfinished(findings))
 }
 
-fn impact_headings(first: &str, counts: usize) -> Vec<String> {
+/// Returns the headings of a table of impacts, whose first column is called `first`.
+fn impact_headings(first: &str, findings: &FailoverFindings) -> Vec<String> {
     let others = ["service", "peak\nbacklog", "cleared\nafter repair", "targets"];
-    let headings = [&[first], &HarmEstimates::NAMES[..counts], &others].concat();
-    headings.into_iter().map(str::to_owned).collect()
+    let time: &[_] = if findings.outages.len() > 1 { &["worst\ntime"] } else { &[] };
+    let headings = [&[first], &HarmEstimates::NAMES[..shown_counts(findings)], &others, time];
+    headings.concat().into_iter().map(str::to_owned).collect()
 }
 
-fn impact_row(name: String, impact: &Impact, counts: usize) -> Vec<String> {
+fn impact_row(
+    name: String,
+    impact: &Impact,
+    findings: &FailoverFindings,
+    counts: usize,
+) -> Vec<String> {
     let mut row = vec![name];
     row.extend(impact.faxes.all().into_iter().take(counts).map(estimate));
     row.extend([service(impact), number(impact.peak_backlog.value), recovery(impact)]);
     row.push(verdict(impact).to_owned());
+    if findings.outages.len() > 1 {
+        row.push(clock(findings).format_instant(impact.outage.from));
+    }
     row
 }
 
 /// Returns the first policy's failures, worst first, and then its runs without a failure.
 pub(in crate::report) fn ranking(findings: &FailoverFindings) -> TextTable {
     let (main, counts) = (findings.main(), shown_counts(findings));
-    let mut rows: Vec<_> =
-        main.failures.iter().map(|it| impact_row(label(it), &it.impact, counts)).collect();
-    let mut baseline = impact_row(BASELINE.to_owned(), &main.baseline, counts);
-    // Without a repair, there is no time after it.
+    let row = |name, impact| impact_row(name, impact, findings, counts);
+    let mut rows: Vec<_> = main.failures.iter().map(|it| row(label(it), &it.impact)).collect();
+    let mut baseline = row(BASELINE.to_owned(), &main.baseline);
+    // Without a failure, there is no time after the repair, and no worst time.
     baseline[counts + 3].clear();
+    baseline[counts + 5..].fill(String::new());
     rows.push(baseline);
-    TextTable { headings: impact_headings("failure", counts), rows }
+    TextTable { headings: impact_headings("failure", findings), rows }
 }
 
 /// Returns what each of `remedies` leaves of the harm, after a row for the unchanged design.
@@ -122,10 +138,10 @@ pub(in crate::report) fn remedies(
         remedies.iter().map(|it| (&*it.description, &it.impact, it.missed_without_failure));
     let designs: Vec<_> = std::iter::once(unchanged).chain(changed).collect();
     let shows_baseline = designs.iter().any(|(.., missed)| missed.value > 0.0);
-    let mut headings = impact_headings("remedy", counts);
+    let mut headings = impact_headings("remedy", findings);
     headings.extend(shows_baseline.then(|| "missed with\nno failure".to_owned()));
     let row = |(name, impact, missed): (&str, &Impact, MeanEstimate)| {
-        let mut row = impact_row(name.to_owned(), impact, counts);
+        let mut row = impact_row(name.to_owned(), impact, findings, counts);
         row.extend(shows_baseline.then(|| estimate(missed)));
         row
     };

@@ -20,7 +20,8 @@ pub(crate) fn render(findings: &FailoverFindings, file: &str) -> String {
     let mut document = json!({
         "revision": REVISION,
         "verdict": findings.verdict().map(verdict_name),
-        "outage_s": window_json(findings.outage),
+        "outage_s": window_json(findings.outages[0]),
+        "outages_s": findings.outages.iter().copied().map(window_json).collect::<Json>(),
         "end_s": findings.measured.until.as_secs_f64(),
         "replications": findings.replications,
         "runs": findings.runs,
@@ -85,6 +86,7 @@ fn impact_json(impact: &Impact) -> Json {
     }
     let more = json!({
         "intervals": intervals,
+        "outage_s": window_json(impact.outage),
         "uncleared_runs": impact.uncleared_runs,
         "single_point": impact.stops_service(),
         "stopped": impact.stopped.iter().map(|direction| direction.name()).collect::<Json>(),

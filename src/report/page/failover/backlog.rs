@@ -5,7 +5,8 @@ use std::ops::Range;
 
 use maud::html;
 
-use crate::record::failover::FailoverFindings;
+use crate::record::failover::{FailoverFindings, FailureFinding};
+use crate::record::window::Window;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent, label_row, stretch_to_width};
 use crate::report::failover::{csv, tables};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
@@ -24,8 +25,8 @@ pub(super) fn legend() -> Vec<LegendEntry> {
 
 /// Returns the intervals to show: from shortly before the outage until well after the slowest
 /// recovery. `step` is the length of an interval in seconds.
-fn shown_intervals(findings: &FailoverFindings, step: f64) -> Range<usize> {
-    let FailoverFindings { outage, measured, .. } = findings;
+fn shown_intervals(findings: &FailoverFindings, outage: Window, step: f64) -> Range<usize> {
+    let measured = findings.measured;
     let recoveries = findings.main().failures.iter().map(|failure| failure.impact.recovery);
     let slowest = recoveries.map(|it| it.map_or(f64::INFINITY, |it| it.value)).fold(0.0, f64::max);
     let margin = (outage.length().as_secs_f64() / 2.0).max(4.0 * step);
@@ -34,29 +35,34 @@ fn shown_intervals(findings: &FailoverFindings, step: f64) -> Range<usize> {
     ((from - margin) / step) as usize..last.min(findings.main().baseline.backlog.len())
 }
 
+/// Returns the SVG path of `values`, one unit wide each, on a scale from 0 to `top`.
+fn step_path(values: &[f64], top: f64) -> String {
+    let y = |value: f64| f64::from(HEIGHT) * (1.0 - value / top);
+    let mut path = format!("M0 {:.1}", y(values[0]));
+    for (index, value) in values.iter().enumerate() {
+        let _ = write!(path, "V{:.1}H{}", y(*value), index + 1);
+    }
+    path
+}
+
 /// Returns one chart for each failure of the first policy, in the order of the ranking.
 pub(super) fn charts(findings: &FailoverFindings) -> Vec<SvgChart> {
     let (main, measured) = (findings.main(), findings.measured);
     let step = measured.length().as_secs_f64() / main.baseline.backlog.len() as f64;
-    let shown = shown_intervals(findings, step);
-    let [from, until] =
-        [shown.start, shown.end].map(|index| measured.from.as_secs_f64() + step * index as f64);
-    let position = |seconds: f64| ((seconds - from) / (until - from)).clamp(0.0, 1.0);
-    let impacts = main.failures.iter().map(|failure| &failure.impact).chain([&main.baseline]);
-    let values = impacts.flat_map(|impact| &impact.backlog[shown.clone()]);
-    let top = values.copied().fold(1.0, f64::max).ceil();
-    let path = |backlog: &[f64]| {
-        let y = |value: f64| f64::from(HEIGHT) * (1.0 - value / top);
-        let mut path = format!("M0 {:.1}", y(backlog[shown.start]));
-        for (index, value) in backlog[shown.clone()].iter().enumerate() {
-            let _ = write!(path, "V{:.1}H{}", y(*value), index + 1);
-        }
-        path
-    };
-    let ticks = time_ticks(TimeAxis { from, until, start: Some(findings.start) }, 6.0);
-    let [outage_from, outage_until] =
-        [findings.outage.from, findings.outage.until].map(|it| position(it.as_secs_f64()));
+    let shown_for =
+        |failure: &FailureFinding| shown_intervals(findings, failure.impact.outage, step);
+    let values = main.failures.iter().flat_map(|failure| {
+        [&failure.impact, &main.baseline].map(|impact| &impact.backlog[shown_for(failure)])
+    });
+    let top = values.flatten().copied().fold(1.0, f64::max).ceil();
     let charts = main.failures.iter().enumerate().map(|(rank, failure)| {
+        let (shown, outage) = (shown_for(failure), failure.impact.outage);
+        let [from, until] =
+            [shown.start, shown.end].map(|index| measured.from.as_secs_f64() + step * index as f64);
+        let position = |seconds: f64| ((seconds - from) / (until - from)).clamp(0.0, 1.0);
+        let path = |backlog: &[f64]| step_path(&backlog[shown.clone()], top);
+        let ticks = time_ticks(TimeAxis { from, until, start: Some(findings.start) }, 6.0);
+        let [outage_from, outage_until] = [outage.from, outage.until].map(|it| position(it.as_secs_f64()));
         let curves = html! {
             path.f.bad d={ (path(&failure.impact.backlog)) "V" (HEIGHT) "H0z" } {}
             path.l.ink.n d=(path(&main.baseline.backlog)) {}

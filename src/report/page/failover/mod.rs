@@ -124,13 +124,14 @@ fn remedies(findings: &FailoverFindings, failure: &FailureFinding) -> Markup {
     let Some(remedies) = failure.remedies.as_ref().filter(|it| !it.is_empty()) else {
         return html! {};
     };
+    let misses_targets = failure.impact.verdict() != Some(TargetVerdict::Yes);
     // The first row is the unchanged design.
     let first_cell = |row: usize, name: &str| {
         let remedy = row.checked_sub(1).map(|index| &remedies[index]);
         html! {
             (name)
             @if let Some(remedy) = remedy {
-                @if remedy.impact.verdict() == Some(TargetVerdict::Yes) { " " (status_icon(true)) }
+                @if misses_targets && remedy.impact.verdict() == Some(TargetVerdict::Yes) { " " (status_icon(true)) }
                 code.pale { (text::set_options(&remedy.set)) }
             }
         }
