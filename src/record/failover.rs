@@ -6,7 +6,7 @@ use super::events::Direction;
 use super::sizing::TargetVerdict;
 use super::window::Window;
 use crate::statistics::interval::MeanEstimate;
-use crate::units::Span;
+use crate::units::{Span, Time};
 
 /// The [kind](FailureFinding::kind) of a named group of parts that fail together.
 pub(crate) const DOMAIN_KIND: &str = "failure domain";
@@ -167,6 +167,8 @@ pub(crate) struct Impact {
     /// The mean backlog in equal intervals of [`FailoverFindings::measured`].
     pub(crate) backlog: Vec<f64>,
     pub(crate) targets: Vec<TargetResult>,
+    /// The start of an outage at which a target is missed, if none is missed in `outage`.
+    pub(crate) missed_only_at: Option<Time>,
 }
 
 impl Impact {
@@ -184,10 +186,18 @@ impl Impact {
         worst_verdict(&mut self.targets.iter().filter(|it| it.applies).map(|it| it.verdict))
     }
 
-    /// Replaces the result of each target with that in `others`, if that one is worse.
-    pub(crate) fn include_targets(&mut self, others: Vec<TargetResult>) {
-        let rank = |it: &TargetResult| (!it.applies, severity_rank(it.verdict));
-        for (result, other) in self.targets.iter_mut().zip(others) {
+    /// Replaces the result of each target with that at an `other` time, if that one is worse.
+    pub(crate) fn include_targets(&mut self, other: Self) {
+        let is_missed = |impact: &Self| impact.verdict() == Some(TargetVerdict::No);
+        if is_missed(&other) && !is_missed(self) {
+            self.missed_only_at = other.missed_only_at.or(Some(other.outage.from));
+        }
+        let rank = |it: &TargetResult| {
+            let excess = it.mean.map_or(0.0, |mean| mean.value - it.target.limit);
+            let slack = if it.target.is_upper_bound { -excess } else { excess };
+            (!it.applies, severity_rank(it.verdict), slack)
+        };
+        for (result, other) in self.targets.iter_mut().zip(other.targets) {
             if rank(&other) < rank(result) {
                 *result = other;
             }

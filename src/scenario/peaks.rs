@@ -1,26 +1,29 @@
 //! Finds the peaks of traffic that one outage leaves untested.
 //!
 //! The busy hour of all arrivals is not the worst time for every failure. Inbound and outbound
-//! faxes, or those of different clients, may peak at different times and depend on different parts.
-//! Deferred faxes are sent long after they arrive.
+//! faxes, or those of different servers, may peak at different times and depend on different parts.
+//! Deferred faxes are sent long after they arrive, and a batch meets a short outage all at once.
 
 use std::collections::BTreeMap;
 
 use super::Scenario;
 use super::busy_hour::{busiest_hours, step_times};
-use super::traffic::{Route, Traffic};
-use crate::ids::TerminalId;
+use super::traffic::{Arrivals, Route, Traffic};
+use crate::ids::{ServerId, TerminalId};
 use crate::ordering::StableSort as _;
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::units::{Span, Time};
 
 const MINUTE: Span = Span::from_secs(60);
+const QUARTER_HOUR: Span = Span::from_secs(900);
 const HOUR: Span = Span::from_secs(3_600);
 /// An outage tests a peak if it meets at least this fraction of the peak's load.
 const MIN_COVERAGE: f64 = 0.9;
-/// Some clients' peak counts only if it has at least this fraction of their direction's.
+/// A server's peak counts only if it has at least this fraction of the busiest server's.
 const MIN_SHARE: f64 = 0.1;
+/// A burst is a quarter of an hour with at least this fraction of its hour's faxes.
+const BURST_SHARE: f64 = 0.6;
 /// The fewest faxes that make a burst.
 const MIN_BURST: f64 = 10.0;
 /// The most outages that are added to the first.
@@ -30,116 +33,187 @@ const MAX_OTHER_PEAKS: usize = 3;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Peak {
     pub(crate) from: Time,
-    /// Whether most faxes of the hour become due in its first minute, as a batch does.
+    /// Whether most faxes of the hour become due within minutes, as those of a batch do.
     pub(crate) is_burst: bool,
 }
 
-/// The faxes of some sources, in one direction or in all.
-struct Stream<'s> {
-    scenario: &'s Scenario,
-    sources: Vec<&'s Traffic>,
+/// Some of the faxes of one direction, or of all.
+#[derive(Clone, Default, PartialEq)]
+struct Stream {
     direction: Option<Direction>,
+    /// The index of each source, and the fraction of its faxes that belongs to the stream.
+    sources: Vec<(usize, f64)>,
+    /// The times of further faxes, from logs, in ascending order.
+    logged: Vec<Time>,
 }
 
-impl Stream<'_> {
-    fn volume(&self, window: Window) -> f64 {
-        self.sources.iter().map(|it| it.due_in(self.scenario, window, self.direction)).sum()
+impl Stream {
+    fn of(sources: impl Iterator<Item = usize>, direction: Option<Direction>) -> Self {
+        Self { direction, sources: sources.map(|it| (it, 1.0)).collect(), logged: Vec::new() }
     }
 
-    /// Returns the first of the busiest hours between `steps`, and its volume.
-    fn busiest_hour(&self, steps: &[Time]) -> (Window, f64) {
+    fn volume(&self, scenario: &Scenario, window: Window) -> f64 {
+        let due = |&(source, fraction): &(usize, f64)| {
+            fraction * scenario.traffic[source].due_in(scenario, window, self.direction)
+        };
+        let logged_before = |time| self.logged.partition_point(|&it| it < time);
+        let logged = logged_before(window.until) - logged_before(window.from);
+        self.sources.iter().map(due).sum::<f64>() + logged as f64
+    }
+
+    /// Returns the start of the first of the busiest hours between `steps`, and its volume.
+    fn busiest_hour(&self, scenario: &Scenario, steps: &[Time]) -> (Time, f64) {
         let mut cumulative = vec![0.0];
         for step in steps.windows(2) {
-            let volume = self.volume(Window { from: step[0], until: step[1] });
+            let volume = self.volume(scenario, Window { from: step[0], until: step[1] });
             cumulative.push(cumulative[cumulative.len() - 1] + volume);
         }
         let (first, last) = busiest_hours(&cumulative)[0];
-        (Window { from: steps[first], until: steps[last] }, cumulative[last] - cumulative[first])
+        (steps[first], cumulative[last] - cumulative[first])
     }
 
-    /// Returns the start of the minute in which most faxes of `hour` become due, if there is one.
-    fn burst_in(&self, hour: Window) -> Option<Time> {
-        let threshold = (self.volume(hour) / 2.0).max(MIN_BURST);
-        let mut minutes = (0..60).map(|it| hour.from + MINUTE * it).filter(|&it| hour.contains(it));
-        minutes.find(|&from| self.volume(Window { from, until: from + MINUTE }) >= threshold)
+    /// Returns where the traffic of the hour after `from` begins: at its burst, or else in its first
+    /// quarter that has any. The earliest of several equally busy hours ends with a short peak.
+    fn peak_in_hour(&self, scenario: &Scenario, from: Time) -> Peak {
+        let run = scenario.measured_window();
+        let volume = |from, length| {
+            let window = Window { from, until: from + length }.intersection(run);
+            window.map_or(0.0, |it| self.volume(scenario, it))
+        };
+        let minutes = (0..60).map(|minute| from + MINUTE * minute);
+        let quarters: Vec<_> = minutes.map(|it| (it, volume(it, QUARTER_HOUR))).collect();
+        let most = quarters.iter().map(|it| it.1).fold(0.0, f64::max);
+        if most >= MIN_BURST.max(BURST_SHARE * volume(from, HOUR)) {
+            let latest = quarters.iter().rfind(|it| it.1 >= MIN_COVERAGE * most);
+            return Peak { from: latest.map_or(from, |it| it.0), is_burst: true };
+        }
+        let first = quarters.iter().step_by(15).find(|it| it.1 > 0.0);
+        Peak { from: first.map_or(from, |it| it.0), is_burst: false }
     }
 
     /// Returns the volume of the busiest hour in `outage`, or of the whole outage if it is shorter.
-    fn load(&self, outage: Window, steps: &[Time]) -> f64 {
+    fn load(&self, scenario: &Scenario, outage: Window, steps: &[Time]) -> f64 {
         let starts = steps.iter().copied().filter(|&it| outage.contains(it)).chain([outage.from]);
         let hours =
             starts.filter_map(|from| Window { from, until: from + HOUR }.intersection(outage));
-        hours.map(|hour| self.volume(hour)).fold(0.0, f64::max)
-    }
-
-    /// Returns whether `outage` tests `peak` about as well as `ideal`, an outage made for it.
-    fn is_tested_by(&self, outage: Window, (peak, ideal): (Peak, Window), steps: &[Time]) -> bool {
-        if peak.is_burst {
-            // The faxes of a burst meet only the part of the outage that follows it.
-            let needed = MIN_COVERAGE * ideal.length().min(HOUR).as_secs_f64();
-            outage.contains(peak.from) && outage.until.since(peak.from).as_secs_f64() >= needed
-        } else {
-            self.load(outage, steps) >= MIN_COVERAGE * self.load(ideal, steps)
-        }
+        hours.map(|hour| self.volume(scenario, hour)).fold(0.0, f64::max)
     }
 }
 
-/// Returns the clients that send or receive a source's faxes. None are known for a log.
+/// Returns the clients whose servers handle a source's faxes. A log names them row by row instead.
 fn clients(traffic: &Traffic) -> &[TerminalId] {
     traffic.mix().map_or(&[], |mix| match &mix.route {
         Route::ToFacsimile(clients, _)
         | Route::ToTerminal(_, clients)
-        | Route::BetweenTerminals(clients, _)
+        | Route::BetweenTerminals(_, clients)
         | Route::ToAll(_, clients, _) => clients,
     })
 }
 
 impl Scenario {
-    /// Returns the start of the minute in which most faxes of the hour after `from` become due, if
-    /// there is such a minute.
-    pub(crate) fn burst_after(&self, from: Time) -> Option<Time> {
-        let sources = self.traffic.iter().filter(|it| it.active).collect();
-        let hour = Window { from, until: from + HOUR }.intersection(self.measured_window())?;
-        Stream { scenario: self, sources, direction: None }.burst_in(hour)
+    fn active_sources(&self) -> impl Iterator<Item = usize> + Clone {
+        (0..self.traffic.len()).filter(|&source| self.traffic[source].active)
     }
 
-    /// Returns further outages, in order of time, for the peaks that `first` does not test: that of
-    /// each direction, and those of the larger groups of clients. `outage_at` places an outage at a
-    /// peak.
+    /// Returns where the traffic of the hour after `from` begins.
+    pub(crate) fn peak_in_hour(&self, from: Time) -> Peak {
+        Stream::of(self.active_sources(), None).peak_in_hour(self, from)
+    }
+
+    /// Divides the faxes of `sources` in `direction` by the servers that they go to first. Servers
+    /// with the same faxes get one stream.
+    fn streams_by_server(&self, sources: &[usize], direction: Direction) -> Vec<Stream> {
+        let servers_of = |client: TerminalId| -> &[ServerId] {
+            let client = &self.terminals[client.index()];
+            if direction == Direction::Incoming { &client.number.servers } else { &client.servers }
+        };
+        let mut streams = BTreeMap::<_, Stream>::new();
+        for &source in sources {
+            let (traffic, is_incoming) = (&self.traffic[source], direction == Direction::Incoming);
+            for &client in clients(traffic) {
+                let share = 1.0 / clients(traffic).len() as f64;
+                let sources = &mut streams.entry(servers_of(client)).or_default().sources;
+                match sources.last_mut().filter(|it| it.0 == source) {
+                    Some((_, fraction)) => *fraction += share,
+                    None => sources.push((source, share)),
+                }
+            }
+            let rows = if let Arrivals::Log(log) = &traffic.arrivals { &log.rows[..] } else { &[] };
+            for row in
+                rows.iter().filter(|it| (it.direction == super::Direction::Incoming) == is_incoming)
+            {
+                streams.entry(servers_of(row.terminal)).or_default().logged.push(row.at);
+            }
+        }
+        let mut distinct = Vec::new();
+        for mut stream in streams.into_values() {
+            stream.direction = Some(direction);
+            stream.logged.stable_sort_by_key(|at| *at);
+            if !distinct.contains(&stream) {
+                distinct.push(stream);
+            }
+        }
+        distinct
+    }
+
+    /// Returns the streams whose peaks matter, each with its peak: whole directions first, and then
+    /// servers and batches, the largest first.
+    fn peaks(&self, steps: &[Time]) -> Vec<(Stream, Peak)> {
+        let with_hour = |stream: Stream| (stream.busiest_hour(self, steps), stream);
+        let (mut directions, mut parts) = (Vec::new(), Vec::new());
+        for direction in Direction::ALL {
+            let due = |&source: &usize| {
+                self.traffic[source].due_in(self, self.measured_window(), Some(direction)) > 0.0
+            };
+            let sources: Vec<_> = self.active_sources().filter(due).collect();
+            let whole = Stream::of(sources.iter().copied(), Some(direction));
+            directions.extend((!sources.is_empty()).then(|| with_hour(whole)));
+            let servers = self.streams_by_server(&sources, direction);
+            let servers: Vec<_> = servers.into_iter().map(with_hour).collect();
+            let busiest = servers.iter().map(|((_, volume), _)| *volume).fold(0.0, f64::max);
+            parts.extend(servers.into_iter().filter(|((_, it), _)| *it >= MIN_SHARE * busiest));
+            let batches = sources.into_iter().filter(|&source| {
+                let Traffic { arrivals, send_at, .. } = &self.traffic[source];
+                send_at.is_some() || matches!(arrivals, Arrivals::At { .. })
+            });
+            let batches =
+                batches.map(|it| with_hour(Stream::of([it].into_iter(), Some(direction))));
+            parts.extend(batches.filter(|((_, volume), _)| *volume >= MIN_BURST));
+        }
+        parts.stable_sort_by(|((_, a), _), ((_, b), _)| b.total_cmp(a));
+        let with_peak = |((hour, _), stream): ((Time, f64), Stream)| {
+            let peak = stream.peak_in_hour(self, hour);
+            (stream, peak)
+        };
+        directions.into_iter().chain(parts).map(with_peak).collect()
+    }
+
+    /// Returns further outages, in order of time, for the peaks that `first` does not test.
+    /// `outage_at` places an outage at a peak.
     pub(crate) fn outages_at_other_peaks(
         &self,
         first: Window,
         outage_at: &dyn Fn(Peak) -> Option<Window>,
     ) -> Vec<Window> {
-        let active = || self.traffic.iter().filter(|it| it.active);
-        if active().all(Traffic::is_stationary) {
+        if self.active_sources().all(|source| self.traffic[source].is_stationary()) {
             return Vec::new();
         }
-        let (steps, run) = (step_times(self), self.measured_window());
-        let mut peaks = Vec::new();
-        for direction in Direction::ALL.map(Some) {
-            let stream = |sources| Stream { scenario: self, sources, direction };
-            let all = stream(active().filter(|it| it.due_in(self, run, direction) > 0.0).collect());
-            let mut by_clients = BTreeMap::<_, Vec<_>>::new();
-            for &source in &all.sources {
-                by_clients.entry(clients(source)).or_default().push(source);
-            }
-            let (hour, total) = all.busiest_hour(&steps);
-            peaks.extend((total > 0.0).then_some((true, total, hour, all)));
-            for part in by_clients.into_values().map(stream) {
-                let (hour, volume) = part.busiest_hour(&steps);
-                peaks.extend((volume >= MIN_SHARE * total).then_some((false, volume, hour, part)));
-            }
-        }
-        // Whole directions come first, so that the limit never drops one.
-        peaks.stable_sort_by(|a, b| b.0.cmp(&a.0).then(b.1.total_cmp(&a.1)));
-        let mut outages = vec![first];
-        for (_, _, hour, stream) in peaks {
-            let burst = stream.burst_in(hour);
-            let peak = Peak { from: burst.unwrap_or(hour.from), is_burst: burst.is_some() };
-            if let Some(ideal) = outage_at(peak).filter(|_| outages.len() <= MAX_OTHER_PEAKS)
-                && !outages.iter().any(|&it| stream.is_tested_by(it, (peak, ideal), &steps))
-            {
+        let (steps, mut outages) = (step_times(self), vec![first]);
+        for (stream, peak) in self.peaks(&steps) {
+            let Some(ideal) = outage_at(peak).filter(|_| outages.len() <= MAX_OTHER_PEAKS) else {
+                continue;
+            };
+            let tests_peak = |outage: &Window| {
+                if peak.is_burst {
+                    // The faxes of a burst meet only the part of the outage that follows it.
+                    let needed = MIN_COVERAGE * ideal.length().min(HOUR).as_secs_f64();
+                    return outage.contains(peak.from)
+                        && outage.until.since(peak.from).as_secs_f64() >= needed;
+                }
+                stream.load(self, *outage, &steps)
+                    >= MIN_COVERAGE * stream.load(self, ideal, &steps)
+            };
+            if !outages.iter().any(tests_peak) {
                 outages.push(ideal);
             }
         }

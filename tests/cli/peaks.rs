@@ -1,6 +1,8 @@
 //! Checks that an outage without a time is tried whenever traffic peaks, in `faxsim failover` and
 //! `faxsim plan`.
 
+use std::fmt::Write as _;
+
 use faxsim::engine::RandomStreams;
 use serde_json::Value as Json;
 
@@ -77,12 +79,57 @@ fn target_of_the_quieter_direction_is_tested_too() {
 fn batches_and_deferred_faxes_fail_when_they_are_sent() {
     let batch = "[[traffic]]\nfrom = 'first'\nat = '02:10'\nbatch = 60\n".to_owned();
     let deferred = source("from = 'first'\nsend-at = '22:00'", 9, 30);
-    for (traffic, time) in [(batch, "02:10"), (deferred, "22:00")] {
+    let spread = "[[traffic]]\nfrom = 'first'\nat = ['02:00', '02:02', '02:04']\nbatch = 20\n";
+    let beside_a_busier_hour = source("from = 'first'", 9, 100) + &batch.replace("02:10", "20:00");
+    for (traffic, time) in [
+        (batch, "02:10"),
+        (deferred, "22:00"),
+        (spread.to_owned(), "02:00"),
+        (beside_a_busier_hour, "20:00"),
+    ] {
         let scenario = SITE.to_owned() + &traffic;
         let expected = missed(&findings(&scenario, &format!("--part sip --at {time}")), "sip");
         assert!(expected > 10.0, "{expected}");
         assert!((missed(&findings(&scenario, "--part sip"), "sip") - expected).abs() < 1e-9);
     }
+}
+
+#[test]
+fn peak_of_a_server_is_found_in_a_log_and_among_many_small_sources() {
+    let mut log = "[[traffic]]\nredials = 0\nlog = \'\'\'\nat,from,to,document\n".to_owned();
+    for (client, hour, step) in [("first", 9, 1), ("second", 18, 2)] {
+        for minute in (0..60).step_by(step) {
+            let _ = writeln!(log, "{} min,remote,{client},letter", hour * 60 + minute);
+        }
+    }
+    let small = source(&inbound("first"), 9, 100) + &source(&inbound("second"), 18, 3).repeat(10);
+    for traffic in [log + "\'\'\'\n", small] {
+        let findings = findings(&format!("start = 'Mon 00:00'{SITE}{traffic}"), "--part b");
+        assert!(missed(&findings, "b") > 20.0, "{traffic}");
+    }
+}
+
+#[test]
+fn run_is_extended_for_an_outage_at_a_late_peak() {
+    let batch = "[[traffic]]\nfrom = 'first'\nat = '23:20'\nbatch = 60\n";
+    let morning = source(&inbound("second"), 9, 100);
+    for traffic in [batch.to_owned(), morning + batch] {
+        let findings = findings(&(SITE.to_owned() + &traffic), "--part a --for 1h");
+        let failure = &findings["failures"][0];
+        assert_eq!(failure["outage_s"][1], (24.0 * 60.0 + 20.0) * 60.0);
+        assert!(failure["recovery_s"].is_number() && failure["unfinished"] == 0.0, "{failure}");
+    }
+}
+
+#[test]
+fn designs_may_differ_in_their_number_of_peaks() {
+    let traffic = source("from = 'first'", 9, 100)
+        + "[[traffic]]\nname = 'batch'\nfrom = 'first'\nat = '09:15'\nbatch = 40\n";
+    let dir = TestDir::new(&format!("failover = true{SITE}{traffic}"));
+    let options = ["--also", "a down for 1 h", "--target", "outgoing.within(12 min) >= 90 %"];
+    let choices = ["--choose", "b.lines=2..8", "--choose", "traffic.batch.at='09:15','20:00'"];
+    let arguments = ["plan", "office.toml", "--replications", "30"];
+    dir.run(arguments.into_iter().chain(options).chain(choices)).expect_success();
 }
 
 #[test]

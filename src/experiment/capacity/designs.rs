@@ -148,8 +148,10 @@ impl<E> DesignRequest<'_, E> {
         // Which designs are tested depends on the results, so the 5 % risk is divided among all.
         let family = situations.iter().map(checks).sum::<usize>() * candidates;
         let search = Search::new(1, self.max_runs).with_checks(family);
-        let others = (0..situations.len()).rev().filter(|index| Some(*index) != *hardest);
-        let order: Vec<_> = hardest.iter().copied().chain(others).collect();
+        // Designs whose traffic differs may have different numbers of peaks, and so of situations.
+        let first = hardest.filter(|&index| index < situations.len());
+        let others = (0..situations.len()).rev().filter(|index| Some(*index) != first);
+        let order: Vec<_> = first.into_iter().chain(others).collect();
         let (progress, mut verdict) = (self.options(point).join(", "), TargetVerdict::Yes);
         // An outage without traffic has no checks, and the report says so.
         for index in order.into_iter().filter(|index| checks(&situations[*index]) > 0) {

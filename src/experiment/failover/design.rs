@@ -126,7 +126,7 @@ impl<'a> FailoverDesign<'a> {
             let is_valid = |option: &String| {
                 load(&[request.set, std::slice::from_ref(option), &faults(&[])]).is_ok()
             };
-            common.extend(outage::shortening_option(scenario, &outages).filter(is_valid));
+            common.extend(outage::length_option(scenario, &outages).filter(is_valid));
         }
         let mut policy_options: Vec<_> = (request.policies.iter())
             .map(|policy| vec![format!("rules={}", display_policy_name(policy))])
@@ -139,6 +139,8 @@ impl<'a> FailoverDesign<'a> {
         let failures = list_failures(request, &baselines, &|name| {
             load(&[&common, &faults(&[name.to_owned()])])
         })?;
+        let run = baselines[0].scenario.measured_window();
+        let outages: Vec<_> = outages.iter().filter_map(|it| it.intersection(run)).collect();
         let mut list =
             CaseList { scenario, outages: &outages, cases: Vec::new(), indices: BTreeMap::new() };
         let mut policies = Vec::new();

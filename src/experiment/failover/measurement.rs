@@ -139,6 +139,7 @@ impl Measurement {
             uncleared_runs: uncleared_runs as u32,
             backlog: (first_interval..first_interval + BACKLOG_INTERVALS).map(average).collect(),
             targets,
+            missed_only_at: None,
         }
     }
 

@@ -133,7 +133,7 @@ impl<E> Analysis<'_, '_, E> {
         });
         let worse_of = |a: (usize, Impact), b: (usize, Impact)| {
             let (mut worse, milder) = if b.1.compare(&a.1).is_gt() { (b, a) } else { (a, b) };
-            worse.1.include_targets(milder.1.targets);
+            worse.1.include_targets(milder.1);
             worse
         };
         impacts.reduce(worse_of).expect("there is an outage time")

@@ -12,21 +12,25 @@ const QUARTER_HOUR: Span = Span::from_secs(900);
 
 /// A long run is cut off this long after the repair. Later days would only add cost and noise.
 const MAX_AFTERMATH: Span = Span::from_secs(2 * 86_400);
+/// A run that is too short for an outage is extended to this long after the repair.
+const ADDED_AFTERMATH: Span = Span::from_secs(4 * 3_600);
 
 /// Returns the outages to try: the one that starts `at`, or else one in the busy hour and one at
-/// each other peak of traffic.
+/// each other peak of traffic. An outage at a late peak may outlast the run.
 pub(super) fn schedule(
     scenario: &Scenario,
     at: Option<Moment>,
     duration: Option<Span>,
 ) -> Result<Vec<Window>, String> {
     let first = first_outage(scenario, at, duration)?;
-    let mut outages = vec![first];
-    if at.is_none() {
-        let outage_at = |peak: Peak| scenario.outage_window(peak.from, Some(first.length()));
-        outages.extend(scenario.outages_at_other_peaks(first, &outage_at));
+    if at.is_some() {
+        return Ok(vec![first]);
     }
-    Ok(outages)
+    let outage_at = |peak: Peak| Window { from: peak.from, until: peak.from + first.length() };
+    let peak = scenario.peak_in_hour(busy_periods(scenario)[0].0);
+    let first = if peak.is_burst || peak.from > first.from { outage_at(peak) } else { first };
+    let others = scenario.outages_at_other_peaks(first, &|peak| Some(outage_at(peak)));
+    Ok([vec![first], others].concat())
 }
 
 /// Returns the outage that starts `at` and lasts for `duration`. The defaults are the start of the
@@ -69,21 +73,22 @@ fn first_outage(
 
 /// Returns the start of the first busy hour. If the traffic stays at its peak from the start of the
 /// run, up to an hour is skipped, because a failure in an empty network drops and loses nothing.
-/// The busy hour of a batch starts with the batch.
 fn busy_hour_start(scenario: &Scenario) -> Time {
     let (from, until) = busy_periods(scenario)[0];
-    if let Some(burst) = scenario.burst_after(from) {
-        return burst;
-    }
     let slack = until.since(from).saturating_sub(HOUR);
     let delay = QUARTER_HOUR * (slack.as_nanos() / 2 / QUARTER_HOUR.as_nanos());
     from.max(Time::ZERO + delay.min(HOUR))
 }
 
-/// Returns the option that shortens a long run, if it is long.
-pub(super) fn shortening_option(scenario: &Scenario, outages: &[Window]) -> Option<String> {
-    let length = outages.iter().map(|it| it.until).max()?.since(Time::ZERO) + MAX_AFTERMATH;
-    (length < scenario.length).then(|| format!("length={length}"))
+/// Returns the option that shortens a long run, or that extends one which an outage outlasts.
+pub(super) fn length_option(scenario: &Scenario, outages: &[Window]) -> Option<String> {
+    let last_repair = outages.iter().map(|it| it.until).max()?.since(Time::ZERO);
+    let length = if last_repair > scenario.length {
+        last_repair + ADDED_AFTERMATH
+    } else {
+        scenario.length.min(last_repair + MAX_AFTERMATH)
+    };
+    (length != scenario.length).then(|| format!("length={length}"))
 }
 
 /// Returns the options that replace the scenario's faults, drains and disturbances with the outage

@@ -105,7 +105,10 @@ fn impact_row(
     let mut row = vec![name];
     row.extend(impact.faxes.all().into_iter().take(counts).map(estimate));
     row.extend([service(impact), number(impact.peak_backlog.value), recovery(impact)]);
-    row.push(verdict(impact).to_owned());
+    row.push(match impact.missed_only_at {
+        Some(at) => format!("missed at {}", clock(findings).format_instant(at)),
+        None => verdict(impact).to_owned(),
+    });
     if findings.outages.len() > 1 {
         row.push(clock(findings).format_instant(impact.outage.from));
     }
