@@ -78,6 +78,7 @@ impl<J> JobTable<J> {
         self.slots[self.position(id).ok()?].1.as_ref()
     }
 
+    #[inline]
     pub(super) fn get_mut(&mut self, id: JobId) -> Option<&mut J> {
         self.cached_index = self.position(id).ok()?;
         self.slots[self.cached_index].1.as_mut()
@@ -85,6 +86,7 @@ impl<J> JobTable<J> {
 
     /// Removes a job and returns the result of calling `extract` on it. The job itself is not
     /// returned, because moving it out would cost more than the rest of the removal.
+    #[inline]
     pub(super) fn remove<W>(&mut self, id: JobId, extract: impl FnOnce(&J) -> W) -> Option<W> {
         let index = self.position(id).ok()?;
         let extracted = extract(self.slots[index].1.as_ref()?);
@@ -110,6 +112,7 @@ impl<J> JobTable<J> {
 
 impl<J: JobEntry> JobTable<J> {
     /// Adds a job. Returns `false`, and changes nothing, if the ID is already present.
+    #[inline]
     pub(super) fn insert(&mut self, job: J) -> bool {
         let id = job.id();
         match self.position(id) {

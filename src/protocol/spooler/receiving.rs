@@ -19,6 +19,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
 
     /// Handles a received page. Checks for disk space or, if a helper (a peer that has taken over
     /// the fax) has the earlier pages, relays the page to that helper.
+    #[inline]
     pub(super) fn on_page(&mut self, id: JobId, is_last: bool) {
         if self.fax(id).is_some_and(|fax| fax.is_receiving()) {
             self.enter_phase(
@@ -43,6 +44,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// a fax needs. A pending page is stored if it fits; otherwise it stays pending, which stalls
     /// the calling fax machine. If a part that the fax needs is unusable, returns its ID and that
     /// part.
+    #[inline]
     pub(super) fn on_diagnosed(
         &mut self,
         id: JobId,
@@ -74,6 +76,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
 
     /// Handles the end of a call in either direction. If an outgoing call failed because a line or
     /// the fax modem was unavailable, returns the fax's ID and that part.
+    #[inline]
     pub(super) fn on_call_ended(&mut self, id: JobId, end: CallEnd) -> Option<(JobId, Part)> {
         let keeps_complete_fax = self.config.tolerates_lost_replies;
         let fax = self.fax(id)?;
@@ -129,6 +132,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
 
     /// Handles the end of encoding or decoding: dials the fax machine, or delivers the image to the
     /// terminal.
+    #[inline]
     pub(super) fn on_converted(&mut self, id: JobId) {
         let Some(fax) = self.fax(id).filter(|fax| fax.phase == FaxPhase::Converting) else {
             return;
@@ -143,6 +147,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
 
     /// Handles the delivery of an image to its terminal, and deletes the fax. If a peer handed the
     /// fax over, notifies that peer (message **h**).
+    #[inline]
     pub(super) fn on_delivered(&mut self, id: JobId) {
         let accepts_late_confirmation = self.config.tolerates_lost_replies;
         let Some(fax) = self.fax(id).filter(|fax| fax.destination.is_none()) else { return };

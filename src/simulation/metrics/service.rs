@@ -303,6 +303,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
+    #[inline]
     pub(crate) fn change_backlog(&mut self, is_increment: bool) {
         let service = &mut self.service;
         service.advance(self.now);
