@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use super::examples;
 
 /// The commit hash of each release, which also names its folder under `tests/stored`.
-const RELEASES: [&str; 3] = ["bd33768", "ce3e518", "46c1795"];
+const RELEASES: [&str; 4] = ["bd33768", "ce3e518", "46c1795", "69334d15"];
 
 /// A temporary copy of one release's files, so that no command can change the originals.
 struct ReleaseFiles {
@@ -174,6 +174,33 @@ fn studies_are_extended_unless_their_revision_differs() {
     }
 }
 
+#[test]
+fn failover_folder_is_merged_to_the_same_results() {
+    let files = ReleaseFiles::new("69334d15");
+    let tables = ["failover/failures.csv", "failover/backlog.csv"];
+    let originals = tables.map(|table| files.read(table));
+    for table in tables {
+        fs::remove_file(files.path(table)).expect("the file exists");
+    }
+    // Exit code 1 says that a failure misses a target.
+    files.faxsim("merge failover", 1);
+    assert_eq!(tables.map(|table| files.read(table)), originals);
+}
+
+/// The stored runs have an older model revision, so a command that made another run would fail.
+#[test]
+fn searches_and_failure_analyses_answer_from_their_folders() {
+    let files = ReleaseFiles::new("69334d15");
+    let journals = ["plan", "failover"].map(|folder| format!("{folder}/journal-0-of-1.csv"));
+    let read_journals = || journals.each_ref().map(|journal| files.read(journal));
+    let originals = read_journals();
+    let plan = "plan busy.toml --choose fax.lines=1..3 --replications 10 \
+                --target outgoing.delivery_time.mean<=2min --out plan";
+    files.faxsim(plan, 0);
+    files.faxsim("failover busy.toml --for 1h --replications 2 --out failover", 1);
+    assert_eq!(read_journals(), originals);
+}
+
 /// An action log is a counterexample saved by `faxsim check` or `faxsim fuzz`. Exit code 1 means
 /// that replaying it violates an invariant.
 #[test]
@@ -189,8 +216,8 @@ fn action_logs_replay_completely_and_end_in_a_violation() {
 /// A journal is the log of steps that a server writes under `faxsim live`.
 #[test]
 fn live_journals_are_replayed() {
-    let commits: [(_, &[&str]); 2] =
-        [("46c1795", &["front", "back"]), ("a4aa317", &["server14", "server15", "server16"])];
+    let commits: [(_, &[&str]); 3] =
+        [("46c1795", &["front", "back"]), ("69334d15", &["front", "back"]), ("a4aa317", &["server14", "server15", "server16"])];
     for (commit, servers) in commits {
         let files = ReleaseFiles::new(commit);
         let journal = |server| files.read(&format!("live/servers/{server}/journal"));
@@ -235,5 +262,14 @@ fn protocol_written_for_46c1795_can_be_run_and_checked() {
     files.run(&program, "run site.toml --set rules=ring --out ring", 0);
     assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
     // The example's protocol, `ring`, has a deliberate bug, which the model checker must find.
+    files.run(&program, "check --rules ring", 1);
+}
+
+#[test]
+fn protocol_written_for_69334d15_can_be_run_and_checked() {
+    let (files, program) = (ReleaseFiles::new("69334d15"), examples::path("compat-69334d15"));
+    let command_line = "run site.toml --set rules=ring --set front.faxes-per-call=2 --out ring";
+    files.run(&program, command_line, 0);
+    assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
     files.run(&program, "check --rules ring", 1);
 }

@@ -10,5 +10,6 @@
 /// | 1 | `bd33768` |
 /// | 2 | `ce3e518` |
 /// | 3 | `46c1795` |
-/// | 4 | not yet |
-pub const REVISION: u32 = 4;
+/// | 4 | `69334d15` |
+/// | 5 | not yet |
+pub const REVISION: u32 = 5;

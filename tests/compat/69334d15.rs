@@ -1,0 +1,117 @@
+//! The example protocol of commit `69334d15`, with the methods that opt in to that release's batching. Never adapt it to a later API.
+#![allow(deprecated, clippy::pedantic)]
+
+use std::process::ExitCode;
+
+use faxsim::ids::{JobId, ServerId};
+use faxsim::protocol::{
+    ClusterLayout, FaxSpooler, Input, Medium, Message, Node, NodeView, Outbox, Output, Protocol,
+    ServerSetup, Timer,
+};
+use faxsim::systems::Entry;
+use faxsim::units::Span;
+use serde::{Deserialize, Serialize};
+
+fn main() -> ExitCode {
+    let description = "a fax that finds no idle line overflows to the next server in a ring";
+    faxsim::cli::main_with(&[Entry::new::<Server>("ring", description).with_keys(&[
+        ("ask-again", "Retry interval for asking the next server to take over a queued fax."),
+        ("queue", "Maximum queue length at which a server still takes over a fax."),
+    ])])
+}
+
+/// The settings that a scenario can give in `[settings.ring]`.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
+struct Settings {
+    /// The interval at which the next server is asked again to take over a queued fax.
+    ask_again: Span,
+    /// The maximum queue length at which a server still takes over a fax.
+    queue: u32,
+}
+
+impl Default for Settings {
+    fn default() -> Self {
+        Self { ask_again: Span::from_secs(60), queue: 0 }
+    }
+}
+
+/// The complete state of a server. It survives a restart.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Server {
+    next_server: Option<ServerId>,
+    spooler: FaxSpooler,
+}
+
+/// The type codes (`letter`) of the protocol's own two messages: "Can you take this fax?" and
+/// "Yes."
+const TAKEOVER_REQUEST: char = '?';
+const ACCEPTANCE: char = '!';
+
+impl Protocol for Server {
+    type Settings = Settings;
+
+    fn nodes(_: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
+        let server = |ServerSetup { id, peers, retries, .. }: &ServerSetup| Self {
+            next_server: peers.iter().find(|&peer| peer > id).or(peers.first()).copied(),
+            spooler: FaxSpooler::new(*retries),
+        };
+        layout.servers.iter().map(server).collect()
+    }
+
+    fn view(&self) -> NodeView {
+        self.spooler.view()
+    }
+
+    fn next_for_line(&self) -> Option<(u8, JobId)> {
+        self.spooler.next_for_line()
+    }
+
+    fn waits_for_line(&self, job: JobId) -> bool {
+        self.spooler.waits_for_line(job)
+    }
+
+    fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
+        match input {
+            Input::Received {
+                from,
+                message: Message::Own { letter: TAKEOVER_REQUEST, job, .. },
+            } => {
+                if self.view().waiting_for_line <= settings.queue as usize {
+                    out.put(lan_message(from, ACCEPTANCE, job));
+                }
+            }
+            Input::Received {
+                from: Node::Server(next),
+                message: Message::Own { letter: ACCEPTANCE, job, .. },
+            } => self.spooler.hand_over(job, next, out),
+            Input::TransferEnded { job, .. } => self.spooler.let_go(job, out),
+            Input::Elapsed(Timer::Answers(job)) => self.ask_next(job, settings, out),
+            _ => {
+                // The spooler handles all other inputs. It returns a fax that found no idle line.
+                if let Some(job) = self.spooler.step(input, out) {
+                    self.ask_next(job, settings, out);
+                }
+            }
+        }
+    }
+}
+
+impl Server {
+    /// Asks the next server to take over `job` if it is queued for a line, and sets a timer to ask
+    /// again. A fax that came from another server is not passed on.
+    fn ask_next(&self, job: JobId, settings: &Settings, out: &mut impl Outbox) {
+        if let Some(next) = self.next_server
+            && self.spooler.waits_for_line(job)
+            && self.spooler.delegator(job).is_none()
+        {
+            out.put(lan_message(Node::Server(next), TAKEOVER_REQUEST, job));
+            out.put(Output::Arm { timer: Timer::Answers(job), span: settings.ask_again });
+        }
+    }
+}
+
+/// Builds an output that sends one of the protocol's own messages over the LAN.
+fn lan_message(to: Node, letter: char, job: JobId) -> Output {
+    Output::Send { to, message: Message::Own { letter, job, value: 0 }, way: Medium::Lan }
+}
