@@ -216,8 +216,11 @@ fn action_logs_replay_completely_and_end_in_a_violation() {
 /// A journal is the log of steps that a server writes under `faxsim live`.
 #[test]
 fn live_journals_are_replayed() {
-    let commits: [(_, &[&str]); 3] =
-        [("46c1795", &["front", "back"]), ("69334d15", &["front", "back"]), ("a4aa317", &["server14", "server15", "server16"])];
+    let commits: [(_, &[&str]); 3] = [
+        ("46c1795", &["front", "back"]),
+        ("69334d15", &["front", "back"]),
+        ("a4aa317", &["server14", "server15", "server16"]),
+    ];
     for (commit, servers) in commits {
         let files = ReleaseFiles::new(commit);
         let journal = |server| files.read(&format!("live/servers/{server}/journal"));

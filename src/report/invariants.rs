@@ -4,7 +4,7 @@
 //! so their wording may differ from the display names.
 
 /// The identifier of each invariant, and its display name.
-const INVARIANT_NAMES: [(&str, &str); 19] = [
+const INVARIANT_NAMES: [(&str, &str); 21] = [
     ("no job is lost", "no fax is lost"),
     ("nobody is told twice", "at most one result per fax"),
     ("no document is doubled without a doubt", "no undetected duplicates"),
@@ -21,6 +21,8 @@ const INVARIANT_NAMES: [(&str, &str); 19] = [
     ("every drain comes to an end", "every drain completes"),
     ("lost copies are restored", "lost copies are restored"),
     ("no fax starves beside an idle peer", "no fax starves while a peer is idle"),
+    ("no fax waits beside an idle line", "no fax waits beside an idle line"),
+    ("no client waits at the wrong server", "no client waits at the wrong server"),
     ("the same plan gives the same run", "runs are deterministic"),
     ("nothing panics", "no panics"),
     ("the run stays within the limits", "the run stays within the limits"),

@@ -551,6 +551,7 @@ impl<O: Observer> Simulation<'_, O> {
             scenario::Part::Storage(server) => {
                 self.abort_document_transfers(server);
                 self.dispatch_event(server, station::Event::StorageFailed);
+                self.follow_ups.push_back(FollowUp::RedirectSubmissions);
             }
             scenario::Part::Imaging(server) => {
                 let jobs = self.stop_imaging(server);

@@ -54,6 +54,7 @@ pub use metrics::inspection::{JobFacts, ServerFacts, ServerLoad};
 pub(crate) use metrics::time_series::results_with_time_series;
 pub use metrics::time_series::run_with_time_series;
 pub(crate) use metrics::timeline::TimelineRecorder;
+pub(crate) use metrics::waits::WaitFacts;
 pub(crate) use metrics::windows::measure_probes;
 pub(crate) use reachability::{Served, ServiceModel, is_service_down};
 pub(crate) use reactions::{ReactionReplay, Reactions};
@@ -181,8 +182,14 @@ enum FollowUp {
     DialAfterCall(ServerId, JobId),
     /// A fax that holds its number may have no retry any more.
     ReviewHold(ServerId, JobId),
-    /// A trunk has an idle channel for faxes that may be waiting.
-    ChannelIdle(TrunkId),
+    /// A server's node learns of an idle line.
+    OfferLine(ServerId),
+    /// The faxes that wait at a server, or at another of its trunk pool, may be able to dial.
+    AssignLines(ServerId),
+    /// A server may still have an idle line and a fax for it once all other follow-ups have run.
+    ReviewLines(ServerId),
+    /// A client may be waiting to upload to a server that it would no longer choose.
+    RedirectSubmissions,
     /// The fault with this index crashes a server in the middle of a node's step.
     Crash(u32),
     /// An outage has started or ended, which may concern standbys and health checks.
@@ -524,7 +531,10 @@ impl<'s, O: Observer> Simulation<'s, O> {
             FollowUp::DialOutOfTurn(server, job) => self.dial_out_of_turn(server, job),
             FollowUp::DialAfterCall(server, job) => self.dial_after_call(server, job),
             FollowUp::ReviewHold(server, job) => self.release_hold_without_retry(server, job),
-            FollowUp::ChannelIdle(trunk) => self.assign_idle_channels(trunk),
+            FollowUp::OfferLine(server) => self.deliver_line_offer(server),
+            FollowUp::AssignLines(server) => self.assign_lines(server),
+            FollowUp::ReviewLines(server) => self.review_lines(server),
+            FollowUp::RedirectSubmissions => self.redirect_queued_submissions(),
         }
     }
 

@@ -40,6 +40,7 @@ mod replay;
 mod report_outlines;
 mod run;
 mod send_windows;
+mod several_trunks;
 mod single_points;
 mod test;
 mod trace;

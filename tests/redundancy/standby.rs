@@ -108,3 +108,12 @@ fn standby_gets_no_default_client() {
     assert_eq!(loaded.scenario.terminals.len(), 1);
     assert_eq!(parse(text, &["b.standby-for=[]"]).unwrap().scenario.terminals.len(), 2);
 }
+
+#[test]
+fn client_returns_to_its_primary_if_its_upload_to_the_standby_fails() {
+    let text = include_str!("../fixtures/failover/standby-strands-upload.toml");
+    for policy in POLICIES {
+        let results = run_with(text, &[&format!("rules={policy}")], &mut ());
+        assert!(metric(&results, "outgoing.delivery_time.max") < 600.0, "{policy}");
+    }
+}

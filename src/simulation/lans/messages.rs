@@ -283,7 +283,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Redirects submissions queued at a server that does not accept jobs to one that does.
+    /// Redirects submissions queued at a server that takes no uploads, if their clients would now
+    /// choose another.
     pub(crate) fn redirect_queued_submissions(&mut self) {
         if self.assumptions.one_dispatcher {
             return self.redirect_pool_submissions();
@@ -291,7 +292,7 @@ impl<O: Observer> Simulation<'_, O> {
         let should_redirect = |&(job, token): &(JobId, u32)| match self.lans.sessions.get(token).to
         {
             Node::Server(server) => {
-                !self.sites[server.index()].accepts_jobs() && self.submission_server(job) != server
+                !self.sites[server.index()].takes_uploads() && self.submission_server(job) != server
             }
             _ => false,
         };
@@ -378,6 +379,9 @@ impl<O: Observer> Simulation<'_, O> {
             && !self.has_usable_image(server, payload.job(), payload.is_encoded())
         {
             self.resend_with_image(from, server, *payload);
+            if transfer.is_submission() && !self.sites[server.index()].takes_uploads() {
+                self.follow_ups.push_back(FollowUp::RedirectSubmissions);
+            }
             return self.send_next_transfer(session_id);
         }
         if let (Node::Server(from), Payload::Pages { first: false, .. }) = (from, payload) {

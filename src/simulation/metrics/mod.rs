@@ -15,6 +15,7 @@ mod on_time;
 pub(crate) mod service;
 pub(crate) mod time_series;
 pub(crate) mod timeline;
+pub(crate) mod waits;
 pub(crate) mod windows;
 
 use std::collections::BTreeMap;

@@ -30,6 +30,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.enqueue_input(server, input);
                 match input {
                     Input::Coded(job) => self.start_dial_wait(server, job),
+                    Input::Usable(Part::Line) => self.request_line_review(server),
                     Input::Restarted => {
                         self.follow_ups.push_back(FollowUp::JournalReplayed(server));
                     }

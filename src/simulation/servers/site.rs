@@ -31,6 +31,7 @@ use crate::units::{BitRate, Octets, Span, Time};
 
 /// The simulated state of one server, or of the shared queue.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Site {
     pub(crate) lan: LanId,
     pub(crate) station: Station<EventKey, JobRef>,
@@ -105,6 +106,8 @@ pub(crate) struct Site {
     pub(crate) stays_down_until: Option<Time>,
     /// Whether an event is scheduled to refer waiting clients to peers.
     pub(crate) is_referral_scheduled: bool,
+    /// Whether a follow-up is queued to assign the lines that are still idle.
+    pub(crate) is_line_review_queued: bool,
 }
 
 impl Site {
@@ -153,6 +156,7 @@ impl Site {
             pause: None,
             stays_down_until: None,
             is_referral_scheduled: false,
+            is_line_review_queued: false,
         }
     }
 
@@ -179,6 +183,11 @@ impl Site {
     /// Whether the server accepts new jobs: it is responsive and not draining.
     pub(crate) fn accepts_jobs(&self) -> bool {
         self.is_responsive() && self.active_drains == 0
+    }
+
+    /// Whether a client could upload a fax, given space for it.
+    pub(crate) fn takes_uploads(&self) -> bool {
+        self.accepts_jobs() && self.station.storage.is_up()
     }
 
     /// Whether the server can make and answer calls, regardless of idle lines.

@@ -23,7 +23,7 @@ use crate::simulation::connections::Connection;
 use crate::simulation::faxes::references::JobRef;
 use crate::simulation::observer::{CallParties, FinishedCall, Observer, TraceEvent};
 use crate::simulation::servers::site;
-use crate::simulation::{FollowUp, SimEvent, Simulation};
+use crate::simulation::{SimEvent, Simulation};
 use crate::station;
 use crate::units::{Span, Time};
 
@@ -582,6 +582,7 @@ impl<O: Observer> Simulation<'_, O> {
         if call.is_continued {
             return;
         }
+        self.release_channels(call.channels);
         // Such a server decides on the next use of the line and the number in `dial_after_call`.
         let defers_next_dial =
             call.kind == CallKind::Outgoing && self.sites[call.server.index()].reorders_dials;
@@ -592,7 +593,6 @@ impl<O: Observer> Simulation<'_, O> {
             self.offer_freed_line(call.server);
         }
         self.release_remote_line(call.remote, call_id);
-        self.release_channels(call.channels);
         match call.kind {
             CallKind::Outgoing if defers_next_dial => self.hold_number(call.server, call.job()),
             CallKind::Outgoing => {
@@ -684,20 +684,6 @@ impl<O: Observer> Simulation<'_, O> {
             self.sites[server.index()].lines.release(self.now, line, call_id);
         }
         becomes_idle
-    }
-
-    /// Offers a line of `server` that has just become idle to the waiting faxes.
-    pub(super) fn offer_freed_line(&mut self, server: ServerId) {
-        self.offer_idle_line(server);
-        self.wake_destination_queue(server);
-    }
-
-    /// Offers an idle line of `server` to a destination queue (the faxes queued for one number)
-    /// that is waiting for a line.
-    pub(crate) fn wake_destination_queue(&mut self, server: ServerId) {
-        if let Some(to) = self.controlling_site(server).station.destinations.first_awaiting_line() {
-            self.follow_ups.push_back(FollowUp::DestinationFree(server, to));
-        }
     }
 
     fn release_remote_line(&mut self, remote: RemoteEnd, call_id: u32) {

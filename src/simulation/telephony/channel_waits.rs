@@ -18,7 +18,7 @@ use crate::units::Span;
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct DialPreparations {
     /// Turnarounds in progress for a particular fax.
-    pub(super) pending: u32,
+    pub(crate) pending: u32,
     /// Turnarounds in progress for whichever fax gets the next channel.
     pub(super) in_advance: u32,
     pub(super) credits: u32,

@@ -6,6 +6,7 @@
 //! whether it uses Super G3, and `call_drops` the point at which a call drops at random. A server's
 //! behaviour adds `turnaround` of its lines, `batches`, `number_holds`, changes to its
 //! `dial_order`, and a retry limit for `wrong_numbers`.
+//! `line_assignment` gives idle lines and channels to waiting faxes, within their `trunk_pools`.
 //! `load_balancing` orders the servers of a hunt group for each call.
 //! `logged_calls` repeats the failed and shared calls of a replayed log.
 
@@ -17,11 +18,13 @@ pub(crate) mod channel_waits;
 pub(crate) mod dial_order;
 pub(crate) mod dials;
 pub(crate) mod hunting;
+mod line_assignment;
 mod load_balancing;
 mod logged_calls;
 mod number_holds;
 pub(crate) mod schedules;
 pub(crate) mod server_calls;
+mod trunk_pools;
 pub(crate) mod trunks;
 pub(crate) mod turnaround;
 mod v34;

@@ -4,12 +4,11 @@
 //! A server "tracks channels" if it knows when its trunks are full and then waits. Otherwise it
 //! dials regardless, and the network rejects the call.
 
-use smallvec::SmallVec;
-
+use super::trunk_pools::TrunkPools;
 use crate::engine::{Distribution, RandomStream, RandomStreams};
 use crate::ids::{JobId, ServerId, TrunkId};
 use crate::network::gauge::TimeWeighted;
-use crate::protocol::{CallEnd, Input, Output, Part};
+use crate::protocol::CallEnd;
 use crate::scenario::{RateStage, Scenario, WhenFull};
 use crate::simulation::faxes::traffic::next_poisson_arrival;
 use crate::simulation::observer::{Observer, TraceEvent};
@@ -61,6 +60,7 @@ pub(crate) struct TrunkTable {
     /// Each server's trunks, in the order in which its calls try them. Empty if the scenario has no
     /// trunks.
     by_server: Vec<Vec<TrunkId>>,
+    pub(super) pools: TrunkPools,
     max_channels_per_call: u32,
     /// Servers whose trunks are all down while a peer can still call. They report no idle line, so
     /// that their faxes go to that peer. If no peer can call either, a server is not listed here:
@@ -76,10 +76,6 @@ struct Trunk {
     /// 1).
     reserved: [u32; 2],
     when_full: WhenFull,
-    servers: Vec<ServerId>,
-    /// The round-robin position in `servers`. It decides which server gets an idle channel when the
-    /// protocol cannot say which fax each server would send next.
-    next_server: usize,
     /// Channels in use, indexed by [`ChannelUse`].
     used: [u32; 3],
     is_up: bool,
@@ -115,11 +111,25 @@ pub(crate) struct TrunkMetrics {
     pub(crate) blocked: u64,
 }
 
+/// The busy channels of a trunk, by the kind of call.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ChannelsInUse {
+    pub(crate) incoming: u32,
+    pub(crate) outgoing: u32,
+    pub(crate) background: u32,
+}
+
 impl Trunk {
     /// Returns the number of channels available for `usage`.
     #[inline]
     fn idle(&self, usage: ChannelUse) -> u32 {
-        let [incoming, outgoing, background] = self.used;
+        self.idle_with(self.used, usage)
+    }
+
+    /// Like [`Self::idle`], if the channels in use were `used`.
+    #[inline]
+    fn idle_with(&self, used: [u32; 3], usage: ChannelUse) -> u32 {
+        let [incoming, outgoing, background] = used;
         let [reserved_in, reserved_out] = self.reserved;
         let unavailable = match usage {
             ChannelUse::Incoming => incoming + background + outgoing.max(reserved_out),
@@ -148,13 +158,10 @@ impl Trunk {
 impl TrunkTable {
     pub(crate) fn new(scenario: &Scenario, streams: &RandomStreams) -> Self {
         let servers = || (0..scenario.servers.len()).map(ServerId::from);
-        let uses_trunk = |server, trunk| scenario.trunks_of(server).any(|it| it == trunk);
-        let trunks = scenario.trunks.iter().enumerate().map(|(index, spec)| Trunk {
+        let trunks = scenario.trunks.iter().map(|spec| Trunk {
             channels: spec.channels,
             reserved: [spec.incoming_only, spec.outgoing_only],
             when_full: spec.when_full,
-            servers: servers().filter(|&server| uses_trunk(server, index.into())).collect(),
-            next_server: 0,
             used: [0; 3],
             is_up: true,
             background: spec.background_stages(scenario.start).map(|(stages, period)| {
@@ -168,16 +175,17 @@ impl TrunkTable {
             all_busy: TimeWeighted::default(),
             blocked: 0,
         });
-        let by_server = servers().map(|server| scenario.trunks_of(server).collect());
+        let mut by_server: Vec<Vec<_>> = Vec::new();
+        if !scenario.trunks.is_empty() {
+            by_server.extend(servers().map(|server| scenario.trunks_of(server).collect()));
+        }
+        let max_channels_per_call =
+            scenario.traffic.iter().map(|flow| flow.channels).max().unwrap_or(1);
         Self {
             trunks: trunks.collect(),
-            by_server: if scenario.trunks.is_empty() { Vec::new() } else { by_server.collect() },
-            max_channels_per_call: scenario
-                .traffic
-                .iter()
-                .map(|flow| flow.channels)
-                .max()
-                .unwrap_or(1),
+            pools: TrunkPools::new(scenario, &by_server, max_channels_per_call),
+            by_server,
+            max_channels_per_call,
             cut_off: Vec::new(),
         }
     }
@@ -188,7 +196,7 @@ impl TrunkTable {
     }
 
     /// Whether `server` refrains from dialling when its trunks have no idle channel.
-    fn tracks_channels(&self, server: ServerId) -> bool {
+    pub(super) fn tracks_channels(&self, server: ServerId) -> bool {
         self.trunks_of(server).any(Trunk::makes_servers_wait) || self.is_cut_off(server)
     }
 
@@ -268,21 +276,36 @@ impl TrunkTable {
 
     /// Whether both ends of a call from `from` to `to` can get a channel.
     fn has_channels_between(&self, from: ServerId, to: ServerId) -> bool {
-        let calling = self.route(from, ChannelUse::Outgoing, 1);
-        let called = self.route(to, ChannelUse::Incoming, 1);
-        match (calling, called) {
-            (TrunkRoute::Via(calling), TrunkRoute::Via(called))
-                if calling.trunk == called.trunk =>
-            {
-                let idle = |usage| self.trunks[calling.trunk.index()].idle(usage);
-                idle(ChannelUse::Outgoing).min(idle(ChannelUse::Incoming)) > 1
-            }
-            (
-                TrunkRoute::Via(_) | TrunkRoute::NoTrunk,
-                TrunkRoute::Via(_) | TrunkRoute::NoTrunk,
-            ) => true,
-            _ => false,
-        }
+        let calling_trunk = match self.route(from, ChannelUse::Outgoing, 1) {
+            TrunkRoute::Via(grant) => Some(grant.trunk),
+            TrunkRoute::NoTrunk => None,
+            TrunkRoute::Full | TrunkRoute::Rejected(_) => return false,
+        };
+        let can_receive = |&id: &TrunkId| {
+            let trunk = &self.trunks[id.index()];
+            let mut used = trunk.used;
+            used[ChannelUse::Outgoing as usize] += u32::from(calling_trunk == Some(id));
+            trunk.idle_with(used, ChannelUse::Incoming) > 0
+        };
+        let called_trunks = self.by_server.get(to.index()).filter(|trunks| !trunks.is_empty());
+        called_trunks.is_none_or(|trunks| trunks.iter().any(can_receive))
+    }
+
+    /// Whether `server` has the channels for this many outgoing calls of any traffic, or dials
+    /// regardless of channels.
+    pub(super) fn has_channels_for(&self, server: ServerId, calls: u32) -> bool {
+        let calls_on =
+            |trunk: &Trunk| trunk.idle(ChannelUse::Outgoing) / self.max_channels_per_call;
+        self.trunks_of(server).map(calls_on).sum::<u32>() >= calls || !self.tracks_channels(server)
+    }
+
+    /// Returns the servers that trunk `id` may be holding up, which are none if it has ample idle
+    /// channels.
+    #[inline]
+    pub(super) fn servers_if_scarce(&self, id: TrunkId) -> &[ServerId] {
+        let idle = self.trunks[id.index()].idle(ChannelUse::Outgoing);
+        let pool = self.pools.of_trunk(id).filter(|pool| idle < pool.ample_channels);
+        pool.map_or(&[], |pool| &pool.servers)
     }
 
     fn seize(&mut self, now: Time, ChannelGrant { trunk, usage, count }: ChannelGrant) {
@@ -290,15 +313,20 @@ impl TrunkTable {
         trunk.set_used(now, usage, trunk.used[usage as usize] + count);
     }
 
-    /// Releases channels. Returns whether faxes may be waiting for them.
     #[inline]
-    fn release(&mut self, now: Time, ChannelGrant { trunk, usage, count }: ChannelGrant) -> bool {
-        let max_per_call = self.max_channels_per_call;
+    pub(super) fn release(
+        &mut self,
+        now: Time,
+        ChannelGrant { trunk, usage, count }: ChannelGrant,
+    ) {
         let trunk = &mut self.trunks[trunk.index()];
-        let may_have_waiters =
-            trunk.when_full == WhenFull::Wait && trunk.idle(ChannelUse::Outgoing) < max_per_call;
         trunk.set_used(now, usage, trunk.used[usage as usize] - count);
-        may_have_waiters
+    }
+
+    /// Returns the channels in use on trunk `id`, or `None` if it is down.
+    pub(crate) fn channels_in_use(&self, id: TrunkId) -> Option<ChannelsInUse> {
+        let Trunk { is_up, used: [incoming, outgoing, background], .. } = self.trunks[id.index()];
+        is_up.then_some(ChannelsInUse { incoming, outgoing, background })
     }
 
     /// Returns the metrics of each trunk up to `now`.
@@ -402,105 +430,6 @@ impl<O: Observer> Simulation<'_, O> {
         Some(grant)
     }
 
-    /// Releases the channels of a finished call, and wakes any faxes that may be waiting for them.
-    #[inline]
-    pub(crate) fn release_channels(&mut self, grants: [Option<ChannelGrant>; 2]) {
-        for grant in grants {
-            if let Some(grant) = grant
-                && self.telephony.trunks.release(self.now, grant)
-            {
-                self.follow_ups.push_back(FollowUp::ChannelIdle(grant.trunk));
-            }
-        }
-    }
-
-    /// Offers an idle line to the protocol node of `server`, unless the server cannot call or
-    /// [`Self::spare_lines`] is zero. If the server shares a trunk with others and has faxes
-    /// waiting, they compete with the other servers' faxes instead.
-    pub(crate) fn offer_idle_line(&mut self, server: ServerId) {
-        if !self.sites[server.index()].can_call() || self.spare_lines(server) == 0 {
-            return;
-        }
-        let is_shared = |trunk: &&TrunkId| {
-            let trunk = &self.telephony.trunks.trunks[trunk.index()];
-            trunk.servers.len() > 1 && trunk.makes_servers_wait()
-        };
-        let trunks = self.telephony.trunks.by_server.get(server.index());
-        let shared_trunk = trunks.and_then(|trunks| trunks.iter().find(is_shared)).copied();
-        if let Some(trunk) =
-            shared_trunk.filter(|_| self.node(server).waiting_for_line() != Some(0))
-        {
-            // Faxes queued at other servers on this trunk may have priority.
-            self.follow_ups.push_back(FollowUp::ChannelIdle(trunk));
-        } else {
-            self.enqueue_input(server, Input::Usable(Part::Line));
-        }
-    }
-
-    /// Assigns the idle channels of trunk `id` to the faxes waiting at any of its servers, by
-    /// priority and then in arrival order.
-    pub(crate) fn assign_idle_channels(&mut self, id: TrunkId) {
-        // The servers whose queue did not shrink when they were offered a line.
-        let mut declined: SmallVec<[ServerId; 8]> = SmallVec::new();
-        while self.telephony.trunks.trunks[id.index()].idle(ChannelUse::Outgoing) > 0 {
-            let Some(server) = self.next_server_for_channel(id, &declined) else { break };
-            let waiting_before = self.node(server).waiting_for_line();
-            self.step_node(server, Input::Usable(Part::Line));
-            if self.node(server).waiting_for_line() >= waiting_before {
-                declined.push(server);
-            }
-        }
-        for index in 0..self.telephony.trunks.trunks[id.index()].servers.len() {
-            self.wake_destination_queue(self.telephony.trunks.trunks[id.index()].servers[index]);
-        }
-    }
-
-    /// Returns the server whose fax gets the next channel of trunk `id`. Skips servers in
-    /// `declined` and those without an idle line.
-    fn next_server_for_channel(&mut self, id: TrunkId, declined: &[ServerId]) -> Option<ServerId> {
-        let trunk = &self.telephony.trunks.trunks[id.index()];
-        let is_candidate = |&(_, &server): &(usize, &ServerId)| {
-            let site = &self.sites[server.index()];
-            site.can_call()
-                && site.lines.spare() > 0
-                && self.node(server).waiting_for_line() != Some(0)
-                && !declined.contains(&server)
-                && !self.is_overcommitted(server)
-        };
-        let rank = |&(index, &server): &(usize, &ServerId)| {
-            let round_robin_offset =
-                (index + trunk.servers.len() - trunk.next_server) % trunk.servers.len();
-            let next_job = self.next_job_for_line(server);
-            (next_job.is_none(), next_job, round_robin_offset)
-        };
-        let (index, &server) =
-            trunk.servers.iter().enumerate().filter(is_candidate).min_by_key(rank)?;
-        self.telephony.trunks.trunks[id.index()].next_server =
-            (index + 1) % self.telephony.trunks.trunks[id.index()].servers.len();
-        Some(server)
-    }
-
-    /// Returns the priority and ID of the job that would get the next line of `server`. If the
-    /// protocol cannot report this but dials by priority, offers a line to a clone of the server's
-    /// protocol node to find out.
-    fn next_job_for_line(&self, server: ServerId) -> Option<(u8, JobId)> {
-        let node = self.node(server);
-        node.next_for_line().or_else(|| {
-            let mut copy = self.assumptions.dials_by_priority.then(|| node.clone())?;
-            let mut outputs = Vec::new();
-            copy.step(Input::Usable(Part::Line), &mut outputs);
-            let job = outputs.iter().find_map(Output::job)?;
-            Some((self.faxes.get(job).options.priority, job))
-        })
-    }
-
-    /// Offers each spare line of `server` (see [`Self::spare_lines`]) to its protocol node.
-    pub(crate) fn offer_all_idle_lines(&mut self, server: ServerId) {
-        for _ in 0..self.spare_lines(server) {
-            self.offer_idle_line(server);
-        }
-    }
-
     /// Recomputes `cut_off`: the servers whose trunks are all down while a peer can still call.
     /// Servers that leave that list can dial again.
     fn update_cut_off_servers(&mut self) {
@@ -528,8 +457,8 @@ impl<O: Observer> Simulation<'_, O> {
         self.telephony.trunks.trunks[id.index()].is_up = is_up;
         self.update_cut_off_servers();
         if is_up {
-            self.follow_ups.push_back(FollowUp::ChannelIdle(id));
-            return;
+            let pool = self.telephony.trunks.pools.of_trunk(id);
+            return self.follow_ups.extend(pool.map(|pool| FollowUp::AssignLines(pool.servers[0])));
         }
         for call in self
             .telephony

@@ -14,8 +14,6 @@ pub mod coverage_points;
 mod edits;
 pub mod generator;
 pub mod invariants;
-#[cfg(test)]
-mod key_coverage;
 mod monitor;
 mod observer;
 pub mod plan;
@@ -23,6 +21,8 @@ mod random;
 mod redundancy;
 pub mod shrink;
 mod situations;
+#[cfg(test)]
+mod tests;
 pub mod trial;
 
 pub use observer::InvariantObserver;

@@ -10,6 +10,7 @@
 use std::collections::BTreeMap;
 
 use super::coverage_points::{CoverageCounts, Situation};
+use super::invariants::waste::{NO_IDLE_LINE, SharedQueueMonitor};
 use super::invariants::{self, ObservedRun};
 use crate::ids::{JobId, ServerId};
 use crate::simulation::JobFacts;
@@ -47,6 +48,7 @@ pub(super) struct LivenessMonitor {
     drainable_since: BTreeMap<ServerId, Time>,
     /// For each job: the number of disks lost when it was last known to have all its copies.
     disks_lost_at_restore: BTreeMap<JobId, u32>,
+    shared_queue: SharedQueueMonitor,
 }
 
 /// Updates `since`, which maps each condition to the time since which it has held, so that it has
@@ -77,6 +79,11 @@ fn to_result(invariant: &'static str, description: Option<String>) -> Result<(),
 }
 
 impl LivenessMonitor {
+    /// Checks the conditions that must be followed from event to event.
+    pub(super) fn after_event(&mut self, run: &ObservedRun<'_>) -> Result<(), Violation> {
+        to_result(NO_IDLE_LINE, self.shared_queue.find_idle_line(run))
+    }
+
     /// Takes the next sample. All events up to its time must have been handled.
     pub(super) fn sample(&mut self, run: &ObservedRun<'_>) -> Result<(), Violation> {
         let now = self.next_sample_at;

@@ -61,6 +61,12 @@ pub struct InvariantObserver {
     /// The parts whose faults make them hang instead of failing outright.
     hanging_parts: Vec<Part>,
     trunk_count: usize,
+    /// Whether one dispatcher controls all servers.
+    pub(super) is_pool: bool,
+    /// Whether the servers work from a shared queue.
+    pub(super) has_queue: bool,
+    /// The time between heartbeats, or zero if there are none.
+    pub(super) heartbeat_interval: Span,
 }
 
 /// An outage longer than this counts as long.
@@ -74,8 +80,9 @@ impl InvariantObserver {
     pub fn new(scenario: &Scenario) -> Self {
         let rules = scenario.rules_of(scenario.rules);
         let settings = rules.as_ref().and_then(Rules::hardened);
+        let assumptions = rules.map(|rules| rules.assumptions()).unwrap_or_default();
         Self {
-            copies: rules.map_or(1, |rules| rules.assumptions().copies),
+            copies: assumptions.copies,
             storages_failed: 0,
             may_doubt: settings.is_none_or(|it| it.delivery == Delivery::AtLeastOnce),
             in_doubt: BTreeSet::new(),
@@ -83,9 +90,9 @@ impl InvariantObserver {
             lost: None,
             buried: None,
             coverage: CoverageTracker::new(settings.map(|settings| settings.answer_time)),
-            guarantees: rules.map_or(Guarantees::NONE, |rules| rules.assumptions().guarantees),
+            guarantees: assumptions.guarantees,
             calls: BTreeMap::new(),
-            takes_back_dials: rules.is_some_and(|rules| rules.assumptions().takes_back_dials),
+            takes_back_dials: assumptions.takes_back_dials,
             dialled_or_handed_over: BTreeSet::new(),
             may_lose_dials: scenario.faults.iter().any(|it| {
                 matches!(it.when, FaultSchedule::Outputs { .. }) || it.paused_server().is_some()
@@ -97,6 +104,9 @@ impl InvariantObserver {
             crash_counts: BTreeMap::new(),
             hanging_parts: scenario.faults.iter().filter(|it| it.hangs).map(|it| it.part).collect(),
             trunk_count: scenario.trunks.len(),
+            is_pool: assumptions.one_dispatcher,
+            has_queue: assumptions.has_queue,
+            heartbeat_interval: assumptions.heartbeat.map_or(Span::ZERO, |(interval, _)| interval),
         }
     }
 

@@ -22,8 +22,9 @@ type AddSituation = fn(&mut SituationGenerator<'_>);
 
 /// For each situation: the name of its random stream, the probability that a run includes it, and
 /// its generator.
-const SITUATIONS: [(&str, f64, AddSituation); 12] = [
+const SITUATIONS: [(&str, f64, AddSituation); 13] = [
     ("trunks", 0.15, |it| it.add_trunk_failures()),
+    ("shared trunks", 0.08, |it| it.add_shared_trunks()),
     ("large faxes", 0.1, |it| it.add_large_faxes()),
     ("hanging lines", 0.1, |it| it.add_hanging_line_faults()),
     ("crash loop", 0.08, |it| it.add_crash_loop()),
@@ -211,6 +212,27 @@ impl SituationGenerator<'_> {
                 (self.rng.choose(&self.trunks), self.rng.log_uniform(1.0, 900.0));
             let fault = self.fault(trunk, duration);
             self.actions.push(fault);
+        }
+    }
+
+    /// Puts all servers on several small trunks, unless there are trunks already, and adds a burst of
+    /// faxes that must wait for lines or channels.
+    fn add_shared_trunks(&mut self) {
+        if self.trunks.is_empty() {
+            for index in 0..2 + self.rng.below(2) {
+                let (name, channels) =
+                    (format!("{NAME_PREFIX}-trunk{index}"), 1 + self.rng.below(3));
+                self.set(&["trunks", &name, "channels"], channels);
+                self.trunks.push(name);
+            }
+        }
+        for facsimile in names(&self.scenario.facsimiles) {
+            self.set(&["facsimiles", &facsimile, "lines"], 8);
+        }
+        let at = self.time_before(self.horizon);
+        for _ in 0..5 + self.rng.below(10) {
+            let fax = self.random_fax(at, true);
+            self.actions.push(fax);
         }
     }
 

@@ -131,6 +131,7 @@ fn advance(
             // An advance that only sent heartbeats leaves the event count unchanged. It skips this
             // branch, and the loop continues.
             invariants::check_safety(run)?;
+            monitor.after_event(run)?;
             return Ok(true);
         }
     }

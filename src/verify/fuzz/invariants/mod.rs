@@ -12,6 +12,7 @@ mod quiescence;
 mod reported_once;
 mod result_reported;
 mod valid_requests;
+pub(super) mod waste;
 
 pub use super::observer::ObservedRun;
 use crate::ids::JobId;
@@ -43,10 +44,12 @@ const JOB_CHECKS: [(&str, JobCheck); 7] = [
 /// covers finished jobs, which the simulation has removed from its job list.
 type RunCheck = fn(&ObservedRun<'_>) -> Option<String>;
 
-const RUN_CHECKS: [(&str, RunCheck); 3] = [
+const RUN_CHECKS: [(&str, RunCheck); 5] = [
     (NO_JOB_LOST, durability::find_settled_loss),
     ("every client is told in the end", result_reported::find_violation),
     ("nobody who runs is taken for dead", failure_detection::find_violation),
+    (waste::NO_IDLE_LINE, waste::find_idle_line),
+    (waste::NO_STRANDED_CLIENT, waste::find_stranded_client),
 ];
 
 /// Checks the invariants that must hold after every event.

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 
 use toml::{Table, Value};
 
-use super::generator;
-use super::plan::BaseNetwork;
 use crate::scenario::{self, Fault, Overrides, Part};
+use crate::verify::fuzz::generator;
+use crate::verify::fuzz::plan::BaseNetwork;
 
 // The reasons for exemptions. Each continues the sentence "The key ...".
 const REPORTS: &str = "only changes what is measured or reported";
@@ -18,9 +18,11 @@ const ARRIVAL_PROCESS: &str =
 const ENDLESS: &str = "never ends, but a run must become quiescent";
 const POLICY: &str = "configures the protocol under test, which the user chooses";
 
-/// Keys that plans do not generate: the table (empty for the top level), its space-separated keys
+/// Keys that are not generated: the table (empty for the top level), its space-separated keys
 /// (empty for all), and the reason.
-const EXEMPT: &[(&str, &str, &str)] = &[
+pub(super) type Exemption = (&'static str, &'static str, &'static str);
+
+const EXEMPT: &[Exemption] = &[
     ("", "warm-up late-after acceptable-wait fit-warnings", REPORTS),
     ("", "rules", POLICY),
     ("", "load", ARRIVAL_PROCESS),
@@ -80,7 +82,7 @@ const NETWORK: &str = "[lans.a]\n[lans.b]\n[bridges.ab]\njoins = ['a', 'b']\n[se
 
 /// Adds each key in `file` to `keys`, paired with its table name in the form used by
 /// [`scenario::keys`].
-fn add_keys(file: &Table, keys: &mut BTreeSet<(String, String)>) {
+pub(super) fn add_keys(file: &Table, keys: &mut BTreeSet<(String, String)>) {
     let mut add = |table: String, value: &Value| {
         let names = value.as_table().into_iter().flat_map(Table::keys);
         keys.extend(names.map(|name| (table.clone(), name.clone())));
@@ -141,19 +143,26 @@ fn every_key_and_fault_is_generated_or_exempt() {
         }
     }
     assert_eq!(generated_fault_kinds, (0..14).collect(), "every fault kind must be generated");
-    // Each key is a pair of its table and its name.
+    assert_generated_or_exempt(&generated_keys, EXEMPT);
+}
+
+/// Asserts that each scenario key, a pair of its table and its name, is either generated or exempt.
+pub(super) fn assert_generated_or_exempt(
+    generated_keys: &BTreeSet<(String, String)>,
+    exemptions: &[Exemption],
+) {
     let keys: Vec<_> = scenario::keys().into_iter().map(|key| (key.table, key.name)).collect();
-    let covers = |(table, names, _): &(&str, &str, &str), key: &(String, String)| {
+    let covers = |(table, names, _): &Exemption, key: &(String, String)| {
         *table == key.0 && (names.is_empty() || names.split(' ').any(|name| name == key.1))
     };
-    let is_exempt = |key: &(String, String)| EXEMPT.iter().any(|entry| covers(entry, key));
+    let is_exempt = |key: &(String, String)| exemptions.iter().any(|entry| covers(entry, key));
     let both_or_neither: Vec<_> =
         keys.iter().filter(|key| generated_keys.contains(key) == is_exempt(key)).collect();
     assert!(
         both_or_neither.is_empty(),
         "each key must be either generated or exempt: {both_or_neither:?}"
     );
-    for (table, names, _) in EXEMPT {
+    for (table, names, _) in exemptions {
         let is_known = |name: &str| {
             keys.iter().any(|key| key.0 == *table && (name.is_empty() || key.1 == name))
         };

@@ -1,0 +1,98 @@
+//! The true state of waiting faxes and of the resources that they wait for, for the invariants
+//! against waste. These are plain counts: none of them comes from the code that assigns lines,
+//! channels or servers.
+
+use crate::ids::{JobId, ServerId, TrunkId};
+use crate::protocol::Node;
+use crate::simulation::Simulation;
+use crate::simulation::faxes::jobs::Direction;
+use crate::simulation::observer::Observer;
+use crate::simulation::telephony::trunks::ChannelsInUse;
+
+/// A read-only view of a run's waiting faxes and idle resources.
+pub(crate) struct WaitFacts<'r, 's, O>(pub(crate) &'r Simulation<'s, O>);
+
+impl<O: Observer> WaitFacts<'_, '_, O> {
+    /// Returns the idle lines of `server` that are not reserved for a peer's fax.
+    pub(crate) fn unreserved_idle_lines(&self, server: ServerId) -> u32 {
+        let site = &self.0.sites[server.index()];
+        site.lines.idle().saturating_sub(site.station.volatile.promises.lines())
+    }
+
+    /// Returns the number of faxes that `server` will dial when their lines' turnarounds end.
+    pub(crate) fn dials_in_turnaround(&self, server: ServerId) -> u32 {
+        self.0.sites[server.index()].dial_preparations.pending
+    }
+
+    /// Returns the channels in use on `trunk`, or `None` if it is down.
+    pub(crate) fn channels_in_use(&self, trunk: TrunkId) -> Option<ChannelsInUse> {
+        self.0.telephony.trunks().channels_in_use(trunk)
+    }
+
+    /// Returns the number of trunk channels that a call for `job` takes.
+    pub(crate) fn channels_per_call(&self, job: JobId) -> u32 {
+        self.0.scenario.traffic[self.0.faxes.get(job).flow as usize].channels
+    }
+
+    /// Returns the faxes that lack only a line or a channel of `server`: those in its queue for a
+    /// line, and those that are queued for a number that has become free.
+    pub(crate) fn faxes_awaiting_line(&self, server: ServerId) -> Vec<JobId> {
+        let Simulation { faxes, scenario, .. } = self.0;
+        let destinations = &self.0.controlling_site(server).station.destinations;
+        let mut waiting = destinations.jobs_where(|(dialler, _)| *dialler == server);
+        waiting.retain(|&job| {
+            let to = faxes.get(job).facsimile;
+            destinations.calls(to) < scenario.facsimiles[to.index()].lines
+        });
+        let node = self.0.node(server);
+        if node.waiting_for_line() != Some(0) {
+            waiting.extend(faxes.iter().map(|job| job.id).filter(|&job| node.waits_for_line(job)));
+        }
+        waiting
+    }
+
+    /// Returns the number of faxes that the shared queue has yet to assign to a server.
+    pub(crate) fn faxes_in_shared_queue(&self) -> usize {
+        self.0.node(self.0.scenario.queue_id()).view().waiting_for_line
+    }
+
+    /// Returns the number of outbound faxes that `server` holds but is not sending.
+    pub(crate) fn undialled_faxes(&self, server: ServerId) -> u32 {
+        let held = self.0.faxes.iter().filter(|job| job.holders.contains(&server));
+        held.filter(|job| job.direction == Direction::Outgoing && job.call.is_none()).count() as u32
+    }
+
+    /// Returns whether a document or a message about one is on its way from or to `server`.
+    pub(crate) fn has_transfers(&self, server: ServerId) -> bool {
+        self.0.lans.sessions().has_job_transfers(server)
+    }
+
+    /// Returns whether `server` is responsive, and neither drained nor an idle standby.
+    pub(crate) fn accepts_jobs(&self, server: ServerId) -> bool {
+        self.0.sites[server.index()].accepts_jobs()
+    }
+
+    pub(crate) fn has_working_disk(&self, server: ServerId) -> bool {
+        self.0.storage(server).is_up()
+    }
+
+    pub(crate) fn can_render(&self, server: ServerId) -> bool {
+        self.0.sites[server.index()].imaging.is_healthy()
+    }
+
+    /// Returns the faxes whose upload has not begun, each with the server that it waits for.
+    pub(crate) fn waiting_uploads(&self) -> impl Iterator<Item = (JobId, ServerId)> {
+        let sessions = self.0.lans.sessions();
+        sessions.unadmitted_submissions().filter_map(|(job, token)| match sessions.get(token).to {
+            Node::Server(server) => Some((job, server)),
+            Node::Terminal(_) | Node::Facsimile(_) => None,
+        })
+    }
+
+    /// Returns the first server of the client that `job` is submitted for, or the standby that has
+    /// taken over from that server.
+    pub(crate) fn own_server(&self, job: JobId) -> ServerId {
+        let client = self.0.faxes.get(job).submitted_for;
+        self.0.acting_server(self.0.scenario.terminals[client.index()].servers[0])
+    }
+}

@@ -1,0 +1,191 @@
+//! Gives idle lines and trunk channels to the faxes that wait for them.
+//!
+//! A line that becomes idle is offered to its server's node. If faxes of several servers may
+//! compete for channels, one assignment step serves all servers of the trunk pool, over all their
+//! trunks. An offer may leave a line idle, for example if its fax has expired, so a review follows
+//! it and assigns whatever is left. The invariants in `verify::fuzz::invariants::waste` check the
+//! result.
+
+use smallvec::SmallVec;
+
+use super::trunks::ChannelGrant;
+use crate::ids::{JobId, ServerId};
+use crate::protocol::{Input, Output, Part};
+use crate::simulation::observer::Observer;
+use crate::simulation::{FollowUp, Simulation};
+
+/// Lines and channels that have become idle.
+impl<O: Observer> Simulation<'_, O> {
+    /// Offers a line of `server` that has just become idle to its node, and to its faxes that are
+    /// queued for a number.
+    pub(super) fn offer_freed_line(&mut self, server: ServerId) {
+        self.offer_idle_line(server);
+        self.wake_destination_queue(server);
+    }
+
+    /// Offers an idle line to the node of `server`, if the server could use it. If the server has
+    /// faxes waiting and shares its trunks, they compete with the other servers' faxes instead.
+    pub(crate) fn offer_idle_line(&mut self, server: ServerId) {
+        if !self.sites[server.index()].can_call() || self.spare_lines(server) == 0 {
+            return;
+        }
+        let trunks = &self.telephony.trunks;
+        let must_compete =
+            trunks.pools.of_server(server).is_some_and(|pool| pool.servers.len() > 1)
+                && trunks.tracks_channels(server)
+                && self.node(server).waiting_for_line().is_some_and(|waiting| waiting > 0);
+        let follow_up = if must_compete { FollowUp::AssignLines } else { FollowUp::OfferLine };
+        self.follow_ups.push_back(follow_up(server));
+    }
+
+    /// Offers each spare line of `server` (see [`Self::spare_lines`]) to its node.
+    pub(crate) fn offer_all_idle_lines(&mut self, server: ServerId) {
+        for _ in 0..self.spare_lines(server) {
+            self.offer_idle_line(server);
+        }
+    }
+
+    /// Tells the node of `server` of an idle line, unless the last channel has been taken since.
+    pub(crate) fn deliver_line_offer(&mut self, server: ServerId) {
+        if self.telephony.idle_channels(server) > 0 {
+            self.step_node(server, Input::Usable(Part::Line));
+            if self.sites[server.index()].lines.spare() > 0 && self.may_want_line(server) {
+                self.request_line_review(server);
+            }
+        }
+    }
+
+    /// Releases the channels of a finished call, and assigns them if a server has been short of
+    /// channels. The call's lines must still be busy: they are offered separately.
+    #[inline]
+    pub(crate) fn release_channels(&mut self, grants: [Option<ChannelGrant>; 2]) {
+        for grant in grants.into_iter().flatten() {
+            let servers = self.telephony.trunks.servers_if_scarce(grant.trunk());
+            if let Some(&server) = servers.iter().find(|&&it| self.is_short_of_channels(it)) {
+                self.follow_ups.push_back(FollowUp::AssignLines(server));
+            }
+            self.telephony.trunks.release(self.now, grant);
+        }
+    }
+
+    /// Whether `server` has a spare line, and may lack the channels for it or for another line
+    /// that is about to dial.
+    fn is_short_of_channels(&self, server: ServerId) -> bool {
+        let (site, trunks) = (&self.sites[server.index()], &self.telephony.trunks);
+        let calls = site.lines.spare() + site.dial_preparations.pending;
+        site.lines.spare() > 0 && !trunks.has_channels_for(server, calls)
+    }
+}
+
+/// The assignment step.
+impl<O: Observer> Simulation<'_, O> {
+    /// Queues an assignment for `server`, to run after all other work of this instant.
+    pub(crate) fn request_line_review(&mut self, server: ServerId) {
+        if !std::mem::replace(&mut self.sites[server.index()].is_line_review_queued, true) {
+            self.follow_ups.push_back(FollowUp::ReviewLines(server));
+        }
+    }
+
+    /// Assigns the lines of `server` that are still idle. Waits for all other follow-ups first,
+    /// because they may be about to use those lines.
+    pub(crate) fn review_lines(&mut self, server: ServerId) {
+        if self.follow_ups.iter().any(|it| !matches!(it, FollowUp::ReviewLines(_))) {
+            return self.follow_ups.push_back(FollowUp::ReviewLines(server));
+        }
+        self.sites[server.index()].is_line_review_queued = false;
+        if self.can_start_dial(server) && self.may_want_line(server) {
+            self.assign_lines(server);
+        }
+    }
+
+    /// Assigns idle lines and channels to the faxes that wait at `server` and at the other servers
+    /// of its trunk pool, by priority and then in arrival order.
+    pub(crate) fn assign_lines(&mut self, server: ServerId) {
+        // The servers that made no use of a line that they were offered.
+        let mut declined: SmallVec<[ServerId; 8]> = SmallVec::new();
+        while let Some(next) = self.next_server_for_line(server, &declined) {
+            let (waiting_before, spare_before) = self.waiting_faxes_and_spare_lines(next);
+            self.step_node(next, Input::Usable(Part::Line));
+            let (waiting, spare) = self.waiting_faxes_and_spare_lines(next);
+            if waiting >= waiting_before && spare >= spare_before {
+                declined.push(next);
+            }
+        }
+        for index in 0..self.competing_servers(&server).len() {
+            let server = self.competing_servers(&server)[index];
+            if self.can_start_dial(server) && self.wake_destination_queue(server) {
+                // Faxes for further numbers may be waiting.
+                self.request_line_review(server);
+            }
+        }
+    }
+
+    /// Returns the servers of the trunk pool of `server`, or just that server if it has none.
+    fn competing_servers<'a>(&'a self, server: &'a ServerId) -> &'a [ServerId] {
+        let pool = self.telephony.trunks.pools.of_server(*server);
+        pool.map_or(std::slice::from_ref(server), |pool| &pool.servers)
+    }
+
+    fn waiting_faxes_and_spare_lines(&self, server: ServerId) -> (Option<usize>, u32) {
+        (self.node(server).waiting_for_line(), self.sites[server.index()].lines.spare())
+    }
+
+    fn can_start_dial(&self, server: ServerId) -> bool {
+        self.sites[server.index()].can_call()
+            && self.spare_lines(server) > 0
+            && !self.is_overcommitted(server)
+    }
+
+    /// Whether a further offer of a line could make a difference to `server`. A dispatcher must
+    /// learn of every idle line, whereas a worker of a shared queue counts its lines after any offer.
+    fn may_want_line(&self, server: ServerId) -> bool {
+        let waiting = self.node(server).waiting_for_line();
+        waiting.map_or(self.assumptions.one_dispatcher, |waiting| waiting > 0)
+            || self.controlling_site(server).station.destinations.first_awaiting_line().is_some()
+    }
+
+    /// Returns the server whose fax gets the next line and channel, among `first` and those that
+    /// compete with it. Skips the servers in `declined`.
+    fn next_server_for_line(&mut self, first: ServerId, declined: &[ServerId]) -> Option<ServerId> {
+        let trunks = &self.telephony.trunks;
+        let servers = self.competing_servers(&first);
+        let position = trunks.pools.of_server(first).map_or(0, |pool| pool.next_server);
+        let is_candidate = |&(_, &server): &(usize, &ServerId)| {
+            self.can_start_dial(server)
+                && (server == first || trunks.tracks_channels(server))
+                && self.node(server).waiting_for_line() != Some(0)
+                && !declined.contains(&server)
+        };
+        let rank = |&(index, &server): &(usize, &ServerId)| {
+            let next_job = self.next_job_for_line(server);
+            (next_job.is_none(), next_job, (index + servers.len() - position) % servers.len())
+        };
+        let (index, &server) = servers.iter().enumerate().filter(is_candidate).min_by_key(rank)?;
+        if let Some(pool) = self.telephony.trunks.pools.of_server_mut(first) {
+            pool.next_server = (index + 1) % pool.servers.len();
+        }
+        Some(server)
+    }
+
+    /// Returns the priority and ID of the job that would get the next line of `server`. If the
+    /// protocol cannot report this but dials by priority, offers a line to a clone of the server's
+    /// protocol node to find out.
+    fn next_job_for_line(&self, server: ServerId) -> Option<(u8, JobId)> {
+        let node = self.node(server);
+        node.next_for_line().or_else(|| {
+            let mut copy = self.assumptions.dials_by_priority.then(|| node.clone())?;
+            let mut outputs = Vec::new();
+            copy.step(Input::Usable(Part::Line), &mut outputs);
+            let job = outputs.iter().find_map(Output::job)?;
+            Some((self.faxes.get(job).options.priority, job))
+        })
+    }
+
+    /// Offers an idle line of `server` to a destination queue (the faxes queued for one number)
+    /// that is waiting for a line. Returns whether there is one.
+    fn wake_destination_queue(&mut self, server: ServerId) -> bool {
+        let waiting = self.controlling_site(server).station.destinations.first_awaiting_line();
+        self.follow_ups.extend(waiting.map(|to| FollowUp::DestinationFree(server, to)));
+        waiting.is_some()
+    }
+}

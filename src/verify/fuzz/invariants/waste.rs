@@ -1,0 +1,163 @@
+//! Invariants against waste: nothing waits beside an idle resource that it could use.
+//!
+//! A fax may wait beside an idle line in these cases only:
+//!
+//! - The line is reserved for a peer's fax. A line in turnaround is not idle.
+//! - No trunk of the server has the channels for its call, apart from those that are reserved for
+//!   inbound calls, and those that the dials in turnaround are about to take.
+//! - Another fax in the same queue waits for several channels, and keeps its place.
+//! - Its number is being called, or is held for a retry.
+//! - It is not in the queue for a line, because it is not due, not rendered, waiting for a retry or
+//!   being offered to peers. A custom protocol shows its queue through `waits_for_line`.
+//! - The fax is in a pool or a shared queue, and the line's server is drained or an idle standby.
+//!
+//! A shared queue learns of idle lines through messages, so `SharedQueueMonitor` gives it time.
+
+use std::collections::BTreeMap;
+
+use super::ObservedRun;
+use crate::ids::ServerId;
+use crate::protocol::Timer;
+use crate::simulation::WaitFacts;
+use crate::units::{Octets, Span, Time};
+
+pub(in crate::verify::fuzz) const NO_IDLE_LINE: &str = "no fax waits beside an idle line";
+pub(in crate::verify::fuzz) const NO_STRANDED_CLIENT: &str = "no client waits at the wrong server";
+
+/// The time allowed for the messages in which a server reports an idle line and gets a fax.
+const MESSAGE_ALLOWANCE: Span = Span::from_secs(10);
+
+fn servers(run: &ObservedRun<'_>) -> impl Iterator<Item = ServerId> + use<> {
+    (0..run.scenario().servers.len()).map(ServerId::from)
+}
+
+/// Returns how many more calls of `channels_per_call` channels `server` could start now.
+fn possible_calls(run: &ObservedRun<'_>, server: ServerId, channels_per_call: u32) -> u32 {
+    let (facts, scenario) = (WaitFacts(run), run.scenario());
+    let lines = if run.can_call(server) { facts.unreserved_idle_lines(server) } else { 0 };
+    if scenario.trunk_of(server).is_none() {
+        return lines;
+    }
+    let mut calls = 0;
+    for trunk in scenario.trunks_of(server) {
+        let Some(used) = facts.channels_in_use(trunk) else { continue };
+        let spec = &scenario.trunks[trunk.index()];
+        let taken = used.outgoing + used.background + used.incoming.max(spec.incoming_only);
+        calls += spec.channels.saturating_sub(taken) / channels_per_call;
+    }
+    lines.min(calls.saturating_sub(facts.dials_in_turnaround(server)))
+}
+
+/// Describes a fax that waits for a line although its server could dial it, if there is one.
+pub(in crate::verify::fuzz) fn find_idle_line(run: &ObservedRun<'_>) -> Option<String> {
+    let facts = WaitFacts(run);
+    for server in servers(run) {
+        let is_withdrawn = run.observer().is_pool && !facts.accepts_jobs(server);
+        if is_withdrawn || facts.unreserved_idle_lines(server) == 0 {
+            continue;
+        }
+        let waiting = facts.faxes_awaiting_line(server);
+        let Some(widest) = waiting.iter().map(|&job| facts.channels_per_call(job)).max() else {
+            continue;
+        };
+        if possible_calls(run, server, widest) > 0 {
+            let (job, server) = (waiting[0].0, run.name_of(server));
+            return Some(format!("job {job} waits for a line, although {server} could dial it"));
+        }
+    }
+    None
+}
+
+/// Describes a client that waits for a server that cannot take its fax although its own server
+/// could, if there is one. A client may wait for space on any working disk, and for the one server
+/// that is large enough for its fax.
+pub(in crate::verify::fuzz) fn find_stranded_client(run: &ObservedRun<'_>) -> Option<String> {
+    let facts = WaitFacts(run);
+    let takes_uploads = |server| facts.accepts_jobs(server) && facts.has_working_disk(server);
+    for (job, server) in facts.waiting_uploads() {
+        let own_server = facts.own_server(job);
+        if !takes_uploads(server)
+            && takes_uploads(own_server)
+            && run.bitmap_size(job) <= run.max_document_size(own_server)
+        {
+            let (server, own_server) = (run.name_of(server), run.name_of(own_server));
+            return Some(format!(
+                "the client of job {} waits for {server}, which takes no faxes, although \
+                 {own_server} is in service",
+                job.0
+            ));
+        }
+    }
+    None
+}
+
+/// Checks that no fax stays in a shared queue while a server could send it.
+#[derive(Debug, Default)]
+pub(in crate::verify::fuzz) struct SharedQueueMonitor {
+    /// For each server that could take a waiting fax: since when it could, without interruption.
+    idle_since: BTreeMap<ServerId, Time>,
+}
+
+impl SharedQueueMonitor {
+    /// Describes a server that has been left idle for too long, if there is one. Call this after
+    /// every event.
+    pub(in crate::verify::fuzz) fn find_idle_line(
+        &mut self,
+        run: &ObservedRun<'_>,
+    ) -> Option<String> {
+        if !run.observer().has_queue {
+            return None;
+        }
+        let overdue = self
+            .idle_since
+            .iter()
+            .find(|&(&server, &since)| run.now().since(since) > reporting_time(run, server));
+        if let Some((&server, _)) = overdue {
+            let server = run.name_of(server);
+            return Some(format!(
+                "a fax waits in the shared queue, although {server} could send it"
+            ));
+        }
+        if !has_assignable_fax(run) {
+            self.idle_since.clear();
+            return None;
+        }
+        for server in servers(run) {
+            if could_fetch_fax(run, server) {
+                self.idle_since.entry(server).or_insert(run.now());
+            } else {
+                self.idle_since.remove(&server);
+            }
+        }
+        None
+    }
+}
+
+/// Returns the longest time that `server` needs to make an idle line known to the queue: a
+/// diagnosis in progress, one more, and a heartbeat in case the queue has declared it dead.
+fn reporting_time(run: &ObservedRun<'_>, server: ServerId) -> Span {
+    let spec = &run.scenario().servers[server.index()];
+    let heartbeat = run.observer().heartbeat_interval.as_secs_f64() / spec.clock;
+    spec.diagnosis_time * 2 + Span::from_secs_f64(heartbeat) + MESSAGE_ALLOWANCE
+}
+
+/// Returns whether the queue has a fax for any server, and can reach them all. A fax whose retry
+/// timer runs is kept from the server that has just returned it.
+fn has_assignable_fax(run: &ObservedRun<'_>) -> bool {
+    let queue = run.scenario().queue_id();
+    let returned = run.timers(queue).filter(|(timer, _)| matches!(timer, Timer::Retry(_)));
+    run.is_responsive(queue)
+        && WaitFacts(run).faxes_in_shared_queue() > returned.count()
+        && run.are_lans_healthy()
+}
+
+/// Returns whether `server` has everything that one more fax from the queue needs.
+fn could_fetch_fax(run: &ObservedRun<'_>, server: ServerId) -> bool {
+    let (facts, scenario) = (WaitFacts(run), run.scenario());
+    let widest = scenario.traffic.iter().map(|traffic| traffic.channels).max().unwrap_or(1);
+    run.has_spare_space(server, Octets::ZERO)
+        && facts.can_render(server)
+        && !facts.has_transfers(server)
+        && run.are_connected(run.now(), server, scenario.queue_id())
+        && possible_calls(run, server, widest) > facts.undialled_faxes(server)
+}

@@ -1,0 +1,7 @@
+//! Tests of the fuzzer's coverage, and tests of the simulator on generated sites.
+
+mod key_coverage;
+mod metamorphic;
+mod relations;
+mod sites;
+mod waste;

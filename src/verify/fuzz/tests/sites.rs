@@ -1,0 +1,573 @@
+//! Generates whole sites from a seed: a network, a policy, traffic and faults. Unlike the fuzzer's
+//! plans, they vary the network too, and have random arrivals.
+//!
+//! Every name is a kind and a letter, such as `server-a`, so that no name is part of another. Runs
+//! start shortly before midnight, and every periodic timer divides a week.
+
+use std::collections::BTreeSet;
+
+use toml::{Table, Value};
+
+use super::key_coverage::{Exemption, add_keys, assert_generated_or_exempt};
+use crate::engine::RandomStreams;
+use crate::scenario::{self, LoadedScenario, Overrides, ScenarioError};
+use crate::verify::fuzz::random::Sampler;
+
+/// The keys that sites do not have, with the reason.
+const EXEMPT: &[Exemption] = &[
+    ("", "title fit-warnings", "is only shown"),
+    ("[[expect]]", "", "describes checks, not the site"),
+    ("[study]", "", "describes many runs, not the site"),
+    ("[full]", "", "describes checks, not the site"),
+    ("[settings.hardened]", "mutant", "injects a bug"),
+    ("[pages.NAME]", "file", "gives the four sizes that are generated directly"),
+    (
+        "[[traffic]]",
+        "log xferfaxlog columns results fax-numbers date-order time-zone logged-call-times terminals facsimiles",
+        "reads a log, whose names and dates would have to change with the site",
+    ),
+];
+
+/// Optional keys, each with the values to choose from, as TOML separated by `|`.
+type Options = &'static [(&'static str, &'static str)];
+
+const TOP_LEVEL: Options = &[
+    ("warm-up", "'10 min'"),
+    ("load", "0.5 | 1.5"),
+    ("late-after", "'5 min'"),
+    ("acceptable-wait", "'1 min'"),
+    ("repair-crews", "1"),
+    ("failover", "true"),
+    ("setup-time", "'10 s'"),
+];
+
+const POLICIES: &str = "'conventional' | 'conventional' | 'patent' | 'hardened' | 'hardened' | \
+    'static-proxy' | 'ordered-list' | 'ranked' | 'shared-queue' | 'shared-queue' | 'ideal-pool' | \
+    'ideal-pool' | 'patent/strategy' | 'hardened/strategy'";
+
+const STRATEGIES: &str = "first-offer nearest most-free least-loaded round-robin random \
+    listed-order d-peers threshold gossip custom-a";
+
+const SETTINGS: [(&str, Options); 5] = [
+    (
+        "seed",
+        &[
+            ("answer-time", "'5 s'"),
+            ("when-congested", "'image'"),
+            ("waits-at", "'shortest-queue'"),
+            ("waiting-threshold", "1 | 3"),
+        ],
+    ),
+    ("choose", &[("d", "1 | 3"), ("probes", "1 | 2"), ("gossip-every", "'2 min'")]),
+    (
+        "hardened",
+        &[
+            ("answer-time", "'5 s'"),
+            ("when-congested", "'image'"),
+            ("lease", "'30 s'"),
+            ("ask-again-after", "'20 s'"),
+            ("ask-in-turn", "true"),
+            ("waits-at", "'shortest-queue'"),
+            ("confirm-after", "'10 s'"),
+            ("check-after", "'2 min'"),
+            ("heartbeat", "'20 s'"),
+            ("misses", "5"),
+            ("copies", "2"),
+            ("accept-one-copy", "true"),
+            ("delivery", "'at-most-once'"),
+            ("give-up-after", "'10 min'"),
+            ("keep-pages", "'1 min'"),
+        ],
+    ),
+    ("ranked", &[("tell-every", "'2 min'"), ("call-time", "'3 min'"), ("hand-over-time", "'1 s'")]),
+    ("shared-queue", &[("heartbeat", "'20 s'"), ("misses", "5"), ("retry-after", "'2 min'")]),
+];
+
+const LAN: Options = &[
+    ("rate", "'2 Mbit/s' | '1 Gbit/s'"),
+    ("efficiency", "0.7"),
+    ("delay", "'20 ms'"),
+    ("other-traffic", "[{ at = '20 min', load = 0.99 }, { at = '40 min', load = 0.2 }]"),
+    ("congested-below", "0.03"),
+    ("clear-above", "0.1"),
+    ("congested-after", "'5 s'"),
+    ("clear-after", "'30 s'"),
+];
+
+const BRIDGE: Options = &[("rate", "'1 Mbit/s' | '1 Gbit/s'"), ("delay", "'40 ms'")];
+
+const SERVER: Options = &[
+    ("call-cost", "'30 s'"),
+    ("own-lines", "1"),
+    ("waiting-room", "0 | 5"),
+    ("storage", "'3 MiB' | '1 GiB'"),
+    ("low-water", "'64 KiB'"),
+    ("imaging-rate", "'500 kbit/s' | '1 Gbit/s'"),
+    ("diagnosis-time", "'0 s' | '2 s'"),
+    ("storage-rate", "'5 Mbit/s'"),
+    ("clock", "0.5 | 2"),
+    ("modem", "'9600 V.29' | '33600 V.34'"),
+    ("ecm", "false"),
+    ("dials", "2"),
+    ("tries", "1"),
+    ("redial-after-busy", "'30 s' | ['10 s', '5 min']"),
+    ("redial-after-no-answer", "'45 s'"),
+    ("redial-after-broken", "'5 s'"),
+    ("profile", "'hylafax'"),
+    ("turnaround-before-dial", "'3 s' | '20 s'"),
+    ("turnaround-after-receiving", "'15 s'"),
+    ("turnaround-after-sending", "'15 s'"),
+    ("faxes-per-call", "3"),
+    ("hold-number-during-retry", "true"),
+    ("retry-changes-priority", "true"),
+    ("dials-to-person", "1"),
+    ("call-timing", "'hylafax'"),
+];
+
+const QUEUE: Options = &[("storage", "'10 MiB'"), ("imaging-rate", "'1 Mbit/s'")];
+
+const HUNT_GROUP: Options =
+    &[("overflow", "false"), ("health-check-delay", "'1 min'"), ("return-delay", "'2 min'")];
+
+const TRUNK: Options = &[
+    ("when-full", "'busy' | 'no-answer'"),
+    ("incoming-only", "1"),
+    ("outgoing-only", "1"),
+    ("other-traffic", "'1.5 erlang' | [{ at = '30 min', load = '3 erlang' }]"),
+    ("other-call-time", "'1 min'"),
+    ("v34", "false"),
+];
+
+const CLIENT: Options = &[
+    ("read-after", "'10 s' | { exponential = '2 min' }"),
+    ("ask-again-after", "'1 min'"),
+    ("search-every", "'10 min'"),
+    ("resolution", "'72 dpi'"),
+];
+
+const REMOTE: Options = &[
+    ("modem", "'14400 V.17' | '33600 V.34'"),
+    ("coding", "'MR' | 'MMR'"),
+    ("hours", "'Tue 22:00-23:40, Wed 00:05-09:00' | '23:30-01:00'"),
+    ("busy", "0.2"),
+    ("no-answer", "0.1"),
+    ("fails-before-page", "0.05"),
+    ("fails-in-page", "0.05"),
+    ("resumes", "true"),
+    ("in-directory", "false"),
+    ("v34-share", "0.5"),
+    ("person-answers", "0.1"),
+];
+
+const DOCUMENT: Options = &[
+    ("count", "2 | { geometric = 1.5 }"),
+    ("resolution", "'fine'"),
+    ("holding-time", "'2 min' | { exponential = '90 s' }"),
+];
+
+const ANY_TRAFFIC: Options =
+    &[("batch", "{ geometric = 2 }"), ("at-most", "40"), ("active", "true | true | false")];
+
+const OUTBOUND: Options = &[
+    ("priority", "10 | 200"),
+    ("send-at", "'40 min' | '23:50'"),
+    ("hours", "'Tue 23:00-23:30, Wed 00:00-12:00' | '23:20-00:40'"),
+    ("expires-after", "'4 min' | '20 min'"),
+    ("channels", "2"),
+];
+
+const INBOUND: Options = &[
+    ("redials", "0 | 6"),
+    ("redial-chance", "0.5"),
+    ("redial-after", "{ exponential = '1 min' }"),
+    ("channels", "2"),
+];
+
+/// Arrival processes, as TOML. `RATE` stands for a number of arrivals per hour.
+const ARRIVALS: [&str; 12] = [
+    "rate = 'RATE /h'",
+    "rate = 'RATE /h'",
+    "rate = 'RATE /h'",
+    "rate = 'RATE /h'",
+    "rate = 'RATE /h'\nday-variation = 0.3",
+    "stages = [{ at = '0 min', rate = '10 /h' }, { at = '30 min', rate = 'RATE /h' }]",
+    "stages = [{ at = '00:00', rate = '10 /h' }, { at = '23:10', rate = 'RATE /h' }]\nevery = 'day'",
+    "interval = { exponential = '2 min' }",
+    "sources = 4\nthink-time = { exponential = '1 min' }",
+    "at = ['5 min', '45 min']\nbatch = 20",
+    "at = ['15 min']\nbatch = 40",
+    "at = ['Tue 23:20', '00:10']\nbatch = 15",
+];
+
+/// A generated scenario file.
+#[derive(Clone, Debug)]
+pub(super) struct Site(pub(super) Table);
+
+impl Site {
+    /// Generates the site for `seed`. Combinations of keys that the format forbids are drawn again.
+    pub(super) fn generate(seed: u64) -> Self {
+        let mut generator = SiteGenerator::new(seed);
+        loop {
+            let site = generator.site();
+            if site.load().is_ok() {
+                return site;
+            }
+        }
+    }
+
+    pub(super) fn load(&self) -> Result<LoadedScenario, ScenarioError> {
+        scenario::parse("site.toml", &self.0.to_string(), &Overrides::default())
+    }
+}
+
+/// Parses one TOML value.
+pub(super) fn value(text: &str) -> Value {
+    text.trim().parse().expect("the value is valid TOML")
+}
+
+struct SiteGenerator {
+    rng: Sampler,
+    /// The probability of each optional key. It varies, so that some sites are plain.
+    key_probability: f64,
+    file: Table,
+}
+
+impl SiteGenerator {
+    fn new(seed: u64) -> Self {
+        let rng = Sampler(RandomStreams::new(seed, 0).stream("site"));
+        Self { rng, key_probability: 0.0, file: Table::new() }
+    }
+
+    fn site(&mut self) -> Site {
+        self.key_probability = self.rng.choose(&[0.03, 0.1, 0.25]);
+        self.file = self.optional_keys(TOP_LEVEL);
+        self.file.insert("seed".into(), self.rng.below(1_000_000).into());
+        self.file.insert("start".into(), "Tue 23:00".into());
+        self.file.insert("length".into(), "120 min".into());
+        self.add_policy();
+        let lans = self.add_lans();
+        let servers = self.add_servers(&lans);
+        let mut parts = self.add_trunks(&servers);
+        let mut primaries = servers.clone();
+        primaries.retain(|server| server != "spare-a");
+        let numbers = self.add_numbers(&primaries);
+        let clients = self.add_clients(&lans, &primaries, &numbers);
+        let remotes = self.add_remotes();
+        self.add_documents();
+        for letter in self.letters(1, 4) {
+            self.add_traffic(letter, &clients, &remotes, &numbers);
+        }
+        parts.extend(lans.into_iter().chain(remotes));
+        if self.rng.bernoulli(0.5) {
+            self.add_faults(&servers, parts);
+            self.add_drain_and_disturbance(&servers);
+        }
+        Site(std::mem::take(&mut self.file))
+    }
+
+    fn has_key(&mut self) -> bool {
+        self.rng.bernoulli(self.key_probability)
+    }
+
+    fn one_of(&mut self, values: &str) -> Value {
+        value(self.rng.choose(&values.split('|').collect::<Vec<_>>()))
+    }
+
+    fn optional_keys(&mut self, options: Options) -> Table {
+        let mut table = Table::new();
+        for &(key, values) in options {
+            if self.has_key() {
+                table.insert(key.into(), self.one_of(values));
+            }
+        }
+        table
+    }
+
+    /// Returns between `min` and `max` letters, with which to name parts.
+    fn letters(&mut self, min: u32, max: u32) -> Vec<char> {
+        ('a'..='z').take((min + self.rng.below(max - min + 1)) as usize).collect()
+    }
+
+    fn minutes(&mut self, min: u32, max: u32) -> Value {
+        format!("{} min", min + self.rng.below(max - min + 1)).into()
+    }
+
+    fn add(&mut self, kind: &str, name: &str, keys: Table) {
+        let entries = self.file.entry(kind).or_insert_with(|| Table::new().into());
+        entries.as_table_mut().expect("parts are in a table").insert(name.into(), keys.into());
+    }
+
+    /// Adds a part or a group of two, and returns their names.
+    fn add_group(&mut self, kind: &str, name: String, mut keys: Table) -> Vec<String> {
+        let is_group = self.rng.bernoulli(0.2);
+        if is_group {
+            keys.insert("count".into(), 2.into());
+        }
+        self.add(kind, &name, keys);
+        if is_group { vec![format!("{name}1"), format!("{name}2")] } else { vec![name] }
+    }
+
+    fn append(&mut self, list: &str, keys: Table) {
+        let entries = self.file.entry(list).or_insert_with(|| Value::Array(Vec::new()));
+        entries.as_array_mut().expect("the key holds a list").push(keys.into());
+    }
+
+    fn add_policy(&mut self) {
+        let strategy = self.rng.choose(&STRATEGIES.split(' ').collect::<Vec<_>>());
+        let policy = self.one_of(&POLICIES.replace("strategy", strategy));
+        self.file.insert("rules".into(), policy);
+        for (name, options) in SETTINGS {
+            let keys = self.optional_keys(options);
+            self.add("settings", name, keys);
+        }
+        let mut keys = self.optional_keys(&[("ties", "'first'")]);
+        let (key, expression) = self.rng.choose(&[("highest", "idle_lines"), ("lowest", "lines")]);
+        keys.insert(key.into(), expression.into());
+        self.add("policies", "custom-a", keys);
+    }
+
+    fn add_lans(&mut self) -> Vec<String> {
+        if self.rng.bernoulli(0.2) {
+            self.add("lans", "lan-a", Table::from_iter([("ideal".to_owned(), true.into())]));
+            return vec!["lan-a".to_owned()];
+        }
+        let mut lans = Vec::new();
+        for letter in self.letters(1, 2) {
+            let keys = self.optional_keys(LAN);
+            lans.extend(self.add_group("lans", format!("lan-{letter}"), keys));
+        }
+        if lans.len() > 1 {
+            let mut keys = self.optional_keys(BRIDGE);
+            keys.insert("joins".into(), lans.clone().into());
+            self.add("bridges", "bridge-a", keys);
+        }
+        let mut keys = self.optional_keys(QUEUE);
+        keys.insert("lan".into(), self.rng.choose(&lans).into());
+        self.add("queues", "queue-a", keys);
+        lans
+    }
+
+    fn server_keys(&mut self, lans: &[String]) -> Table {
+        let mut keys = self.optional_keys(SERVER);
+        keys.insert("lan".into(), self.rng.choose(lans).into());
+        keys.insert("lines".into(), (1 + self.rng.below(5)).into());
+        keys
+    }
+
+    fn add_servers(&mut self, lans: &[String]) -> Vec<String> {
+        let mut servers: Vec<String> = Vec::new();
+        for letter in self.letters(1, 3) {
+            let mut keys = self.server_keys(lans);
+            if !servers.is_empty() && self.has_key() {
+                keys.insert("proxy".into(), self.rng.choose(&servers).into());
+            }
+            if !servers.is_empty() && self.has_key() {
+                keys.insert("peers".into(), self.rng.choose_subset(&servers).into());
+            }
+            servers.extend(self.add_group("servers", format!("server-{letter}"), keys));
+        }
+        if self.rng.bernoulli(0.2) {
+            let mut keys = self.server_keys(lans);
+            keys.insert("standby-for".into(), self.rng.choose_subset(&servers).into());
+            keys.insert("switchover-time".into(), self.one_of("'0 s' | '2 min'"));
+            self.add("servers", "spare-a", keys);
+            servers.push("spare-a".to_owned());
+        } else if self.has_key() {
+            self.file.insert("neighbours".into(), 2.into());
+        }
+        servers
+    }
+
+    /// Adds trunks that are short of channels, and whose servers may overlap.
+    fn add_trunks(&mut self, servers: &[String]) -> Vec<String> {
+        let mut trunks = Vec::new();
+        for letter in self.letters(0, 3) {
+            let mut keys = self.optional_keys(TRUNK);
+            keys.insert("channels".into(), (2 + self.rng.below(4)).into());
+            if self.rng.bernoulli(0.4) {
+                keys.insert("servers".into(), self.rng.choose_subset(servers).into());
+            }
+            trunks.push(format!("trunk-{letter}"));
+            self.add("trunks", &format!("trunk-{letter}"), keys);
+        }
+        trunks
+    }
+
+    /// Returns the numbers that callers can dial: those of `primaries`, and maybe a hunt group.
+    fn add_numbers(&mut self, primaries: &[String]) -> Vec<String> {
+        if self.rng.bernoulli(0.5) {
+            return primaries.to_vec();
+        }
+        let mut keys = self.optional_keys(HUNT_GROUP);
+        let members = self.rng.choose_subset(primaries);
+        let routing = self.rng.choose(&scenario::Routing::NAMES).0;
+        if routing.starts_with("weighted") {
+            let weights: Vec<_> = members.iter().map(|_| 1 + self.rng.below(3)).collect();
+            keys.insert("weights".into(), weights.into());
+        }
+        keys.insert("routing".into(), routing.into());
+        keys.insert("servers".into(), members.into());
+        self.add("hunt-groups", "number-a", keys);
+        vec!["number-a".to_owned(), primaries[0].clone()]
+    }
+
+    fn add_clients(
+        &mut self,
+        lans: &[String],
+        primaries: &[String],
+        numbers: &[String],
+    ) -> Vec<String> {
+        let mut clients = Vec::new();
+        for letter in self.letters(1, 3) {
+            let mut keys = self.optional_keys(CLIENT);
+            let mut servers = self.rng.choose_subset(primaries);
+            let first = self.rng.below(servers.len() as u32);
+            servers.rotate_left(first as usize);
+            keys.insert("server".into(), servers.into());
+            keys.insert("lan".into(), self.rng.choose(lans).into());
+            keys.insert("number".into(), self.rng.choose(numbers).into());
+            clients.extend(self.add_group("terminals", format!("client-{letter}"), keys));
+        }
+        clients
+    }
+
+    fn add_remotes(&mut self) -> Vec<String> {
+        let mut remotes = Vec::new();
+        for letter in self.letters(1, 3) {
+            let mut keys = self.optional_keys(REMOTE);
+            keys.insert("ecm".into(), self.rng.bernoulli(0.8).into());
+            keys.insert("lines".into(), self.one_of("1 | 2 | 50 | 50"));
+            remotes.extend(self.add_group("facsimiles", format!("remote-{letter}"), keys));
+        }
+        remotes
+    }
+
+    fn add_documents(&mut self) {
+        let sizes = "raw = '200 KiB'\nmh = '60 KiB'\nmr = '50 KiB'\nmmr = '40 KiB'";
+        self.add("pages", "page-a", sizes.parse().expect("the sizes are valid TOML"));
+        for name in ["document-a", "document-b"] {
+            let mut keys = self.optional_keys(DOCUMENT);
+            keys.insert("pages".into(), self.one_of("['itu1'] | ['itu4', 'page-a']"));
+            self.add("documents", name, keys);
+        }
+    }
+
+    fn add_traffic(
+        &mut self,
+        letter: char,
+        clients: &[String],
+        remotes: &[String],
+        numbers: &[String],
+    ) {
+        let (clients, remotes) = (self.rng.choose_subset(clients), self.rng.choose_subset(remotes));
+        let mut keys = self.optional_keys(ANY_TRAFFIC);
+        let mut rate = self.rng.choose(&[20, 60, 150]);
+        // The first source is always outbound.
+        let (from, to) = match if letter == 'a' { 0 } else { self.rng.below(8) } {
+            0..=2 => {
+                keys.extend(self.optional_keys(OUTBOUND));
+                (clients, remotes)
+            }
+            3..=5 => {
+                keys.extend(self.optional_keys(INBOUND));
+                if self.has_key() {
+                    keys.insert("other-numbers".into(), self.rng.choose_subset(numbers).into());
+                }
+                (remotes, clients)
+            }
+            6 => (clients.clone(), clients),
+            _ => {
+                rate = 10;
+                keys.insert("service".into(), self.one_of("'broadcast' | 'circulation'"));
+                (clients.clone(), [clients, remotes].concat())
+            }
+        };
+        let arrivals = self.rng.choose(&ARRIVALS).replace("RATE", &rate.to_string());
+        keys.extend(arrivals.parse::<Table>().expect("the arrivals are valid TOML"));
+        keys.insert("name".into(), format!("source-{letter}").into());
+        keys.insert("from".into(), from.into());
+        keys.insert("to".into(), to.into());
+        let documents = self.one_of("'document-a' | { document-a = 0.3, document-b = 0.7 }");
+        keys.insert("documents".into(), documents);
+        self.append("traffic", keys);
+    }
+
+    /// Adds faults of `servers`, of their components and of `other_parts`.
+    fn add_faults(&mut self, servers: &[String], mut other_parts: Vec<String>) {
+        if self.rng.bernoulli(0.3) {
+            let parts = [self.rng.choose_subset(servers), vec![self.rng.choose(&other_parts)]];
+            let keys = Table::from_iter([("parts".to_owned(), parts.concat().into())]);
+            self.add("failure-domains", "domain-a", keys);
+            other_parts.push("domain-a".to_owned());
+        }
+        for letter in self.letters(1, 5) {
+            let component =
+                self.rng.choose(&["", "", ".unit", ".line", ".hook", ".storage", ".imaging"]);
+            let is_server = self.rng.bernoulli(0.7);
+            let mut keys = self.optional_keys(&[("active", "false")]);
+            keys.extend(self.fault_schedule(is_server && component.is_empty()));
+            let part = if is_server {
+                keys.extend(self.optional_keys(match component {
+                    "" => &[("hangs", "true")],
+                    ".line" => &[("hangs", "true"), ("lines", "2")],
+                    ".imaging" => &[("slows-to", "0.1")],
+                    _ => &[],
+                }));
+                self.rng.choose(servers) + component
+            } else {
+                self.rng.choose(&other_parts)
+            };
+            keys.insert("name".into(), format!("fault-{letter}").into());
+            keys.insert("part".into(), part.into());
+            self.append("faults", keys);
+        }
+    }
+
+    fn fault_schedule(&mut self, is_whole_server: bool) -> Table {
+        let repair = ("repair-after", self.minutes(1, 30));
+        let keys = match self.rng.below(12) {
+            0 => [
+                ("mean-time-to-failure", self.minutes(20, 60)),
+                ("mean-time-to-repair", self.minutes(1, 10)),
+            ],
+            1 => [("between", value("['10 min', '60 min']")), repair],
+            2 if is_whole_server => [("before-output", (1 + self.rng.below(200)).into()), repair],
+            _ => [("at", self.minutes(5, 70)), repair],
+        };
+        keys.into_iter().map(|(key, value)| (key.to_owned(), value)).collect()
+    }
+
+    fn add_drain_and_disturbance(&mut self, servers: &[String]) {
+        if self.rng.bernoulli(0.3) {
+            let mut keys = self.period("drain-a");
+            keys.insert("server".into(), self.rng.choose(servers).into());
+            self.append("drains", keys);
+        }
+        let is_hardened = self.file["rules"].as_str().is_some_and(|it| it.starts_with("hardened"));
+        if is_hardened && self.rng.bernoulli(0.3) {
+            let mut keys = self.period("disturbance-a");
+            keys.extend(self.optional_keys(&[("messages", "5"), ("by", "'20 s'")]));
+            keys.insert("effect".into(), self.one_of("'lost' | 'doubled' | 'late'"));
+            keys.insert("from".into(), self.rng.choose_subset(servers).into());
+            keys.insert("to".into(), self.rng.choose_subset(servers).into());
+            self.append("disturbances", keys);
+        }
+    }
+
+    fn period(&mut self, name: &str) -> Table {
+        let mut keys = self.optional_keys(&[("active", "false")]);
+        keys.insert("name".into(), name.into());
+        keys.insert("at".into(), self.minutes(5, 70));
+        keys.insert("for".into(), self.minutes(1, 30));
+        keys
+    }
+}
+
+#[test]
+fn every_key_is_generated_or_exempt() {
+    let mut generated_keys = BTreeSet::new();
+    for seed in 0..1_000 {
+        add_keys(&Site::generate(seed).0, &mut generated_keys);
+    }
+    assert_generated_or_exempt(&generated_keys, EXEMPT);
+}
