@@ -106,10 +106,16 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     }
 
     pub(super) fn on_decoded(&mut self, id: JobId) {
-        if let Some(InboundFax { delivery: ImageDelivery::Decoding(server), .. }) = self.inbound(id)
-        {
-            let server = *server;
+        let Some(&mut InboundFax { delivery: ImageDelivery::Decoding(server), .. }) =
+            self.inbound(id)
+        else {
+            return;
+        };
+        // A server that was the last to crash had no replacement at the time.
+        if self.pool.servers[server.index()].is_up {
             self.deliver_image(id, server);
+        } else if let Some(replacement) = self.pool.contact_server(self.pool.jobs[&id].terminal) {
+            self.deliver_image(id, replacement);
         }
     }
 

@@ -60,8 +60,8 @@ impl<O: Observer> Simulation<'_, O> {
         found.or_else(search_all)
     }
 
-    /// Returns the first server other than `excluded` that accepts jobs and has space for `octets`
-    /// of job `id`.
+    /// Returns the first server other than `excluded` that accepts jobs, is not about to fail, and
+    /// has space for `octets` of job `id`.
     fn find_space_elsewhere(
         &self,
         id: JobId,
@@ -70,7 +70,9 @@ impl<O: Observer> Simulation<'_, O> {
     ) -> Option<ServerId> {
         let has_space = |server: ServerId| {
             let site = &self.sites[server.index()];
-            site.accepts_jobs() && site.station.storage.fits(self.space_needed(server, id, octets))
+            site.accepts_jobs()
+                && !site.is_about_to_fail
+                && site.station.storage.fits(self.space_needed(server, id, octets))
         };
         // The cached bound does not apply to an image shared by several jobs. A server that already
         // has such an image needs space only for the job's header (its metadata).
@@ -212,6 +214,12 @@ impl<O: Observer> Simulation<'_, O> {
     /// Moves the data of job `id` from `from` to another server, if one has space.
     pub(crate) fn move_document(&mut self, id: JobId, from: ServerId) {
         let octets = self.full_stored_size(from, id);
+        // The dispatcher can repeat a request before it has handled the result of the first.
+        if octets == Octets::ZERO
+            && self.holding_server(id).or(self.faxes.get(id).receiver).is_some_and(|it| it != from)
+        {
+            return;
+        }
         let to = self.find_space_elsewhere(id, octets, from);
         if let Some(to) = to {
             self.relocate_document(id, from, to);
@@ -310,8 +318,11 @@ impl<O: Observer> Simulation<'_, O> {
             _ => return,
         };
         if self.assumptions.one_dispatcher {
+            // The evacuation frees space on the server, which must not attract other documents.
+            self.sites[server.index()].is_about_to_fail = part != Some(Part::Imaging);
             self.step_dispatcher_before_fault(server, part);
             self.run_follow_ups();
+            self.sites[server.index()].is_about_to_fail = false;
         }
     }
 }
