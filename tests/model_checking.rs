@@ -184,21 +184,26 @@ fn mid_step_crashes_violate_no_invariant() {
 }
 
 // The names by which reports identify the invariants.
-pub(super) const NO_UNDETECTED_DUPLICATES: &str = "no document is doubled without a doubt";
+const NO_UNDETECTED_DUPLICATES: &str = "no document is doubled without a doubt";
 pub(super) const EVERY_JOB_COMPLETES: &str = "every job comes to an end";
 pub(super) const EVERY_WAIT_HAS_TIMER: &str = "every wait has a timer";
 pub(super) const ONLY_VALID_REQUESTS: &str = "servers ask only for what can be";
 
 /// Under `shared-queue`, the servers assume that no message is lost, so a lost message leaves them
-/// waiting forever. The queue forgets the faxes it has sent, so a fault can cause a duplicate.
+/// waiting forever.
 #[test]
-fn shared_queue_hangs_on_message_loss_and_may_duplicate() {
-    let violated_by = |system: System| violated_invariants(&search(&system, 2));
-    assert_eq!(
-        violated_by(system(shared_queue(), 2, 0, 1)),
-        [EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER]
-    );
-    assert_eq!(violated_by(system(shared_queue(), 1, 1, 0)), [NO_UNDETECTED_DUPLICATES]);
+fn shared_queue_hangs_on_message_loss() {
+    let violated = violated_invariants(&search(&system(shared_queue(), 2, 0, 1), 2));
+    assert_eq!(violated, [EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER]);
+}
+
+/// A fault can make a client resubmit a fax that the queue has already sent. With `services`, the
+/// fax can also expire at the server during either upload.
+#[test]
+fn shared_queue_sends_and_reports_a_resubmitted_fax_once() {
+    let plain = system(shared_queue(), 1, 1, 0);
+    let with_services = System { services: true, ..system(shared_queue(), 1, 1, 0) };
+    assert_safe(search, &[(plain, 6_000), (with_services, 6_000)]);
 }
 
 /// Covers two hazards. First, with one page of space on each disk, documents bound for the queue's

@@ -9,8 +9,8 @@ use serde_json::{Value, json};
 
 use super::doc_figures;
 use super::model_checking::{
-    EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER, NO_UNDETECTED_DUPLICATES, ONLY_VALID_REQUESTS,
-    unreached_kinds, violated_invariants,
+    EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER, ONLY_VALID_REQUESTS, unreached_kinds,
+    violated_invariants,
 };
 
 /// Includes the crate's private table of the invariants' display names, so that these tables use
@@ -20,7 +20,6 @@ use super::model_checking::{
 pub(super) mod invariants;
 
 const PAGE: &str = "reports/searches.md";
-const NO_DUPLICATE_NOTIFICATIONS: &str = "nobody is told twice";
 
 /// Returns a system with one fax and two pages of space (`room`) on each disk. `faults` limits the
 /// failures of servers and their components, and `losses` limits the lost or duplicated messages
@@ -166,22 +165,11 @@ fn published_searches_of_the_shared_queue() {
         (basic(2, 1, 0), &[]),
         (basic(3, 1, 0), &[]),
         (System { room: 1, ..basic(2, 1, 0) }, &[]),
-        (basic(1, 1, 0), &[NO_UNDETECTED_DUPLICATES]),
-        (
-            System { services: true, ..basic(2, 1, 0) },
-            &[NO_UNDETECTED_DUPLICATES, NO_DUPLICATE_NOTIFICATIONS],
-        ),
-        (basic(2, 2, 0), &[NO_UNDETECTED_DUPLICATES]),
+        (basic(1, 1, 0), &[]),
+        (System { services: true, ..basic(2, 1, 0) }, &[]),
+        (basic(2, 2, 0), &[]),
         (basic(2, 0, 1), &[EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER]),
-        (
-            basic(2, 1, 1),
-            &[
-                EVERY_JOB_COMPLETES,
-                EVERY_WAIT_HAS_TIMER,
-                NO_UNDETECTED_DUPLICATES,
-                NO_DUPLICATE_NOTIFICATIONS,
-            ],
-        ),
+        (basic(2, 1, 1), &[EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER]),
     ];
     let mut rows = Vec::new();
     for (system, expected) in cases {

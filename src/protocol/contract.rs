@@ -299,6 +299,9 @@ pub struct Assumptions {
     /// it always uses the first server in the list.
     #[doc(alias = "client_failover")]
     pub clients_go_on: bool,
+    /// A client that resubmits a document, which some server has already received in full, sets
+    /// [`Header::round`](super::Header::round) to 1.
+    pub clients_mark_resubmissions: bool,
     /// Clients poll for received faxes, because servers do not notify them.
     #[doc(alias = "client_polling")]
     pub clients_look: bool,
@@ -402,6 +405,7 @@ impl Assumptions {
         sessions_tell: true,
         clients_know_jobs: true,
         clients_go_on: true,
+        clients_mark_resubmissions: false,
         clients_look: false,
         accepts_at_once: false,
         knows_peers: true,

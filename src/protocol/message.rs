@@ -106,7 +106,8 @@ impl JobOptions {
 pub struct Header {
     /// The client that ultimately receives the result or the image.
     pub terminal: TerminalId,
-    /// The handover ID assigned by the sending server, or 0 if the sender is a terminal.
+    /// The handover ID assigned by the sending server, or 0 if the sender is a terminal, unless it
+    /// [marks a resubmission](super::Assumptions::clients_mark_resubmissions).
     pub round: HandoverId,
     /// The reason for the transfer.
     pub purpose: HandoverPurpose,
@@ -121,6 +122,16 @@ impl Header {
     pub const fn of_client(terminal: TerminalId) -> Self {
         let (purpose, handling, term) = (HandoverPurpose::Help, JobOptions::PLAIN, Term::NONE);
         Self { terminal, round: 0, purpose, handling, term }
+    }
+
+    /// Marks a client's document as one that some server has already received in full.
+    pub(crate) const fn mark_resubmission(&mut self) {
+        self.round = 1;
+    }
+
+    /// Whether a client has [marked](Self::mark_resubmission) its document as a resubmission.
+    pub(crate) const fn is_resubmission(&self) -> bool {
+        self.round != 0
     }
 }
 

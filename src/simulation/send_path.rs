@@ -72,7 +72,10 @@ impl<O: Observer> Simulation<'_, O> {
             self.settle_as_refused(id);
             return self.release_client_copy(id);
         }
-        let header = Header { handling: options, ..Header::of_client(terminal) };
+        let mut header = Header { handling: options, ..Header::of_client(terminal) };
+        if self.assumptions.clients_mark_resubmissions && self.needs_resubmission(id) {
+            header.mark_resubmission();
+        }
         let message = Message::Image { job: id, request, header };
         self.send_document_over_lan(
             Node::Terminal(sender),

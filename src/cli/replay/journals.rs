@@ -12,7 +12,7 @@ use super::{Replay, ReplayFormat};
 use crate::cli::load;
 use crate::ids::{JobId, ServerId};
 use crate::live::{JOURNAL_FILE, JournalEntry, SERVERS_FOLDER, read_journal};
-use crate::protocol::{Input, Message};
+use crate::protocol::{Input, Message, Node};
 use crate::report::format;
 use crate::report::headline::pluralise;
 use crate::scenario::{Overrides, Scenario};
@@ -141,11 +141,16 @@ impl JournalChecker {
 }
 
 /// Returns whether a journal's input matches the simulated one. In some `Result` and `Acknowledged`
-/// messages, older journals have a round number where the simulation has 0. That difference is
-/// ignored.
+/// messages, older journals have a round number where the simulation has 0, and their clients do not
+/// mark resubmissions. Those differences are ignored.
 fn is_same_input(mut journal_input: Input, simulated: Input) -> bool {
     if journal_input == simulated {
         return true;
+    }
+    if let Input::Received { from: Node::Terminal(_), message: Message::Image { header, .. } } =
+        &mut journal_input
+    {
+        header.mark_resubmission();
     }
     if let Input::Received {
         message: Message::Result { round, .. } | Message::Acknowledged { round, .. },

@@ -6,11 +6,13 @@
 //! - `queue` assigns waiting faxes to servers, by priority and then by age. It also notifies
 //!   terminals (the client PCs) of results and received faxes, and delivers the images of received
 //!   faxes.
+//! - `history` lets the queue recognise a repeated upload of a fax that it has finished.
 //!
 //! The queue monitors the servers' heartbeats and reassigns the work of a silent server. The queue
 //! itself has no standby, so its jobs wait while it is down. The queue is addressed like a server,
 //! with an ID one higher than the last fax server's.
 
+mod history;
 mod queue;
 mod server;
 
@@ -51,6 +53,8 @@ impl SharedQueueSettings {
 pub(crate) const ASSUMPTIONS: Assumptions = Assumptions {
     // Clients do not fail over to another server.
     clients_go_on: false,
+    // A server may let a fax expire only if the queue has never had it.
+    clients_mark_resubmissions: true,
     peers_are_mutual: true,
     has_queue: true,
     // Every waiting job has a timer, or an operation in progress that will wake it.

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::SharedQueueSettings;
+use super::history::JobHistory;
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
     CallResult, FailedAttempts, HandoverId, HandoverSide, Header, Input, JobOptions, Medium,
@@ -29,6 +30,9 @@ pub(crate) struct QueueNode {
     /// The jobs that are waiting to be assigned to a server, as `(priority, job)`. The first is
     /// assigned next.
     waiting: BTreeSet<(u8, JobId)>,
+    /// The outgoing faxes whose terminals have acknowledged the result.
+    #[serde(default)]
+    finished: JobHistory,
     /// The last round number issued.
     #[serde(rename = "round")]
     last_round: HandoverId,
@@ -145,6 +149,7 @@ impl QueueNode {
             servers: setups.iter().map(new_record).collect(),
             jobs: BTreeMap::new(),
             waiting: BTreeSet::new(),
+            finished: JobHistory::default(),
             last_round: 0,
             has_started_before: false,
         }
@@ -239,14 +244,17 @@ impl<O: Outbox> QueueStep<'_, O> {
 
     // Adding and removing jobs.
 
-    /// Stores and acknowledges a document that a server has uploaded. A duplicate is only
-    /// acknowledged.
+    /// Stores and acknowledges a document that a server has uploaded. A repeated upload is only
+    /// acknowledged. Received faxes need no history, because terminals ignore those that they have.
     fn on_uploaded(&mut self, from: ServerId, id: JobId, request: Request, header: Header) {
         let Header { terminal, handling: options, .. } = header;
         let confirmation = Message::ReceptionComplete { job: id, round: header.round };
         self.send(from, confirmation);
         if self.queue.jobs.contains_key(&id) {
             return;
+        }
+        if self.queue.finished.contains(id) {
+            return self.out.put(Output::Discard(id));
         }
         let job = match request {
             Request::Send(to) => QueuedJob::Send(OutboundJob {
@@ -560,6 +568,7 @@ impl<O: Outbox> QueueStep<'_, O> {
     fn on_notification_acknowledged(&mut self, id: JobId) {
         match self.queue.jobs.get_mut(&id) {
             Some(QueuedJob::Send(OutboundJob { phase: SendPhase::Finished(_), .. })) => {
+                self.queue.finished.insert(id);
                 self.discard(id);
             }
             Some(QueuedJob::Receive(inbound)) => inbound.notified = true,

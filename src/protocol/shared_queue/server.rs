@@ -98,13 +98,17 @@ struct UploadInfo {
     /// Whether a terminal submitted the document, as opposed to a fax machine sending it. A
     /// terminal resubmits its document until the document is accepted.
     is_submitted: bool,
+    /// Whether the document may have reached the queue: an upload from this server has completed,
+    /// or the terminal has submitted the document before.
+    #[serde(default)]
+    may_be_queued: bool,
 }
 
 impl UploadInfo {
     /// Describes a fax received from a fax machine.
     fn received(terminal: TerminalId) -> Self {
         let (options, request) = (JobOptions::PLAIN, Request::Keep(terminal));
-        Self { terminal, options, request, is_submitted: false }
+        Self { terminal, options, request, is_submitted: false, may_be_queued: false }
     }
 }
 
@@ -280,7 +284,14 @@ impl<O: Outbox> WorkerStep<'_, O> {
             Message::Image { job, request, header } => match self.server.jobs.get(&job) {
                 Some(WorkerJob::Uploading { .. }) | None => {
                     let Header { terminal, handling: options, .. } = header;
-                    let info = UploadInfo { terminal, options, request, is_submitted: true };
+                    let may_be_queued = header.is_resubmission();
+                    let info = UploadInfo {
+                        terminal,
+                        options,
+                        request,
+                        is_submitted: true,
+                        may_be_queued,
+                    };
                     if options.expires {
                         self.out.put(Output::Await(Timer::Expiry(job)));
                     }
@@ -353,7 +364,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
             // The queue will confirm a complete upload, so only a failed one needs the retry timer.
             // If the queue crashes before it confirms, it announces its restart, and that
             // announcement triggers a retry.
-            (HandoverSide::Giver, Some(WorkerJob::Uploading { progress, .. })) => {
+            (HandoverSide::Giver, Some(WorkerJob::Uploading { info, progress })) => {
+                info.may_be_queued |= is_complete;
                 *progress =
                     if is_complete { UploadProgress::Unconfirmed } else { UploadProgress::Failed };
                 if !is_complete {
@@ -373,12 +385,15 @@ impl<O: Outbox> WorkerStep<'_, O> {
         self.out.put(Output::Arm { timer: Timer::Retry(id), span });
     }
 
-    /// Handles the expiry of a document that is still being uploaded. Once the queue has stored a
-    /// document, the queue handles its expiry.
+    /// Handles the expiry of a document that is still being uploaded. If the queue may have the
+    /// document, it may also have sent it. The upload then continues, and the queue decides.
     fn on_expired(&mut self, id: JobId) {
         let Some(WorkerJob::Uploading { info: document, .. }) = self.server.jobs.get(&id) else {
             return;
         };
+        if document.may_be_queued {
+            return;
+        }
         let (to, terminal) = (self.server.queue, document.terminal);
         self.out.put(Output::Abort { job: id, to });
         self.out.put(Output::Disarm(Timer::Retry(id)));
@@ -613,12 +628,10 @@ impl<O: Outbox> WorkerStep<'_, O> {
                 WorkerJob::Receiving { terminal, has_last_page: true, page_pending: false } => {
                     self.upload(id, UploadInfo::received(terminal));
                 }
-                WorkerJob::Receiving { .. } => self.discard(id),
+                // During a download, the terminal may have resubmitted the document.
+                WorkerJob::Receiving { .. } | WorkerJob::Downloading => self.discard(id),
                 WorkerJob::Uploading { info: document, .. } if document.is_submitted => {
                     self.discard(id);
-                }
-                WorkerJob::Downloading => {
-                    self.server.jobs.remove(&id);
                 }
                 WorkerJob::Calling { round } => {
                     self.out.put(Output::InDoubt(id));

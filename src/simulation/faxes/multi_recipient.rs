@@ -101,11 +101,13 @@ impl<O: Observer> Simulation<'_, O> {
     /// to the next recipient. The recipient of an internal fax will not request the image if it has
     /// not done so yet.
     pub(crate) fn on_client_expiry(&mut self, id: JobId) {
-        let job = self.faxes.get_mut(id);
-        job.expiry_event = None;
+        self.faxes.get_mut(id).expiry_event = None;
+        let job = self.faxes.get(id);
         let sender = job.sender;
-        let is_on_no_server =
-            !job.accepted && !matches!(job.submission(), SubmissionState::ReceivedBy(_));
+        // The shared queue sends a fax even if its server failed before it could accept it.
+        let is_on_no_server = !job.accepted
+            && !matches!(job.submission(), SubmissionState::ReceivedBy(_))
+            && !job.holders.iter().any(|&holder| self.is_shared_queue(holder));
         if is_on_no_server && job.outcome.is_none() {
             let from = Node::Terminal(sender);
             let upload_transfers = self

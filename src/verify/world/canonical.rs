@@ -88,5 +88,6 @@ impl World {
         self.invalid_request.hash(hasher);
         self.paused.hash(hasher);
         self.dials.hash(hasher);
+        self.resubmissions.hash(hasher);
     }
 }

@@ -73,13 +73,7 @@ impl World {
                 self.notify_handover_aborted(server, job);
             }
             StationEffect::Accept(job) => self.accept(server, job),
-            StationEffect::Refuse(job) => {
-                if let Some(client) = self.job_mut(job).sender_mut()
-                    && *client == ClientState::Sent(server)
-                {
-                    *client = ClientState::Waits;
-                }
-            }
+            StationEffect::Refuse(job) => self.return_to_client(server, job),
             StationEffect::ArmTimer(timer, _) => {
                 self.dispatch_event(server, Event::TimerArmed(timer, ()));
             }

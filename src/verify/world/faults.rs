@@ -45,8 +45,9 @@ impl World {
     /// Fails the uploads that server `id` has not accepted, so that their clients must resubmit.
     fn fail_submissions(&mut self, id: ServerId) {
         for job in self.job_ids() {
+            self.return_to_client(id, job);
             if let Some(client) = self.job_mut(job).sender_mut()
-                && matches!(*client, ClientState::Sends(to) | ClientState::Sent(to) if to == id)
+                && *client == ClientState::Sends(id)
             {
                 *client = ClientState::Waits;
             }

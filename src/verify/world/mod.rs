@@ -101,6 +101,8 @@ pub struct World {
     /// The paused servers, sorted.
     paused: SmallVec<[ServerId; 2]>,
     dials: dial_log::DialLog,
+    /// The jobs whose next submission is marked as a resubmission, sorted.
+    resubmissions: SmallVec<[JobId; 2]>,
     /// Whether server IDs can be permuted, as symmetry reduction requires.
     is_symmetric: bool,
     /// Inputs that the current action has yet to deliver to servers. Empty between actions.
@@ -145,6 +147,7 @@ impl World {
             allows_pauses: false,
             paused: SmallVec::new(),
             dials: dial_log::DialLog::new(setting),
+            resubmissions: SmallVec::new(),
             is_symmetric: false,
             pending_inputs: VecDeque::new(),
         };

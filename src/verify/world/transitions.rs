@@ -134,6 +134,20 @@ impl World {
         }
     }
 
+    /// Makes the job's client submit its document again, if it is waiting for an answer from
+    /// `server`.
+    pub(super) fn return_to_client(&mut self, server: ServerId, id: JobId) {
+        if let Some(client) = self.job_mut(id).sender_mut()
+            && *client == ClientState::Sent(server)
+        {
+            *client = ClientState::Waits;
+            if self.rules.assumptions().clients_mark_resubmissions {
+                self.resubmissions.push(id);
+                self.resubmissions.sort_unstable();
+            }
+        }
+    }
+
     /// Resets the count of lost copies if the job is being sent in again. The count is kept while a
     /// server still holds the job, because that server may still rely on the lost copies.
     fn on_resubmission(&mut self, id: JobId) {
@@ -173,7 +187,11 @@ impl World {
         if accepts_on_arrival {
             self.discover_by_polling(id, to);
         }
-        let header = Header { handling: options, ..Header::of_client(terminal) };
+        let mut header = Header { handling: options, ..Header::of_client(terminal) };
+        if let Ok(index) = self.resubmissions.binary_search(&id) {
+            self.resubmissions.remove(index);
+            header.mark_resubmission();
+        }
         let message = Message::Image { job: id, request, header };
         self.enqueue_input(to, Input::Received { from: Node::Terminal(terminal), message });
     }
