@@ -16,7 +16,8 @@ pub(super) fn write(folder: &Path, files: &[(String, String)]) -> Result<Vec<Pat
     let can_write = |paths: &Vec<PathBuf>| {
         let mut candidates = paths.iter().zip(files);
         !candidates.any(|(path, (_, text))| {
-            fs::read(path).is_ok_and(|existing| existing != text.as_bytes())
+            path.symlink_metadata().is_ok()
+                && !fs::read(path).is_ok_and(|existing| existing == text.as_bytes())
         })
     };
     let mut number = 1;

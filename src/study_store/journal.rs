@@ -429,7 +429,7 @@ pub(crate) fn read_headers(
 }
 
 /// Returns the journal files in `folder`, sorted by name.
-fn journal_paths(folder: &Path) -> Result<Vec<PathBuf>, StoreError> {
+pub(super) fn journal_paths(folder: &Path) -> Result<Vec<PathBuf>, StoreError> {
     let mut paths: Vec<PathBuf> = fs::read_dir(folder)
         .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect::<io::Result<_>>())
         .map_err(|error| StoreError::reading(folder, error))?;
@@ -462,10 +462,21 @@ fn check_shard_count(folder: &Path, shard: Shard) -> Result<(), StoreError> {
     }
 }
 
-/// Returns whether `path` has the name of a journal file.
-pub(crate) fn is_journal(path: &Path) -> bool {
-    let name = path.file_stem().and_then(|name| name.to_str()).unwrap_or_default();
-    name.starts_with("journal-") && path.extension().is_some_and(|extension| extension == "csv")
+/// Returns whether `path` has the name of a journal file, `journal-K-of-N.csv`.
+fn is_journal(path: &Path) -> bool {
+    let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
+    let shard = name.strip_prefix("journal-").and_then(|rest| rest.strip_suffix(".csv"));
+    let is_number = |text: &str| text.parse::<u32>().is_ok_and(|number| number.to_string() == text);
+    let numbers = shard.and_then(|shard| shard.split_once("-of-"));
+    numbers.is_some_and(|(number, count)| is_number(number) && is_number(count))
+}
+
+/// Returns whether `text` can be the start of a journal file, which may end anywhere.
+pub(super) fn is_journal_start(text: &str) -> bool {
+    let is_number = |cell: &str| cell.bytes().all(|byte| byte.is_ascii_digit());
+    is_header_line(text)
+        || REVISION_PREFIX.starts_with(text)
+        || text.split(',').take(2).all(is_number)
 }
 
 /// Formats a journal line: the variation (from 1), the replication, then the values by batch,

@@ -146,7 +146,20 @@ impl StudyManifest {
         folder.join(&self.scenario)
     }
 
-    fn metric_names(&self) -> Vec<String> {
+    pub(super) const fn variation_count(&self) -> usize {
+        self.variations.len()
+    }
+
+    /// Returns whether `text` may be the unedited scenario of the study. If it replays logs, which
+    /// are part of the fingerprint but not of the folder, an edit cannot be detected.
+    pub(super) fn could_be_scenario(&self, text: &str) -> bool {
+        let has_fingerprint =
+            |text: &str| blake3::hash(text.as_bytes()).to_hex()[..] == self.blake3;
+        // Git may have converted the line endings.
+        has_fingerprint(text) || has_fingerprint(&text.replace("\r\n", "\n")) || replays_logs(text)
+    }
+
+    pub(super) fn metric_names(&self) -> Vec<String> {
         self.metrics.iter().map(|it| it.name.clone()).collect()
     }
 
@@ -242,6 +255,9 @@ impl StudyManifest {
     pub(crate) fn write(&self, folder: &Path, scenario_text: &str) -> Result<(), StoreError> {
         let text = serde_json::to_string_pretty(self).expect("the manifest is serializable") + "\n";
         write_atomically(&folder.join(MANIFEST_FILE), |out| out.write_all(text.as_bytes()))?;
+        if self.scenario_copy(folder).is_some_and(|copy| copy == scenario_text) {
+            return Ok(());
+        }
         write_atomically(&folder.join(&self.scenario), |out| {
             out.write_all(scenario_text.as_bytes())
         })
@@ -298,6 +314,13 @@ impl StudyManifest {
         design.plan.batches = plan.batches;
         (design.plan == *plan).then_some(design)
     }
+}
+
+/// Returns whether the scenario `text` has traffic from a log.
+fn replays_logs(text: &str) -> bool {
+    let root: toml::Table = text.trim_start_matches('\u{feff}').parse().unwrap_or_default();
+    let mut traffic = root.get("traffic").and_then(toml::Value::as_array).into_iter().flatten();
+    traffic.any(|source| source.get("log").or(source.get("xferfaxlog")).is_some())
 }
 
 /// Returns whether `folder` is on a read-only file system or denies write permission.

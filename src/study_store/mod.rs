@@ -5,11 +5,13 @@
 //! - `journal` appends finished runs to one file per `shard` (one process's part of the work).
 //! - `revisions` checks that all runs come from one revision of the simulation model.
 //! - `results` writes the tables and the report.
+//! - `ownership` decides which files may be overwritten or removed.
 
 mod error;
 pub(crate) mod fingerprint;
 pub(crate) mod journal;
 pub(crate) mod manifest;
+pub(crate) mod ownership;
 pub(crate) mod results;
 pub(crate) mod revisions;
 pub(crate) mod shard;

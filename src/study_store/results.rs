@@ -7,16 +7,18 @@ use std::path::Path;
 use super::StoreError;
 use super::journal::Journal;
 use super::manifest::{is_read_only, write_atomically};
+use super::ownership::check_replaceable;
 use crate::experiment::design::WorkUnit;
 use crate::record::study::{Finding, StudyPlan};
 use crate::report::conclusion::StudySummary;
 use crate::report::figure::Size;
 use crate::report::page::{FILE, study as page};
-use crate::report::{comparison, failover, json};
+use crate::report::{comparison, json};
 
-/// The file names of the result tables: the values of each run, the summary as CSV, and the summary
-/// as JSON.
-const TABLE_FILES: [&str; 3] = ["runs.csv", "summary.csv", "summary.json"];
+/// The table with the values of each run.
+pub(super) const RUNS_FILE: &str = "runs.csv";
+pub(super) const SUMMARY_CSV_FILE: &str = "summary.csv";
+pub(super) const SUMMARY_JSON_FILE: &str = "summary.json";
 
 /// Whether [`write_tables`] wrote the result files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,11 +38,12 @@ pub(crate) fn write_tables(
     replications: &[u32],
     findings: &[Finding],
 ) -> Result<WriteStatus, StoreError> {
-    if folder.join(TABLE_FILES[0]).exists() && is_read_only(folder) {
+    if folder.join(RUNS_FILE).exists() && is_read_only(folder) {
         return Ok(WriteStatus::ReadOnly);
     }
+    check_replaceable(folder, [RUNS_FILE, SUMMARY_CSV_FILE, SUMMARY_JSON_FILE])?;
     let mut journal_error = None;
-    let runs_path = folder.join(TABLE_FILES[0]);
+    let runs_path = folder.join(RUNS_FILE);
     let write_result = write_atomically(&runs_path, |out| {
         let mut rows = comparison::RunsWriter::for_plan(plan, out)?;
         for (variation, count) in replications.iter().enumerate() {
@@ -58,9 +61,9 @@ pub(crate) fn write_tables(
         rows.finish()
     });
     journal_error.map_or(write_result, Err)?;
-    write_atomically(&folder.join(TABLE_FILES[1]), |out| comparison::csv(plan, findings, out))?;
+    write_atomically(&folder.join(SUMMARY_CSV_FILE), |out| comparison::csv(plan, findings, out))?;
     let json = json::study::render(journal.revision(), plan, findings);
-    write_atomically(&folder.join(TABLE_FILES[2]), |out| out.write_all(json.as_bytes()))?;
+    write_atomically(&folder.join(SUMMARY_JSON_FILE), |out| out.write_all(json.as_bytes()))?;
     Ok(WriteStatus::Written)
 }
 
@@ -68,7 +71,7 @@ pub(crate) fn write_tables(
 const MAX_RUNS_SHOWN: u32 = 200;
 
 /// Writes the HTML report and its charts, unless the folder is read-only and already has a report.
-/// `after_figure` is called with the path and SVG text of each summary figure once it is written,
+/// `before_figure` is called with the path and SVG text of each summary figure before it is written,
 /// but not for the charts of individual runs.
 pub(crate) fn write_report<E: From<StoreError>>(
     folder: &Path,
@@ -76,17 +79,12 @@ pub(crate) fn write_report<E: From<StoreError>>(
     (journal, replications): (&mut Journal, &[u32]),
     provenance: &page::StudyProvenance,
     size: Size,
-    after_figure: &dyn Fn(&Path, &str) -> Result<(), E>,
+    before_figure: &dyn Fn(&Path, &str) -> Result<(), E>,
 ) -> Result<(), E> {
     if folder.join(FILE).exists() && is_read_only(folder) {
         return Ok(());
     }
     let figures = page::figures_sized(size, plan, findings);
-    for figure in &figures {
-        let path = folder.join(format!("{}.svg", figure.name));
-        write_atomically(&path, |out| out.write_all(figure.svg.as_bytes()))?;
-        after_figure(&path, &figure.svg)?;
-    }
     let summary = StudySummary::new(plan, findings);
     // Individual runs are plotted for one variation only, the one that the conclusion names as the
     // worst.
@@ -96,21 +94,19 @@ pub(crate) fn write_report<E: From<StoreError>>(
     let outcomes =
         shown_replications.map(|replication| journal.outcome(WorkUnit { variation, replication }));
     let run_charts = page::run_charts(&summary, &outcomes.collect::<Result<Vec<_>, _>>()?);
+    let figure_names = figures.iter().map(|figure| &figure.name);
+    let chart_names = figure_names.chain(run_charts.iter().map(|(_, chart)| &chart.name));
+    check_replaceable(folder, chart_names.map(|name| format!("{name}.svg")))?;
+    check_replaceable(folder, [FILE])?;
+    for figure in &figures {
+        let path = folder.join(format!("{}.svg", figure.name));
+        before_figure(&path, &figure.svg)?;
+        write_atomically(&path, |out| out.write_all(figure.svg.as_bytes()))?;
+    }
     for (_, chart) in &run_charts {
         let path = folder.join(format!("{}.svg", chart.name));
         write_atomically(&path, |out| out.write_all(chart.to_svg().as_bytes()))?;
     }
     let html = page::html_with_runs(&summary, &figures, &run_charts, provenance);
     Ok(write_atomically(&folder.join(FILE), |out| out.write_all(html.as_bytes()))?)
-}
-
-/// Returns whether `name` is the name of a result table, the report or one of its charts. Any image
-/// file whose name starts with a digit counts as a chart, because charts are numbered.
-pub(crate) fn is_result_file(name: &str) -> bool {
-    let extension = Path::new(name).extension().and_then(|extension| extension.to_str());
-    let is_chart = name.starts_with(|c: char| c.is_ascii_digit())
-        && matches!(extension, Some("svg" | "pdf" | "png"));
-    let failover_files =
-        [failover::csv::FAILURES_FILE, failover::csv::BACKLOG_FILE, json::failover::FILE];
-    TABLE_FILES.contains(&name) || failover_files.contains(&name) || name == FILE || is_chart
 }

@@ -54,11 +54,12 @@ pub(super) fn check_golden_file(
             {
                 Ok(unchanged())
             }
-            _ => write_if_changed(&path, &actual.transcript.to_text(&name)),
+            _ => write_if_changed(&path, &actual.transcript.to_text(&name), is_golden_line),
         };
     }
     let expected = match expected {
         Ok(expected) => expected,
+        Err(_) if is_unrelated(&path, is_golden_line) => return Ok(unrelated_file(&path)),
         Err(message) => {
             let display_path = path.display();
             let command = bless_command(suite);
@@ -145,7 +146,7 @@ pub(super) fn check_story(
     let path = suite.path.with_extension(STORY_EXTENSION);
     let mut actual: Vec<_> = output.story.iter().flatten().map(|(_, line)| line.clone()).collect();
     if bless {
-        return write_if_changed(&path, &join_lines(&actual));
+        return write_if_changed(&path, &join_lines(&actual), is_story_line);
     }
     let expected = match read(&path) {
         Ok(expected) => expected,
@@ -191,7 +192,9 @@ pub(super) fn check_letters(
     let contents = read(&path);
     let has_comments_or_gaps = contents.as_ref().is_ok_and(|text| letters::has_comments(text));
     let segments = match contents.and_then(|text| letters::parse_segments(&text)) {
-        _ if bless && !has_comments_or_gaps => return write_if_changed(&path, &join_lines(actual)),
+        _ if bless && !has_comments_or_gaps => {
+            return write_if_changed(&path, &join_lines(actual), is_letters_line);
+        }
         Ok(segments) => segments,
         Err(message) => {
             return Ok(CaseResult::invalid_file(format!("{}: {message}", path.display())));
@@ -314,9 +317,52 @@ fn read(path: &Path) -> Result<String, String> {
     fs::read_to_string(path).map_err(|error| format!("cannot be read: {error}"))
 }
 
-fn write_if_changed(path: &Path, text: &str) -> Result<CaseResult, TestError> {
+fn is_golden_line(line: &str) -> bool {
+    line.starts_with("outcome = ") || line.contains("`faxsim test --bless` writes this")
+}
+
+/// Returns whether `line` starts with a time, as in `10.224 s` or `Mon 08:00:10.224`.
+fn is_story_line(line: &str) -> bool {
+    let is_time = |word: &str| {
+        word.rsplit_once('.').is_some_and(|(seconds, millis)| {
+            let is_clock_digit = |byte: u8| byte.is_ascii_digit() || byte == b':';
+            millis.len() == 3 && seconds.bytes().chain(millis.bytes()).all(is_clock_digit)
+        })
+    };
+    line.split_whitespace().take(4).any(is_time)
+}
+
+fn is_letters_line(line: &str) -> bool {
+    letters::parse_segments(line).is_ok_and(|segments| !segments.concat().is_empty())
+}
+
+/// Returns whether the file at `path` only shares its name with a record: it has contents, but no
+/// line of a record. A damaged record, such as one with a merge conflict, still has some.
+fn is_unrelated(path: &Path, is_record_line: fn(&str) -> bool) -> bool {
+    // PowerShell redirects output as UTF-16.
+    let bytes = fs::read(path).unwrap_or_default();
+    let text = String::from_utf8_lossy(&bytes).replace(['\0', char::REPLACEMENT_CHARACTER], "");
+    !text.trim().is_empty() && !text.lines().any(is_record_line)
+}
+
+fn unrelated_file(path: &Path) -> CaseResult {
+    CaseResult::invalid_file(format!(
+        "{} is not a record of a run, so --bless will not overwrite it; rename or remove it",
+        path.display()
+    ))
+}
+
+/// Writes the record `text`, unless that would overwrite a file with no line of such a record.
+fn write_if_changed(
+    path: &Path,
+    text: &str,
+    is_record_line: fn(&str) -> bool,
+) -> Result<CaseResult, TestError> {
     if fs::read(path).is_ok_and(|existing| existing == text.as_bytes()) {
         return Ok(unchanged());
+    }
+    if is_unrelated(path, is_record_line) {
+        return Ok(unrelated_file(path));
     }
     fs::write(path, text).map_err(|error| TestError::Write { path: path.to_owned(), error })?;
     Ok(CaseResult::passed("written"))

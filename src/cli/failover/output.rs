@@ -13,6 +13,7 @@ use crate::report::origin::Command;
 use crate::report::{json, page};
 use crate::scenario::Scenario;
 use crate::study_store::manifest::{is_read_only, write_atomically};
+use crate::study_store::ownership::check_replaceable;
 
 /// Formats the findings for standard output. `file` is the path of the scenario, and `report` the
 /// folder of the page.
@@ -50,12 +51,14 @@ pub(super) fn write_files(
         let _ = writeln!(io::stderr(), "note: {folder} is read-only; its files are unchanged");
         return Ok(());
     }
-    write_atomically(&folder.join(csv::FAILURES_FILE), |out| csv::failures(findings, out))?;
-    write_atomically(&folder.join(csv::BACKLOG_FILE), |out| csv::backlog(findings, out))?;
     let mut files = vec![(json::failover::FILE.to_owned(), json::failover::render(findings, file))];
     if let Some((scenario, command)) = page {
         files.extend(page::failover::files(findings, scenario, file, command));
     }
+    check_replaceable(folder, [csv::FAILURES_FILE, csv::BACKLOG_FILE])?;
+    check_replaceable(folder, files.iter().map(|(name, _)| name))?;
+    write_atomically(&folder.join(csv::FAILURES_FILE), |out| csv::failures(findings, out))?;
+    write_atomically(&folder.join(csv::BACKLOG_FILE), |out| csv::backlog(findings, out))?;
     for (name, text) in files {
         write_atomically(&folder.join(name), |out| out.write_all(text.as_bytes()))?;
     }

@@ -58,9 +58,7 @@ mod backend {
     use svg2pdf::{ConversionOptions, PageOptions};
 
     use super::FigureFormat;
-
-    const SVG_UNITS_PER_INCH: f32 = 96.0;
-    const PNG_DPI: f32 = 300.0;
+    use crate::study_store::ownership::{PNG_DPI, SVG_UNITS_PER_INCH};
 
     pub(super) fn convert_svg(svg: &str, format: FigureFormat) -> Result<Vec<u8>, String> {
         let mut options = usvg::Options::default();

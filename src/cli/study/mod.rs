@@ -31,9 +31,9 @@ use crate::record::study::ReplicationValues;
 use crate::scenario::LoadedScenario;
 use crate::scenario::limits::REPLICATIONS;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
-use crate::study_store::journal::{Journal, is_journal, read_headers};
+use crate::study_store::journal::{Journal, read_headers};
 use crate::study_store::manifest::{StudyManifest, is_read_only};
-use crate::study_store::results;
+use crate::study_store::ownership;
 use crate::study_store::revisions::{self, Rerun, StoredRun};
 use crate::study_store::shard::Shard;
 
@@ -47,7 +47,7 @@ pub(super) struct StudyArguments {
     /// Save every finished run in this folder; the same command resumes from there
     #[arg(long, value_name = "DIR", group = "folder")]
     pub(super) out: Option<PathBuf>,
-    /// Replace a different study in the folder
+    /// Replace a different study in the folder; files that faxsim did not write are kept
     #[arg(long, requires = "folder")]
     pub(super) force: bool,
 }
@@ -139,8 +139,9 @@ impl StudyDir {
                 Failure::new(Exit::Usage, message)
             })?);
         }
-        let mut may_be_rejected = false;
+        let (mut may_be_rejected, mut is_replaced) = (false, false);
         if let Some(existing) = &existing {
+            ownership::check_journals(folder)?;
             let has_other_revision = || {
                 let headers = read_headers(folder, &existing.default_journal_metrics())?;
                 Ok::<_, Failure>(headers.iter().any(|header| header.revision != REVISION))
@@ -148,9 +149,9 @@ impl StudyDir {
             // `Ok` holds the merged manifest, and `Err` the difference that makes the studies
             // incompatible.
             match manifest.clone().resume_from(existing, folder, scenario)? {
-                Ok(_) if force && has_other_revision()? => remove_study_files(folder)?,
+                Ok(_) if force && has_other_revision()? => is_replaced = true,
                 Ok(merged) => (manifest, may_be_rejected) = (merged, has_other_revision()?),
-                Err(_) if force => remove_study_files(folder)?,
+                Err(_) if force => is_replaced = true,
                 Err(difference) => {
                     let message = format_args!(
                         "{} holds a study with {difference}; choose another folder, or replace it with --force",
@@ -163,7 +164,16 @@ impl StudyDir {
         // A finished study can be displayed even from a read-only folder.
         let is_read_only_study = existing.is_some() && is_read_only(folder);
         let (assumed_metrics, mut pending) = (manifest.default_journal_metrics(), None);
-        if existing.as_ref() != Some(&manifest) && !is_read_only_study {
+        let writes_manifest = existing.as_ref() != Some(&manifest) && !is_read_only_study;
+        if let Some(existing) = &existing {
+            if writes_manifest {
+                ownership::check_scenario_copy(folder, existing, &manifest, scenario.text())?;
+            }
+            if is_replaced {
+                ownership::remove_study(folder, existing)?;
+            }
+        }
+        if writes_manifest {
             if may_be_rejected {
                 let scenario_text = scenario.text().to_owned();
                 pending = Some(Box::new(PendingManifest { manifest, scenario_text }));
@@ -400,19 +410,6 @@ fn is_empty_folder(folder: &Path) -> Result<bool, Failure> {
         }
     }
     Ok(true)
-}
-
-/// Removes a study's journals and result files from `folder`.
-fn remove_study_files(folder: &Path) -> Result<(), Failure> {
-    let write_failure = |error| Failure::writing(folder, error);
-    for entry in fs::read_dir(folder).map_err(write_failure)? {
-        let path = entry.map_err(write_failure)?.path();
-        let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
-        if is_journal(&path) || results::is_result_file(name) {
-            fs::remove_file(&path).map_err(|error| Failure::writing(&path, error))?;
-        }
-    }
-    Ok(())
 }
 
 #[cfg(test)]

@@ -11,6 +11,7 @@ use crate::record::study::{Finding, StudyPlan};
 use crate::report::page::study::StudyProvenance;
 use crate::study_store::journal::Journal;
 use crate::study_store::manifest::write_atomically;
+use crate::study_store::ownership::check_replaceable;
 use crate::study_store::results::{self, WriteStatus};
 
 /// Writes the result tables, or prints a note if the folder is read-only. `journal` holds the
@@ -46,10 +47,10 @@ pub(in crate::cli) fn write_report(
     let _deferral = interrupts::defer_exit();
     results::write_report(folder, findings, runs, provenance, size, &|path, svg| {
         if let Some(format) = format {
+            let path = path.with_extension(format.extension());
+            check_replaceable(folder, path.file_name())?;
             let converted = format.convert(svg)?;
-            write_atomically(&path.with_extension(format.extension()), |out| {
-                out.write_all(&converted)
-            })?;
+            write_atomically(&path, |out| out.write_all(&converted))?;
         }
         Ok(())
     })

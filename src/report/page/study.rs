@@ -238,6 +238,15 @@ fn file_name(metric_index: usize, metric: &str, suffix: &str) -> String {
     format!("{:02}-{metric}-{suffix}", metric_index + 1)
 }
 
+/// Returns the names of all charts that a study of `metrics` may have, without the extension.
+pub(crate) fn chart_names(metrics: &[String]) -> Vec<String> {
+    let mut names = Vec::new();
+    for (index, metric) in metrics.iter().enumerate() {
+        names.extend(["means", "differences", "runs"].map(|kind| file_name(index, metric, kind)));
+    }
+    names
+}
+
 /// Renders the page of a study with its `figures`.
 pub fn html(
     plan: &StudyPlan,
@@ -402,7 +411,7 @@ fn comparison_table(summary: &StudySummary<'_>, metrics: &[usize]) -> Markup {
                 @for policy_index in 0..plan.rules.len() { (cell(policy_index, metric)) }
             } } }
         } }
-        p.pale { "Means " @if has_symbol_per_variation { "of this variation" } @else { "of all runs" } ", with 95 % confidence intervals. "
+        p.pale { "Means " @if plan.variations.len() > 1 { "of this variation" } @else { "of all runs" } ", with 95 % confidence intervals. "
             @if plan.rules.len() > 1 {
                 (symbols_note) "■ significantly better than " (summary.policy_name(plan.baseline)) ", ✕ significantly worse, = identical, – no significant difference."
             }
@@ -453,7 +462,7 @@ fn single_policy_table(summary: &StudySummary<'_>, metrics: &[usize]) -> Markup 
             } } }
         } }
         p.pale {
-            "Means of all runs, with 95 % confidence intervals."
+            "Means " @if variations.len() > 1 { "of each variation" } @else { "of all runs" } ", with 95 % confidence intervals."
             @if variations.len() > MAX_VARIATIONS { " The worst " (MAX_VARIATIONS) " variations are shown; " (SUMMARY_FILE) " has all of them." }
         }
     } }

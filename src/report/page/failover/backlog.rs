@@ -77,7 +77,7 @@ pub(super) fn charts(findings: &FailoverFindings) -> Vec<SvgChart> {
             (label_row(TOP + HEIGHT + 22, true, ticks.iter().map(|(at, label)| (position(*at), label.as_str()))))
         };
         SvgChart {
-            name: format!("{:02}-backlog", rank + 1),
+            name: chart_name(rank),
             title: format!("Backlog without {}", failure.name()),
             alt_text: format!("Without {}, the backlog peaks at {peak} faxes", failure.name()),
             legend: legend(),
@@ -87,4 +87,9 @@ pub(super) fn charts(findings: &FailoverFindings) -> Vec<SvgChart> {
         }
     });
     charts.collect()
+}
+
+/// Returns the file name, without the extension, for the failure with the 0-based `rank`.
+pub(super) fn chart_name(rank: usize) -> String {
+    format!("{:02}-backlog", rank + 1)
 }

@@ -25,6 +25,11 @@ const MAP_NAME: &str = "00-network";
 /// The backlog of further failures is in a collapsed section.
 const MAX_OPEN_CHARTS: usize = 12;
 
+/// Returns the names of the charts of an analysis of `failures` failures, without the extension.
+pub(crate) fn chart_names(failures: usize) -> Vec<String> {
+    (0..failures).map(backlog::chart_name).chain([MAP_NAME.to_owned()]).collect()
+}
+
 /// Returns the name and contents of each file: the charts, and then the page. `file` is the name of
 /// the scenario's file, and `command` the analysis.
 pub(crate) fn files(
