@@ -59,6 +59,15 @@ pub(crate) fn read(octets: &[u8]) -> Result<Vec<PageImage>, ImageError> {
     notes.first_damaged_page().map_or(Ok(pages), |page| Err(ImageError::Corrupt(page, None)))
 }
 
+/// Returns whether a file that begins with `start` is in a format that [`read_each`] reads.
+pub(crate) fn is_supported(start: &[u8]) -> bool {
+    #[cfg(feature = "cli")]
+    if pdf::find_document(start).is_some() {
+        return true;
+    }
+    matches!(start, [b'I', b'I', ..] | [b'M', b'M', ..] | [b'P', b'1' | b'4', ..])
+}
+
 fn read_bitmaps(octets: &[u8], on_page: &mut dyn FnMut(PageImage)) -> Result<Notes, ImageError> {
     match octets {
         [b'I', b'I', ..] | [b'M', b'M', ..] => tiff::read(octets, on_page),

@@ -12,6 +12,7 @@ use super::format;
 use super::headline;
 pub use super::lists::{MUTANT_COLUMNS, metrics, mutants};
 pub(crate) use super::text_table::render_table;
+use crate::ids::Part;
 use crate::ordering::{CollectByInsertion as _, StableSort as _};
 use crate::record::metrics::MetricValue;
 use crate::record::service::is_unrecovered;
@@ -27,7 +28,7 @@ pub use crate::compat::report_tables::*;
 /// Renders the tables of a run, with ANSI bold headings. Names and numbers are never wrapped. A
 /// long table, such as that of many servers or LANs, shows only its most notable rows.
 pub fn run(record: &Record) -> String {
-    render_tables(record, record.values(), false)
+    render_tables(record, &MetricTables::new(record.values(), false))
 }
 
 /// Renders a scenario's caveats as paragraphs that follow the results of a run.
@@ -38,14 +39,17 @@ pub(crate) fn render_caveats(caveats: &[String]) -> String {
 /// Like [`run`], but shows every server, LAN, bridge and trunk, and every traffic source that made
 /// calls.
 pub fn run_with_all_parts(record: &Record) -> String {
-    render_tables(record, record.values(), true)
+    render_tables(record, &MetricTables::new(record.values(), true))
 }
 
 /// Renders the tables of a run, preceded by its findings: how its faxes fared, what caused its
 /// problems, and where the time went. Unless `show_all` is set, only the most notable causes and
 /// table rows are shown.
 pub(crate) fn render_results(results: &Results, show_all: bool) -> String {
-    let tables = render_tables(&results.record, results.values(), show_all);
+    let mut metrics = MetricTables::new(results.values(), show_all);
+    let mut outages = results.run.findings.outages.iter();
+    metrics.has_lan_outage = outages.any(|it| matches!(it.component.part, Part::Lan(_)));
+    let tables = render_tables(&results.record, &metrics);
     let (header, tables) = tables.split_once("\n\n").unwrap_or(("", &tables));
     let (bold, findings) = (Style::new().bold(), &results.run.findings);
     let mut causes =
@@ -73,9 +77,7 @@ pub(crate) fn render_results(results: &Results, show_all: bool) -> String {
 /// of faxes that went wrong in the same way, such as being late, for the same reason.
 const MAX_CAUSES: [usize; 2] = [5, 3];
 
-fn render_tables(record: &Record, values: Vec<MetricValue>, show_all: bool) -> String {
-    let values = values.into_iter().map(|value| (value.name, value.value));
-    let metrics = MetricTables { values: values.collect_by_insertion(), show_all };
+fn render_tables(record: &Record, metrics: &MetricTables) -> String {
     let sections = [
         render_header(record),
         metrics.jobs_table(),
@@ -110,6 +112,8 @@ struct MetricTables {
     /// The values by metric name. `None` means that there were no samples.
     values: BTreeMap<String, Option<f64>>,
     show_all: bool,
+    /// Whether a LAN is known to have failed. It then counted as congested.
+    has_lan_outage: bool,
 }
 
 fn render_header(record: &Record) -> String {
@@ -134,6 +138,11 @@ fn render_header(record: &Record) -> String {
 }
 
 impl MetricTables {
+    fn new(values: Vec<MetricValue>, show_all: bool) -> Self {
+        let values = values.into_iter().map(|value| (value.name, value.value));
+        Self { values: values.collect_by_insertion(), show_all, has_lan_outage: false }
+    }
+
     fn format_metric(&self, name: &str, formatter: FormatFn) -> String {
         self.values[name].map_or_else(|| "-".to_owned(), formatter)
     }
@@ -505,9 +514,10 @@ impl MetricTables {
         if record.lans.is_empty() {
             return format!("{bold}LANs{bold:#}: none\n");
         }
+        let congested = if self.has_lan_outage { "congested or down" } else { "congested" };
         let mut columns: Vec<(&str, &str, FormatFn)> = vec![
             ("utilisation", "utilisation", format::percentage),
-            ("congested", "congested", format::percentage),
+            (congested, "congested", format::percentage),
         ];
         if record.lans.iter().any(|lan| lan.load > lan.utilisation) {
             columns.push(("with other traffic", "load", format::percentage));

@@ -64,6 +64,14 @@ pub(super) fn read_octets(
     })
 }
 
+/// Returns whether the regular file at `path` starts like an image that faxsim can read.
+pub(super) fn starts_like_image(path: &Path) -> bool {
+    let mut start = [0; 16];
+    path.is_file()
+        && File::open(path).and_then(|mut file| file.read_exact(&mut start)).is_ok()
+        && image::is_supported(&start)
+}
+
 /// Returns whether `path` looks like an ordinary file name but is treated by Windows as a device,
 /// such as `con.toml` or `nul`. Paths that explicitly start with the device prefix `\\.\` do not
 /// count. Which names are reserved depends on the version of Windows, so the system is asked to

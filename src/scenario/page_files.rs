@@ -25,6 +25,9 @@ use crate::units::{Octets, Span};
 pub(super) const RESOLUTIONS: [(&str, Resolution); 2] =
     [("standard", Resolution::Standard), ("fine", Resolution::Fine)];
 
+/// What error messages call a file of pages.
+const IMAGE: &str = "an image";
+
 /// The header row of a size table. One row per page and resolution follows.
 const SIZE_TABLE_HEADER: &str = "resolution,raw,mh,mr,mmr";
 
@@ -46,7 +49,7 @@ impl MeasuredPage {
 /// Passes each page of an image file to `on_page`, and returns notes for the user.
 fn load_pages(path: &Path, on_page: &mut dyn FnMut(PageImage)) -> Result<Vec<String>, String> {
     let hint = "name a TIFF, PDF or PBM file, relative to the scenario file";
-    let octets = file::read_octets(path, "a page", hint, MAX_FILE_MEGABYTES)?;
+    let octets = file::read_octets(path, IMAGE, hint, MAX_FILE_MEGABYTES)?;
     image::read_each(&octets, on_page).map_err(|error| error.to_string())
 }
 
@@ -65,10 +68,16 @@ pub(crate) struct CallEstimates {
 }
 
 /// Estimates call durations for the image file at `path`. Returns `None` if the file is unreadable
-/// or not an image, and an error if it is an image that cannot be decoded.
+/// or not an image, and an error if it is an image that is too large or cannot be decoded.
 pub(crate) fn estimate_calls(path: &Path) -> Result<Option<CallEstimates>, ScenarioError> {
-    // The file may be a scenario instead, so leave read errors to the scenario loader.
-    let Ok(octets) = file::read_octets(path, "", "", MAX_FILE_MEGABYTES) else { return Ok(None) };
+    let octets = match file::read_octets(path, IMAGE, "", MAX_FILE_MEGABYTES) {
+        Ok(octets) => octets,
+        Err(message) if file::starts_like_image(path) => {
+            return Err(ScenarioError::new(path.display().to_string(), message));
+        }
+        // The file may be a scenario instead, so leave the error to the scenario loader.
+        Err(_) => return Ok(None),
+    };
     let mut pages = Vec::new();
     let notes = match image::read_each(&octets, &mut |page| pages.push(MeasuredPage::new(&page))) {
         Err(image::ImageError::UnsupportedFormat(None)) => return Ok(None),

@@ -31,6 +31,7 @@ const DOWN: &str = "▨ down";
 const PAUSED: &str = "▨ paused";
 const DRAINING: &str = "▲ draining";
 const CONGESTED: &str = "▲ congested";
+const FAILED: &str = "▨ failed";
 
 /// Simulates `run` and returns its animation as an HTML page, limited to `job` if given. Returns
 /// `None` if there are too many servers.
@@ -95,10 +96,19 @@ struct AnimationRecorder<'s> {
     in_flight: Vec<InFlight>,
     /// For each server, the status labels of its current abnormal states, such as `DOWN`.
     active_labels: Vec<Vec<&'static str>>,
-    /// For each server, its load and its number of abnormal states when it was last sampled.
-    last_samples: Vec<Option<(ServerLoad, usize)>>,
-    lan_is_congested: Vec<bool>,
+    /// For each server, its load and its shown abnormal state when it was last sampled.
+    last_samples: Vec<Option<(ServerLoad, Option<&'static str>)>>,
+    lans: Vec<LanStatus>,
     now_ms: u64,
+}
+
+/// What the map shows for a LAN.
+#[derive(Clone, Copy, Default)]
+struct LanStatus {
+    is_congested: bool,
+    /// The time in milliseconds before which congestion is not shown. The simulation counts a
+    /// failed LAN as congested, until `clear-after` has passed since its repair.
+    ignore_congestion_before: u64,
 }
 
 /// A document in transit or a call in progress.
@@ -158,7 +168,7 @@ impl<'s> AnimationRecorder<'s> {
             in_flight: Vec::new(),
             active_labels: vec![Vec::new(); server_count],
             last_samples: vec![None; server_count],
-            lan_is_congested: vec![false; scenario.lans.len()],
+            lans: vec![LanStatus::default(); scenario.lans.len()],
             now_ms: 0,
         }
     }
@@ -257,13 +267,15 @@ impl<'s> AnimationRecorder<'s> {
             scenario::Part::Line(_) => "▨ line down",
             scenario::Part::Hook(_) => "▨ line stuck busy",
             scenario::Part::Lan(id) => {
-                let repaired_state = if self.lan_is_congested[id.index()] { CONGESTED } else { "" };
-                return self
-                    .set_link_state(id.index(), if failed { "▨ failed" } else { repaired_state });
+                let clear_ms = ceil_millis(Time::ZERO + self.scenario.lans[id.index()].clear_after);
+                let ignore_congestion_before =
+                    if failed { u64::MAX } else { self.now_ms + clear_ms + 1 };
+                self.lans[id.index()] = LanStatus { is_congested: false, ignore_congestion_before };
+                return self.set_link_state(id.index(), if failed { FAILED } else { "" });
             }
             scenario::Part::Bridge(id) => {
                 let link_index = self.scenario.lans.len() + id.index();
-                return self.set_link_state(link_index, if failed { "▨ failed" } else { "" });
+                return self.set_link_state(link_index, if failed { FAILED } else { "" });
             }
             scenario::Part::Trunk(id) => {
                 let servers = (0..self.scenario.servers.len()).map(ServerId::from);
@@ -302,10 +314,12 @@ impl<'s> AnimationRecorder<'s> {
             }
             is_active
         });
-        for lan in 0..self.lan_is_congested.len() {
-            let congested = simulation.is_congested(lan.into());
-            if self.lan_is_congested[lan] != congested {
-                self.lan_is_congested[lan] = congested;
+        for lan in 0..self.lans.len() {
+            let status = &mut self.lans[lan];
+            let congested =
+                now >= status.ignore_congestion_before && simulation.is_congested(lan.into());
+            if status.is_congested != congested {
+                status.is_congested = congested;
                 self.set_link_state(lan, if congested { CONGESTED } else { "" });
                 let verb = if congested { "is" } else { "is no longer" };
                 let text = format!("{} {verb} congested.", self.recording.network.lans[lan]);
@@ -324,21 +338,21 @@ impl<'s> AnimationRecorder<'s> {
         below_limit
     }
 
-    /// Records a snapshot of `server` if its load or its number of abnormal states has changed.
+    /// Records a snapshot of `server` if its load or its shown state has changed.
     fn sample_server(&mut self, server: usize, load: ServerLoad) {
         let states = &self.active_labels[server];
-        let sample = Some((load, states.len()));
+        // `DOWN` and `PAUSED` take precedence. Otherwise show the most recent state.
+        let shown_state =
+            states.iter().find(|state| [DOWN, PAUSED].contains(state)).or(states.last()).copied();
+        let sample = Some((load, shown_state));
         if self.last_samples[server] == sample {
             return;
         }
         self.last_samples[server] = sample;
         let MapServer { lines, storage, low_water, .. } = self.recording.network.servers[server];
         let stored = load.stored.get();
-        // `DOWN` and `PAUSED` take precedence. Otherwise show the most recent state.
-        let shown_state =
-            states.iter().find(|state| [DOWN, PAUSED].contains(state)).or(states.last());
         let label: Cow<'static, str> = match shown_state {
-            Some(state) => (*state).into(),
+            Some(state) => state.into(),
             None if storage.saturating_sub(stored) <= low_water => "▲ disk space low".into(),
             None if load.waiting > 0 => format!("▲ {} queued", load.waiting).into(),
             None if lines > 0 && load.lines_busy == lines => "▲ all lines busy".into(),

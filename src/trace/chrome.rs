@@ -16,7 +16,7 @@ use super::participants::node_name;
 use super::{ScenarioRun, TraceError, WriteErrorSlot, route_names};
 use crate::ids::JobId;
 use crate::protocol::{CallEnd, Node};
-use crate::scenario::{Part, Scenario};
+use crate::scenario::{Fault, Part, Scenario};
 use crate::simulation::{Departure, FinishedCall, TraceEvent};
 use crate::units::Time;
 
@@ -97,11 +97,13 @@ impl<W: Write> EventWriter<'_, W> {
                 "messages",
             ))?;
         }
+        let is_on_pstn = |fault: &Fault| matches!(fault.part, Part::Trunk(_) | Part::Facsimile(_));
+        let has_pstn_faults = scenario.faults.iter().any(is_on_pstn);
         self.write_event(&metadata_event(
             "process_name",
             NETWORK_PID,
             MESSAGE_TRACK,
-            "LANs and bridges",
+            if has_pstn_faults { "LANs, bridges and PSTN" } else { "LANs and bridges" },
         ))?;
         for (server, site) in sites.iter().enumerate() {
             for line in 1..=site.lines {
@@ -162,6 +164,22 @@ impl<W: Write> EventWriter<'_, W> {
         }))
     }
 
+    /// Writes the start or end of the outage that an event with `part` and `line` reports.
+    fn write_outage(
+        &mut self,
+        now: Time,
+        phase: &str,
+        part: Part,
+        line: Option<u32>,
+    ) -> io::Result<()> {
+        match (part, line) {
+            // For a whole server, `line` names no line but marks a pause.
+            (Part::Server(_), Some(_)) => self.write_fault(now, phase, (part, None), "paused"),
+            (Part::Hook(_), _) => self.write_fault(now, phase, (part, line), "stuck busy"),
+            _ => self.write_fault(now, phase, (part, line), "failed"),
+        }
+    }
+
     /// Writes the start (`phase` is `b`) or end (`e`) of an abnormal `state` such as `failed`.
     /// `part` is the affected component, and `line` the index of the affected telephone line, if
     /// any. Components that belong to no server appear under the network process.
@@ -193,12 +211,8 @@ impl<W: Write> TraceListener<'_> for EventWriter<'_, W> {
         let result = match notification.event {
             TraceEvent::Departure(ref departure) => self.write_message(now, departure),
             TraceEvent::CallOver(ref call) => self.write_call(now, call),
-            TraceEvent::FaultBegins { part, line } => {
-                self.write_fault(now, "b", (part, line), "failed")
-            }
-            TraceEvent::Repaired { part, line } => {
-                self.write_fault(now, "e", (part, line), "failed")
-            }
+            TraceEvent::FaultBegins { part, line } => self.write_outage(now, "b", part, line),
+            TraceEvent::Repaired { part, line } => self.write_outage(now, "e", part, line),
             TraceEvent::GoesSlow(server) => {
                 self.write_fault(now, "b", (Part::Imaging(server), None), "slow")
             }

@@ -237,7 +237,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
 
     row("LAN.utilisation", Fraction, NEITHER, "payload of the fax system as a fraction of the LAN's bandwidth", Lan(|l| Some(l.utilisation))),
     row("LAN.load", Fraction, NEITHER, "utilisation of the LAN including the traffic of other stations", Lan(|l| Some(l.load))),
-    row("LAN.congested", Fraction, LOWER, "fraction of the time in which the LAN's interfaces found it congested", Lan(|l| Some(l.congested))),
+    row("LAN.congested", Fraction, LOWER, "fraction of the time in which the LAN's interfaces found it congested or down", Lan(|l| Some(l.congested))),
 
     row("BRIDGE.utilisation", Fraction, NEITHER, "forwarded payload as a fraction of the bridge's bandwidth", Bridge(|b| Some(b.utilisation))),
 
