@@ -130,10 +130,12 @@ fn parse_speed(text: &str) -> Result<f64, String> {
 
 impl Live {
     pub(super) fn run(&self) -> Result<(), Failure> {
-        let loaded = self.scenario.load()?;
         if let Some(serve) = &self.serve {
+            // The supervisor has printed the notes about the scenario.
+            let loaded = scenario::load(&self.scenario.file, &Overrides::default())?;
             return run_server(&loaded.scenario, serve);
         }
+        let loaded = self.scenario.load()?;
         check_supported(&loaded.scenario)?;
         runner::listen_for_interrupts()?;
         // The server processes must be ended and their folder removed.

@@ -74,10 +74,16 @@ impl CustomPolicy {
     /// Returns the sort key of a candidate's offer. The lowest key wins, whether the policy prefers
     /// low or high values.
     pub(super) fn rank(self, candidate: &Candidate) -> i64 {
-        let OfferRanking { expression, is_highest, .. } = self.order();
-        let value = expression.evaluate(|index| (POLICY_VARIABLES[index].value)(candidate, self));
+        let value = self.evaluate(candidate, |_, _| {});
         // Bitwise NOT reverses the order and, unlike negation, cannot overflow.
-        if *is_highest { !value } else { value }
+        if self.order().is_highest { !value } else { value }
+    }
+
+    /// Evaluates the expression for `candidate`, passing the operands of each division to
+    /// `on_division`.
+    pub(super) fn evaluate(self, candidate: &Candidate, on_division: impl FnMut(i64, i64)) -> i64 {
+        let value_of = |index: usize| (POLICY_VARIABLES[index].value)(candidate, self);
+        self.order().expression.evaluate(value_of, on_division)
     }
 }
 

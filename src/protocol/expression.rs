@@ -131,8 +131,17 @@ impl Expression {
         self.instructions.contains(&Instruction::Variable(index))
     }
 
+    pub(super) fn division_count(&self) -> usize {
+        self.instructions.iter().filter(|&&it| it == Instruction::Binary(Operator::Divide)).count()
+    }
+
     /// Evaluates the expression. `value_of` returns the value of a variable, given its index.
-    pub(super) fn evaluate(&self, value_of: impl Fn(usize) -> i64) -> i64 {
+    /// `on_division` gets the operands of every division, even in a branch that is not taken.
+    pub(super) fn evaluate(
+        &self,
+        value_of: impl Fn(usize) -> i64,
+        mut on_division: impl FnMut(i64, i64),
+    ) -> i64 {
         let mut stack = SmallVec::<[i64; 8]>::new();
         for instruction in &self.instructions {
             let mut pop = || stack.pop().unwrap_or_default();
@@ -142,8 +151,11 @@ impl Expression {
                 Instruction::Negate => pop().saturating_neg(),
                 Instruction::Not => i64::from(pop() == 0),
                 Instruction::Binary(operator) => {
-                    let right = pop();
-                    operator.apply(pop(), right)
+                    let (right, left) = (pop(), pop());
+                    if operator == Operator::Divide {
+                        on_division(left, right);
+                    }
+                    operator.apply(left, right)
                 }
                 Instruction::IfElse => {
                     let (otherwise, then) = (pop(), pop());

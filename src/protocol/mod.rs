@@ -41,6 +41,7 @@ mod selection;
 mod setup;
 pub(crate) mod shared_queue;
 mod spooler;
+mod truncation;
 
 pub use contract::{Assumptions, ClusterLayout, Guarantees, NodeView, Protocol};
 pub use expression::Expression;
@@ -70,6 +71,7 @@ pub(crate) use retries::FailedAttempts;
 pub use retries::RetryPolicy;
 pub use rules::{PatentSettings, RankedSettings, Rules};
 pub use setup::ServerSetup;
+pub(crate) use truncation::OfferLimits;
 
 use serde::{Deserialize, Serialize};
 

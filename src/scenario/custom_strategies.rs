@@ -5,6 +5,7 @@
 use serde_json::{Value as Json, json};
 
 use super::error::{ScenarioError, SourceLocation};
+use super::extensions::named_tables;
 use super::hints::{hint, quoted_list};
 use super::kind::EntityKind;
 use super::names::{Named, declared_names};
@@ -15,7 +16,8 @@ use super::root::Scenario;
 use super::section::section;
 use super::tree::{Node, Table, Value, quote_string};
 use crate::protocol::{
-    CustomPolicy, Expression, ExpressionError, OfferRanking, POLICY_VARIABLES, SelectionStrategy,
+    CustomPolicy, Expression, ExpressionError, OfferLimits, OfferRanking, POLICY_VARIABLES,
+    SelectionStrategy,
 };
 use crate::units::Span;
 
@@ -112,6 +114,36 @@ pub(super) fn add_tables_for_overrides(root: &mut Table, overrides: &Overrides) 
             policies.table_or_insert(name, &SourceLocation::SetOption(index));
         }
     }
+}
+
+/// Returns a warning for each strategy with a division whose quotient is only ever 0 or 1.
+pub(super) fn truncation_warnings(
+    scenario: &Scenario,
+    reader: &ScenarioReader,
+) -> Vec<ScenarioError> {
+    const MESSAGE: &str = "division rounds down to a whole number, so a quotient here is only \
+        ever 0 or 1; multiply first, as in `idle_lines * 1000 / lines`";
+    let mut warnings = Vec::new();
+    for (name, table) in named_tables(reader.root, EntityKind::Policy) {
+        if let Some(SelectionStrategy::Policy(strategy)) = scenario.custom_strategy(name)
+            && offer_limits(scenario).is_some_and(|limits| strategy.truncates_a_fraction(limits))
+        {
+            warnings.push(reader.error_at_keys(table, &["highest", "lowest"], MESSAGE));
+        }
+    }
+    warnings
+}
+
+/// Returns `None` if there are no servers.
+fn offer_limits(scenario: &Scenario) -> Option<OfferLimits> {
+    let servers = &scenario.servers;
+    let storage = servers.iter().map(|server| server.storage);
+    Some(OfferLimits {
+        servers: servers.len() as u32,
+        most_lines: servers.iter().map(|server| server.lines).max()?,
+        storage: [storage.clone().min()?, storage.max()?],
+        dearest: (0..servers.len()).max_by_key(|&index| servers[index].call_cost)?.into(),
+    })
 }
 
 /// Parses the scoring expression of a strategy.

@@ -28,7 +28,8 @@
 //! - `protocol_settings` reads protocol settings, including those of user-defined protocols.
 //! - `validation` validates the scenario as a whole, `explain` prints it with every key, and `keys`
 //!   lists all valid keys.
-//! - `notes` points out valid values that may not have the expected effect.
+//! - `notes` points out valid values that may not have the expected effect, such as the parts
+//!   that `unusable` finds.
 //! - `symmetry` recognises identical parts, and `entity_tables` looks up how one is declared.
 //! - `equivalence` decides whether two files differ only in wording and layout.
 //! - `action_log` parses a separate file format: an initial state followed by one action per line.
@@ -107,6 +108,7 @@ mod topology;
 mod traffic;
 mod tree;
 mod trunks;
+mod unusable;
 mod v34;
 mod validation;
 mod variants;
@@ -127,7 +129,7 @@ pub use keys::{ScenarioKey, keys};
 pub(crate) use load_balancers::{LoadBalancer, Routing};
 pub(crate) use logged_calls::{CallsByRow, FailedCall, LoggedCalls};
 pub use names::{Name, Named};
-pub(crate) use notes::notes;
+pub(crate) use notes::{notes, warnings};
 pub use overrides::Overrides;
 pub(crate) use page_files::{CallEstimates, estimate_calls};
 pub use parsers::Endpoint;

@@ -1,19 +1,27 @@
 //! Notes about values that are valid, but may not have the effect that the user expects. A note
 //! points at its value like an error does.
 
-use super::error::ScenarioError;
+use super::custom_strategies::truncation_warnings;
+use super::error::{ScenarioError, SourceLocation};
 use super::hours::hylafax_difference;
 use super::kind::EntityKind;
 use super::reader::ScenarioReader;
 use super::root::Scenario;
 use super::tree::Value;
+use super::unusable::{self, UnusablePart};
 use super::v34::V34Effect;
+
+const DEFAULT_POLICY: &str = "`rules` is not set, so the policy is `patent`, under which servers \
+    share load; for standalone servers, set `rules = \"conventional\"`";
 
 /// The notes about one scenario.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Notes {
+    default_policy: Option<ScenarioError>,
     send_windows: Vec<ScenarioError>,
     v34: V34Effect,
+    unusable_parts: Vec<UnusablePart>,
+    truncations: Vec<ScenarioError>,
 }
 
 /// Notes depend on the wording and layout of the file, which do not make scenarios differ.
@@ -24,14 +32,22 @@ impl PartialEq for Notes {
 }
 
 impl Notes {
-    /// Collects the notes about `scenario`, whose extensions have been read.
+    /// Collects the notes about `scenario`, which has been validated.
     pub(super) fn collect(scenario: &Scenario, reader: &ScenarioReader) -> Self {
         let send_windows = reader.root.tables(EntityKind::Traffic.key()).filter_map(|traffic| {
             let node = traffic.get("hours")?;
             let Value::Text(text) = &node.value else { return None };
             Some(reader.error_at(&node.location, hylafax_difference(text)?.to_string()))
         });
-        Self { send_windows: send_windows.collect(), v34: V34Effect::of(scenario, reader) }
+        let omits_policy = scenario.servers.len() > 1 && reader.root.get("rules").is_none();
+        Self {
+            default_policy: omits_policy
+                .then(|| reader.error_at(&SourceLocation::Default, DEFAULT_POLICY)),
+            send_windows: send_windows.collect(),
+            v34: V34Effect::of(scenario, reader),
+            unusable_parts: unusable::find(scenario, reader),
+            truncations: truncation_warnings(scenario, reader),
+        }
     }
 }
 
@@ -46,5 +62,18 @@ pub(crate) fn notes<'s>(variations: &[&'s Scenario]) -> Vec<&'s ScenarioError> {
         V34Effect::Ineffective(note) if !any_uses_v34 => Some(note),
         V34Effect::Ineffective(_) | V34Effect::Absent => None,
     });
-    all().flat_map(|notes| &notes.send_windows).chain(v34_notes).collect()
+    let policy_notes = all().filter_map(|notes| notes.default_policy.as_ref());
+    policy_notes.chain(all().flat_map(|notes| &notes.send_windows)).chain(v34_notes).collect()
+}
+
+/// Like [`notes`], for values that are almost certainly mistakes.
+pub(crate) fn warnings<'s>(variations: &[&'s Scenario]) -> Vec<&'s ScenarioError> {
+    let all = || variations.iter().map(|scenario| &scenario.settings.extensions.notes);
+    // A study may leave a part unused in some variations on purpose.
+    let mut unusable: Vec<_> = all().take(1).flat_map(|notes| &notes.unusable_parts).collect();
+    for notes in all() {
+        unusable.retain(|part| notes.unusable_parts.iter().any(|other| other.name == part.name));
+    }
+    let truncations = all().flat_map(|notes| &notes.truncations);
+    unusable.into_iter().map(|part| &part.warning).chain(truncations).collect()
 }

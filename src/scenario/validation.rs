@@ -23,7 +23,6 @@ pub(super) fn check_scenario(
     reader: &ScenarioReader,
 ) -> Result<Scenario, ScenarioError> {
     scenario.settings.extensions = Extensions::read(&scenario, table, reader)?;
-    scenario.settings.extensions.notes = Notes::collect(&scenario, reader);
     if scenario.servers.is_empty() {
         let message = "the scenario has no server; add a table [servers.NAME]";
         return Err(reader.error_at_keys(table, &["servers"], message));
@@ -49,6 +48,7 @@ pub(super) fn check_scenario(
     check_line_faults(&scenario, table, reader)?;
     check_connectivity(&scenario, table, reader)?;
     standby::check_standbys(&scenario, table, reader)?;
+    scenario.settings.extensions.notes = Notes::collect(&scenario, reader);
     failure_domains::expand_faults(&mut scenario, table, reader);
     Ok(scenario)
 }

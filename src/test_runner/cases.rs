@@ -255,6 +255,16 @@ impl TestSuite {
         }
     }
 
+    /// Returns the scenario of each check that needs a run.
+    pub(crate) fn scenarios_to_run(&self) -> Vec<&Scenario> {
+        let scenario_of = |case: &TestCase| match case.kind {
+            CaseKind::Invalid(_) | CaseKind::NoChecks => None,
+            CaseKind::Claim(spec) | CaseKind::Messages(spec) => Some(self.scenario(spec.variant)),
+            CaseKind::Golden | CaseKind::Story | CaseKind::Letters => Some(self.scenario(None)),
+        };
+        self.cases.iter().filter_map(scenario_of).collect()
+    }
+
     /// Returns the `--set` options that reproduce `variant` from the file.
     pub(super) fn options(&self, variant: Option<usize>) -> Vec<String> {
         let Some(ScenarioVariant { overrides: set, full, scenario }) =

@@ -21,6 +21,7 @@ mod hardened;
 mod headings;
 mod hylafax_logs;
 mod info_commands;
+mod labels;
 mod limits;
 mod live;
 mod log_replay;
@@ -39,11 +40,13 @@ mod redials;
 mod replay;
 mod report_outlines;
 mod run;
+mod scenario_notes;
 mod send_windows;
 mod several_trunks;
 mod single_points;
 mod test;
 mod trace;
+mod user_files;
 mod v34;
 mod verification_reports;
 mod year;
@@ -190,15 +193,23 @@ fn interrupt(child: Child) -> CommandOutput {
 struct CommandOutput {
     code: i32,
     stdout: String,
+    /// Without the notes that `policy_notes` counts.
     stderr: String,
+    /// The number of notes that `rules` is not set. [`OFFICE`] omits it, so that tests can add it.
+    policy_notes: usize,
 }
 
 impl From<Output> for CommandOutput {
     fn from(output: Output) -> Self {
+        let stderr = String::from_utf8(output.stderr).unwrap();
+        let (policy_notes, others): (Vec<_>, Vec<_>) = stderr
+            .split_inclusive('\n')
+            .partition(|line| line.starts_with("note: ") && line.contains("`rules` is not set"));
         Self {
             code: output.status.code().expect("the process was not killed by a signal"),
             stdout: String::from_utf8(output.stdout).unwrap(),
-            stderr: String::from_utf8(output.stderr).unwrap(),
+            stderr: others.concat(),
+            policy_notes: policy_notes.len(),
         }
     }
 }

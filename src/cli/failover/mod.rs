@@ -137,7 +137,9 @@ impl Failover {
     fn execute(&self, format: OutputFormat, is_merge: bool) -> Result<(), Failure> {
         runner::listen_for_interrupts()?;
         let loaded = load(&self.file, &Overrides { seed: None, set: self.options.set.clone() })?;
-        super::scenario_notes::print(&[&loaded.scenario]);
+        let policies = self.options.rules.iter().map(|name| vec![format!("rules={name}")]);
+        let (set, policies) = (&self.options.set, policies.collect::<Vec<_>>());
+        super::scenario_notes::print_for_choices(&loaded.scenario, &self.file, set, &policies);
         let path = self.file.display().to_string();
         let request = self.options.request(Source { name: &path, text: loaded.text() }, &loaded)?;
         let design = FailoverDesign::new(&request, &loaded.scenario).map_err(usage)?;

@@ -228,6 +228,7 @@ impl SiteParameters {
                 "queued faxes take turns asking peers for a line, instead of each polling",
             );
         }
+        write_lan(&mut writer);
         self.write_servers(&mut writer);
         if let Some(channels) = self.channels {
             writer
@@ -376,6 +377,12 @@ impl SiteParameters {
                 .key("lines", lines_per_server + 1);
         }
     }
+}
+
+/// Writes a LAN, because the default of 10 Mbit/s would be the bottleneck of a large site.
+fn write_lan(writer: &mut ScenarioWriter) {
+    let note = "bandwidth between clients and servers (assumed)";
+    writer.table(&["lans", "lan"]).key_with_note("rate", "1 Gbit/s", note);
 }
 
 /// Returns the hourly arrival rates for a day with a total of `faxes`.

@@ -117,12 +117,13 @@ impl Plan {
         check_replications(self.replications.unwrap_or(0).into())?;
         let overrides = Overrides { seed: None, set: self.set.clone() };
         let loaded = load(&self.file, &overrides)?;
-        super::scenario_notes::print(&[&loaded.scenario]);
         let targets = parse_targets(&self.targets, &loaded).map_err(usage)?;
         let parse_axis = |choose: &String| {
             Axis::parse(choose).map_err(|message| usage(format!("--choose {choose}: {message}")))
         };
         let mut ranges = self.choose.iter().map(parse_axis).collect::<Result<Vec<_>, _>>()?;
+        let ends = ends_of(&ranges);
+        super::scenario_notes::print_for_choices(&loaded.scenario, &self.file, &self.set, &ends);
         if ranges.len() > 1 || self.prices.are_for_equipment() {
             return self.search_designs(&loaded, ranges);
         }
@@ -202,4 +203,14 @@ fn parse_target(target: &str, loaded: &LoadedScenario) -> Result<MetricClaim, St
         return Ok(claim);
     }
     Err(invalid("a target must be an upper or lower limit; use <, <=, > or >=".to_owned()))
+}
+
+/// Returns the overrides that choose the first value of every range, and those for the last.
+fn ends_of(ranges: &[Axis]) -> [Vec<String>; 2] {
+    let (mut first, mut last) = (Vec::new(), Vec::new());
+    for Axis { path, values } in ranges {
+        first.extend(values.first().map(|value| format!("{path}={value}")));
+        last.extend(values.last().map(|value| format!("{path}={value}")));
+    }
+    [first, last]
 }

@@ -136,6 +136,9 @@ impl Test {
             .collect();
         let names =
             test_runner::filter_checks(&mut suites, self.filter.as_deref(), failed.as_ref());
+        for suite in &suites {
+            super::scenario_notes::print(&suite.scenarios_to_run());
+        }
         Ok((suites, names))
     }
 
@@ -182,7 +185,7 @@ impl Test {
 
 impl Host for ConsoleDriver {
     fn load(&self, path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError> {
-        load(path, overrides).inspect(|loaded| super::scenario_notes::print(&[&loaded.scenario]))
+        load(path, overrides)
     }
 
     fn run_all(

@@ -12,7 +12,9 @@ fn parse(text: &str) -> Result<Expression, ExpressionError> {
 
 /// Evaluates `text` with `values` for the variables `a`, `b` and `c`.
 fn evaluate(text: &str, values: [i64; 3]) -> i64 {
-    parse(text).unwrap_or_else(|error| panic!("{text}: {error:?}")).evaluate(|index| values[index])
+    parse(text)
+        .unwrap_or_else(|error| panic!("{text}: {error:?}"))
+        .evaluate(|index| values[index], |_, _| {})
 }
 
 #[test]
@@ -144,7 +146,7 @@ proptest! {
     ) {
         match parse(&text) {
             Ok(expression) => {
-                expression.evaluate(|index| values[index]);
+                expression.evaluate(|index| values[index], |_, _| {});
             }
             Err(ExpressionError::UnknownVariable(range) | ExpressionError::Syntax(range, _)) => {
                 prop_assert!(text.get(range).is_some());

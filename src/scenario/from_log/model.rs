@@ -80,7 +80,7 @@ impl SiteLog {
                 "queued faxes take turns asking peers for a line, instead of each polling",
             );
         }
-        writer.table(&["lans", "lan"]).key("rate", "1 Gbit/s");
+        writer.table(&["lans", "lan"]).key_with_note("rate", "1 Gbit/s", "assumed");
         self.write_servers(&names, &mut writer);
         self.write_trunk(&mut writer);
         let dead_numbers = self.dead_numbers();
@@ -131,7 +131,11 @@ impl SiteLog {
         for (index, (name, lines)) in names.iter().zip(self.lines_per_server()).enumerate() {
             writer.table(&["servers", name]).key("lan", "lan");
             writer.key_with_note("lines", i64::from(lines), note);
-            writer.key("storage", "1000 GiB").key("imaging-rate", "1 Gbit/s");
+            writer.key_with_note("storage", "1000 GiB", "assumed").key_with_note(
+                "imaging-rate",
+                "1 Gbit/s",
+                "assumed",
+            );
             let turnaround = turnarounds.get(index);
             if let Some(turnaround) = turnaround {
                 turnaround.write(writer);
