@@ -230,6 +230,7 @@ pub(crate) struct DiagnosisRequest {
 pub(crate) struct ResourceReadings {
     /// Whether image processing works at its full rate.
     pub(crate) imaging_is_healthy: bool,
+    /// The working lines, or 0 if all the trunks behind them are down.
     pub(crate) lines_in_service: u32,
     /// Idle lines that the server keeps for its own clients.
     pub(crate) client_only_lines: u32,

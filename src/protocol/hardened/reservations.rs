@@ -251,7 +251,9 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.send(requester, Message::LineUseAnswer { usable, job, round });
             }
             RequestTopic::Trouble(shortage) => {
-                let can_offer_slot = self.can_offer_queue_slot(requester, shortage, job);
+                // Without a working line, the queue cannot move.
+                let can_offer_slot = diagnosis.free.lines_in_all > 0
+                    && self.can_offer_queue_slot(requester, shortage, job);
                 if can_offer_slot && diagnosis.unusable == Parts::of(&[Part::Line]) {
                     // Only an idle line is missing, so offer a slot in the queue for a line
                     // instead. Disk space is allocated when the document arrives.

@@ -59,6 +59,7 @@ impl<O: Outbox> PatentStep<'_, O> {
         }
         let can_send =
             fax.phase == FaxPhase::Diagnosing && diagnosis.unusable.primary_shortage().is_none();
+        self.has_no_working_line = diagnosis.free.lines_in_all == 0;
         if !(can_send && self.try_forward_to_cheaper_peer(id)) {
             self.run_spooler(Input::Diagnosed {
                 subject: DiagnosisReason::Job(id),

@@ -79,7 +79,7 @@ impl Protocol for PatentServer {
     #[inline]
     fn step(&mut self, rules: &Rules, input: Input, out: &mut impl Outbox) {
         let config = spooler_config(rules, !self.setup.peers.is_empty());
-        let mut step = PatentStep { server: self, rules, config, out };
+        let mut step = PatentStep { server: self, rules, config, out, has_no_working_line: false };
         match input {
             Input::Received { from, message } => step.on_message(from, message),
             Input::Diagnosed { subject: DiagnosisReason::Job(job), findings: diagnosis } => {
@@ -202,6 +202,8 @@ struct PatentStep<'a, O> {
     rules: &'a Rules,
     config: &'static SpoolerConfig,
     out: &'a mut O,
+    /// The input is a diagnosis that found no line in service, so the local queue cannot move.
+    has_no_working_line: bool,
 }
 
 impl<O> PatentStep<'_, O> {

@@ -39,7 +39,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
     /// Handles a job for which the part `shortage` is unusable. Asks the peers for help if that is
     /// possible. Otherwise forwards the job without asking if the policy does so, or else continues
     /// locally. A job that only lacks a line stays local while the queue is shorter than
-    /// `waiting_threshold`.
+    /// `waiting_threshold`, provided that some line works.
     pub(super) fn on_shortage(&mut self, id: JobId, shortage: Part) {
         let Some(settings) = self.settings_if_may_ask_peers(id) else {
             return match shortage {
@@ -55,7 +55,8 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
                 _ => self.continue_locally(id, shortage),
             };
         };
-        if shortage == Part::Line && self.is_queue_shorter_than(settings.waiting_threshold) {
+        let can_queue = shortage == Part::Line && !self.has_no_working_line;
+        if can_queue && self.is_queue_shorter_than(settings.waiting_threshold) {
             // The lines have only just been found busy, so dialling would fail. Queue the fax at
             // once if it is already encoded.
             return if self.fax(id).is_some_and(|fax| fax.encoded) {
@@ -129,7 +130,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
     }
 
     /// Returns the capacity to report in an answer. Includes the free queue slots if an idle line
-    /// is the only part missing.
+    /// is the only part missing, and some line works.
     fn capacity_for_answer(&self, diagnosis: DiagnosisResult) -> FreeCapacity {
         let super::PatentServer { setup, spooler, .. } = &*self.server;
         let waiting = spooler.waiting_for_line.len() as u32;
@@ -137,7 +138,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         let mut free = strategy.map_or(diagnosis.free, |strategy| {
             strategy.advertised_capacity(diagnosis.free, waiting as usize)
         });
-        if diagnosis.unusable == Parts::of(&[Part::Line]) {
+        if diagnosis.unusable == Parts::of(&[Part::Line]) && free.lines_in_all > 0 {
             free.places =
                 setup.waiting_room.map_or(u32::MAX, |capacity| capacity.saturating_sub(waiting));
             if self

@@ -183,9 +183,11 @@ impl<O: Observer> Simulation<'_, O> {
         let site = &self.sites[server.index()];
         // Ignore a diagnosis that was started before a crash.
         if site.incarnation == incarnation {
+            let has_no_trunk = !self.outages.down().is_empty()
+                && self.telephony.trunks().first_if_all_down(server).is_some();
             let readings = ResourceReadings {
                 imaging_is_healthy: site.imaging.is_healthy(),
-                lines_in_service: site.lines.in_service(),
+                lines_in_service: if has_no_trunk { 0 } else { site.lines.in_service() },
                 client_only_lines: site.own_lines,
                 withheld_space: Octets::ZERO,
             };
