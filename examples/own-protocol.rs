@@ -10,8 +10,8 @@ use std::process::ExitCode;
 
 use faxsim::ids::{JobId, ServerId};
 use faxsim::protocol::{
-    ClusterLayout, FaxSpooler, Input, Medium, Message, Node, NodeView, Outbox, Output, Protocol,
-    ServerSetup, Timer,
+    Assumptions, ClusterLayout, FaxSpooler, Input, LoadSharing, Medium, Message, Node, NodeView,
+    Outbox, Output, PeersTried, Protocol, RenderedBy, ServerSetup, Timer,
 };
 use faxsim::systems::Entry;
 use faxsim::units::Span;
@@ -57,11 +57,19 @@ impl Protocol for Server {
     type Settings = Settings;
 
     fn nodes(_: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
-        let server = |ServerSetup { id, peers, retries, .. }: &ServerSetup| Self {
-            next_server: peers.iter().find(|&peer| peer > id).or(peers.first()).copied(),
+        // A server's proxy is its next peer, unless the scenario names another.
+        let server = |ServerSetup { proxy, retries, .. }: &ServerSetup| Self {
+            next_server: *proxy,
             spooler: FaxSpooler::new(*retries),
         };
         layout.servers.iter().map(server).collect()
+    }
+
+    /// Declares how the servers share work, from which faxsim computes their availability.
+    fn assumptions(_: &Settings) -> Assumptions {
+        let mut assumptions = Assumptions::default();
+        assumptions.load_sharing = Some(LoadSharing::new(PeersTried::Proxy, RenderedBy::Owner));
+        assumptions
     }
 
     fn view(&self) -> NodeView {

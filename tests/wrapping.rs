@@ -254,6 +254,34 @@ fn servers_on_a_shared_trunk_dial_in_the_same_order() {
     }
 }
 
+/// The client's server cannot send, nor can the first of its two peers.
+const TWO_DEAD_MODEMS: &str = r#"
+length = "1 h"
+servers.s.count = 3
+terminals.pc.server = "s1"
+traffic = [{ rate = "5 /h" }]
+faults = [{ part = "s1.unit", at = "0 s" }, { part = "s2.unit", at = "0 s" }]
+"#;
+
+#[test]
+fn wrappers_have_the_same_availability() {
+    let availability = |set| {
+        let scenario = load(TWO_DEAD_MODEMS, None, set).scenario;
+        let run = simulation::run(&scenario, &mut (), &mut |_| true).expect("not cancelled");
+        let mut values = run.results(&scenario).values().into_iter();
+        values.find(|it| it.name == "availability.weighted").expect("the metric exists").value
+    };
+    for (policy, rules) in wrappable_policies() {
+        let index = Settings::register(rules).index;
+        let wrapped = vec!["rules=minimal".to_owned(), format!("settings.minimal.index={index}")];
+        assert_eq!(
+            availability(wrapped),
+            availability(vec![format!("rules={policy}")]),
+            "{policy}"
+        );
+    }
+}
+
 /// Model-checks a system with one fax, two pages of space (`room`) on each disk, and no message
 /// losses.
 fn search(rules: systems::Rules, servers: u32, faults: u8, max_states: u32) -> Report {

@@ -11,6 +11,7 @@ use std::fmt::Debug;
 use std::hash::Hash;
 
 use super::interface::{Input, Outbox};
+use super::load_sharing::LoadSharing;
 use super::message::{HandoverId, Message, Term};
 use super::options::WaitsAt;
 use super::parts::Part;
@@ -358,6 +359,15 @@ pub struct Assumptions {
     pub result_ends_upload: bool,
     /// A server without a live peer accepts faxes with fewer than [`copies`](Self::copies) copies.
     pub accepts_one_copy: bool,
+    /// What a server does with a fax that it cannot send or store. Availability is computed from
+    /// this. Without it, every working peer is taken to help, and commands warn of that. Not needed
+    /// with a [shared queue](Self::has_queue) or a [dispatcher](Self::one_dispatcher), or if servers
+    /// do not [know their peers](Self::knows_peers).
+    pub load_sharing: Option<LoadSharing>,
+    /// The order of the servers in the scenario does more than break ties. If `false`, `failover`
+    /// tries only one of several servers that are configured alike. Unlike
+    /// [`names_matter`](Self::names_matter), this does not claim exact symmetry.
+    pub server_order_matters: bool,
     /// The optional invariants that the exhaustive search and the fuzzer check.
     pub guarantees: Guarantees,
 }
@@ -424,8 +434,16 @@ impl Assumptions {
         refers_clients: false,
         result_ends_upload: false,
         accepts_one_copy: false,
+        load_sharing: None,
+        server_order_matters: true,
         guarantees: Guarantees::NONE,
     };
+
+    /// Returns the load sharing between peers, if it is declared or follows from other assumptions.
+    pub(crate) const fn declared_load_sharing(&self) -> Option<LoadSharing> {
+        let has_peers = self.knows_peers && !self.has_queue && !self.one_dispatcher;
+        if has_peers { self.load_sharing } else { Some(LoadSharing::NONE) }
+    }
 }
 
 impl Default for Assumptions {

@@ -31,6 +31,7 @@ pub(crate) mod ideal_pool;
 mod interface;
 mod job_table;
 mod line_queue;
+mod load_sharing;
 mod message;
 mod options;
 mod parts;
@@ -48,6 +49,9 @@ pub use expression::Expression;
 pub(crate) use expression::ExpressionError;
 pub use fax_spooler::FaxSpooler;
 pub use hardened::{HardenedSettings, Mutant};
+pub(crate) use load_sharing::QueueOffers;
+pub use load_sharing::{LoadSharing, Negotiation, PeersTried, RenderedBy};
+pub(crate) use selection::Polling;
 pub use selection::SelectionStrategy;
 
 #[doc(hidden)]

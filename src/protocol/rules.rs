@@ -6,6 +6,7 @@ use std::sync::Mutex;
 use super::contract::{Assumptions, Guarantees};
 use super::custom_policy::intern;
 use super::hardened::{self, HardenedSettings};
+use super::load_sharing::{LoadSharing, Negotiation, PeersTried, QueueOffers, RenderedBy};
 use super::options::{Delivery, WaitsAt, WhenCongested};
 use super::selection::SelectionStrategy;
 use crate::settings::settings;
@@ -137,7 +138,7 @@ impl Rules {
             }
             _ => (None, 1, false, true),
         };
-        let is_hardened = heartbeat.is_some();
+        let (is_hardened, load_sharing) = (heartbeat.is_some(), self.load_sharing());
         Assumptions {
             sessions_tell: !is_from_patent,
             clients_know_jobs: !is_from_patent,
@@ -161,9 +162,33 @@ impl Rules {
             refers_clients: is_hardened,
             result_ends_upload: is_hardened,
             accepts_one_copy: matches!(self, Self::HardenedWith(settings) if settings.complete.accept_one_copy),
+            load_sharing: Some(load_sharing),
+            server_order_matters: copies > 1 || follows_list(load_sharing.peers),
             guarantees: if is_hardened { Guarantees::ALL } else { Guarantees::NONE },
             ..Assumptions::DEFAULT
         }
+    }
+
+    const fn load_sharing(&self) -> LoadSharing {
+        let negotiation = match self {
+            Self::Conventional => return LoadSharing::NONE,
+            Self::StaticProxy => return LoadSharing::new(PeersTried::Proxy, RenderedBy::Peer),
+            Self::OrderedList => return LoadSharing::new(PeersTried::FirstUp, RenderedBy::Peer),
+            Self::Ranked(settings) => {
+                let peers = PeersTried::Cheapest { handover_time: settings.hand_over_time };
+                return LoadSharing::new(peers, RenderedBy::Either);
+            }
+            Self::Seed(settings) => Negotiation {
+                queue_offers: match settings.waiting_threshold {
+                    0 => QueueOffers::under(settings.waits_at),
+                    _ => QueueOffers::Equal,
+                },
+                ..Negotiation::new(settings.choose, settings.answer_time)
+            },
+            Self::Hardened(settings) => hardened_negotiation(settings, WaitsAt::Home),
+            Self::HardenedWith(all) => hardened_negotiation(&all.public, all.complete.waits_at),
+        };
+        LoadSharing::new(PeersTried::ByOffer(negotiation), RenderedBy::Either).with_shared_disks()
     }
 
     /// Returns the settings if the policy is `patent`. Of the policies that the `patent` module
@@ -190,4 +215,25 @@ impl Rules {
             _ => None,
         }
     }
+}
+
+const fn hardened_negotiation(settings: &HardenedSettings, waits_at: WaitsAt) -> Negotiation {
+    Negotiation {
+        outbound_retry: Some(settings.ask_again_after),
+        inbound_retry: Some(settings.confirm_after),
+        skips_dead_peers: true,
+        checks_disk: true,
+        queue_offers: QueueOffers::under(waits_at),
+        ..Negotiation::new(settings.choose, settings.answer_time)
+    }
+}
+
+/// Whether a server prefers the peers that come first in its list.
+const fn follows_list(peers: PeersTried) -> bool {
+    matches!(
+        peers,
+        PeersTried::Proxy
+            | PeersTried::FirstUp
+            | PeersTried::ByOffer(Negotiation { strategy: SelectionStrategy::ListedOrder, .. })
+    )
 }

@@ -16,7 +16,7 @@ use super::parts::{Part, Parts};
 use super::setup::ServerSetup;
 use crate::ids::ServerId;
 use crate::ordering::StableSort as _;
-use crate::units::Span;
+use crate::units::{Octets, Span};
 
 /// A strategy for selecting a helper. Strategies that compare free capacity break ties at random;
 /// the other built-in strategies break them in favour of the offer that arrived first.
@@ -50,8 +50,62 @@ pub enum SelectionStrategy {
     Policy(CustomPolicy),
 }
 
+/// The peers that a strategy asks in one round, as in [`HelperSelector::peers_to_ask`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Polling {
+    /// All at once.
+    All,
+    /// This number of random peers at once.
+    Sample(u32),
+    /// Up to this number of random peers, one at a time.
+    InTurn(u32),
+    /// One at a time, in order of their reported capacity.
+    ByReport,
+}
+
 impl SelectionStrategy {
-    fn breaks_ties_randomly(self) -> bool {
+    pub(crate) const fn polling(self) -> Polling {
+        match self {
+            Self::DPeers(d) => Polling::Sample(d),
+            Self::Threshold(max_peers) => Polling::InTurn(max_peers),
+            Self::Gossip(_) => Polling::ByReport,
+            _ => Polling::All,
+        }
+    }
+
+    /// Whether the rank of an offer can depend on the previous helper.
+    pub(crate) const fn depends_on_last_helper(self) -> bool {
+        matches!(self, Self::RoundRobin | Self::Policy(_))
+    }
+
+    /// Returns the sort key of an offer. The lowest is the best.
+    #[inline]
+    fn rank(self, candidate: &Candidate) -> i64 {
+        match self {
+            Self::FirstOffer | Self::Random | Self::Threshold(_) | Self::Gossip(_) => 0,
+            Self::Nearest => i64::from(!candidate.is_on_same_lan()),
+            Self::MostFree | Self::DPeers(_) => -candidate.available(),
+            Self::LeastLoaded => candidate.load(),
+            Self::RoundRobin => candidate.round_robin_position(),
+            Self::ListedOrder => candidate.position(),
+            Self::Policy(policy) => policy.rank(candidate),
+        }
+    }
+
+    /// Returns the sort key of an offer of peer `id` for a fax of negligible size.
+    pub(crate) fn rank_peer(
+        self,
+        setup: &ServerSetup,
+        shortage: Part,
+        last_helper: Option<ServerId>,
+        id: ServerId,
+        free: FreeCapacity,
+    ) -> i64 {
+        let request = HelpRequest { shortage, size: Octets::ZERO };
+        self.rank(&Candidate { setup, request, last_helper, id, free })
+    }
+
+    pub(crate) fn breaks_ties_randomly(self) -> bool {
         match self {
             Self::MostFree | Self::LeastLoaded | Self::Random | Self::DPeers(_) => true,
             Self::Policy(policy) => policy.order().by_chance,
@@ -76,7 +130,7 @@ impl SelectionStrategy {
 impl FreeCapacity {
     /// Returns the free capacity that matters for a shortage of `part`: bytes of disk space for the
     /// disk, and idle lines for any other part.
-    pub(super) fn available(&self, part: Part) -> u64 {
+    pub(crate) fn available(&self, part: Part) -> u64 {
         match part {
             Part::Storage => self.memory.get(),
             Part::Line | Part::Unit | Part::Imaging => u64::from(self.lines),
@@ -112,7 +166,7 @@ impl HelperSelector {
     /// Records that a document is being handed over to `helper`, if `strategy` can depend on the
     /// previous helper.
     pub(super) fn record_helper(&mut self, strategy: SelectionStrategy, helper: ServerId) {
-        if matches!(strategy, SelectionStrategy::RoundRobin | SelectionStrategy::Policy(_)) {
+        if strategy.depends_on_last_helper() {
             self.last_helper = Some(helper);
         }
     }
@@ -159,15 +213,15 @@ impl HelperSelector {
         mut peers: Peers,
         out: &mut impl Outbox,
     ) -> (Peers, Peers) {
-        match strategy {
-            SelectionStrategy::DPeers(d) => {
+        match strategy.polling() {
+            Polling::Sample(d) => {
                 sample(d, &mut peers, out);
             }
-            SelectionStrategy::Threshold(max_peers) => {
+            Polling::InTurn(max_peers) => {
                 sample(max_peers, &mut peers, out);
                 return split_off_first(peers);
             }
-            SelectionStrategy::Gossip(_) => {
+            Polling::ByReport => {
                 let required_parts = super::RequestTopic::Trouble(shortage).required_parts();
                 peers.retain(|peer| self.usable_capacity(*peer, required_parts).is_some());
                 shuffle(&mut peers, out);
@@ -177,7 +231,7 @@ impl HelperSelector {
                 peers.stable_sort_by_key(|&peer| std::cmp::Reverse(available(peer)));
                 return split_off_first(peers);
             }
-            _ => {}
+            Polling::All => {}
         }
         (peers, Peers::new())
     }
@@ -200,21 +254,7 @@ impl HelperSelector {
         // order.
         offers.stable_sort_by_key(|offer| {
             let (id, free) = helper_and_capacity(offer);
-            let candidate = Candidate { setup, request, last_helper: self.last_helper, id, free };
-            match strategy {
-                SelectionStrategy::FirstOffer
-                | SelectionStrategy::Random
-                | SelectionStrategy::Threshold(_)
-                | SelectionStrategy::Gossip(_) => 0,
-                SelectionStrategy::Nearest => i64::from(!candidate.is_on_same_lan()),
-                SelectionStrategy::MostFree | SelectionStrategy::DPeers(_) => {
-                    -candidate.available()
-                }
-                SelectionStrategy::LeastLoaded => candidate.load(),
-                SelectionStrategy::RoundRobin => candidate.round_robin_position(),
-                SelectionStrategy::ListedOrder => candidate.position(),
-                SelectionStrategy::Policy(policy) => policy.rank(&candidate),
-            }
+            strategy.rank(&Candidate { setup, request, last_helper: self.last_helper, id, free })
         });
     }
 
@@ -301,7 +341,6 @@ pub(super) fn broadcast_state(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::units::Octets;
 
     /// An outbox whose random choices follow a script.
     struct ScriptedOutbox(Vec<u32>);

@@ -46,6 +46,7 @@ mod tests;
 
 mod action_log;
 mod arrivals;
+mod availability_warning;
 pub(crate) mod busy_hour;
 mod busy_metric;
 pub mod calendar;

@@ -14,6 +14,7 @@ use super::kind::EntityKind;
 use super::tree::{Node, Table, Value};
 use super::{Arrivals, LoadedScenario, Part, PeerTopology, Scenario, groups};
 use crate::ordering::StableSort as _;
+use crate::protocol::Assumptions;
 
 /// The kinds of entity that are nodes, apart from traffic sources.
 const KINDS: [EntityKind; 8] = [
@@ -26,10 +27,6 @@ const KINDS: [EntityKind; 8] = [
     EntityKind::Terminal,
     EntityKind::Facsimile,
 ];
-
-/// The protocols under which the order of the servers in the file does no more than break ties.
-const ORDER_FREE_PROTOCOLS: [&str; 5] =
-    ["conventional", "seed", "hardened", "ranked", "shared-queue"];
 
 /// A scenario's entities and the references between them.
 #[derive(Debug, Default)]
@@ -192,14 +189,10 @@ fn is_distinct(kind: EntityKind, scenario: &Scenario) -> bool {
             scenario.traffic.iter().any(|it| it.active && matches!(it.arrivals, Arrivals::Log(_)))
         }
         EntityKind::Server => {
-            let (protocol, strategy) =
-                scenario.rules.split_once('/').unwrap_or((scenario.rules, ""));
             let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
-            let follows_order = !ORDER_FREE_PROTOCOLS.contains(&protocol)
-                || strategy == "listed-order"
-                || rules.assumptions().copies > 1;
+            let Assumptions { one_dispatcher, server_order_matters, .. } = rules.assumptions();
             // With two servers, each has one peer, and there is no order to follow.
-            rules.assumptions().one_dispatcher || follows_order && scenario.servers.len() > 2
+            one_dispatcher || server_order_matters && scenario.servers.len() > 2
         }
         // Among several paths, the order in the file decides.
         EntityKind::Lan | EntityKind::Bridge => scenario.has_redundant_bridges(),

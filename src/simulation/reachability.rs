@@ -4,23 +4,29 @@
 //! a peer can render it and call. An inbound fax gets through if a server answers and stores it, and
 //! an internal fax if a server accepts it. Capacity plays no part: a busy line is a working line.
 //! The exceptions are in `call_loads`.
+//!
+//! All that is known about the policy comes from its [`Assumptions`].
+
+mod load_sharing;
+mod offers;
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use super::call_loads::{self, CallLoad, overflow_fraction};
+use super::faxes::traffic::expires_after;
 use super::reactions::Reactions;
 use super::servers::site;
 use crate::ids::{LanId, Part, ServerId, TerminalId};
 use crate::network::call_timing::ANSWER_TIMEOUT;
+use crate::network::facsimile::t30::longest_hold;
 use crate::network::lan::PathTable;
 use crate::ordering::StableSort as _;
-use crate::protocol::{Assumptions, Rules as ServerRules};
+use crate::protocol::{Assumptions, LoadSharing, ServerSetup};
 use crate::record::events::Direction;
 use crate::scenario::{
-    self, Arrivals, Endpoint, Fault, Name, PeerTopology, Route, Routing, Scenario, Traffic,
+    self, Arrivals, Endpoint, Fault, PeerTopology, Route, Routing, Scenario, Traffic,
 };
-use crate::systems::Rules;
 use crate::units::{Span, Time};
 
 /// The fraction of the traffic that can get through, indexed by [`Direction`]. `None` for a
@@ -57,29 +63,38 @@ impl Demand<'_> {
 /// The dependencies of a scenario's traffic on its parts.
 pub(crate) struct ServiceModel<'s> {
     scenario: &'s Scenario,
-    rules: Rules,
     assumptions: Assumptions,
+    load_sharing: LoadSharing,
     /// Each demand with the trunk channels that its calls take, and its expected number of faxes.
     demands: Vec<((u32, Demand<'s>), f64)>,
     /// The load on each number. Filled on demand.
     call_loads: OnceCell<BTreeMap<&'s [ServerId], CallLoad>>,
     /// The expected number of faxes, indexed by [`Direction`].
     volumes: [f64; 3],
+    /// The longest time for which an outbound fax can wait.
+    outbound_lifetime: Span,
     /// The LAN of each server, and then of the shared queue.
     lans: Vec<LanId>,
     paths: PathTable,
     topology: PeerTopology<'s>,
     /// Filled on demand, because most servers of a large network never need a peer.
     peers: Vec<OnceCell<Vec<ServerId>>>,
+    /// What each server's protocol node is told. Filled on demand.
+    setups: Vec<OnceCell<ServerSetup>>,
 }
 
 impl<'s> ServiceModel<'s> {
     pub(crate) fn new(scenario: &'s Scenario) -> Self {
         let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
+        let assumptions = rules.assumptions();
         let mut demands = BTreeMap::new();
-        let mut volumes = [0.0; 3];
+        let (mut volumes, mut outbound_lifetime) = ([0.0; 3], Span::ZERO);
         for (traffic, faxes) in active_traffic(scenario) {
             for_each_demand(scenario, traffic, &mut |demand, fraction| {
+                if let Demand::Outgoing(..) = demand {
+                    let lifetime = expires_after(traffic, Direction::Outgoing);
+                    outbound_lifetime = outbound_lifetime.max(lifetime.unwrap_or(Span::MAX));
+                }
                 volumes[demand.direction() as usize] += faxes * fraction;
                 *demands.entry((traffic.channels, demand)).or_insert(0.0) += faxes * fraction;
             });
@@ -88,15 +103,17 @@ impl<'s> ServiceModel<'s> {
         let bridges: Vec<_> = scenario.bridges.iter().map(|it| site::bridge_config(it)).collect();
         Self {
             scenario,
-            rules,
-            assumptions: rules.assumptions(),
+            assumptions,
+            load_sharing: assumptions.declared_load_sharing().unwrap_or(load_sharing::UNDECLARED),
             demands: demands.into_iter().collect(),
             call_loads: OnceCell::new(),
             volumes,
+            outbound_lifetime,
             lans: scenario.sites().iter().map(|site| site.lan.id()).collect(),
             paths: PathTable::new(&lans, &bridges),
             topology: PeerTopology::new(scenario),
             peers: vec![OnceCell::new(); scenario.servers.len()],
+            setups: vec![OnceCell::new(); scenario.servers.len()],
         }
     }
 
@@ -198,6 +215,13 @@ impl<'s> ServiceModel<'s> {
 
     fn peers_of(&self, server: ServerId) -> impl Iterator<Item = ServerId> + Clone {
         self.peers[server.index()].get_or_init(|| self.topology.peers_of(server)).iter().copied()
+    }
+
+    fn setup(&self, server: ServerId) -> &ServerSetup {
+        self.setups[server.index()].get_or_init(|| {
+            let peers = site::known_peers(server, self.scenario, &self.assumptions, &self.topology);
+            site::node_setup(server, peers, self.scenario)
+        })
     }
 
     fn servers(&self) -> impl Iterator<Item = ServerId> + Clone + use<> {
@@ -419,8 +443,8 @@ impl NetworkState<'_, '_> {
 impl NetworkState<'_, '_> {
     fn serves(&self, demand: &Demand<'_>) -> f64 {
         match demand {
-            Demand::Outgoing(lan, servers) => self.submit(*lan, servers, &|it| self.can_send(it)),
-            Demand::Internal(lan, servers) => self.submit(*lan, servers, &|_| true),
+            Demand::Outgoing(lan, servers) => self.submit(*lan, servers, &|it| self.send(it)),
+            Demand::Internal(lan, servers) => self.submit(*lan, servers, &|_| 1.0),
             Demand::Incoming(numbers) => {
                 let failures = numbers.iter().map(|&(servers, it)| 1.0 - self.receive(servers, it));
                 1.0 - failures.product::<f64>()
@@ -428,28 +452,24 @@ impl NetworkState<'_, '_> {
         }
     }
 
-    /// Follows a fax from a client on `lan` to the server that accepts it, and asks `can_finish`
+    /// Follows a fax from a client on `lan` to the server that accepts it, and asks `finish`
     /// about that server.
-    fn submit(
-        &self,
-        lan: LanId,
-        servers: &[ServerId],
-        can_finish: &dyn Fn(ServerId) -> bool,
-    ) -> f64 {
+    fn submit(&self, lan: LanId, servers: &[ServerId], finish: &dyn Fn(ServerId) -> f64) -> f64 {
         let ServiceModel { scenario, assumptions, .. } = self.model;
-        let takes =
-            |server| self.reaches(lan, server) && self.accepts(server) && can_finish(server);
+        let takes = |server| {
+            if self.reaches(lan, server) && self.accepts(server) { finish(server) } else { 0.0 }
+        };
         if assumptions.one_dispatcher {
             let mut candidates = servers.iter().copied().chain(self.model.servers());
-            return candidates.find(|&it| self.can_store(it)).is_some_and(takes).into();
+            return candidates.find(|&it| self.can_store(it)).map_or(0.0, takes);
         }
         let submit_to = |server| {
             if self.can_store(server) || !assumptions.refers_clients {
-                return f64::from(takes(server));
+                return takes(server);
             }
             let peers = self.model.peers_of(server);
             let referrals = peers.filter(|&it| self.can_store_on(server, it) && self.has_line(it));
-            f64::from(self.reaches(lan, server) && referrals.clone().any(takes))
+            if self.reaches(lan, server) { referrals.map(takes).fold(0.0, f64::max) } else { 0.0 }
         };
         let known = if assumptions.clients_go_on { servers } else { &servers[..1] };
         let mut acting = known.iter().map(|&server| self.reactions.acting_server(server));
@@ -481,37 +501,13 @@ impl NetworkState<'_, '_> {
             || self.model.peers_of(server).any(|it| self.can_store_on(server, it))
     }
 
-    /// Whether a fax that `server` has accepted can be rendered and dialled.
-    fn can_send(&self, server: ServerId) -> bool {
-        let ServiceModel { scenario, assumptions, rules, .. } = self.model;
-        if assumptions.one_dispatcher || assumptions.has_queue {
-            return *self.can_pool_send.get_or_init(|| self.can_any_server_send());
+    /// Follows an outbound fax that `server` has accepted.
+    fn send(&self, server: ServerId) -> f64 {
+        let Assumptions { one_dispatcher, has_queue, .. } = self.model.assumptions;
+        if one_dispatcher || has_queue {
+            return f64::from(*self.can_pool_send.get_or_init(|| self.can_any_server_send()));
         }
-        let is_rendered = self.can_render(server);
-        if is_rendered && self.can_call(server, Direction::Outgoing) {
-            return true;
-        }
-        let policy = if let Rules::Servers(policy) = rules { Some(policy) } else { None };
-        // These two policies forward a fax before they render it.
-        let forwards_bitmap =
-            matches!(policy, Some(ServerRules::StaticProxy | ServerRules::OrderedList));
-        let helps = |peer: ServerId| {
-            self.can_store_on(server, peer)
-                && self.can_call(peer, Direction::Outgoing)
-                && self.working_lines(peer) > scenario.servers[peer.index()].own_lines
-                && (self.can_render(peer) || is_rendered && !forwards_bitmap)
-        };
-        let mut peers = self.model.peers_of(server);
-        match policy {
-            Some(ServerRules::StaticProxy) => {
-                let next = peers.clone().find(|&peer| peer > server).or_else(|| peers.next());
-                let proxy = scenario.servers[server.index()].proxy.as_ref().map(Name::id);
-                proxy.or(next).is_some_and(helps)
-            }
-            // Only a stopped server rejects a forwarded fax. Any other lets it wait.
-            Some(ServerRules::OrderedList) => peers.find(|&it| self.is_up(it)).is_some_and(helps),
-            _ => assumptions.knows_peers && peers.any(helps),
-        }
+        self.send_from(server)
     }
 
     /// Whether the ideal pool or the shared queue has a server for its outbound faxes.
@@ -547,16 +543,15 @@ impl NetworkState<'_, '_> {
             let shares = if is_spread { rotation.len().max(1) } else { 1 };
             self.model.call_load(servers).calls_per_sec / shares as f64
         };
-        let stores = |server| {
-            f64::from(self.can_receive(server)) * self.answered_fraction(server, &call_rate)
-        };
+        let stores =
+            |server| self.store_inbound(server) * self.answered_fraction(server, &call_rate);
         let fail_over = || {
             // A caller fails over from dead servers, but not from a dead trunk.
             if !scenario.failover || rotation.iter().any(|&it| self.has_line(members[it])) {
                 return 0.0;
             }
             let peers = self.model.peers_of(servers[0]).filter(|peer| !members.contains(peer));
-            mean(peers.filter(answers).map(stores))
+            mean(peers.filter(|&it| self.can_call(it, Direction::Incoming)).map(stores))
         };
         let offer_from = |position: usize| {
             let (before, from) = rotation.split_at(rotation.partition_point(|&it| it < position));
@@ -588,19 +583,21 @@ impl NetworkState<'_, '_> {
         }
     }
 
-    /// Whether `server` can store the fax of a call that it has answered.
-    fn can_receive(&self, server: ServerId) -> bool {
-        let ServiceModel { scenario, assumptions, rules, .. } = self.model;
+    /// Follows the fax of a call that `server` has answered to a disk.
+    fn store_inbound(&self, server: ServerId) -> f64 {
+        let ServiceModel { scenario, assumptions, .. } = self.model;
         if assumptions.has_queue {
             // Received faxes wait at the server while the queue is down, unless it has no space.
-            return self.can_store(server) && self.works(Part::Storage(scenario.queue_id()));
+            return f64::from(
+                self.can_store(server) && self.works(Part::Storage(scenario.queue_id())),
+            );
         }
-        let mut peers = self.model.peers_of(server);
+        let has_ecm = || {
+            scenario.servers[server.index()].ecm
+                && scenario.facsimiles.iter().any(|remote| remote.ecm)
+        };
         if assumptions.copies > 1 {
-            // Without error correction, a caller hangs up before a second mirror has been tried.
-            let is_held = scenario.servers[server.index()].ecm
-                && scenario.facsimiles.iter().any(|remote| remote.ecm);
-            let lan = self.model.lans[server.index()];
+            let (lan, peers) = (self.model.lans[server.index()], self.model.peers_of(server));
             let mut ring = peers.clone().skip_while(|&peer| peer < server).chain(peers);
             // An idle standby declines at once, unless its disk has failed.
             let is_tried = |peer| {
@@ -608,10 +605,14 @@ impl NetworkState<'_, '_> {
                     || self.works(Part::Server(peer)) && !self.works(Part::Storage(peer))
             };
             let mirror = ring.find(|&peer| is_tried(peer) && self.reaches(lan, peer));
-            return self.accepts(server) && (is_held || mirror.is_none_or(|it| self.can_store(it)));
+            // Without error correction, a caller hangs up before a second mirror has been tried.
+            let is_in_time = has_ecm() || mirror.is_none_or(|it| self.can_store(it));
+            return f64::from(self.accepts(server) && is_in_time);
         }
-        let shares_disks = assumptions.knows_peers
-            && !matches!(rules, Rules::Servers(policy) if policy.forward_without_asking());
-        self.can_store(server) || shares_disks && peers.any(|peer| self.can_store_on(server, peer))
+        if self.can_store(server) {
+            1.0
+        } else {
+            self.store_at_peer(server, longest_hold(has_ecm()))
+        }
     }
 }

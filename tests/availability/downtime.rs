@@ -1,14 +1,15 @@
 //! Checks downtime against the faxes that really get through, and against a recount of the trace.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
+use std::ops::Range;
 
 use faxsim::ids::JobId;
 use faxsim::scenario::Part;
 use faxsim::simulation::{Direction, Observer, TraceEvent};
 use faxsim::units::Time;
 
-use super::{fault, observe, pick, run, stream};
+use super::broken_sites::{BrokenSite, QUICK_SEEDS};
+use super::{fault, observe, run, stream};
 
 /// Counts, by direction, the outbound faxes that were delivered and the others that were accepted.
 #[derive(Default)]
@@ -32,107 +33,96 @@ impl Observer for Successes {
     }
 }
 
-/// Generates a network with one client, in which up to three parts fail before the first fax and
-/// stay down. The faxes of `direction` are far enough apart not to meet.
-fn broken_network(seed: u64, direction: Direction) -> String {
-    let (random, is_redundant) = (&mut stream(seed), seed.is_multiple_of(3));
-    let policies = [
-        "conventional",
-        "patent",
-        "hardened",
-        "hardened",
-        "static-proxy",
-        "ordered-list",
-        "ranked",
-        "shared-queue",
-        "ideal-pool",
-    ];
-    let (policy, failover) = (pick(&policies, random), pick(&[true, false], random));
-    let mut text = format!("rules = \"{policy}\"\nfailover = {failover}\nlength = \"4 h\"\n");
-    let _ = writeln!(text, "[settings.hardened]\ncopies = {}", pick(&[1, 2], random));
-    let _ = writeln!(text, "accept-one-copy = {}", seed.is_multiple_of(2));
-    text += "[lans.west]\n[lans.east]\n[bridges.link]\njoins = [\"west\", \"east\"]\n";
-    let lans = ["west", "west", "east"];
-    let _ = writeln!(text, "[queues.store]\nlan = \"{}\"", pick(&lans, random));
-    let mut parts = ["west", "east", "link", "store", "store.storage"].map(String::from).to_vec();
-    let servers = &["a", "b", "c"][..pick(&[2, 2, 3], random)];
-    for server in servers {
-        let _ = writeln!(text, "[servers.{server}]\nlines = 2\nlan = \"{}\"", pick(&lans, random));
-        if is_redundant && *server == "c" {
-            let delay = pick(&["0 s", "0 s", "1 d"], random);
-            let _ = writeln!(text, "standby-for = \"a\"\nswitchover-time = \"{delay}\"");
-        }
-        for component in ["", "", ".unit", ".line", ".storage", ".imaging"] {
-            // The client's own server matters most.
-            let copies = if *server == "a" { 3 } else { 1 };
-            parts.extend(vec![format!("{server}{component}"); copies]);
-        }
-    }
-    let trunks: &[&[&str]] = &pick(
-        &[vec![], vec![servers], vec![&servers[..1], &servers[1..]], vec![servers, &servers[..1]]],
-        random,
-    );
-    let takes_two_channels = seed % 4 == 1 && trunks.len() == 2 && trunks[0] == servers;
-    for (index, users) in trunks.iter().enumerate() {
-        // A call that takes two channels never fits on the second trunk.
-        let channels = if index == 1 && takes_two_channels { 1 } else { 9 };
-        let _ = writeln!(text, "[trunks.t{index}]\nchannels = {channels}\nservers = {users:?}");
-        parts.extend(vec![format!("t{index}"); 3]);
-    }
-    let _ = writeln!(text, "[hunt-groups.main]\nservers = {:?}", &servers[..2]);
-    if is_redundant {
-        let _ = writeln!(
-            text,
-            "routing = \"{}\"\noverflow = {}\nhealth-check-delay = \"{}\"",
-            pick(&["ordered", "round-robin", "weighted", "least-busy", "random"], random),
-            pick(&[true, false], random),
-            pick(&["0 s", "1 d"], random),
-        );
-    }
-    let _ = writeln!(
-        text,
-        "[terminals.pc]\nlan = \"{}\"\nserver = {:?}\nnumber = \"{}\"",
-        pick(&lans, random),
-        &servers[..pick(&[1, 2], random)],
-        pick(&["a", "main"], random),
-    );
-    text += "[facsimiles.remote]\nlines = 50\n[documents.letter]\npages = [\"itu1\"]\n";
-    let (from, to) = [("pc", "remote"), ("remote", "pc"), ("pc", "pc")][direction as usize];
-    let times: Vec<_> = (0..12).map(|fax| format!("{} min", 30 + 10 * fax)).collect();
-    let _ = writeln!(text, "[[traffic]]\nfrom = \"{from}\"\nto = \"{to}\"\nat = {times:?}");
-    text += "redials = 0\n";
-    if takes_two_channels && direction != Direction::Internal {
-        text += "channels = 2\n";
-    }
-    for _ in 0..=random.below(3) {
-        let part = pick(&parts, random);
-        text += &fault(&part, 10, 1_000);
-        if part.contains(".line") {
-            let lines = pick(&[1, 2, 2], random);
-            let _ = writeln!(text, "lines = {lines}\nhangs = {}", lines == 2 && seed % 2 == 1);
-        }
-    }
-    text
+/// The model's verdict on a site, and what the simulation delivered there.
+struct Trial {
+    /// The fraction of the faxes that can get through, according to `availability.weighted`.
+    predicted: f64,
+    is_down: bool,
+    offered: u32,
+    delivered: u32,
 }
 
-#[test]
-fn service_is_down_exactly_if_no_fax_gets_through() {
-    let cases = std::env::var("FAXSIM_CASES").map_or(150, |it| it.parse().expect("a number"));
-    let (mut down_count, mut disagreements) = (0, Vec::new());
-    for seed in 0..cases {
+impl Trial {
+    fn run(site: &BrokenSite, faxes: u32) -> Self {
+        let mut successes = Successes::default();
+        let metrics = observe(&site.with_faxes(faxes), &mut successes);
+        Self {
+            predicted: metrics.get("availability.weighted"),
+            is_down: metrics.get("downtime") > 0.0,
+            offered: faxes,
+            delivered: successes.counts[site.direction as usize],
+        }
+    }
+
+    /// Returns by how many faxes the simulation differs from the model.
+    fn error(&self) -> f64 {
+        (f64::from(self.delivered) - self.predicted * f64::from(self.offered)).abs()
+    }
+
+    fn is_partial(&self) -> bool {
+        !self.is_down && self.predicted < 1.0
+    }
+
+    /// Returns 4.5 binomial standard deviations, plus a fax for each end of a rotation of peers.
+    fn sampling_error(&self) -> f64 {
+        let variance = self.predicted * (1.0 - self.predicted) * f64::from(self.offered);
+        4.5 * variance.max(0.0).sqrt() + 2.0
+    }
+}
+
+fn assert_availability_matches_deliveries(seeds: Range<u64>) {
+    let (mut sites, mut down, mut partial, mut disagreements) = (0, 0, 0, Vec::new());
+    for seed in seeds {
         for direction in [Direction::Outgoing, Direction::Incoming, Direction::Internal] {
-            let text = broken_network(seed, direction);
-            let mut successes = Successes::default();
-            let downtime = observe(&text, &mut successes).get("downtime");
-            let count = successes.counts[direction as usize];
-            down_count += u64::from(count == 0);
-            if downtime != if count == 0 { 230.0 * 60.0 } else { 0.0 } {
-                disagreements.push(format!("{count} got through, downtime {downtime} s\n{text}"));
+            let site = BrokenSite::generate(seed, direction);
+            let mut trial = Trial::run(&site, 12);
+            if trial.is_partial() || trial.error() > 0.0 {
+                trial = Trial::run(&site, 240);
+            }
+            sites += 1;
+            down += u32::from(trial.is_down);
+            partial += u32::from(trial.is_partial());
+            let tolerance =
+                trial.sampling_error() + f64::from(site.faxes_left_in_queue(trial.offered));
+            let is_fraction_right = site.depends_on_load || trial.error() <= tolerance;
+            if trial.is_down != (trial.delivered == 0) || !is_fraction_right {
+                let (Trial { predicted, delivered, offered, .. }, text) =
+                    (trial, site.with_faxes(12));
+                disagreements.push(format!(
+                    "# Seed {seed}: {delivered} of {offered} got through, not {predicted:.3}\n{text}"
+                ));
             }
         }
     }
     assert!(disagreements.is_empty(), "{}", disagreements.join("\n"));
-    assert!((cases / 2..cases * 2).contains(&down_count), "both outcomes are common: {down_count}");
+    assert!((sites / 6..sites * 2 / 3).contains(&down), "{down} of {sites} sites are down");
+    assert!(partial > sites / 50, "{partial} of {sites} sites give partial service");
+}
+
+#[test]
+fn availability_is_the_fraction_of_faxes_that_get_through() {
+    assert_availability_matches_deliveries(QUICK_SEEDS);
+}
+
+#[test]
+#[ignore = "needs tens of thousands of runs"]
+fn availability_is_the_fraction_of_faxes_that_get_through_on_many_sites() {
+    let sites = std::env::var("FAXSIM_CASES").map_or(10_000, |it| it.parse().expect("a number"));
+    assert_availability_matches_deliveries(QUICK_SEEDS.end..QUICK_SEEDS.end + sites);
+}
+
+#[test]
+fn asking_one_of_two_peers_once_halves_the_service() {
+    let site = |rules: &str| {
+        format!(
+            "rules = \"{rules}\"\nlength = \"4 h\"\nsettings.choose.d = 1\nservers.fax.count = 3\n\
+             terminals.pc.server = \"fax1\"\n[[traffic]]\nrate = \"5 /h\"\n{}{}",
+            fault("fax1.unit", 60, 120),
+            fault("fax2.unit", 60, 120),
+        )
+    };
+    assert_eq!(run(&site("patent/d-peers")).get("availability.weighted"), 0.75);
+    assert_eq!(run(&site("hardened/d-peers")).get("availability.weighted"), 1.0);
 }
 
 /// Two servers, each with its own number and a half of the inbound faxes.

@@ -2,7 +2,10 @@
 
 #![expect(clippy::float_cmp, reason = "whole seconds and counts are exact")]
 
+mod broken_sites;
+mod custom_protocols;
 mod downtime;
+mod key_coverage;
 mod recovery;
 
 use faxsim::engine::{RandomStream, RandomStreams};

@@ -73,6 +73,8 @@ pub(crate) fn analyse<E>(
         year: None,
     };
     findings.caveats.extend(scenario.has_redundant_bridges().then(|| NO_REROUTING.to_owned()));
+    let baselines = design.policies.iter().filter_map(|it| design.scenario(it.baseline[0]));
+    findings.caveats.extend(baselines.filter_map(|it| it.availability_warning()));
     if replications.is_none() && findings.verdict() == Some(TargetVerdict::Undecided) {
         analysis.settle_targets()?;
         findings.policies = analysis.findings_by_policy();

@@ -187,11 +187,7 @@ impl CallTimes {
     /// Without it, the receiver can only stay silent. The sender then sends its command three times
     /// and waits T4 = 3 s after each (T.30 §5.4); three waits and two repetitions take 11.23 s.
     pub fn longest_hold(self) -> Span {
-        if self.capabilities.ecm {
-            T5_TIMEOUT
-        } else {
-            T4_TIMEOUT * MAX_COMMAND_ATTEMPTS + POST_MESSAGE * (MAX_COMMAND_ATTEMPTS - 1)
-        }
+        longest_hold(self.capabilities.ecm)
     }
 
     /// Returns the time for one frame, including HDLC bit stuffing (ISO 3309). The stuffing
@@ -207,6 +203,16 @@ impl CallTimes {
         let nanos_times_rate = FRAME_BITS * stuffed_per_10_000 * 100_000;
         let rate = self.v34.map_or(self.capabilities.modem.rate(), V34Rate::bit_rate);
         Span::from_nanos(nanos_times_rate / rate.get())
+    }
+}
+
+/// Returns [`CallTimes::longest_hold`] for a call with or without error correction.
+#[inline]
+pub(crate) fn longest_hold(has_ecm: bool) -> Span {
+    if has_ecm {
+        T5_TIMEOUT
+    } else {
+        T4_TIMEOUT * MAX_COMMAND_ATTEMPTS + POST_MESSAGE * (MAX_COMMAND_ATTEMPTS - 1)
     }
 }
 

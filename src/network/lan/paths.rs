@@ -81,6 +81,11 @@ impl PathTable {
         Some(self.find(self.index_of(from, to))?.hops.iter().map(part))
     }
 
+    /// Returns the one-way delay from `from` to `to`, or `None` if the two are not connected.
+    pub(crate) fn delay_between(&self, from: LanId, to: LanId) -> Option<Span> {
+        self.find(self.index_of(from, to)).map(LanPath::delay)
+    }
+
     /// Returns the path at `index`. Panics if the two LANs are not connected.
     pub(super) fn get(&self, index: u32) -> &LanPath {
         self.find(index).expect("a path between these LANs")

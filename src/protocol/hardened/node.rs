@@ -98,8 +98,7 @@ impl Protocol for Server {
     }
 
     fn assumptions(settings: &Settings) -> Assumptions {
-        let accepts_one_copy = settings.accept_one_copy;
-        Assumptions { accepts_one_copy, ..Rules::Hardened(settings.public_subset()).assumptions() }
+        Rules::from(*settings).assumptions()
     }
 
     fn waiting_for_line(&self) -> Option<usize> {

@@ -59,6 +59,7 @@ pub(crate) const ASSUMPTIONS: Assumptions = Assumptions {
     has_queue: true,
     // Every waiting job has a timer, or an operation in progress that will wake it.
     waits_end: true,
+    server_order_matters: false,
     ..Assumptions::DEFAULT
 };
 

@@ -14,7 +14,7 @@ use crate::network::imaging::ImageProcessor;
 use crate::network::lan::{BridgeConfig, LanConfig};
 use crate::network::pstn::TrunkGroup;
 use crate::network::storage::Occupancy;
-use crate::protocol::{Mutant, RetryPolicy, ServerSetup};
+use crate::protocol::{Assumptions, Mutant, RetryPolicy, ServerSetup};
 use crate::scenario::{
     BridgeSpec, FacsimileSpec, LanSpec, Name, PeerTopology, Scenario, ServerBehaviour, ServerSpec,
 };
@@ -239,19 +239,24 @@ pub(crate) fn node_setups(
     rules: &Rules,
     peers: &PeerTopology<'_>,
 ) -> Vec<ServerSetup> {
-    let knows_peers = rules.assumptions().knows_peers;
-    let ids = (0..scenario.servers.len()).map(ServerId::from);
+    let (ids, assumptions) = ((0..scenario.servers.len()).map(ServerId::from), rules.assumptions());
+    ids.map(|id| node_setup(id, known_peers(id, scenario, &assumptions, peers), scenario)).collect()
+}
+
+/// Returns the peers that the node of server `id` is told about.
+pub(crate) fn known_peers(
+    id: ServerId,
+    scenario: &Scenario,
+    assumptions: &Assumptions,
+    peers: &PeerTopology<'_>,
+) -> Vec<ServerId> {
+    let mut known = if assumptions.knows_peers { peers.peers_of(id) } else { Vec::new() };
     // Only a protocol that honours drains can leave an idle standby alone. Under the others, a
     // standby works on its own.
-    let hides_standbys = scenario.has_standby() && !rules.assumptions().guarantees.drains_end;
-    let known_peers_of = |id| {
-        let mut known = if knows_peers { peers.peers_of(id) } else { Vec::new() };
-        if hides_standbys {
-            known.retain(|&peer| scenario.standby(peer).or(scenario.standby(id)).is_none());
-        }
-        known
-    };
-    ids.map(|id| node_setup(id, known_peers_of(id), scenario)).collect()
+    if !assumptions.guarantees.drains_end && scenario.has_standby() {
+        known.retain(|&peer| scenario.standby(peer).or(scenario.standby(id)).is_none());
+    }
+    known
 }
 
 pub(crate) const fn server_capabilities(spec: &ServerSpec) -> Capabilities {
