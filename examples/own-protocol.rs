@@ -67,7 +67,7 @@ impl Protocol for Server {
 
     /// Declares how the servers share work, from which faxsim computes their availability.
     fn assumptions(_: &Settings) -> Assumptions {
-        let mut assumptions = Assumptions::default();
+        let mut assumptions = Assumptions::DEFAULT;
         assumptions.load_sharing = Some(LoadSharing::new(PeersTried::Proxy, RenderedBy::Owner));
         assumptions
     }

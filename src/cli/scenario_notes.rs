@@ -14,7 +14,7 @@ static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 pub(super) fn print(variations: &[&Scenario]) {
     print_new(&scenario::notes(variations));
     print_labelled("warning", &scenario::warnings(variations));
-    print_new(&Vec::from_iter(variations.iter().filter_map(|it| it.availability_warning())));
+    print_new(&variations.iter().filter_map(|it| it.availability_warning()).collect::<Vec<_>>());
 }
 
 /// Like [`print`], for a command that has loaded `base` from `file` with the overrides `set`, but

@@ -433,9 +433,14 @@ impl NetworkState<'_, '_> {
         parts.is_some_and(|mut parts| parts.all(|part| self.works(part)))
     }
 
+    /// Whether the LANs and bridges between two servers work.
+    fn hears(&self, server: ServerId, peer: ServerId) -> bool {
+        self.reaches(self.model.lans[server.index()], peer)
+    }
+
     /// Whether `from` can store a document on `to`.
     fn can_store_on(&self, from: ServerId, to: ServerId) -> bool {
-        self.can_store(to) && self.reaches(self.model.lans[from.index()], to)
+        self.can_store(to) && self.hears(from, to)
     }
 }
 
@@ -443,8 +448,9 @@ impl NetworkState<'_, '_> {
 impl NetworkState<'_, '_> {
     fn serves(&self, demand: &Demand<'_>) -> f64 {
         match demand {
-            Demand::Outgoing(lan, servers) => self.submit(*lan, servers, &|it| self.send(it)),
-            Demand::Internal(lan, servers) => self.submit(*lan, servers, &|_| 1.0),
+            Demand::Outgoing(lan, servers) | Demand::Internal(lan, servers) => {
+                self.submit(*lan, servers, demand.direction())
+            }
             Demand::Incoming(numbers) => {
                 let failures = numbers.iter().map(|&(servers, it)| 1.0 - self.receive(servers, it));
                 1.0 - failures.product::<f64>()
@@ -452,12 +458,16 @@ impl NetworkState<'_, '_> {
         }
     }
 
-    /// Follows a fax from a client on `lan` to the server that accepts it, and asks `finish`
-    /// about that server.
-    fn submit(&self, lan: LanId, servers: &[ServerId], finish: &dyn Fn(ServerId) -> f64) -> f64 {
+    /// Follows a fax from a client on `lan` to the server that accepts it, and on from there.
+    fn submit(&self, lan: LanId, servers: &[ServerId], direction: Direction) -> f64 {
         let ServiceModel { scenario, assumptions, .. } = self.model;
         let takes = |server| {
-            if self.reaches(lan, server) && self.accepts(server) { finish(server) } else { 0.0 }
+            let is_accepted = self.reaches(lan, server) && self.accepts(server, direction);
+            if is_accepted && direction == Direction::Outgoing {
+                self.send(server)
+            } else {
+                f64::from(is_accepted)
+            }
         };
         if assumptions.one_dispatcher {
             let mut candidates = servers.iter().copied().chain(self.model.servers());
@@ -482,23 +492,44 @@ impl NetworkState<'_, '_> {
         }
     }
 
-    /// Whether `server` can take responsibility for a client's fax.
-    fn accepts(&self, server: ServerId) -> bool {
+    /// Whether `server` can take responsibility for a fax.
+    fn accepts(&self, server: ServerId, direction: Direction) -> bool {
         let queue = self.model.scenario.queue_id();
         self.can_store(server)
-            && self.has_second_copy(server)
+            && self.has_second_copy(server, direction)
             && (!self.model.assumptions.has_queue || self.can_store_on(server, queue))
     }
 
     /// Whether a fax that `server` has stored gets the copies that the policy demands.
-    fn has_second_copy(&self, server: ServerId) -> bool {
+    fn has_second_copy(&self, server: ServerId, direction: Direction) -> bool {
         let Assumptions { copies, accepts_one_copy, .. } = self.model.assumptions;
-        // A peer that is cut off, or whose disk has failed, does not count as dead.
-        let is_last_server = || self.model.peers_of(server).all(|it| !self.works(Part::Server(it)));
-        copies < 2
-            || self.model.peers_of(server).next().is_none()
-            || accepts_one_copy && is_last_server()
-            || self.model.peers_of(server).any(|it| self.can_store_on(server, it))
+        if copies < 2 {
+            return true;
+        }
+        let mut peers = self.model.peers_of(server);
+        // An outbound fax is not yet rendered, and the caller of an inbound one does not wait.
+        let can_copy_by_call =
+            direction == Direction::Internal && self.can_call(server, Direction::Outgoing);
+        let takes_copy = |peer| {
+            self.can_store_on(server, peer)
+                || can_copy_by_call
+                    && self.can_store(peer)
+                    && self.can_call(peer, Direction::Incoming)
+        };
+        peers.clone().next().is_none()
+            || peers.clone().any(takes_copy)
+            || accepts_one_copy && peers.all(|peer| self.finds_dead(server, peer))
+    }
+
+    /// Whether `server` misses the heartbeats of `peer`, calls it, and gets no answer.
+    fn finds_dead(&self, server: ServerId, peer: ServerId) -> bool {
+        let answers_call = self.works(Part::Unit(peer)) && self.working_lines(peer) > 0;
+        let shows_life =
+            self.works(Part::Server(peer)) && (self.hears(server, peer) || answers_call);
+        // A server without a trunk stops dialling only if a peer has one.
+        let has_trunk = |it| self.has_trunk(it, Direction::Outgoing);
+        let dials = has_trunk(server) || !self.model.peers_of(server).any(has_trunk);
+        !shows_life && self.has_line(server) && dials
     }
 
     /// Follows an outbound fax that `server` has accepted.
@@ -607,7 +638,7 @@ impl NetworkState<'_, '_> {
             let mirror = ring.find(|&peer| is_tried(peer) && self.reaches(lan, peer));
             // Without error correction, a caller hangs up before a second mirror has been tried.
             let is_in_time = has_ecm() || mirror.is_none_or(|it| self.can_store(it));
-            return f64::from(self.accepts(server) && is_in_time);
+            return f64::from(self.accepts(server, Direction::Incoming) && is_in_time);
         }
         if self.can_store(server) {
             1.0

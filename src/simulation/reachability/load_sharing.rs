@@ -63,10 +63,6 @@ impl NetworkState<'_, '_> {
         self.model.scenario.servers[server.index()].call_cost
     }
 
-    fn hears(&self, server: ServerId, peer: ServerId) -> bool {
-        self.reaches(self.model.lans[server.index()], peer)
-    }
-
     /// Returns the peer that `server` believes to be the cheapest. The last report of a peer that
     /// is cut off stays in force, and reports do not show a failed disk.
     fn cheapest_peer(&self, server: ServerId) -> Option<ServerId> {
