@@ -24,7 +24,8 @@ fn output_of(program: &str, command_line: &str) -> String {
     let mut command = Command::new(examples::path(program));
     command.args(command_line.split(' ')).current_dir(folder.path());
     let output = command.output().expect("the program starts");
-    assert!(output.status.success(), "{output:?}");
+    // `failover` exits with 1 if a target is missed.
+    assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
     let metrics = fs::read(folder.path().join("out/metrics.csv")).unwrap_or_default();
     String::from_utf8([output.stdout, output.stderr, metrics].concat()).expect("it is UTF-8")
 }
