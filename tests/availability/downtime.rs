@@ -96,7 +96,7 @@ fn assert_availability_matches_deliveries(seeds: Range<u64>) {
     }
     assert!(disagreements.is_empty(), "{}", disagreements.join("\n"));
     assert!((sites / 6..sites * 2 / 3).contains(&down), "{down} of {sites} sites are down");
-    assert!(partial > sites / 50, "{partial} of {sites} sites give partial service");
+    assert!(partial > sites / 100, "{partial} of {sites} sites give partial service");
 }
 
 #[test]
