@@ -32,6 +32,17 @@ impl<'s> PeerTopology<'s> {
         Self { scenario, ring, ring_positions }
     }
 
+    /// Returns the number of servers among which `id` spreads its load, itself included, if `peer`
+    /// is one of its peers.
+    pub(crate) fn group_size_with(&self, id: ServerId, peer: ServerId) -> Option<usize> {
+        let servers = &self.scenario.servers;
+        if servers[id.index()].peers.is_none() && self.scenario.neighbours.is_none() {
+            return Some(servers.len());
+        }
+        let peers = self.peers_of(id);
+        peers.contains(&peer).then_some(peers.len() + 1)
+    }
+
     /// Returns the peers of server `id`, in the order in which it contacts them.
     pub(crate) fn peers_of(&self, id: ServerId) -> Vec<ServerId> {
         let servers = &self.scenario.servers;

@@ -151,19 +151,28 @@ impl<O: Observer> Simulation<'_, O> {
             }
             _ => return 0.0,
         };
-        let servers_share_load = self.assumptions.knows_peers
-            || self.assumptions.has_queue
-            || self.assumptions.one_dispatcher;
-        // Another server's loss matters only if load is shared. It is then measured against all
-        // servers, as if each had as many lines as `server`.
-        let total_lines = if affected_server == server {
-            line_count(server)
-        } else if servers_share_load {
-            line_count(server) * self.scenario.servers.len() as u32
-        } else {
+        // Another server's loss matters only if the two share load. It is then measured against all
+        // servers that do, as if each had as many lines as `server`.
+        let Some(group_size) = self.load_sharing_group_size(affected_server, server) else {
             return 0.0;
         };
+        let total_lines = line_count(server) * group_size as u32;
         (f64::from(lost_lines) / f64::from(total_lines.max(1))).min(1.0)
+    }
+
+    /// Returns the number of servers that bear a loss of lines at `affected`, if `server` is one of
+    /// them. It is if either of the two could hand faxes to the other.
+    fn load_sharing_group_size(&self, affected: ServerId, server: ServerId) -> Option<usize> {
+        if affected == server {
+            Some(1)
+        } else if self.assumptions.has_queue || self.assumptions.one_dispatcher {
+            Some(self.scenario.servers.len())
+        } else if self.assumptions.knows_peers {
+            let of_affected = self.peers.group_size_with(affected, server);
+            of_affected.or_else(|| self.peers.group_size_with(server, affected))
+        } else {
+            None
+        }
     }
 
     /// Returns the failed part to blame for a working server's lack of lines.

@@ -3,7 +3,7 @@
 //! The backlog is the number of unfinished faxes that wait for the fax system. A recovery starts
 //! with a repair after which all traffic can get through, and ends when the backlog is back to its
 //! normal level. That is the level just before the failure, or the mean level of undisturbed
-//! operation if that is higher. An empty queue would be the wrong test, because the queue of a busy
+//! operation since the first fax, if that is higher. An empty queue would be the wrong test, because the queue of a busy
 //! site is seldom empty.
 //!
 //! Only a level that lasts counts. Levels that come and go within one instant are artefacts of the
@@ -173,6 +173,8 @@ impl ServiceTracker<'_> {
         match self.disruption {
             Some(disruption) if level > disruption.normal_backlog => {}
             Some(disruption) => self.on_normal_backlog(disruption, since, now),
+            // The time before the first fax says nothing about normal operation.
+            None if level == 0 && self.undisturbed_integral == 0 => {}
             None => {
                 let elapsed = now.since(since);
                 self.undisturbed_integral += u128::from(level) * u128::from(elapsed.as_nanos());
