@@ -462,7 +462,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
     /// upload of the same job has succeeded.
     fn on_download_started(&mut self, id: JobId, round: HandoverId) {
         self.complete_upload(id);
-        self.server.last_assignment = round;
+        // A download that is repeated, or had to wait for space, starts after later assignments.
+        self.server.last_assignment = self.server.last_assignment.max(round);
         // The queue has already deducted this job from the reported capacity.
         self.server.reported_lines =
             self.server.reported_lines.map(|lines| lines.saturating_sub(1));
