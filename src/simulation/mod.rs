@@ -74,7 +74,7 @@ use crate::network::facsimile::{Coding, negotiate};
 use crate::network::lan::LanEvent;
 use crate::protocol::{Assumptions, ClusterLayout, Input, ServerSetup, Timer};
 use crate::scenario::{PeerTopology, Scenario};
-use crate::station::{self, DiagnosisRequest};
+use crate::station::DiagnosisRequest;
 use crate::systems::{DynNode, Rules};
 use crate::units::{Span, Time};
 use faults::Faults;
@@ -525,9 +525,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             FollowUp::JournalReplayed(server) => self.unpin_journal_jobs(server),
             FollowUp::ReviewRedundancy => self.review_redundancy(),
             FollowUp::Crash(fault) => self.on_fault(fault),
-            FollowUp::DestinationFree(server, to) => {
-                self.dispatch_event(server, station::Event::DestinationAvailable(to));
-            }
+            FollowUp::DestinationFree(server, to) => self.on_destination_free(server, to),
             FollowUp::DialOutOfTurn(server, job) => self.dial_out_of_turn(server, job),
             FollowUp::DialAfterCall(server, job) => self.dial_after_call(server, job),
             FollowUp::ReviewHold(server, job) => self.release_hold_without_retry(server, job),

@@ -107,6 +107,10 @@ impl Protocol for Dispatcher {
         None
     }
 
+    fn next_for_line(&self) -> Option<(u8, JobId)> {
+        self.line_queue.first().copied()
+    }
+
     fn waits_for_line(&self, id: JobId) -> bool {
         self.jobs.get(&id).is_some_and(|job| self.line_queue.contains(&job.queue_key()))
     }

@@ -8,6 +8,7 @@ use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::Observer;
 use crate::simulation::telephony::trunks::ChannelsInUse;
+use crate::units::Octets;
 
 /// A read-only view of a run's waiting faxes and idle resources.
 pub(crate) struct WaitFacts<'r, 's, O>(pub(crate) &'r Simulation<'s, O>);
@@ -74,6 +75,10 @@ impl<O: Observer> WaitFacts<'_, '_, O> {
 
     pub(crate) fn has_working_disk(&self, server: ServerId) -> bool {
         self.0.storage(server).is_up()
+    }
+
+    pub(crate) fn has_space(&self, server: ServerId, octets: Octets) -> bool {
+        self.0.storage(server).fits(octets)
     }
 
     pub(crate) fn can_render(&self, server: ServerId) -> bool {

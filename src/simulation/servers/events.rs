@@ -203,6 +203,10 @@ impl<O: Observer> Simulation<'_, O> {
         if needs_turnarounds {
             self.start_advance_turnarounds(server);
         }
+        if self.telephony.trunks().has_multi_channel_calls() && *input != Input::Usable(Part::Line)
+        {
+            self.review_lines_for_next_fax(server);
+        }
         // The node has checked its resources for this job. If a page is still unconfirmed, the
         // node is withholding the confirmation.
         if let Some(job) = diagnosed_job {

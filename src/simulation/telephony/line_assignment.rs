@@ -1,18 +1,20 @@
 //! Gives idle lines and trunk channels to the faxes that wait for them.
 //!
-//! A line that becomes idle is offered to its server's node. If faxes of several servers may
-//! compete for channels, one assignment step serves all servers of the trunk pool, over all their
-//! trunks. An offer may leave a line idle, for example if its fax has expired, so a review follows
-//! it and assigns whatever is left. The invariants in `verify::fuzz::invariants::waste` check the
-//! result.
+//! A line that becomes idle is offered to its server's node. A channel for which servers have been
+//! waiting is assigned before that, in one step that covers all servers of the trunk pool and all
+//! their trunks. An offer may leave a line idle, for example if its fax has expired, so a review
+//! follows it and assigns whatever is left. The invariants in `verify::fuzz::invariants::waste`
+//! check the result.
 
 use smallvec::SmallVec;
 
+use super::trunk_pools::planned_calls;
 use super::trunks::ChannelGrant;
-use crate::ids::{JobId, ServerId};
+use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{Input, Output, Part};
 use crate::simulation::observer::Observer;
 use crate::simulation::{FollowUp, Simulation};
+use crate::station;
 
 /// Lines and channels that have become idle.
 impl<O: Observer> Simulation<'_, O> {
@@ -23,19 +25,11 @@ impl<O: Observer> Simulation<'_, O> {
         self.wake_destination_queue(server);
     }
 
-    /// Offers an idle line to the node of `server`, if the server could use it. If the server has
-    /// faxes waiting and shares its trunks, they compete with the other servers' faxes instead.
+    /// Offers an idle line to the node of `server`, if the server could use it.
     pub(crate) fn offer_idle_line(&mut self, server: ServerId) {
-        if !self.sites[server.index()].can_call() || self.spare_lines(server) == 0 {
-            return;
+        if self.sites[server.index()].can_call() && self.spare_lines(server) > 0 {
+            self.follow_ups.push_back(FollowUp::OfferLine(server));
         }
-        let trunks = &self.telephony.trunks;
-        let must_compete =
-            trunks.pools.of_server(server).is_some_and(|pool| pool.servers.len() > 1)
-                && trunks.tracks_channels(server)
-                && self.node(server).waiting_for_line().is_some_and(|waiting| waiting > 0);
-        let follow_up = if must_compete { FollowUp::AssignLines } else { FollowUp::OfferLine };
-        self.follow_ups.push_back(follow_up(server));
     }
 
     /// Offers each spare line of `server` (see [`Self::spare_lines`]) to its node.
@@ -45,9 +39,9 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Tells the node of `server` of an idle line, unless the last channel has been taken since.
+    /// Tells the node of `server` of an idle line, unless it or the last channel has been taken.
     pub(crate) fn deliver_line_offer(&mut self, server: ServerId) {
-        if self.telephony.idle_channels(server) > 0 {
+        if self.spare_lines(server) > 0 {
             self.step_node(server, Input::Usable(Part::Line));
             if self.sites[server.index()].lines.spare() > 0 && self.may_want_line(server) {
                 self.request_line_review(server);
@@ -68,12 +62,45 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Whether `server` has a spare line, and may lack the channels for it or for another line
-    /// that is about to dial.
+    /// Whether `server` has a spare line, but may lack the channels for the calls that it plans.
     fn is_short_of_channels(&self, server: ServerId) -> bool {
-        let (site, trunks) = (&self.sites[server.index()], &self.telephony.trunks);
-        let calls = site.lines.spare() + site.dial_preparations.pending;
-        site.lines.spare() > 0 && !trunks.has_channels_for(server, calls)
+        let site = &self.sites[server.index()];
+        let lines = site.lines.spare() + site.dial_preparations.pending;
+        let calls = planned_calls(self.assumptions.has_queue, &site.behaviour, lines);
+        site.lines.spare() > 0 && !self.telephony.trunks.has_channels_for(server, calls)
+    }
+
+    /// Dials the next fax of `server` for the number `to`. If that fax needs more channels than are
+    /// idle, those behind it get their turn.
+    pub(crate) fn on_destination_free(&mut self, server: ServerId, to: FacsimileId) {
+        self.dispatch_event(server, station::Event::DestinationAvailable(to));
+        if self.destination_awaiting_line(server).is_some() {
+            self.request_line_review(server);
+        }
+    }
+
+    /// Reviews the lines on which the first fax in the queue of the node of `server` could be
+    /// dialled. They may be idle because an earlier fax needed more channels.
+    #[cold]
+    pub(crate) fn review_lines_for_next_fax(&mut self, server: ServerId) {
+        let node = self.node(server);
+        let next = node.next_for_line().filter(|&(_, job)| self.faxes.is_alive(job));
+        let Some((_, job)) = next else { return };
+        let channels = self.scenario.traffic[self.faxes.get(job).flow as usize].channels;
+        let has_own_queue = node.waiting_for_line().is_some();
+        let servers = if has_own_queue {
+            server.index()..server.index() + 1
+        } else {
+            0..self.scenario.servers.len()
+        };
+        for server in servers.map(ServerId::from) {
+            if (has_own_queue || self.sites[server.index()].accepts_jobs())
+                && self.can_start_dial(server)
+                && !self.telephony.trunks_are_full(server, channels)
+            {
+                self.request_line_review(server);
+            }
+        }
     }
 }
 
@@ -113,9 +140,8 @@ impl<O: Observer> Simulation<'_, O> {
         }
         for index in 0..self.competing_servers(&server).len() {
             let server = self.competing_servers(&server)[index];
-            if self.can_start_dial(server) && self.wake_destination_queue(server) {
-                // Faxes for further numbers may be waiting.
-                self.request_line_review(server);
+            if self.can_start_dial(server) {
+                self.wake_destination_queue(server);
             }
         }
     }
@@ -141,7 +167,7 @@ impl<O: Observer> Simulation<'_, O> {
     fn may_want_line(&self, server: ServerId) -> bool {
         let waiting = self.node(server).waiting_for_line();
         waiting.map_or(self.assumptions.one_dispatcher, |waiting| waiting > 0)
-            || self.controlling_site(server).station.destinations.first_awaiting_line().is_some()
+            || self.destination_awaiting_line(server).is_some()
     }
 
     /// Returns the server whose fax gets the next line and channel, among `first` and those that
@@ -181,11 +207,14 @@ impl<O: Observer> Simulation<'_, O> {
         })
     }
 
-    /// Offers an idle line of `server` to a destination queue (the faxes queued for one number)
-    /// that is waiting for a line. Returns whether there is one.
-    fn wake_destination_queue(&mut self, server: ServerId) -> bool {
-        let waiting = self.controlling_site(server).station.destinations.first_awaiting_line();
-        self.follow_ups.extend(waiting.map(|to| FollowUp::DestinationFree(server, to)));
-        waiting.is_some()
+    /// Returns a free number whose queued faxes are waiting for a line of `server`.
+    fn destination_awaiting_line(&self, server: ServerId) -> Option<FacsimileId> {
+        self.controlling_site(server).station.destinations.first_awaiting_line()
+    }
+
+    fn wake_destination_queue(&mut self, server: ServerId) {
+        if let Some(to) = self.destination_awaiting_line(server) {
+            self.follow_ups.push_back(FollowUp::DestinationFree(server, to));
+        }
     }
 }

@@ -2,7 +2,7 @@
 //! share a trunk, or are linked through other servers that do.
 
 use crate::ids::{ServerId, TrunkId};
-use crate::scenario::{Scenario, WhenFull};
+use crate::scenario::{Scenario, ServerBehaviour, WhenFull};
 use crate::units::Span;
 
 /// The trunk pools of a scenario.
@@ -50,11 +50,8 @@ impl TrunkPools {
             let (server, pool) = (ServerId::from(index), &mut pools.pools[pool_index]);
             pool.servers.push(server);
             if trunks.iter().any(|it| scenario.trunks[it.index()].when_full == WhenFull::Wait) {
-                // A server plans for several calls at once if its dials begin with a turnaround,
-                // or if it tells a shared queue how many faxes it can take.
-                let plans_ahead =
-                    has_queue || scenario.behaviour_of(server).turnaround_before_dial > Span::ZERO;
-                let calls = if plans_ahead { scenario.servers[index].lines } else { 1 };
+                let lines = scenario.servers[index].lines;
+                let calls = planned_calls(has_queue, scenario.behaviour_of(server), lines);
                 pool.ample_channels = pool.ample_channels.max(calls * max_channels_per_call);
             }
         }
@@ -72,6 +69,13 @@ impl TrunkPools {
     pub(super) fn of_trunk(&self, trunk: TrunkId) -> Option<&TrunkPool> {
         Some(&self.pools[self.by_trunk[trunk.index()]?])
     }
+}
+
+/// Returns the number of calls for which a server with this many free `lines` counts on channels.
+/// It plans for all lines at once if its dials begin with a turnaround, or if it tells a shared
+/// queue how many faxes it can take.
+pub(super) fn planned_calls(has_queue: bool, behaviour: &ServerBehaviour, lines: u32) -> u32 {
+    if has_queue || behaviour.turnaround_before_dial > Span::ZERO { lines } else { 1 }
 }
 
 /// Returns, for each trunk, the lowest index among the trunks that servers link it with.

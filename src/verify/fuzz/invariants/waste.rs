@@ -70,15 +70,17 @@ pub(in crate::verify::fuzz) fn find_idle_line(run: &ObservedRun<'_>) -> Option<S
 
 /// Describes a client that waits for a server that cannot take its fax although its own server
 /// could, if there is one. A client may wait for space on any working disk, and for the one server
-/// that is large enough for its fax.
+/// that is large enough for its fax. In a pool, it waits for space on any server.
 pub(in crate::verify::fuzz) fn find_stranded_client(run: &ObservedRun<'_>) -> Option<String> {
     let facts = WaitFacts(run);
     let takes_uploads = |server| facts.accepts_jobs(server) && facts.has_working_disk(server);
     for (job, server) in facts.waiting_uploads() {
         let own_server = facts.own_server(job);
+        let size = run.bitmap_size(job);
         if !takes_uploads(server)
             && takes_uploads(own_server)
-            && run.bitmap_size(job) <= run.max_document_size(own_server)
+            && size <= run.max_document_size(own_server)
+            && (!run.observer().is_pool || facts.has_space(own_server, size))
         {
             let (server, own_server) = (run.name_of(server), run.name_of(own_server));
             return Some(format!(

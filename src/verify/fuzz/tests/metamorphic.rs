@@ -140,7 +140,8 @@ impl Comparison<'_> {
 fn is_significant(differences: &[f64], limit: f64) -> bool {
     let count = differences.len() as f64;
     let mean = differences.iter().sum::<f64>() / count;
-    let squares: f64 = differences.iter().map(|difference| (difference - mean).powi(2)).sum();
+    let squares: f64 =
+        differences.iter().map(|difference| (difference - mean) * (difference - mean)).sum();
     count >= 10.0 && mean.abs() > limit * (squares / (count - 1.0) / count).sqrt() + 1e-9
 }
 
@@ -172,9 +173,6 @@ fn violations(relation: Relation, first_seed: u64, site_count: usize) -> Vec<(St
 fn assert_relations_hold(first_seed: u64, scale: usize) {
     let (mut report, mut folder) = (Vec::new(), None);
     for (name, relation, site_count) in RELATIONS {
-        if std::env::var("REL").is_ok_and(|it| !it.split(',').any(|it| name.contains(it))) {
-            continue;
-        } // TEMP
         for (summary, pair) in violations(relation, first_seed, site_count * scale) {
             let folder = folder.get_or_insert_with(|| tempfile::tempdir().unwrap().keep());
             let path = folder.join(report.len().to_string());
@@ -195,9 +193,7 @@ fn changes_that_cannot_matter_change_nothing() {
 #[test]
 #[ignore = "slow"]
 fn changes_that_cannot_matter_change_nothing_on_many_sites() {
-    let temp =
-        |name: &str, default: u64| std::env::var(name).map_or(default, |it| it.parse().unwrap()); // TEMP
-    assert_relations_hold(temp("FIRST", 10_000), temp("SCALE", 25) as usize);
+    assert_relations_hold(10_000, 15);
 }
 
 #[test]

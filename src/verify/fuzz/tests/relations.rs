@@ -100,11 +100,10 @@ fn rename(site: &Site, kinds: &[&str], agreement: Agreement) -> SitePair {
 }
 
 /// The kinds of part whose names seed no random stream.
-const KINDS_WITHOUT_STREAMS: [&str; 12] = [
+const KINDS_WITHOUT_STREAMS: [&str; 11] = [
     "lans",
     "bridges",
     "queues",
-    "hunt-groups",
     "terminals",
     "facsimiles",
     "pages",
@@ -116,11 +115,12 @@ const KINDS_WITHOUT_STREAMS: [&str; 12] = [
 ];
 
 /// Renames the parts that draw no random numbers under their names. These include servers unless
-/// the policy has a selection strategy, and trunks unless one has voice traffic.
+/// the policy chooses peers or breaks ties at random, and trunks unless one has voice traffic.
 #[expect(clippy::unnecessary_wraps, reason = "every site meets the precondition")]
 pub(super) fn rename_parts(site: &Site, scenario: &Scenario, _: &mut Sampler) -> Option<SitePair> {
     let mut kinds = KINDS_WITHOUT_STREAMS.to_vec();
-    if !site.policy().contains('/') {
+    let selects_peers = ["patent", "hardened"].iter().any(|it| site.policy().starts_with(it));
+    if !selects_peers || site.policy().ends_with("/listed-order") {
         kinds.push("servers");
     }
     if scenario.trunks.iter().all(|trunk| trunk.background_stages(scenario.start).is_none()) {
@@ -129,10 +129,12 @@ pub(super) fn rename_parts(site: &Site, scenario: &Scenario, _: &mut Sampler) ->
     Some(rename(site, &kinds, Agreement::Exact))
 }
 
-/// Renames everything, which gives the sources, faults, trunks and servers other random numbers.
+/// Renames everything, which gives all parts and sources other random numbers.
 #[expect(clippy::unnecessary_wraps, reason = "every site meets the precondition")]
 pub(super) fn rename_everything(site: &Site, _: &Scenario, _: &mut Sampler) -> Option<SitePair> {
-    let kinds = [&KINDS_WITHOUT_STREAMS[..], &["servers", "trunks", "traffic", "faults"]].concat();
+    let kinds =
+        [&KINDS_WITHOUT_STREAMS[..], &["servers", "hunt-groups", "trunks", "traffic", "faults"]]
+            .concat();
     Some(rename(site, &kinds, Agreement::Statistical))
 }
 
@@ -216,7 +218,7 @@ pub(super) fn remove_trunks(site: &Site, scenario: &Scenario, _: &mut Sampler) -
 /// Adds one unused part of each kind, before the others, so that all their numbers change.
 ///
 /// The unused server is nobody's peer and has a trunk of its own. It is left out under the policies
-/// that give work to all servers, and where peers follow from the order of servers. The metrics
+/// that give work to all servers, with two copies, for which it would need a peer, and where peers follow from the order of servers. The metrics
 /// that describe all servers together may differ.
 #[expect(clippy::unnecessary_wraps, reason = "every site meets the precondition")]
 pub(super) fn add_unused_parts(
@@ -224,7 +226,7 @@ pub(super) fn add_unused_parts(
     scenario: &Scenario,
     _: &mut Sampler,
 ) -> Option<SitePair> {
-    let servers: Vec<_> = scenario.servers.iter().map(|server| server.name.to_string()).collect();
+    let servers: Vec<_> = scenario.servers.iter().map(|server| server.name.clone()).collect();
     let (server, lan) = (&servers[0], &scenario.servers[0].lan);
     let mut after = site.clone();
     for (kind, name, keys) in [
@@ -246,6 +248,7 @@ pub(super) fn add_unused_parts(
     if ["shared-queue", "ideal-pool"].contains(&site.policy())
         || scenario.neighbours.is_some()
         || has_groups
+        || site.0["settings"]["hardened"].get("copies").is_some()
     {
         return Some(SitePair::new(site, after, Agreement::Exact));
     }

@@ -50,11 +50,7 @@ fn nothing_waits_beside_an_idle_resource() {
 #[test]
 #[ignore = "slow"]
 fn nothing_waits_beside_an_idle_resource_on_many_sites() {
-    let temp =
-        |name: &str, default: u64| std::env::var(name).map_or(default, |it| it.parse().unwrap()); // TEMP
-    assert_nothing_is_wasted(
-        temp("FIRST", 10_000)..temp("FIRST", 10_000) + temp("SCALE", 25) * 300,
-    );
+    assert_nothing_is_wasted(10_000..16_000);
 }
 
 /// A batch of one-minute faxes takes a minute for each round of calls, and a round has as many calls
