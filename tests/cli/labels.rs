@@ -39,7 +39,7 @@ fn chrome_trace_names_each_kind_of_outage() {
         let trace = site_with_fault(part, more).faxsim("trace office.toml --format chrome").json();
         let events = trace.as_array().unwrap();
         let spans: Vec<_> = events.iter().filter(|event| event["cat"] == "failure").collect();
-        assert_eq!(Vec::from_iter(spans.iter().map(|span| &span["name"])), [name, name]);
+        assert_eq!(spans.iter().map(|span| &span["name"]).collect::<Vec<_>>(), [name, name]);
         let owner =
             events.iter().find(|it| it["name"] == "process_name" && it["pid"] == spans[0]["pid"]);
         assert_eq!(owner.unwrap()["args"]["name"], process);

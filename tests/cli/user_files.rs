@@ -65,7 +65,11 @@ fn force_replaces_the_study_and_nothing_else() {
         }
         finish(&dir, &format!("{} {folder} --set load=2 --jobs 1 --force", commands[new]));
         let actual = contents(&dir.path(&folder));
-        assert_eq!(Vec::from_iter(actual.keys()), Vec::from_iter(expected.keys()), "{folder}");
+        assert_eq!(
+            actual.keys().collect::<Vec<_>>(),
+            expected.keys().collect::<Vec<_>>(),
+            "{folder}"
+        );
         assert!(actual == expected, "{folder}");
     }
 }
@@ -81,7 +85,7 @@ fn a_users_file_with_the_name_of_a_result_is_kept() {
             fs::write(&path, "mine").unwrap();
             let mut attempts = vec![format!("{command} --set load=2 --force")];
             // Only a different study rewrites the scenario, and `merge` only reads the journals.
-            if !name.ends_with(".toml") && !name.starts_with("journal") {
+            if !has_extension(&name, "toml") && !name.starts_with("journal") {
                 attempts.splice(..0, [command.clone(), format!("merge {folder} --report")]);
             }
             for attempt in attempts {
@@ -159,7 +163,7 @@ fn studies_of_earlier_releases_are_replaced() {
         let mut expected = Vec::from(TEMPTING_NAMES.map(str::to_owned));
         for (name, bytes) in contents(Path::new(&source)) {
             fs::write(dir.path("study").join(&name), bytes).unwrap();
-            expected.extend(name.ends_with(".toml").then_some(name));
+            expected.extend(has_extension(&name, "toml").then_some(name));
         }
         for name in TEMPTING_NAMES {
             fs::write(dir.path("study").join(name), "mine\n").unwrap();
@@ -214,4 +218,8 @@ fn bless_overwrites_only_records() {
         dir.faxsim("test --bless").expect_success();
         assert_eq!(fs::read_to_string(dir.path(name)).unwrap(), record);
     }
+}
+
+fn has_extension(name: &str, extension: &str) -> bool {
+    name.rsplit_once('.').is_some_and(|(_, actual)| actual == extension)
 }

@@ -25,6 +25,7 @@ use crate::record::failover::{
 };
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Part;
+use crate::scenario::Scenario;
 use crate::simulation::ServiceModel;
 
 /// The number of runs of each case, unless the user chooses it.
@@ -74,7 +75,7 @@ pub(crate) fn analyse<E>(
     };
     findings.caveats.extend(scenario.has_redundant_bridges().then(|| NO_REROUTING.to_owned()));
     let baselines = design.policies.iter().filter_map(|it| design.scenario(it.baseline[0]));
-    findings.caveats.extend(baselines.filter_map(|it| it.availability_warning()));
+    findings.caveats.extend(baselines.filter_map(Scenario::availability_warning));
     if replications.is_none() && findings.verdict() == Some(TargetVerdict::Undecided) {
         analysis.settle_targets()?;
         findings.policies = analysis.findings_by_policy();
