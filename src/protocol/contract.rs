@@ -439,6 +439,12 @@ impl Assumptions {
         guarantees: Guarantees::NONE,
     };
 
+    /// Whether a standby shares load with peers. Only a protocol that honours drains can leave an
+    /// idle standby alone. Under the others, a standby works on its own.
+    pub(crate) const fn standbys_have_peers(&self) -> bool {
+        self.guarantees.drains_end
+    }
+
     /// Returns the load sharing between peers, if it is declared or follows from other assumptions.
     pub(crate) const fn declared_load_sharing(&self) -> Option<LoadSharing> {
         let has_peers = self.knows_peers && !self.has_queue && !self.one_dispatcher;

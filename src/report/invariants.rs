@@ -118,6 +118,7 @@ mod tests {
         let sources = [
             include_str!("../verify/invariants/mod.rs"),
             include_str!("../verify/fuzz/invariants/mod.rs"),
+            include_str!("../verify/fuzz/invariants/waste.rs"),
             include_str!("../verify/fuzz/monitor.rs"),
             include_str!("../verify/fuzz/campaign.rs"),
             include_str!("../verify/fuzz/trial.rs"),

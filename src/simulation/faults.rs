@@ -551,6 +551,10 @@ impl<O: Observer> Simulation<'_, O> {
             scenario::Part::Storage(server) => {
                 self.abort_document_transfers(server);
                 self.dispatch_event(server, station::Event::StorageFailed);
+                // A shared queue assigns faxes unasked, so a worker must notice even if nothing is lost.
+                if self.assumptions.has_queue && server != self.scenario.queue_id() {
+                    self.enqueue_input(server, Input::StorageFailed);
+                }
                 self.follow_ups.push_back(FollowUp::RedirectSubmissions);
             }
             scenario::Part::Imaging(server) => {

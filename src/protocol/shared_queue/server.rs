@@ -467,7 +467,10 @@ impl<O: Outbox> WorkerStep<'_, O> {
         // The queue has already deducted this job from the reported capacity.
         self.server.reported_lines =
             self.server.reported_lines.map(|lines| lines.saturating_sub(1));
-        if !self.is_working_on(id) {
+        if self.is_working_on(id) {
+            // The job needs no second line, so the queue has deducted one too many.
+            self.check_capacity();
+        } else {
             self.server.jobs.insert(id, WorkerJob::Downloading);
         }
     }
@@ -617,6 +620,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
                 WorkerJob::Downloading | WorkerJob::Reporting { .. } => {}
             }
         }
+        // Faxes that the queue assigned now would wait for the repair.
+        self.check_capacity();
     }
 
     /// Recovers after a restart. Terminals resubmit the documents that were not accepted. Outgoing

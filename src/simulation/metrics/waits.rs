@@ -60,7 +60,10 @@ impl<O: Observer> WaitFacts<'_, '_, O> {
     /// Returns the number of outbound faxes that `server` holds but is not sending.
     pub(crate) fn undialled_faxes(&self, server: ServerId) -> u32 {
         let held = self.0.faxes.iter().filter(|job| job.holders.contains(&server));
-        held.filter(|job| job.direction == Direction::Outgoing && job.call.is_none()).count() as u32
+        // A server that the queue has given up may still be sending the same fax.
+        let is_own_call = |call| self.0.telephony.call(call).is_some_and(|it| it.server == server);
+        let outbound = held.filter(|job| job.direction == Direction::Outgoing);
+        outbound.filter(|job| !job.call.is_some_and(is_own_call)).count() as u32
     }
 
     /// Returns whether a document or a message about one is on its way from or to `server`.

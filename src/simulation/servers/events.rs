@@ -7,7 +7,7 @@ use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::imaging::ImageProcessor;
 use crate::network::pstn::TrunkGroup;
 use crate::protocol::{
-    Assumptions, DiagnosisReason, DispatcherAction, Input, Outbox, Output, Part, Timer,
+    Assumptions, CallEnd, DiagnosisReason, DispatcherAction, Input, Outbox, Output, Part, Timer,
 };
 use crate::scenario::{Scenario, ServerBehaviour};
 use crate::simulation::Simulation;
@@ -203,14 +203,23 @@ impl<O: Observer> Simulation<'_, O> {
         if needs_turnarounds {
             self.start_advance_turnarounds(server);
         }
-        if self.telephony.trunks().has_multi_channel_calls() && *input != Input::Usable(Part::Line)
-        {
+        if waiting != Some(0) && self.may_leave_line_idle(input) {
             self.review_lines_for_next_fax(server);
         }
         // The node has checked its resources for this job. If a page is still unconfirmed, the
         // node is withholding the confirmation.
         if let Some(job) = diagnosed_job {
             self.report_if_page_held(server, job);
+        }
+    }
+
+    /// Whether a step with `input` may put a fax at the head of the queue while a line that it could
+    /// use is idle.
+    fn may_leave_line_idle(&self, input: &Input) -> bool {
+        match input {
+            Input::CallEnded { end: CallEnd::NotDialled, .. } => true,
+            Input::Usable(Part::Line) => false,
+            _ => self.telephony.trunks().has_multi_channel_calls(),
         }
     }
 

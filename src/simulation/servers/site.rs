@@ -25,6 +25,7 @@ use crate::simulation::lans::admission::AdmissionQueue;
 use crate::simulation::pauses::Pause;
 use crate::simulation::telephony::channel_waits::DialPreparations;
 use crate::simulation::telephony::dial_order::LineWaiters;
+use crate::simulation::telephony::line_assignment::LineReviews;
 use crate::station::{Station, Storage};
 use crate::systems::{DynNode, Rules};
 use crate::units::{BitRate, Octets, Span, Time};
@@ -109,8 +110,7 @@ pub(crate) struct Site {
     pub(crate) stays_down_until: Option<Time>,
     /// Whether an event is scheduled to refer waiting clients to peers.
     pub(crate) is_referral_scheduled: bool,
-    /// Whether a follow-up is queued to assign the lines that are still idle.
-    pub(crate) is_line_review_queued: bool,
+    pub(crate) line_reviews: LineReviews,
 }
 
 impl Site {
@@ -160,7 +160,7 @@ impl Site {
             pause: None,
             stays_down_until: None,
             is_referral_scheduled: false,
-            is_line_review_queued: false,
+            line_reviews: LineReviews::default(),
         }
     }
 
@@ -251,9 +251,7 @@ pub(crate) fn known_peers(
     peers: &PeerTopology<'_>,
 ) -> Vec<ServerId> {
     let mut known = if assumptions.knows_peers { peers.peers_of(id) } else { Vec::new() };
-    // Only a protocol that honours drains can leave an idle standby alone. Under the others, a
-    // standby works on its own.
-    if !assumptions.guarantees.drains_end && scenario.has_standby() {
+    if !assumptions.standbys_have_peers() && scenario.has_standby() {
         known.retain(|&peer| scenario.standby(peer).or(scenario.standby(id)).is_none());
     }
     known

@@ -15,6 +15,40 @@ use crate::protocol::{Input, Output, Part};
 use crate::simulation::observer::Observer;
 use crate::simulation::{FollowUp, Simulation};
 use crate::station;
+use crate::units::Time;
+
+/// The reviews of a server's idle lines.
+///
+/// A review can cause inputs that ask for another one. It is not repeated in a situation that it has
+/// met since the last event, so that an instant ends even if a node keeps returning the line.
+#[derive(Debug, Default)]
+pub(crate) struct LineReviews {
+    is_queued: bool,
+    /// The time and number of the last event that was followed by a review.
+    event: (Time, u64),
+    reviewed: Vec<LineDemand>,
+}
+
+/// The idle lines of a server and the faxes that want them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct LineDemand {
+    spare_lines: u32,
+    waiting_faxes: Option<usize>,
+    next_fax: Option<(u8, JobId)>,
+    next_in_destination_queue: Option<JobId>,
+}
+
+impl LineReviews {
+    /// Records a review after `event`. Returns `false` if it would be a repeat.
+    fn record(&mut self, event: (Time, u64), demand: LineDemand) -> bool {
+        if std::mem::replace(&mut self.event, event) != event {
+            self.reviewed.clear();
+        }
+        let is_new = !self.reviewed.contains(&demand);
+        self.reviewed.extend(is_new.then_some(demand));
+        is_new
+    }
+}
 
 /// Lines and channels that have become idle.
 impl<O: Observer> Simulation<'_, O> {
@@ -80,7 +114,8 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Reviews the lines on which the first fax in the queue of the node of `server` could be
-    /// dialled. They may be idle because an earlier fax needed more channels.
+    /// dialled. They may be idle because an earlier fax needed more channels, or because this one
+    /// has lost its line before the dial.
     #[cold]
     pub(crate) fn review_lines_for_next_fax(&mut self, server: ServerId) {
         let node = self.node(server);
@@ -108,7 +143,7 @@ impl<O: Observer> Simulation<'_, O> {
 impl<O: Observer> Simulation<'_, O> {
     /// Queues an assignment for `server`, to run after all other work of this instant.
     pub(crate) fn request_line_review(&mut self, server: ServerId) {
-        if !std::mem::replace(&mut self.sites[server.index()].is_line_review_queued, true) {
+        if !std::mem::replace(&mut self.sites[server.index()].line_reviews.is_queued, true) {
             self.follow_ups.push_back(FollowUp::ReviewLines(server));
         }
     }
@@ -119,9 +154,24 @@ impl<O: Observer> Simulation<'_, O> {
         if self.follow_ups.iter().any(|it| !matches!(it, FollowUp::ReviewLines(_))) {
             return self.follow_ups.push_back(FollowUp::ReviewLines(server));
         }
-        self.sites[server.index()].is_line_review_queued = false;
-        if self.can_start_dial(server) && self.may_want_line(server) {
+        self.sites[server.index()].line_reviews.is_queued = false;
+        if !self.can_start_dial(server) || !self.may_want_line(server) {
+            return;
+        }
+        let (event, demand) = ((self.now, self.event_count), self.line_demand(server));
+        if self.sites[server.index()].line_reviews.record(event, demand) {
             self.assign_lines(server);
+        }
+    }
+
+    fn line_demand(&self, server: ServerId) -> LineDemand {
+        let (node, station) = (self.node(server), &self.controlling_site(server).station);
+        let destination = self.destination_awaiting_line(server);
+        LineDemand {
+            spare_lines: self.spare_lines(server),
+            waiting_faxes: node.waiting_for_line(),
+            next_fax: node.next_for_line(),
+            next_in_destination_queue: destination.and_then(|to| station.destinations.first(to)),
         }
     }
 

@@ -18,7 +18,7 @@ pub(crate) mod channel_waits;
 pub(crate) mod dial_order;
 pub(crate) mod dials;
 pub(crate) mod hunting;
-mod line_assignment;
+pub(crate) mod line_assignment;
 mod load_balancing;
 mod logged_calls;
 mod number_holds;

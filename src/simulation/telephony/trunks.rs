@@ -454,6 +454,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Restores trunk `id`, or takes it out of service and drops its calls.
     pub(crate) fn set_trunk_up(&mut self, id: TrunkId, is_up: bool) {
+        let made_servers_wait = self.telephony.trunks.trunks[id.index()].makes_servers_wait();
         self.telephony.trunks.trunks[id.index()].is_up = is_up;
         self.update_cut_off_servers();
         if is_up {
@@ -466,6 +467,16 @@ impl<O: Observer> Simulation<'_, O> {
             .ids_where(|call| call.channels.iter().flatten().any(|it| it.trunk == id))
         {
             self.drop_call(call, CallEnd::Broken);
+        }
+        // Servers that have waited for its channels may now dial blindly on their other trunks.
+        for server in (0..self.scenario.servers.len()).map(ServerId::from) {
+            let trunks = &self.telephony.trunks;
+            if made_servers_wait
+                && trunks.by_server[server.index()].contains(&id)
+                && !trunks.tracks_channels(server)
+            {
+                self.request_line_review(server);
+            }
         }
     }
 }

@@ -155,6 +155,9 @@ impl<'s> ScriptedRun<'s> {
                         self.inputs.push((server, input));
                     }
                 }
+                FollowUp::OfferLine(server) => {
+                    self.inputs.push((server, Input::Usable(Part::Line)));
+                }
                 other => self.sim.run_follow_up(&other),
             }
         }

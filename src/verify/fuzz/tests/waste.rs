@@ -90,3 +90,52 @@ fn batch_is_sent_on_all_lines_and_channels() {
         assert!((least - 10.0..=most + 10.0).contains(&seconds), "{seconds} s for\n{text}");
     }
 }
+
+#[test]
+fn shared_queue_assigns_nothing_to_a_server_whose_empty_disk_has_failed() {
+    let text = "rules = 'shared-queue'\nlength = '1 h'\nservers.a.lines = 1\nservers.b.lines = 4\n\
+        terminals.pc.server = 'a'\ntraffic = [{ at = ['10 min', '20 min'] }]\n\
+        faults = [{ part = 'b.storage', at = '1 min' }]";
+    let scenario = scenario::parse("site.toml", text, &Overrides::default()).unwrap().scenario;
+    let run = simulation::run(&scenario, &mut (), &mut |_| true).unwrap();
+    assert_eq!(run.results(&scenario).values_of(&["delivered"])[0].value, Some(2.0));
+}
+
+/// Situations that few generated sites have.
+#[test]
+fn nothing_waits_after_a_badly_timed_fault() {
+    let fault = |part: &str, at: u32, secs: u32| {
+        format!("[[faults]]\npart = '{part}'\nat = '{at} s'\nrepair-after = '{secs} s'\n")
+    };
+    let documents =
+        "length = '1 h'\ndocuments.long = { pages = ['itu1', 'itu4'], holding-time = '20 min' }\n";
+    let line_fails_in_turnaround = "servers.fax = { lines = 3, turnaround-before-dial = '60 s' }\n\
+         traffic = [{ at = '10 s' }]\n"
+        .to_owned()
+        + &fault("fax.line", 20, 1_800);
+    let lan_fails_in_call = "servers.fax.lines = 2\ntraffic = [{ at = ['10 s', '3 min'] }]\n"
+        .to_owned()
+        + &fault("lan", 60, 30);
+    let waiting_trunk_fails = "servers.fax.lines = 4\ntraffic = [{ at = '10 s', batch = 4 }]\n\
+         trunks.first = { channels = 1, incoming-only = 1 }\n\
+         trunks.second = { channels = 2, when-full = 'busy' }\n"
+        .to_owned()
+        + &fault("first", 60, 1_800);
+    let standby_fails_in_upload = "lans.lan.rate = '64 kbit/s'\nservers.primary = {}\n\
+         servers.spare = { standby-for = 'primary', switchover-time = '10 s' }\n\
+         terminals.pc.server = 'primary'\ntraffic = [{ at = '100 s' }]\n"
+        .to_owned()
+        + &fault("primary", 60, 60)
+        + &fault("spare.storage", 130, 10);
+    let mut report = Vec::new();
+    for site in
+        [line_fails_in_turnaround, lan_fails_in_call, waiting_trunk_fails, standby_fails_in_upload]
+    {
+        for policy in ["conventional", "patent", "hardened", "shared-queue", "ideal-pool"] {
+            let text = format!("rules = '{policy}'\n{documents}{site}");
+            let loaded = scenario::parse("site.toml", &text, &Overrides::default()).unwrap();
+            report.extend(find_waste(&loaded.scenario).map(|found| format!("{found}\n{text}")));
+        }
+    }
+    assert!(report.is_empty(), "{}", report.join("\n"));
+}
