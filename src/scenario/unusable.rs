@@ -137,8 +137,8 @@ impl<'s> Usage<'s> {
                 usage.servers[server.index()].add(Work { inbound: None, ..work });
             }
         }
-        usage.share_work();
         usage.add_work_of_primaries();
+        usage.share_work();
         usage
     }
 
@@ -203,13 +203,15 @@ impl<'s> Usage<'s> {
         }
     }
 
-    /// Gives all work to each server that load sharing or failover can reach.
+    /// Gives all work to each server that load sharing or failover can reach, and to their standbys
+    /// if these have peers.
     fn share_work(&mut self) {
         let scenario = self.scenario;
         let assumptions = scenario.rules_of(scenario.rules).map(|rules| rules.assumptions());
         let reaches_all = scenario.failover
             || assumptions.as_ref().is_none_or(|it| it.has_queue || it.one_dispatcher);
         let reaches_peers = assumptions.is_some_and(|it| it.knows_peers);
+        let standbys_have_peers = assumptions.is_some_and(|it| it.standbys_have_peers());
         let mut all_work = Work::default();
         let mut listed_peers = BTreeSet::new();
         for (server, &work) in scenario.servers.iter().zip(&self.servers) {
@@ -219,9 +221,14 @@ impl<'s> Usage<'s> {
         let without_list = scenario.servers.iter().filter(|it| it.peers.is_none()).count();
         for (index, server) in scenario.servers.iter().enumerate() {
             let is_default_peer = without_list > usize::from(server.peers.is_none());
-            if reaches_all || reaches_peers && (is_default_peer || listed_peers.contains(&index)) {
+            let is_peer = (is_default_peer || listed_peers.contains(&index))
+                && (standbys_have_peers || scenario.standby(index.into()).is_none());
+            if reaches_all || reaches_peers && is_peer {
                 self.servers[index].add(all_work);
             }
+        }
+        if standbys_have_peers {
+            self.add_work_of_primaries();
         }
     }
 

@@ -116,6 +116,7 @@ fn each_way_to_be_unusable_has_its_warning() {
         ("sip.outgoing-only=2;out.active=false", trunk, "reserved for the other direction"),
         ("spare.switchover-time=30 min", standby, "not shorter than the run"),
         ("spare.standby-for=b", standby, "no fax reaches"),
+        ("spare.standby-for=b;rules=patent", standby, "no fax reaches"),
     ] {
         let found = warnings(&dir, set);
         let is_expected = |it: &String| it.contains(part) && it.contains(reason);
