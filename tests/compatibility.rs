@@ -52,7 +52,9 @@ impl ReleaseFiles {
     #[track_caller]
     fn run(&self, program: &Path, command_line: &str, exit_code: i32) -> String {
         let mut command = Command::new(program);
-        command.args(command_line.split(' ')).current_dir(self.folder.path());
+        // A no-break space stands for a space within an argument.
+        let arguments = command_line.split(' ').map(|it| it.replace('\u{a0}', " "));
+        command.args(arguments).current_dir(self.folder.path());
         command.env_remove("GITHUB_ACTIONS").env_remove("GITHUB_STEP_SUMMARY");
         let output = command.output().expect("the program starts");
         let printed = String::from_utf8([output.stdout, output.stderr].concat())
@@ -196,8 +198,10 @@ fn searches_and_failure_analyses_answer_from_their_folders() {
     let originals = read_journals();
     let plan = "plan busy.toml --choose fax.lines=1..3 --replications 10 \
                 --target outgoing.delivery_time.mean<=2min --out plan";
-    files.faxsim(plan, 0);
-    files.faxsim("failover busy.toml --for 1h --replications 2 --out failover", 1);
+    let failover = "failover busy.toml --for 1\u{a0}h --replications 2 --out failover";
+    for printed in [files.faxsim(plan, 0), files.faxsim(failover, 1)] {
+        assert_eq!(printed.matches("runs of model revision 4").count(), 1, "{printed}");
+    }
     assert_eq!(read_journals(), originals);
 }
 

@@ -38,9 +38,7 @@ impl<'a> RunStore<'a> {
     ) -> Result<Self, Failure> {
         let names: Vec<_> = plan.metrics.iter().map(|metric| metric.name.clone()).collect();
         let mut journal = Journal::read(dir.path(), plan, &names)?;
-        // Findings also depend on the scenario as this faxsim reads it, so even a finished study
-        // must be of the current model revision.
-        check_revisions(&mut journal, dir.path(), true, None, jobs)?;
+        check_revisions(&mut journal, dir.path(), false, None, jobs)?;
         Ok(Self { design, plan, names, dir, journal, shard, jobs })
     }
 

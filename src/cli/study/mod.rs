@@ -12,6 +12,7 @@ pub(super) mod output;
 pub(super) mod shard;
 
 use std::fs;
+use std::io::{self, Write as _};
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
@@ -365,7 +366,7 @@ impl RunBatch<'_> {
 }
 
 /// Checks that all runs in a journal come from one model revision. If `is_adding`, new runs are
-/// about to be appended, so it must be the current revision.
+/// about to be appended, so it must be the current revision. Otherwise an older one gets a note.
 ///
 /// If a journal file does not record its revision, some of its runs are repeated for comparison,
 /// with a progress bar. Without a `design`, no run can be repeated.
@@ -389,7 +390,17 @@ pub(super) fn check_revisions(
         }
     });
     let rerun = rerun.as_ref().map(|rerun| rerun as Rerun<'_, Failure>);
-    revisions::ensure_single_revision(journal, folder, is_adding, rerun)
+    revisions::ensure_single_revision(journal, folder, is_adding, rerun)?;
+    if journal.revision() != REVISION {
+        let _ = writeln!(
+            io::stderr(),
+            "note: the results are from the runs of model revision {} in {}, and revision \
+             {REVISION} may give others; to simulate again, run the study with --force",
+            journal.revision(),
+            folder.display(),
+        );
+    }
+    Ok(())
 }
 
 /// Converts an error in a study's definition to a usage failure.
