@@ -1,7 +1,6 @@
 //! A protocol's declaration of how its servers share work. Availability, single points of failure
 //! and yearly downtime are computed from it.
 
-use super::options::WaitsAt;
 use super::selection::SelectionStrategy;
 use crate::units::Span;
 
@@ -93,19 +92,14 @@ pub struct Negotiation {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum QueueOffers {
     None,
+    /// Like `LastResort` if the server's own queue is full, and otherwise like `None`.
+    IfQueueIsFull,
+    /// Like `LastResort` unless the server has no queue, which no other is shorter than.
+    IfShorter,
     /// They are accepted only if no peer offers a line.
     LastResort,
     /// They compete with offers of a line.
     Equal,
-}
-
-impl QueueOffers {
-    pub(super) const fn under(waits_at: WaitsAt) -> Self {
-        match waits_at {
-            WaitsAt::Home => Self::None,
-            WaitsAt::ShortestQueue => Self::LastResort,
-        }
-    }
 }
 
 impl Negotiation {

@@ -179,8 +179,9 @@ impl Rules {
                 return LoadSharing::new(peers, RenderedBy::Either);
             }
             Self::Seed(settings) => Negotiation {
-                queue_offers: match settings.waiting_threshold {
-                    0 => QueueOffers::under(settings.waits_at),
+                queue_offers: match (settings.waiting_threshold, settings.waits_at) {
+                    (0, WaitsAt::Home) => QueueOffers::IfQueueIsFull,
+                    (0, WaitsAt::ShortestQueue) => QueueOffers::LastResort,
                     _ => QueueOffers::Equal,
                 },
                 ..Negotiation::new(settings.choose, settings.answer_time)
@@ -223,7 +224,10 @@ const fn hardened_negotiation(settings: &HardenedSettings, waits_at: WaitsAt) ->
         inbound_retry: Some(settings.confirm_after),
         skips_dead_peers: true,
         checks_disk: true,
-        queue_offers: QueueOffers::under(waits_at),
+        queue_offers: match waits_at {
+            WaitsAt::Home => QueueOffers::None,
+            WaitsAt::ShortestQueue => QueueOffers::IfShorter,
+        },
         ..Negotiation::new(settings.choose, settings.answer_time)
     }
 }

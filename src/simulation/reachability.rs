@@ -7,10 +7,12 @@
 //!
 //! All that is known about the policy comes from its [`Assumptions`].
 
+mod copy_calls;
 mod load_sharing;
 mod offers;
+mod second_copies;
 
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 
 use super::call_loads::{self, CallLoad, overflow_fraction};
@@ -81,6 +83,9 @@ pub(crate) struct ServiceModel<'s> {
     peers: Vec<OnceCell<Vec<ServerId>>>,
     /// What each server's protocol node is told. Filled on demand.
     setups: Vec<OnceCell<ServerSetup>>,
+    /// The fraction of the inbound faxes that one server can copy to another by a call. Filled on
+    /// demand.
+    copies_in_time: RefCell<BTreeMap<(ServerId, ServerId), f64>>,
 }
 
 impl<'s> ServiceModel<'s> {
@@ -114,6 +119,7 @@ impl<'s> ServiceModel<'s> {
             topology: PeerTopology::new(scenario),
             peers: vec![OnceCell::new(); scenario.servers.len()],
             setups: vec![OnceCell::new(); scenario.servers.len()],
+            copies_in_time: RefCell::default(),
         }
     }
 
@@ -478,7 +484,8 @@ impl NetworkState<'_, '_> {
                 return takes(server);
             }
             let peers = self.model.peers_of(server);
-            let referrals = peers.filter(|&it| self.can_store_on(server, it) && self.has_line(it));
+            let referrals =
+                peers.filter(|&it| self.can_store_on(server, it) && self.works(Part::Unit(it)));
             if self.reaches(lan, server) { referrals.map(takes).fold(0.0, f64::max) } else { 0.0 }
         };
         let known = if assumptions.clients_go_on { servers } else { &servers[..1] };
@@ -498,38 +505,6 @@ impl NetworkState<'_, '_> {
         self.can_store(server)
             && self.has_second_copy(server, direction)
             && (!self.model.assumptions.has_queue || self.can_store_on(server, queue))
-    }
-
-    /// Whether a fax that `server` has stored gets the copies that the policy demands.
-    fn has_second_copy(&self, server: ServerId, direction: Direction) -> bool {
-        let Assumptions { copies, accepts_one_copy, .. } = self.model.assumptions;
-        if copies < 2 {
-            return true;
-        }
-        let mut peers = self.model.peers_of(server);
-        // An outbound fax is not yet rendered, and the caller of an inbound one does not wait.
-        let can_copy_by_call =
-            direction == Direction::Internal && self.can_call(server, Direction::Outgoing);
-        let takes_copy = |peer| {
-            self.can_store_on(server, peer)
-                || can_copy_by_call
-                    && self.can_store(peer)
-                    && self.can_call(peer, Direction::Incoming)
-        };
-        peers.clone().next().is_none()
-            || peers.clone().any(takes_copy)
-            || accepts_one_copy && peers.all(|peer| self.finds_dead(server, peer))
-    }
-
-    /// Whether `server` misses the heartbeats of `peer`, calls it, and gets no answer.
-    fn finds_dead(&self, server: ServerId, peer: ServerId) -> bool {
-        let answers_call = self.works(Part::Unit(peer)) && self.working_lines(peer) > 0;
-        let shows_life =
-            self.works(Part::Server(peer)) && (self.hears(server, peer) || answers_call);
-        // A server without a trunk stops dialling only if a peer has one.
-        let has_trunk = |it| self.has_trunk(it, Direction::Outgoing);
-        let dials = has_trunk(server) || !self.model.peers_of(server).any(has_trunk);
-        !shows_life && self.has_line(server) && dials
     }
 
     /// Follows an outbound fax that `server` has accepted.
@@ -557,11 +532,6 @@ impl NetworkState<'_, '_> {
     fn receive(&self, servers: &[ServerId], balancer: Option<usize>) -> f64 {
         let ServiceModel { scenario, assumptions, .. } = self.model;
         let answers = |server: &ServerId| self.takes_calls(*server);
-        if assumptions.one_dispatcher {
-            let mut all = self.model.servers();
-            let has_line = all.clone().any(|it| self.can_call(it, Direction::Incoming));
-            return (has_line && all.any(|it| self.can_store(it))).into();
-        }
         let spec = balancer.map(|index| &scenario.load_balancers()[index].1);
         let members: Vec<_> = servers.iter().map(|&it| self.reactions.acting_server(it)).collect();
         let is_in_rotation = |&position: &usize| {
@@ -588,6 +558,9 @@ impl NetworkState<'_, '_> {
             let (before, from) = rotation.split_at(rotation.partition_point(|&it| it < position));
             let tries = if spec.is_none_or(|it| it.overflow) { usize::MAX } else { 1 };
             let mut offered = from.iter().chain(before).take(tries).map(|&it| members[it]);
+            if assumptions.one_dispatcher {
+                return offered.chain(self.model.servers()).find(answers).map_or(0.0, stores);
+            }
             // A call that a load balancer sends to a dead server is lost.
             let taker = offered.find(|it| answers(it) || spec.is_some() && !self.is_up(*it));
             taker.map_or_else(fail_over, |it| if answers(&it) { stores(it) } else { 0.0 })
@@ -617,6 +590,9 @@ impl NetworkState<'_, '_> {
     /// Follows the fax of a call that `server` has answered to a disk.
     fn store_inbound(&self, server: ServerId) -> f64 {
         let ServiceModel { scenario, assumptions, .. } = self.model;
+        if assumptions.one_dispatcher {
+            return self.model.servers().any(|it| self.can_store(it)).into();
+        }
         if assumptions.has_queue {
             // Received faxes wait at the server while the queue is down, unless it has no space.
             return f64::from(
@@ -628,17 +604,7 @@ impl NetworkState<'_, '_> {
                 && scenario.facsimiles.iter().any(|remote| remote.ecm)
         };
         if assumptions.copies > 1 {
-            let (lan, peers) = (self.model.lans[server.index()], self.model.peers_of(server));
-            let mut ring = peers.clone().skip_while(|&peer| peer < server).chain(peers);
-            // An idle standby declines at once, unless its disk has failed.
-            let is_tried = |peer| {
-                self.is_up(peer)
-                    || self.works(Part::Server(peer)) && !self.works(Part::Storage(peer))
-            };
-            let mirror = ring.find(|&peer| is_tried(peer) && self.reaches(lan, peer));
-            // Without error correction, a caller hangs up before a second mirror has been tried.
-            let is_in_time = has_ecm() || mirror.is_none_or(|it| self.can_store(it));
-            return f64::from(self.accepts(server, Direction::Incoming) && is_in_time);
+            return self.store_with_copy(server, longest_hold(has_ecm()));
         }
         if self.can_store(server) {
             1.0

@@ -98,8 +98,14 @@ impl BrokenSite {
         if needs_help {
             generator.add_shortage(servers);
         } else {
+            // Second copies are made by calls if the LANs are apart.
+            if generator.site.text.contains("copies = 2") && generator.one_in(2) {
+                let part = generator.pick(&["link", "east", "west"]);
+                generator.fail(part);
+            }
             generator.add_any_faults();
         }
+        generator.add_lines_for_peer_calls();
         generator.site
     }
 
@@ -199,6 +205,9 @@ impl Generator {
             self.key("lines", &["2", "2", "3"]);
             self.key("own-lines", &["0", "0", "0", "0", "1", "2"]);
             self.key("call-cost", &["'0 s'", "'30 s'", "'60 s'"]);
+            if self.one_in(5) {
+                self.line("waiting-room = 0");
+            }
             if is_redundant && index >= 2 && index + 1 == servers.len() {
                 self.line("standby-for = 'a'");
                 self.key("switchover-time", &["'0 s'", "'0 s'", NEVER]);
@@ -249,8 +258,25 @@ impl Generator {
         let (lan, known) = (self.pick(&LANS), &servers[..self.pick(&[1, 2])]);
         self.line(&format!("[terminals.pc]\nlan = '{lan}'\nserver = {known:?}"));
         self.key("number", &["'a'", "'main'"]);
-        self.line("[documents.letter]\npages = ['itu1']\n[facsimiles.remote]\nlines = 50");
+        // Only the short document can be copied by a call while its sender waits.
+        self.key("[documents.letter]\npages", &["['itu1']", "['itu1']", "['itu4', 'itu4']"]);
+        self.line("[facsimiles.remote]\nlines = 50");
         self.key("ecm", &["true", "false"]);
+    }
+
+    /// Under `hardened`, servers call the peers that they miss on the LAN. The model takes busy lines
+    /// to be working lines, so such a site gets enough for these calls.
+    fn add_lines_for_peer_calls(&mut self) {
+        let text = &mut self.site.text;
+        let fails = |part: &&str| text.contains(&format!("part = \"{part}\""));
+        let has_peer_calls = ["west", "east", "link"].iter().any(fails)
+            || self.site.direction == Direction::Incoming && ["a", "b", "c", "d"].iter().any(fails);
+        if has_peer_calls && text.contains("rules = 'hardened") {
+            for (few, many) in [("lines = 2", "lines = 12"), ("lines = 3", "lines = 13")] {
+                *text = text.replace(&format!("\n{few}\n"), &format!("\n{many}\n"));
+            }
+            *text = text.replace("channels = 9", "channels = 50");
+        }
     }
 
     fn add_any_faults(&mut self) {

@@ -60,6 +60,11 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Redirects a fax's client to the peer with the most free space, if any has enough.
     fn refer_to_peer(&mut self, server: ServerId, job: JobId, peers: &[ServerId]) {
+        let client = &self.scenario.terminals[self.faxes.get(job).sender.index()];
+        if self.lans.model().failed_hop(self.sites[server.index()].lan, client.lan.id()).is_some() {
+            // The client cannot be told.
+            return;
+        }
         let octets = self.faxes.get(job).raw_size(&self.scenario.documents);
         let can_store_fax = |&peer: &ServerId| {
             self.has_space(peer, octets) && octets <= self.max_document_size(peer)

@@ -8,7 +8,7 @@ use crate::engine::{Distribution, RandomStream, RandomStreams, choose_weighted};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{JobOptions, Output};
 use crate::scenario::{
-    Arrivals, Endpoint, RateStage, Route, Scenario, Service, Traffic, TrafficMix,
+    Arrivals, DocumentSpec, Endpoint, RateStage, Route, Scenario, Service, Traffic, TrafficMix,
 };
 use crate::simulation::observer::Observer;
 use crate::simulation::{SimEvent, Simulation};
@@ -131,6 +131,31 @@ fn sample_mix<'a>(mix: &'a TrafficMix, stream: &mut RandomStream) -> (JobEndpoin
         }
     };
     (endpoints, sample_weighted(&mix.documents, stream))
+}
+
+/// Appends the page types of a document to `pages`. Returns whether they were drawn at random, which
+/// they are unless the document has each of its type's pages once.
+#[inline]
+pub(crate) fn sample_page_types(
+    spec: &DocumentSpec,
+    known_count: Option<u32>,
+    stream: &mut RandomStream,
+    pages: &mut impl Extend<u16>,
+) -> bool {
+    let page_type_count = spec.pages.len() as u32;
+    // A document has at least one page, and no more than a day of calls could carry.
+    let count = match (known_count, &spec.count) {
+        (Some(known_count), _) => known_count.clamp(1, 10_000) as usize,
+        (None, Some(distribution)) => {
+            distribution.sample(stream).round().clamp(1.0, 10_000.0) as usize
+        }
+        (None, None) => {
+            pages.extend(0..page_type_count as u16);
+            return false;
+        }
+    };
+    pages.extend((0..count).map(|_| stream.below(page_type_count) as u16));
+    true
 }
 
 impl<O: Observer> Simulation<'_, O> {
@@ -346,22 +371,10 @@ impl<O: Observer> Simulation<'_, O> {
         known_count: Option<u32>,
     ) {
         let spec = &self.scenario.documents[document_type];
-        let page_type_count = spec.pages.len() as u32;
         let mut stream = self.faxes.job_streams.document.at(u64::from(id.0), 0);
-        let job = self.faxes.get_mut(id);
-        // A document has at least one page, and no more than a day of calls could carry.
-        let count = match (known_count, &spec.count) {
-            (Some(known_count), _) => known_count.clamp(1, 10_000) as usize,
-            (None, Some(distribution)) => {
-                distribution.sample(&mut stream).round().clamp(1.0, 10_000.0) as usize
-            }
-            (None, None) => {
-                job.pages.extend(0..page_type_count as u16);
-                return;
-            }
-        };
-        job.pages.extend((0..count).map(|_| stream.below(page_type_count) as u16));
-        stream.fold_into(&mut self.digest);
+        if sample_page_types(spec, known_count, &mut stream, &mut self.faxes.get_mut(id).pages) {
+            stream.fold_into(&mut self.digest);
+        }
     }
 
     /// Handles a failed call from a facsimile: schedules a redial, or settles the job as refused if

@@ -35,12 +35,21 @@ impl NetworkState<'_, '_> {
             PeersTried::None => false,
             PeersTried::All => peers().any(|it| is_sent_by(it) && self.lendable_lines(it) > 0),
             PeersTried::Proxy => model.setup(server).proxy.is_some_and(is_sent_by),
-            // Only a stopped server rejects a forwarded fax. Any other lets it wait.
-            PeersTried::FirstUp => peers().find(|&it| self.is_up(it)).is_some_and(is_sent_by),
+            PeersTried::FirstUp => peers().find(|&it| self.keeps_fax(it)).is_some_and(is_sent_by),
             PeersTried::Cheapest { .. } => self.cheapest_peer(server).is_some_and(is_sent_by),
             PeersTried::ByOffer(negotiation) => return self.send_by_offer(server, &negotiation),
         };
         is_sent.into()
+    }
+
+    /// Whether `peer` keeps a forwarded fax. Unless it has stopped or has no place in its queue, it
+    /// lets one wait that it cannot send.
+    fn keeps_fax(&self, peer: ServerId) -> bool {
+        let reaches_queue = self.can_store(peer) && self.can_render(peer);
+        self.is_up(peer)
+            && (self.has_queue_places(peer)
+                || !reaches_queue
+                || self.can_call(peer, Direction::Outgoing))
     }
 
     /// Whether a fax that `server` hands to `peer` is rendered and dialled.
@@ -97,16 +106,29 @@ impl NetworkState<'_, '_> {
                 (false, _) => Reply::Refusal,
             }
         };
-        let queue_offers =
-            if shortage == Shortage::Line { negotiation.queue_offers } else { QueueOffers::None };
+        // Without a place in the queue, a fax that finds no line fails after one round.
+        let is_rejected = shortage != Shortage::Imaging && !self.has_queue_places(server);
+        let queue_offers = match (negotiation.queue_offers, is_rejected) {
+            _ if shortage != Shortage::Line => QueueOffers::None,
+            (QueueOffers::IfQueueIsFull, true) | (QueueOffers::IfShorter, false) => {
+                QueueOffers::LastResort
+            }
+            (QueueOffers::IfQueueIsFull | QueueOffers::IfShorter, _) => QueueOffers::None,
+            (offers, _) => offers,
+        };
         let mut round = self.round(server, negotiation, shortage, &reply_of);
         let mut last_resort = Vec::new();
         for peer in &mut round.peers {
             if !peer.makes_offer() {
                 last_resort.push(*peer);
-            } else if queue_offers != QueueOffers::Equal && self.lendable_lines(peer.id) == 0 {
+            } else if self.lendable_lines(peer.id) == 0 {
+                if !self.has_queue_places(peer.id) {
+                    peer.reply = Reply::Refusal;
+                }
                 last_resort.push(*peer);
-                peer.reply = Reply::Refusal;
+                if queue_offers != QueueOffers::Equal {
+                    peer.reply = Reply::Refusal;
+                }
             }
         }
         let mut outcome = round.outcome();
@@ -114,8 +136,12 @@ impl NetworkState<'_, '_> {
             // Without an offer of a line, the peers that were asked are a sample of the rest.
             outcome = outcome.or_else(Round { peers: last_resort, ..round }.outcome());
         }
-        outcome
-            .helped_within(rounds_within(negotiation.outbound_retry, self.model.outbound_lifetime))
+        let retry = negotiation.outbound_retry.filter(|_| !is_rejected);
+        outcome.helped_within(rounds_within(retry, self.model.outbound_lifetime))
+    }
+
+    fn has_queue_places(&self, server: ServerId) -> bool {
+        self.model.setup(server).waiting_room != Some(0)
     }
 }
 
