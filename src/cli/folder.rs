@@ -4,10 +4,10 @@
 //! existing folder is kept and only its files are replaced, because it may be a mount point or a
 //! shell's working directory. Files that faxsim did not write are never overwritten: each output
 //! folder has an origin file, `origin.json`, which records the command that wrote it and lists its
-//! files.
+//! files with their hashes.
 
 use std::fs::{self, File};
-use std::io::{self, ErrorKind};
+use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::path::{self, Path, PathBuf};
 
 use tempfile::TempDir;
@@ -83,12 +83,25 @@ impl<'c> StagedFolder<'c> {
 
     /// Moves the staged files to the destination.
     pub(super) fn publish(self) -> Result<(), Failure> {
+        self.record_hashes()?;
         let _deferral = interrupts::defer_exit();
         check_replaceable(&self.destination, self.force, self.command)?;
         if self.destination.exists() {
             return self.replace_files();
         }
         self.rename_into_place().map_err(|error| Failure::writing(&self.destination, error))
+    }
+
+    /// Adds the hash of each staged file to the staged origin file.
+    fn record_hashes(&self) -> Result<(), Failure> {
+        let folder = self.staged_path();
+        let Some(mut origin) = read_origin(&folder) else { return Ok(()) };
+        for name in &origin.files {
+            let hash = hash_of(&folder.join(name));
+            let hash = hash.map_err(|error| Failure::writing(&self.final_path(name), error))?;
+            origin.hashes.insert(name.clone(), hash);
+        }
+        self.write(origin::FILE, &|mut out| Ok(out.write_all(origin.to_json().as_bytes())?))
     }
 
     fn rename_into_place(&self) -> io::Result<()> {
@@ -144,6 +157,21 @@ fn read_origin(folder: &Path) -> Option<Origin> {
     Origin::from_json(&text)
 }
 
+/// Returns a short hash of the file at `path`. It ignores carriage returns, which Git may add.
+fn hash_of(path: &Path) -> io::Result<String> {
+    let (mut file, mut hasher) = (File::open(path)?, blake3::Hasher::new());
+    let mut buffer = vec![0; 1 << 16];
+    loop {
+        let length = file.read(&mut buffer)?;
+        if length == 0 {
+            return Ok(hasher.finalize().to_hex()[..16].to_owned());
+        }
+        for piece in buffer[..length].split(|&byte| byte == b'\r') {
+            hasher.update(piece);
+        }
+    }
+}
+
 /// Returns whether the directory entry `name` is a staging directory or `lost+found`, and so is not
 /// user data.
 pub(super) fn is_ignorable(name: &str) -> bool {
@@ -171,6 +199,17 @@ fn check_replaceable(destination: &Path, force: bool, command: &Command) -> Resu
     if let Some(other) = names.iter().find(|name| !is_ours(name)) {
         return refuse(&format!(
             "contains {other}, which faxsim did not write, so it will not be overwritten; choose another folder"
+        ));
+    }
+    let is_changed = |name: &&String| {
+        let recorded = origin.as_ref().and_then(|origin| origin.hashes.get(*name));
+        recorded.is_some_and(|recorded| {
+            hash_of(&destination.join(name)).is_ok_and(|it| it != *recorded)
+        })
+    };
+    if let Some(changed) = names.iter().find(is_changed) {
+        return refuse(&format!(
+            "contains {changed}, which has been changed since faxsim wrote it, so it will not be overwritten; move it, or choose another folder"
         ));
     }
     // An empty command marks an unfinished folder, which any command may replace.

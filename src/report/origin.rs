@@ -3,6 +3,8 @@
 //! it also identifies that run. The file contains no dates or directory paths, so the same command
 //! produces identical bytes anywhere.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::format::{program_name, shell_quote};
@@ -31,6 +33,9 @@ pub struct Origin {
     run: Option<RunIdentity>,
     /// The names of the other files in the folder.
     pub files: Vec<String>,
+    /// The start of the BLAKE3 hash of each of those files. Empty in folders of earlier releases.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) hashes: BTreeMap<String, String>,
 }
 
 /// A command invocation, with everything that determines its output byte for byte.
@@ -102,7 +107,14 @@ impl Origin {
                 digest: HexDigest { outcome, messages, timing, draws },
             }
         });
-        Self { program: PROGRAM.to_owned(), command, revision: Some(REVISION), run, files }
+        Self {
+            program: PROGRAM.to_owned(),
+            command,
+            revision: Some(REVISION),
+            run,
+            files,
+            hashes: BTreeMap::new(),
+        }
     }
 
     /// Serialises the contents of `origin.json`.

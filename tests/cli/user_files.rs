@@ -223,3 +223,21 @@ fn bless_overwrites_only_records() {
 fn has_extension(name: &str, extension: &str) -> bool {
     name.rsplit_once('.').is_some_and(|(_, actual)| actual == extension)
 }
+
+#[test]
+fn changed_file_in_a_report_is_kept() {
+    let dir = TestDir::new("length = '1 h'\nservers.fax.lines = 4\ntraffic = [{ rate = '30 /h' }]");
+    for command in
+        ["plan office.toml --replications 2 --report plan", "run office.toml --report run"]
+    {
+        let page = dir.path(&format!("{}/index.html", command.rsplit(' ').next().unwrap()));
+        dir.faxsim(command);
+        let written = fs::read_to_string(&page).unwrap();
+        fs::write(&page, written.replace('\n', "\r\n")).unwrap();
+        assert!(!dir.faxsim(command).stderr.contains("has been changed"));
+        fs::write(&page, written + "my notes").unwrap();
+        let stderr = dir.faxsim(&format!("{command} --force")).expect_error(2);
+        assert!(stderr.contains("index.html, which has been changed"), "{stderr}");
+        assert!(fs::read_to_string(&page).unwrap().ends_with("my notes"));
+    }
+}
