@@ -124,7 +124,7 @@ fn study_of_another_revision_is_readable_but_not_extended() {
         fs::read_to_string(folder.path().join("study/index.html")).expect("the report is readable");
     assert!(page.contains(", revision 1 of the model, clinic.toml"), "{page}");
     let refused = stderr_of(&faxsim(&study_args("4"), &folder).code(2));
-    assert!(refused.starts_with("error: study has runs of model revision 1, "), "{refused}");
+    assert!(refused.contains("\nerror: study has runs of model revision 1, "), "{refused}");
     assert!(refused.contains("choose another folder, or start over with --force"), "{refused}");
     faxsim(&study_args("3"), &folder).success();
     faxsim(&[&study_args("4")[..], &["--force"]].concat(), &folder).success();

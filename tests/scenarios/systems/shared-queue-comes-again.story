@@ -18,6 +18,7 @@
     39.007 s  server16 can take a document from queue (l).
     47.700 s  Page 1 of job 1 is confirmed in the call of server16.
     55.003 s  queue gives server16 job 1 to send (a).
+    55.004 s  server16 can take a document from queue (l).
     65.994 s  Page 2 of job 1 is confirmed in the call of server16.
     84.287 s  Page 3 of job 1 is confirmed in the call of server16.
    102.581 s  Page 4 of job 1 is confirmed in the call of server16.
