@@ -363,6 +363,9 @@ impl<'s, O: Observer> Simulation<'s, O> {
             simulation.enqueue_input(server.into(), Input::Restarted);
         }
         simulation.park_standbys();
+        if reachability::has_narrow_trunk(scenario) {
+            simulation.update_service_state();
+        }
         simulation.run_follow_ups();
         simulation
     }

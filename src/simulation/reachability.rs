@@ -143,7 +143,9 @@ impl<'s> ServiceModel<'s> {
         hung_lines: &[Part],
         reactions: &Reactions,
     ) -> Served {
-        let is_intact = down.is_empty() && reactions.out_of_rotation.is_empty();
+        let is_intact = down.is_empty()
+            && reactions.out_of_rotation.is_empty()
+            && !has_narrow_trunk(self.scenario);
         // Both sums add the same terms if all faxes get through, so the quotient is exactly 1.
         let mut sums = [(0.0, 0.0); 3];
         for demands in self.demands.chunk_by(|(a, _), (b, _)| a.0 == b.0) {
@@ -241,6 +243,14 @@ fn active_traffic(scenario: &Scenario) -> impl Iterator<Item = (&Traffic, f64)> 
     let active = scenario.traffic.iter().filter(|traffic| traffic.active);
     let with_faxes = active.map(move |it| (it, it.expected_arrivals_until(scenario.load, end)));
     with_faxes.filter(|&(_, faxes)| faxes > 0.0)
+}
+
+/// Returns whether some trunk can never carry some of the calls. Otherwise all traffic gets through
+/// while all parts work.
+pub(super) fn has_narrow_trunk(scenario: &Scenario) -> bool {
+    let widest_call = scenario.traffic.iter().map(|traffic| traffic.channels).max().unwrap_or(1);
+    let mut trunks = scenario.trunks.iter();
+    trunks.any(|it| it.channels < it.incoming_only.max(it.outgoing_only) + widest_call)
 }
 
 /// Returns whether each direction has traffic. This is much cheaper than building a model.

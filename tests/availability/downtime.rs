@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use faxsim::ids::JobId;
-use faxsim::scenario::Part;
+use faxsim::scenario::{self, Part};
 use faxsim::simulation::{Direction, Observer, TraceEvent};
 use faxsim::units::Time;
 
@@ -251,4 +251,27 @@ fn ideal_pool_renders_on_an_idle_standby() {
                 pages = [\"itu1\"]\n[[traffic]]\ninterval = \"10 min\"\n";
     let metrics = run(&format!("{site}{}", fault("main.imaging", 60, 120)));
     assert_eq!([metrics.get("downtime"), metrics.get("late")], [0.0; 2]);
+}
+
+#[test]
+fn trunk_that_can_carry_no_call_is_an_outage_without_any_fault() {
+    let site = "length = '2 h'\nservers.fax = {}\ntraffic = [{ rate = '9 /h' }]\n";
+    for (reserved, availability) in [(1, 1.0), (2, 0.0)] {
+        let metrics =
+            run(&format!("{site}trunks.sip = {{ channels = 2, incoming-only = {reserved} }}"));
+        assert_eq!(metrics.get("availability.weighted"), availability);
+        assert_eq!(metrics.get("delivered") > 0.0, reserved == 1);
+    }
+}
+
+#[test]
+fn fax_that_expires_as_the_run_ends_is_not_lost() {
+    for policy in scenario::rule_names() {
+        let text = format!(
+            "rules = '{policy}'\nlength = '10 min'\nservers.fax.lines = 1\n\
+             documents.long = {{ pages = ['itu1'], holding-time = '20 min' }}\n\
+             traffic = [{{ at = ['0 s', '5 min'], expires-after = '5 min' }}]"
+        );
+        assert!(policy.ends_with("custom") || run(&text).get("lost") == 0.0, "{policy}");
+    }
 }

@@ -2,12 +2,14 @@
 //! refused, abandoned or lost. A job is settled once it has an outcome, and in flight until then.
 //! Deliveries and result reports after the first count as duplicates.
 
+use std::collections::BTreeSet;
+
 use super::causes::initial_cause;
 use super::jobs::{Direction, Job, Outcome};
 use crate::engine::DigestLevel;
 use crate::ids::{JobId, ServerId};
 use crate::network::gauge::TimeWeighted;
-use crate::protocol::CallResult;
+use crate::protocol::{CallResult, Message};
 use crate::record::causes::{CauseTracker, LatencyBreakdown};
 use crate::record::events::{Annotation, AnnotationKind};
 use crate::simulation::Simulation;
@@ -267,8 +269,16 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn settle_lost_jobs(&mut self) {
         let is_permanently_down =
             |server: &ServerId| self.sites[server.index()].is_permanently_down;
+        // A fax that has failed is deleted before its result arrives.
+        let mut is_being_reported = BTreeSet::new();
+        for transfer in self.lans.sessions().iter() {
+            if let Message::Result { job, .. } = transfer.payload.message() {
+                is_being_reported.insert(job);
+            }
+        }
         let is_lost = |job: &&Job| {
             job.accepted
+                && !is_being_reported.contains(&job.id)
                 && job.handovers().is_empty()
                 && job.holders.iter().all(is_permanently_down)
         };
