@@ -503,3 +503,11 @@ fn published_example_of_a_random_run() {
         &fs::read(chart).expect("the command wrote a chart"),
     );
 }
+
+#[test]
+fn pool_dials_a_free_number_from_any_server_with_a_line() {
+    let mut replay = std::process::Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let output =
+        replay.args(["replay", "tests/fixtures/pool-shares-destination-queue.log"]).output();
+    assert!(output.as_ref().is_ok_and(|it| it.status.success()), "{output:?}");
+}

@@ -108,9 +108,14 @@ impl<O: Observer> Simulation<'_, O> {
     /// idle, those behind it get their turn.
     pub(crate) fn on_destination_free(&mut self, server: ServerId, to: FacsimileId) {
         self.dispatch_event(server, station::Event::DestinationAvailable(to));
-        if self.destination_awaiting_line(server).is_some() {
-            self.request_line_review(server);
+        if self.destination_awaiting_line(server).is_none() {
+            return;
         }
+        // The servers of a pool share the queue, so the next fax may be another one's.
+        let pool_size =
+            if self.assumptions.one_dispatcher { self.scenario.servers.len() } else { 0 };
+        let idle = (0..pool_size).map(ServerId::from).find(|&it| self.can_start_dial(it));
+        self.request_line_review(idle.unwrap_or(server));
     }
 
     /// Reviews the lines on which the first fax in the queue of the node of `server` could be
