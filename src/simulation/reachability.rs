@@ -520,10 +520,24 @@ impl NetworkState<'_, '_> {
     /// Follows an outbound fax that `server` has accepted.
     fn send(&self, server: ServerId) -> f64 {
         let Assumptions { one_dispatcher, has_queue, .. } = self.model.assumptions;
+        if !has_queue && self.dials_in_vain(server) {
+            return 0.0;
+        }
         if one_dispatcher || has_queue {
             return f64::from(*self.can_pool_send.get_or_init(|| self.can_any_server_send()));
         }
         self.send_from(server)
+    }
+
+    /// Whether `server` keeps its faxes, although the carrier rejects every call for lack of channels.
+    fn dials_in_vain(&self, server: ServerId) -> bool {
+        let scenario = self.model.scenario;
+        let working = || scenario.trunks_of(server).filter(|&trunk| self.works(Part::Trunk(trunk)));
+        !self.has_trunk(server, Direction::Outgoing)
+            && self.has_line(server)
+            && self.can_render(server)
+            && working().next().is_some()
+            && working().all(|it| scenario.trunks[it.index()].when_full != scenario::WhenFull::Wait)
     }
 
     /// Whether the ideal pool or the shared queue has a server for its outbound faxes.

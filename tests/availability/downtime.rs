@@ -265,6 +265,19 @@ fn trunk_that_can_carry_no_call_is_an_outage_without_any_fault() {
 }
 
 #[test]
+fn server_whose_calls_are_all_rejected_gets_no_help() {
+    for (when_full, availability) in [("wait", 1.0), ("busy", 0.0)] {
+        let metrics = run(&format!(
+            "rules = 'hardened'\nlength = '2 h'\nservers.fax.count = 2\nterminals.pc.server = 'fax1'\n\
+             trunks.a = {{ channels = 2, incoming-only = 2, servers = ['fax1'], when-full = '{when_full}' }}\n\
+             trunks.b = {{ channels = 2, servers = ['fax2'] }}\ntraffic = [{{ rate = '9 /h' }}]"
+        ));
+        assert_eq!(metrics.get("availability.weighted"), availability);
+        assert_eq!(metrics.get("delivered") > 0.0, when_full == "wait");
+    }
+}
+
+#[test]
 fn fax_that_expires_as_the_run_ends_is_not_lost() {
     for policy in scenario::rule_names() {
         let text = format!(
