@@ -137,7 +137,7 @@ fn study_of_another_revision_is_readable_but_not_extended() {
     faxsim(&study_args("4"), &folder).success();
     assert_eq!(revision_of(&folder), 9999);
     let refused = stderr_of(&faxsim(&study_args("5"), &folder).code(2));
-    assert!(refused.starts_with("error: study has runs of model revision 9999, "), "{refused}");
+    assert!(refused.contains("\nerror: study has runs of model revision 9999, "), "{refused}");
 }
 
 #[test]
