@@ -58,7 +58,7 @@ id! {
 }
 
 /// A component of the network that can fail.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Part {
     /// A server's fax board (the "FAX communication control", reference numeral 63 in the patent).
     #[doc(alias = "fax_board")]

@@ -2,10 +2,14 @@
 //! check is one target in one time window. A probe is a metric that each run measures, possibly
 //! limited to a time window.
 
+use super::cases::CaseRules;
 use crate::record::metrics::{self, canonical_name};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::calendar::DAY;
 use crate::scenario::{MetricClaim, Scenario};
+use crate::units::Span;
+
+const HOUR: Span = Span::from_secs(3_600);
 
 /// Maximum number of scheduled outages to evaluate. Later ones are ignored.
 const MAX_OUTAGES: usize = 32;
@@ -19,6 +23,8 @@ pub(crate) struct Targets {
     /// targets, they must also hold during the scenario's scheduled outages and outside the busy
     /// hour.
     pub(crate) are_default: bool,
+    /// Decides the windows in which they must hold during an outage.
+    pub(crate) rules: CaseRules,
 }
 
 /// The part of a run in which targets are evaluated.
@@ -101,10 +107,9 @@ impl Criteria {
             let metric = canonical_name(&claim.measure);
             // The same metric over all hours, if `metric` covers only the busy hour.
             let all_hours_metric = metrics::without_busy_hour(&metric);
-            for window in outages
-                .iter()
-                .flat_map(|&outage| outage_windows(scenario, all_hours_metric, outage))
-            {
+            for window in outages.iter().flat_map(|&outage| {
+                outage_windows(scenario, all_hours_metric, outage, targets.rules)
+            }) {
                 criteria.add_check(target, all_hours_metric, Some(window));
             }
             if has_whole_run {
@@ -150,6 +155,15 @@ impl Criteria {
         })
     }
 
+    /// Returns the probes that the checks need, without those that were added later.
+    pub(crate) fn checked_probes(&self) -> &[WindowedMetric] {
+        let used = self
+            .checks
+            .iter()
+            .flat_map(|it| [Some(it.value_probe), it.weight_probe, it.offered_probe]);
+        &self.probes[..used.flatten().max().map_or(0, |last| last + 1)]
+    }
+
     /// Returns the target that the check at index `check` tests.
     pub(crate) fn claim(&self, check: usize) -> &MetricClaim {
         &self.claims[self.checks[check].target]
@@ -177,16 +191,30 @@ impl Criteria {
 /// Returns the windows in which `metric` is evaluated for `outage`. A count, or a metric that is
 /// not about faxes, gets only the whole outage.
 ///
-/// A fraction or a duration also gets the busy hour within the outage. If the metric covers only
-/// incoming or only outgoing faxes, that direction's busy hour is included as well, because it may
-/// be a different hour. Of these windows, those without traffic for the metric are left out.
-fn outage_windows(scenario: &Scenario, metric: &str, outage: Window) -> Vec<Window> {
+/// A fraction or a duration also gets the first hour and the first day, so that a long run cannot
+/// dilute a slow takeover, and the busy hour within the outage and within that day. If the metric
+/// covers only incoming or only outgoing faxes, that direction's busy hour is included as well,
+/// because it may be a different hour. Windows without traffic for the metric are left out.
+fn outage_windows(
+    scenario: &Scenario,
+    metric: &str,
+    outage: Window,
+    rules: CaseRules,
+) -> Vec<Window> {
     if metrics::is_count(metric) || !metrics::is_about_jobs(metric) {
         return vec![outage];
     }
     let direction = metrics::direction(metric);
-    let busy_hours = [None, direction]
-        .map(|traffic_direction| scenario.busy_hour_within(outage, traffic_direction));
-    let candidates = std::iter::once(outage).chain(busy_hours.into_iter().flatten());
-    candidates.filter(|&window| scenario.has_traffic(window, direction)).collect()
+    let beginnings = [DAY, HOUR].into_iter().filter(|&it| it < outage.length());
+    let beginnings = beginnings.filter(|_| rules == CaseRules::Current);
+    let beginnings = beginnings.map(|length| Window { until: outage.from + length, ..outage });
+    let mut windows = Vec::new();
+    for period in std::iter::once(outage).chain(beginnings) {
+        windows.push(period);
+        windows.extend(
+            [None, direction].iter().filter_map(|&it| scenario.busy_hour_within(period, it)),
+        );
+    }
+    windows.retain(|&window| scenario.has_traffic(window, direction));
+    windows
 }

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use super::cases;
 use super::error::StudyError;
 use super::source::Source;
 use super::theory;
@@ -12,10 +13,9 @@ use crate::ordering::CollectByInsertion as _;
 use crate::record::Results;
 use crate::record::metrics::{MetricSpec, MetricValue, better, canonical_name};
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
-use crate::record::window::{Window, WindowedMetric};
+use crate::record::window::WindowedMetric;
 use crate::scenario::{
-    self, Axis, Combine, Constraint, Fault, FaultSchedule, Overrides, Part, Scenario,
-    ScenarioError, hint, unquote,
+    self, Axis, Combine, Constraint, Overrides, Part, Scenario, ScenarioError, hint, unquote,
 };
 use crate::simulation;
 use crate::units::{Span, Time};
@@ -36,12 +36,11 @@ pub struct Design {
     pub(crate) requested_count: usize,
     /// Indexed by variation, then by policy.
     scenarios: Vec<Vec<Scenario>>,
-    /// After [`Self::with_outages`], one entry for each variation: the index of the original
-    /// variation from which it was derived, and the server fault to inject. Empty before that call.
-    outages: Vec<(usize, Fault)>,
-    /// First, the plan's metrics that are measured only in a time window. Second, the window of the
-    /// outage being studied, if any.
-    windows: (Vec<WindowedMetric>, Option<Window>),
+    /// After [`Self::with_cases`], one entry for each variation: the index of the original variation
+    /// from which it was derived, and its outage. Empty before that call.
+    cases: Vec<(usize, Option<cases::Outage>)>,
+    /// The plan's metrics that are measured only in a time window.
+    window_probes: Vec<WindowedMetric>,
 }
 
 /// A variation in which one server fails.
@@ -107,8 +106,8 @@ impl Design {
             metric_names,
             requested_count,
             scenarios,
-            outages: Vec::new(),
-            windows: Default::default(),
+            cases: Vec::new(),
+            window_probes: Vec::new(),
         })
     }
 
@@ -129,9 +128,9 @@ impl Design {
     }
 
     /// Adds a metric to the plan for each probe (a metric with an optional time window) that has a
-    /// window. Each probe must name a metric that the runs produce. If `outage` is given,
-    /// time-weighted means cover only that window.
-    pub(crate) fn measure_in_windows(&mut self, probes: &[WindowedMetric], outage: Option<Window>) {
+    /// window. Each probe must name a metric that the runs produce. In a variation with an
+    /// outage, time-weighted means then cover only the outage.
+    pub(crate) fn measure_in_windows(&mut self, probes: &[WindowedMetric]) {
         let probes: Vec<_> =
             probes.iter().filter(|probe| probe.window.is_some()).cloned().collect();
         for probe in &probes {
@@ -145,42 +144,44 @@ impl Design {
                 exact: None,
             });
         }
-        self.windows = (probes, outage);
+        self.window_probes = probes;
     }
 
     /// Replaces each variation with one variation for each of its servers, in which that server
     /// fails at time `at`. The outage lasts for `duration`, or until the end of the run if that is
     /// `None`. Also returns the base variation and failing server of each new variation.
     #[must_use]
-    pub fn with_outages(mut self, at: Time, duration: Option<Span>) -> (Self, Vec<Outage>) {
-        let mut outages = Vec::new();
-        let mut variations = Vec::new();
-        for (base, variation) in self.plan.variations.iter().enumerate() {
-            for (index, server) in self.scenarios[base][0].servers.iter().enumerate() {
-                let server = server.name.clone();
-                let duration_text =
-                    duration.map_or_else(String::new, |duration| format!(" for {duration}"));
-                let after = at.since(Time::ZERO);
-                let name =
-                    format!("{}, {server} stops after {after}{duration_text}", variation.name);
-                variations.push(Variation { name, set: variation.set.clone() });
-                let fault = Fault {
-                    name: format!("{server} stops"),
-                    part: Part::Server(index.into()),
-                    active: true,
-                    when: FaultSchedule::At { instants: vec![at], repair_after: duration },
-                    lines: 1,
-                    hangs: false,
-                    slows_to: None,
-                };
-                self.outages.push((base, fault));
-                outages.push(Outage { of: base, server });
+    pub fn with_outages(self, at: Time, duration: Option<Span>) -> (Self, Vec<Outage>) {
+        let (mut cases, mut outages) = (Vec::new(), Vec::new());
+        for (base, by_policy) in self.scenarios.iter().enumerate() {
+            for (index, server) in by_policy[0].servers.iter().enumerate() {
+                let parts = vec![Part::Server(index.into())];
+                cases.push((base, Some(cases::Outage::new(&by_policy[0], parts, at, duration))));
+                outages.push(Outage { of: base, server: server.name.clone() });
             }
         }
-        self.plan.variations = variations;
-        // The analytic formulas do not model outages.
-        self.plan.metrics.iter_mut().for_each(|metric| metric.exact = None);
-        (self, outages)
+        (self.with_cases(cases), outages)
+    }
+
+    /// Replaces the variations with `cases`, each of which is the index of a variation and an outage
+    /// to add to it.
+    pub(crate) fn with_cases(mut self, cases: Vec<(usize, Option<cases::Outage>)>) -> Self {
+        let variation = |(base, outage): &(usize, Option<cases::Outage>)| {
+            let mut variation = self.plan.variations[*base].clone();
+            if let Some(cases::Outage { names, at, duration, .. }) = outage {
+                let (names, after) = (names.join(" and "), at.since(Time::ZERO));
+                let duration = duration.map(|it| format!(" for {it}")).unwrap_or_default();
+                variation.name =
+                    format!("{}, {names} stops after {after}{duration}", variation.name);
+            }
+            variation
+        };
+        self.plan.variations = cases.iter().map(variation).collect();
+        if cases.iter().any(|(_, outage)| outage.is_some()) {
+            // The analytic formulas do not model outages.
+            self.plan.metrics.iter_mut().for_each(|metric| metric.exact = None);
+        }
+        Self { cases, ..self }
     }
 
     /// Estimates the warm-up period of a variation from pilot runs. Returns `None` if
@@ -193,9 +194,9 @@ impl Design {
         warm_up(self.scenarios_of(variation), should_continue)
     }
 
-    /// Returns a variation's scenarios, one for each policy, without the injected server fault.
+    /// Returns a variation's scenarios, one for each policy, without its outage.
     fn scenarios_of(&self, variation: usize) -> &[Scenario] {
-        let base = self.outages.get(variation).map_or(variation, |(base, _)| *base);
+        let base = self.cases.get(variation).map_or(variation, |(base, _)| *base);
         &self.scenarios[base]
     }
 
@@ -223,13 +224,15 @@ impl Design {
         should_continue: &mut dyn FnMut() -> bool,
     ) -> Option<ReplicationValues> {
         let seed = u64::from(unit.replication);
-        let outage = self.outages.get(unit.variation as usize);
+        let outage = self.cases.get(unit.variation as usize).and_then(|(_, it)| it.as_ref());
         let scenarios = self.scenarios_of(unit.variation as usize).iter().map(|scenario| {
             let mut scenario = Scenario { seed, ..scenario.clone() };
-            scenario.faults.extend(outage.map(|(_, fault)| fault.clone()));
+            if let Some(outage) = outage {
+                outage.add_to(&mut scenario);
+            }
             scenario
         });
-        let (window_probes, outage_window) = &self.windows;
+        let window_probes = &self.window_probes;
         if !window_probes.is_empty() {
             let probe_named = |name: &String| {
                 // The name of a windowed metric contains `@`.
@@ -241,7 +244,8 @@ impl Design {
             };
             let probes: Vec<_> = metrics.iter().map(probe_named).collect();
             let measure = |scenario| {
-                simulation::measure_probes(&scenario, &probes, *outage_window, &mut (), &mut |_| {
+                let window = outage.and_then(|it| it.window(&scenario));
+                simulation::measure_probes(&scenario, &probes, window, &mut (), &mut |_| {
                     should_continue()
                 })
             };

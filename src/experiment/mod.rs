@@ -5,6 +5,7 @@
 
 pub mod busy_hour;
 pub(crate) mod capacity;
+pub(crate) mod cases;
 pub(crate) mod criteria;
 pub mod design;
 pub(crate) mod erlang_sizing;

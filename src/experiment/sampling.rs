@@ -5,9 +5,11 @@
 use super::criteria::{Criteria, TargetCheck};
 use super::excerpts::CorrectedEstimate;
 use super::sizing::Search;
+use crate::record::capacity::{FailedParts, ServiceTarget, TargetResult};
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::MetricClaim;
+use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
 use crate::statistics::moments::Moments;
 
 /// A target on a fraction allows some calls or faxes to fail. It counts as met only if the runs
@@ -322,7 +324,7 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
     /// Returns the worst verdict over all checks and cases.
     pub(crate) fn verdict(&self) -> TargetVerdict {
         let verdicts = self.verdicts.iter().flatten().copied();
-        verdicts.min_by_key(|verdict| rank(*verdict)).unwrap_or(TargetVerdict::Undecided)
+        verdicts.min_by_key(|verdict| verdict.rank()).unwrap_or(TargetVerdict::Undecided)
     }
 
     pub(crate) fn verdict_of(&self, case: usize, check: usize) -> TargetVerdict {
@@ -358,6 +360,52 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
         self.worst(&mut { pairs })
     }
 
+    /// Returns the result of each target in its worst case and window. `failed_parts` names the
+    /// parts that are down in a case.
+    pub(crate) fn target_results(
+        &self,
+        search: &Search,
+        failed_parts: &dyn Fn(usize) -> Option<FailedParts>,
+    ) -> Vec<TargetResult> {
+        let mut results = Vec::new();
+        for (index, claim) in self.criteria.claims.iter().enumerate() {
+            let mut result = TargetResult {
+                target: ServiceTarget {
+                    metric: claim.measure.clone(),
+                    unit: claim.unit,
+                    is_upper_bound: claim.is_upper_bound(),
+                    limit: claim.limit,
+                    text: format!("{} {}", claim.comparison, claim.limit_text),
+                },
+                applies: false,
+                mean: None,
+                verdict: TargetVerdict::Undecided,
+                margin: None,
+                metric: claim.measure.clone(),
+                window: None,
+                failed_part: None,
+            };
+            if let Some((case, check)) = self.worst_for_target(index) {
+                let probe = self.criteria.probe_of(check);
+                result = TargetResult {
+                    applies: true,
+                    mean: interval::mean_from_moments(
+                        &self.moments(case, check),
+                        DEFAULT_CONFIDENCE,
+                    ),
+                    verdict: self.verdict_of(case, check),
+                    margin: self.margin(case, check, search),
+                    metric: probe.metric.clone(),
+                    window: probe.window,
+                    failed_part: failed_parts(case),
+                    ..result
+                };
+            }
+            results.push(result);
+        }
+        results
+    }
+
     /// Returns the case with the worst result for any target.
     pub(crate) fn worst_case(&self) -> usize {
         let mut pairs =
@@ -377,7 +425,7 @@ impl<'c, R: AsRef<[Option<f64>]>> SequentialTest<'c, R> {
             let is_success_fraction =
                 self.criteria.checks[check].weight_probe.is_some() && !target.is_upper_bound();
             let allowed = if is_success_fraction { 1.0 - target.limit } else { target.limit };
-            ((case, check), rank(self.verdicts[case][check]), slack / allowed.max(1e-6))
+            ((case, check), self.verdicts[case][check].rank(), slack / allowed.max(1e-6))
         });
         // Compare by the rank of the verdict, then by the relative slack.
         let worst = scored.min_by(|a, b| a.1.cmp(&b.1).then(a.2.total_cmp(&b.2)));
@@ -430,15 +478,6 @@ impl WeightedSample {
 fn is_on_passing_side(target: &MetricClaim, excess: &Moments) -> bool {
     let mean = excess.mean().unwrap_or(0.0);
     if target.is_upper_bound() { mean <= 0.0 } else { mean >= 0.0 }
-}
-
-/// Orders verdicts from worst to best.
-const fn rank(verdict: TargetVerdict) -> u8 {
-    match verdict {
-        TargetVerdict::No => 0,
-        TargetVerdict::Undecided => 1,
-        TargetVerdict::Yes => 2,
-    }
 }
 
 #[cfg(test)]

@@ -69,6 +69,8 @@ pub(crate) struct OutageSpec {
     pub(crate) duration: Option<Span>,
     /// The portion of the outage that lies within the measured part of the run.
     pub(crate) window: Window,
+    /// Whether the targets must hold over the whole run too, and not only during the outage.
+    pub(crate) includes_whole_run: bool,
 }
 
 /// The part that fails in an outage.
@@ -277,6 +279,17 @@ pub(crate) struct Remedy {
     pub(crate) current_and_required: Option<(u32, RequiredCapacity)>,
     /// The bottleneck that remains in those runs.
     pub(crate) next_bottleneck: Option<Bottleneck>,
+    /// If lines and channels are both short, the numbers that are enough together.
+    pub(crate) together: Option<JointCapacity>,
+}
+
+/// Lines and channels that meet the targets together.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct JointCapacity {
+    /// The lines of each working server.
+    pub(crate) lines: u32,
+    /// The channels of each working trunk.
+    pub(crate) channels: u32,
 }
 
 /// A bound that a metric must satisfy.
@@ -308,6 +321,20 @@ pub(crate) struct TargetResult {
     /// The time window in which the metric was measured, or `None` for the whole run.
     pub(crate) window: Option<Window>,
     pub(crate) failed_part: Option<FailedParts>,
+}
+
+/// Replaces each of `results` with its counterpart in `others` if that is worse.
+pub(crate) fn keep_worse_results(results: &mut [TargetResult], others: Vec<TargetResult>) {
+    let rank = |it: &TargetResult| {
+        let excess = it.mean.map_or(0.0, |mean| mean.value - it.target.limit);
+        let slack = if it.target.is_upper_bound { -excess } else { excess };
+        (!it.applies, it.verdict.rank(), slack)
+    };
+    for (result, other) in results.iter_mut().zip(others) {
+        if rank(&other) < rank(result) {
+            *result = other;
+        }
+    }
 }
 
 /// The outcome of the search for the smallest sufficient capacity.
@@ -482,7 +509,7 @@ impl Counter {
 
 /// A value for each [`Counter`]. The array's length relies on `CallSeconds` being the last variant.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) struct Counters([f64; Counter::CallSeconds as usize + 1]);
+pub(crate) struct Counters(pub(crate) [f64; Counter::CallSeconds as usize + 1]);
 
 impl Counters {
     pub(crate) const fn get(&self, counter: Counter) -> f64 {

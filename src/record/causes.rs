@@ -6,6 +6,8 @@
 
 use std::ops::AddAssign;
 
+use serde::{Deserialize, Serialize};
+
 use crate::ids::Part;
 use crate::ordering::StableSort as _;
 use crate::units::{Span, Time};
@@ -19,7 +21,7 @@ macro_rules! causes {
         /// The activity or wait to which a fax's time is attributed. Time lost because a part has
         /// failed counts as [`Cause::Down`], whatever the fax appears to wait for. A fax that lacks
         /// both a line and a channel counts as waiting for a line.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
         #[non_exhaustive]
         pub enum Cause {
             $($(#[doc = $doc])* $cause,)*

@@ -8,6 +8,8 @@
 //! it. `FailingPart` identifies one component of the network that can fail, such as a particular
 //! disk or LAN.
 
+use serde::{Deserialize, Serialize};
+
 use super::causes::Cause;
 use crate::ids::{FacsimileId, JobId, Part as FailingPart, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Session, V34Rate};
@@ -15,7 +17,7 @@ use crate::protocol::{CallEnd, Medium, Message, Node, Part, Parts, Timer};
 use crate::units::{Span, Time};
 
 /// The direction of a fax.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Direction {
     /// From a terminal to a facsimile.
     Outgoing,
@@ -443,7 +445,7 @@ pub(crate) struct UnansweredCall {
 }
 
 /// The reason why a call does not get through, or a fax is not delivered in time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Obstacle {
     /// All working lines are busy. Names the server if only one is involved.
     Lines(Option<ServerId>),

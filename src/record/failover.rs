@@ -1,7 +1,7 @@
 //! The findings of a contingency analysis (`faxsim failover`): the impact of each failure, and of
 //! the remedies for the worst ones.
 
-use super::capacity::TargetResult;
+use super::capacity::{TargetResult, keep_worse_results};
 use super::events::Direction;
 use super::sizing::TargetVerdict;
 use super::window::Window;
@@ -32,6 +32,8 @@ pub(crate) struct FailoverFindings {
     pub(crate) policies: Vec<PolicyFindings>,
     /// Reasons to doubt the scenario.
     pub(crate) caveats: Vec<String>,
+    /// The rule by which servers retry while a trunk is down, if faxes fail because of it.
+    pub(crate) dead_trunk_note: Option<String>,
     /// An average year under the first policy, if the scenario has random failures.
     pub(crate) year: Option<super::year::Year>,
 }
@@ -181,6 +183,17 @@ impl Impact {
         self.service_stop > 0.0 || self.cut_off > 0.0 || self.faxes.all().iter().any(is_above_zero)
     }
 
+    /// Returns whether `other` has the same verdict and outage of service, and all counts within half
+    /// a fax or 1 %.
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
+        let is_close = |a: f64, b: f64| (a - b).abs() < f64::max(0.5, 0.01 * b.abs());
+        let mut counts = self.faxes.all().into_iter().zip(other.faxes.all());
+        self.verdict() == other.verdict()
+            && is_close(self.service_stop, other.service_stop)
+            && is_close(100.0 * self.cut_off, 100.0 * other.cut_off)
+            && counts.all(|(a, b)| is_close(a.value, b.value))
+    }
+
     /// Returns the worst verdict, or `None` if no target concerns the traffic during the outage.
     pub(crate) fn verdict(&self) -> Option<TargetVerdict> {
         worst_verdict(&mut self.targets.iter().filter(|it| it.applies).map(|it| it.verdict))
@@ -192,16 +205,7 @@ impl Impact {
         if is_missed(&other) && !is_missed(self) {
             self.missed_only_at = other.missed_only_at.or(Some(other.outage.from));
         }
-        let rank = |it: &TargetResult| {
-            let excess = it.mean.map_or(0.0, |mean| mean.value - it.target.limit);
-            let slack = if it.target.is_upper_bound { -excess } else { excess };
-            (!it.applies, severity_rank(it.verdict), slack)
-        };
-        for (result, other) in self.targets.iter_mut().zip(other.targets) {
-            if rank(&other) < rank(result) {
-                *result = other;
-            }
-        }
+        keep_worse_results(&mut self.targets, other.targets);
     }
 
     /// Orders impacts from the mildest to the worst.
@@ -220,14 +224,5 @@ pub(crate) fn is_above_zero(mean: &MeanEstimate) -> bool {
 }
 
 fn worst_verdict(verdicts: &mut dyn Iterator<Item = TargetVerdict>) -> Option<TargetVerdict> {
-    verdicts.min_by_key(|verdict| severity_rank(*verdict))
-}
-
-/// Returns 0 for the worst verdict.
-const fn severity_rank(verdict: TargetVerdict) -> u8 {
-    match verdict {
-        TargetVerdict::No => 0,
-        TargetVerdict::Undecided => 1,
-        TargetVerdict::Yes => 2,
-    }
+    verdicts.min_by_key(|verdict| verdict.rank())
 }

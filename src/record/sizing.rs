@@ -79,6 +79,17 @@ pub enum TargetVerdict {
     Undecided,
 }
 
+impl TargetVerdict {
+    /// Orders verdicts from worst to best.
+    pub(crate) const fn rank(self) -> u8 {
+        match self {
+            Self::No => 0,
+            Self::Undecided => 1,
+            Self::Yes => 2,
+        }
+    }
+}
+
 /// The numbers of lines that formulas and rules of thumb recommend for the traffic offered after
 /// the warm-up.
 #[derive(Clone, Debug, PartialEq)]

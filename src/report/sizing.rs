@@ -53,7 +53,9 @@ fn describe_minimum(sizing: &Sizing) -> String {
     } = sizing;
     let confidence = format!("{} % confidence", DEFAULT_CONFIDENCE * 100.0);
     let Some(value) = min_sufficient else {
-        return format!("{bold}No value of {path} was shown to meet{bold:#} {target}.\n");
+        return format!(
+            "{bold}No value of {path} was shown to meet{bold:#} {target}.\nThis assumes that more is never worse, except where lines compete for channels.\n"
+        );
     };
     let describe_inconclusive = |lower_values: &str, value: &str| {
         let verb = if undecided.len() == 1 { "is" } else { "are" };
@@ -112,7 +114,7 @@ fn describe_outage(ServerOutage { clock, after, lasts: duration }: &ServerOutage
     );
     format!(
         "Each server in turn fails at {clock} ({time_into_run} into the run) and stays down {duration}.\n\
-         Targets must hold over the whole run, over the outage and in its busy hour.\n"
+         Targets must hold over the whole run and during the outage.\n"
     )
 }
 

@@ -26,6 +26,10 @@ const MIN_SHARE: f64 = 0.1;
 const BURST_SHARE: f64 = 0.6;
 /// The fewest faxes that make a burst.
 const MIN_BURST: f64 = 10.0;
+/// A long outage moves if it then meets more faxes by this factor.
+const MIN_GAIN: f64 = 1.05;
+/// Volumes within this factor of each other are equal, apart from rounding.
+const TIE: f64 = 1.0 - 1e-9;
 /// The most outages that are added to the first.
 const MAX_OTHER_PEAKS: usize = 3;
 
@@ -91,6 +95,28 @@ impl Stream {
         Peak { from: first.map_or(from, |it| it.0), is_burst: false }
     }
 
+    /// Returns the start of the outage of `duration` that meets the most faxes, or `usual` if that is
+    /// about as bad. Of neighbouring ones that tie, the last keeps its faxes waiting the longest.
+    fn worst_start(
+        &self,
+        scenario: &Scenario,
+        usual: Time,
+        duration: Span,
+        steps: &[Time],
+    ) -> Time {
+        let volume = |from: Time| {
+            let outage = scenario.outage_window(from, Some(duration));
+            outage.map_or(0.0, |outage| self.volume(scenario, outage))
+        };
+        let end = scenario.measured_window().until;
+        let starts = steps.iter().filter(|&&from| from + duration <= end);
+        let volumes: Vec<_> = starts.map(|&from| (from, volume(from))).collect();
+        let most = volumes.iter().map(|it| it.1).fold(0.0, f64::max);
+        let is_worst = |it: &&(Time, f64)| it.1 >= TIE * most;
+        let tied = volumes.iter().skip_while(|it| !is_worst(it)).take_while(is_worst);
+        tied.last().filter(|_| most > MIN_GAIN * volume(usual)).map_or(usual, |it| it.0)
+    }
+
     /// Returns the volume of the busiest hour in `outage`, or of the whole outage if it is shorter.
     fn load(&self, scenario: &Scenario, outage: Window, steps: &[Time]) -> f64 {
         let starts = steps.iter().copied().filter(|&it| outage.contains(it)).chain([outage.from]);
@@ -115,9 +141,23 @@ impl Scenario {
         (0..self.traffic.len()).filter(|&source| self.traffic[source].active)
     }
 
+    fn has_constant_traffic(&self) -> bool {
+        self.active_sources().all(|source| self.traffic[source].is_stationary())
+    }
+
     /// Returns where the traffic of the hour after `from` begins.
     pub(crate) fn peak_in_hour(&self, from: Time) -> Peak {
         Stream::of(self.active_sources(), None).peak_in_hour(self, from)
+    }
+
+    /// Returns the start of the outage of `duration` that meets the most faxes, or `usual` if that is
+    /// about as bad.
+    pub(crate) fn worst_start(&self, usual: Time, duration: Span) -> Time {
+        if self.has_constant_traffic() {
+            return usual;
+        }
+        let all = Stream::of(self.active_sources(), None);
+        all.worst_start(self, usual, duration, &step_times(self))
     }
 
     /// Divides the faxes of `sources` in `direction` by the servers that they go to first. Servers
@@ -189,13 +229,15 @@ impl Scenario {
     }
 
     /// Returns further outages, in order of time, for the peaks that `first` does not test.
-    /// `outage_at` places an outage at a peak.
+    /// `outage_at` places an outage at a peak. One of `long_duration` moves from there to the worst
+    /// time for the peak's traffic.
     pub(crate) fn outages_at_other_peaks(
         &self,
         first: Window,
+        long_duration: Option<Span>,
         outage_at: &dyn Fn(Peak) -> Option<Window>,
     ) -> Vec<Window> {
-        if self.active_sources().all(|source| self.traffic[source].is_stationary()) {
+        if self.has_constant_traffic() {
             return Vec::new();
         }
         let (steps, mut outages) = (step_times(self), vec![first]);
@@ -203,7 +245,19 @@ impl Scenario {
             let Some(ideal) = outage_at(peak).filter(|_| outages.len() <= MAX_OTHER_PEAKS) else {
                 continue;
             };
+            let long_duration = long_duration.filter(|_| !peak.is_burst);
+            let ideal = long_duration.map_or(ideal, |duration| {
+                let from = stream.worst_start(self, ideal.from, duration, &steps);
+                if from == ideal.from { ideal } else { Window { from, until: from + duration } }
+            });
             let tests_peak = |outage: &Window| {
+                let volume = |outage: Window| {
+                    let measured = outage.intersection(self.measured_window());
+                    measured.map_or(0.0, |it| stream.volume(self, it))
+                };
+                if long_duration.is_some() && volume(*outage) < MIN_COVERAGE * volume(ideal) {
+                    return false;
+                }
                 if peak.is_burst {
                     // The faxes of a burst meet only the part of the outage that follows it.
                     let needed = MIN_COVERAGE * ideal.length().min(HOUR).as_secs_f64();

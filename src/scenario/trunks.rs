@@ -14,6 +14,7 @@ use super::root::Scenario;
 use super::section::section;
 use super::traffic::RateStage;
 use super::tree::{Node, Table, Value};
+use crate::ids::Part;
 use crate::ids::{ServerId, TrunkId};
 use crate::ordering::StableSort as _;
 use crate::protocol::CallEnd;
@@ -83,6 +84,25 @@ impl WhenFull {
             Self::Busy => CallEnd::Busy,
             Self::Wait | Self::NoAnswer => CallEnd::NoAnswer,
         }
+    }
+}
+
+impl super::Scenario {
+    /// Returns a sentence on the retries during the outage of the first trunk among `failed`.
+    pub(crate) fn dead_trunk_note(&self, mut failed: impl Iterator<Item = Part>) -> Option<String> {
+        let trunk = failed.find_map(|part| match part {
+            Part::Trunk(trunk) => self.trunks.get(trunk.index()),
+            _ => None,
+        })?;
+        let (used, other) = match trunk.when_full.rejection() {
+            CallEnd::Busy => ("busy", "no-answer"),
+            _ => ("no-answer", "busy"),
+        };
+        Some(format!(
+            "While trunk {} is down, every dial counts as an attempt, and is repeated after \
+             `redial-after-{used}`. With `when-full = \"{other}\"`, `redial-after-{other}` applies.",
+            trunk.name
+        ))
     }
 }
 

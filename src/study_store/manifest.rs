@@ -14,6 +14,7 @@ use super::StoreError;
 use super::fingerprint::{fingerprint, fingerprint_with_text};
 use super::journal::read_headers;
 use crate::experiment::Source;
+use crate::experiment::cases::CaseRules;
 use crate::experiment::design::Design;
 use crate::record::metrics;
 use crate::record::revision::REVISION;
@@ -139,6 +140,12 @@ impl StudyManifest {
     /// Marks the study as a failure analysis.
     pub(crate) fn for_failover(self, entry: FailoverEntry) -> Self {
         Self { failover: Some(entry), ..self }
+    }
+
+    /// Returns the rules by which the study's cases were chosen. A study that states no revision may
+    /// take further runs, so it gets the current ones.
+    pub(crate) const fn case_rules(&self) -> CaseRules {
+        if matches!(self.revision, Some(..=4)) { CaseRules::Revision4 } else { CaseRules::Current }
     }
 
     /// Returns the path of the study's copy of its scenario.

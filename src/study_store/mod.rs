@@ -4,6 +4,7 @@
 //! - `manifest` identifies the study, using the `fingerprint` (hash) of its scenario.
 //! - `journal` appends finished runs to one file per `shard` (one process's part of the work).
 //! - `revisions` checks that all runs come from one revision of the simulation model.
+//! - `run_log` has the runs of a search that cannot list them in advance.
 //! - `results` writes the tables and the report.
 //! - `ownership` decides which files may be overwritten or removed.
 
@@ -14,6 +15,7 @@ pub(crate) mod manifest;
 pub(crate) mod ownership;
 pub(crate) mod results;
 pub(crate) mod revisions;
+pub(crate) mod run_log;
 pub(crate) mod shard;
 
 pub(crate) use error::StoreError;

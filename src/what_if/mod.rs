@@ -17,11 +17,11 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use crate::experiment::capacity::incremental::{IncrementalPlanner, RunCache};
-use crate::experiment::capacity::situations::untested_peak_warning;
-use crate::record::capacity::{CapacityPlan, SizedTrunk};
+use crate::experiment::cases::{CaseRules, times};
+use crate::record::capacity::{CapacityPlan, OutageSpec, SizedTrunk};
 use crate::report::page::what_if::{SliderResult, WhatIfView, render_controls, render_outputs};
 use crate::report::{format, tables};
-use crate::scenario::{LoadedScenario, ScenarioError};
+use crate::scenario::{LoadedScenario, Scenario, ScenarioError};
 use crate::simulation;
 use site::Site;
 pub(crate) use site::{PageInput, self_contained_text};
@@ -197,6 +197,17 @@ impl WhatIfSession {
             + &tables::render_caveats(&loaded.scenario.caveats());
         json!({ "printed": strip_ansi_styles(&text) })
     }
+}
+
+/// Returns a warning if the site has peaks that `outage` does not test.
+fn untested_peak_warning(outage: &OutageSpec, scenario: &Scenario) -> Option<String> {
+    let starts = times::for_sizing(scenario, None, outage.duration, CaseRules::Current).ok()?;
+    let other = starts.iter().find(|&&start| start != outage.at).filter(|_| starts.len() > 1)?;
+    Some(format!(
+        "This outage misses the traffic around {}, so a failure then may need more. Choose that \
+         outage too, or let `faxsim plan --also \"server down\"` try each peak.",
+        scenario.start.after(*other)
+    ))
 }
 
 /// Removes ANSI style sequences from `text`.

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::experiment::Source;
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::capacity::situations::default_failure_time;
 use crate::experiment::capacity::{CapacityRequest, default_max_runs, default_targets};
+use crate::experiment::cases::{CaseRules, Outage, times};
 use crate::experiment::criteria::Targets;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::report::format;
@@ -17,7 +17,7 @@ use crate::scenario::{
     Traffic, parse, unquote,
 };
 use crate::systems;
-use crate::units::Time;
+use crate::units::Span;
 
 /// The approximate number of capacities that are plotted on each curve of results against capacity.
 const CURVE_POINTS: usize = 12;
@@ -27,7 +27,7 @@ const LOAD_PERCENTS: [u32; 19] =
 /// Maximum number of servers and trunks in the outage list. A longer list would be unusable.
 const MAX_OUTAGE_CHOICES: usize = 60;
 /// The duration of an outage that is selected on the page.
-const OUTAGE_HOURS: u64 = 4;
+const OUTAGE_DURATION: Span = Span::from_secs(4 * 3_600);
 
 /// The scenario embedded in a what-if page, with the options given on the command line.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
@@ -65,8 +65,8 @@ pub(crate) fn self_contained_text(loaded: &LoadedScenario) -> (String, usize) {
 enum ScenarioChange {
     /// Applies these `--set` options.
     Set(Vec<String>),
-    /// Adds an outage of the named server or trunk.
-    Outage(String),
+    /// Adds this outage of a server or trunk.
+    Outage(Outage),
 }
 
 /// A scenario with its controls.
@@ -220,14 +220,25 @@ impl Site {
         );
     }
 
+    /// Adds the outage of each server and trunk at each of the times that `faxsim plan` tries.
     fn add_outage_control(&mut self, scenario: &Scenario) {
-        let servers = scenario.servers.iter().map(|server| &server.name);
-        let components =
-            servers.chain(scenario.trunks.iter().map(|trunk| &trunk.name)).take(MAX_OUTAGE_CHOICES);
-        let components =
-            components.map(|name| (name.clone(), ScenarioChange::Outage(name.clone())));
-        let no_outage = ("nothing".to_owned(), ScenarioChange::Set(Vec::new()));
-        let choices = std::iter::once(no_outage).chain(components).collect();
+        let duration = Some(OUTAGE_DURATION);
+        let starts =
+            times::for_sizing(scenario, None, duration, CaseRules::Current).unwrap_or_default();
+        let servers = (0..scenario.servers.len()).map(|it| Part::Server(it.into()));
+        let parts = servers.chain((0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())));
+        let mut choices = vec![("nothing".to_owned(), ScenarioChange::Set(Vec::new()))];
+        for (index, &at) in starts.iter().enumerate() {
+            for part in parts.clone().take(MAX_OUTAGE_CHOICES) {
+                let outage = Outage::new(scenario, vec![part], at, duration);
+                let time = if index == 0 {
+                    String::new()
+                } else {
+                    format!(" at {}", scenario.start.after(at))
+                };
+                choices.push((outage.names.concat() + &time, ScenarioChange::Outage(outage)));
+            }
+        }
         self.add_control("down", "Outage", ControlKind::DropDown, 0, choices);
     }
 
@@ -306,27 +317,15 @@ impl Site {
             match changes.get(choice) {
                 Some(_) if choice == control.initial => {}
                 Some(ScenarioChange::Set(options)) => overrides.extend(options.iter().cloned()),
-                Some(ScenarioChange::Outage(component)) => text += &self.fault_table(component)?,
+                Some(ScenarioChange::Outage(outage)) => {
+                    let scenario = parse_scenario(&self.input, &text, Vec::new())?.scenario;
+                    text += if text.ends_with('\n') { "" } else { "\n" };
+                    text += &outage.fault_tables(&scenario);
+                }
                 None => return Err(format!("{} has no choice {choice}", control.label)),
             }
         }
         parse_scenario(&self.input, &text, overrides)
-    }
-
-    /// Returns the text of a `[[faults]]` table that takes the server or trunk `component` down.
-    /// The outage starts in the busy hour and lasts `OUTAGE_HOURS`.
-    fn fault_table(&self, component: &str) -> Result<String, String> {
-        let scenario = parse_scenario(&self.input, &self.input.text, Vec::new())?.scenario;
-        let at = default_failure_time(&scenario);
-        let clock_time = scenario.start.after(at);
-        let use_clock_time =
-            scenario.start.is_explicit() && at.as_nanos().is_multiple_of(1_000_000_000);
-        let start_text =
-            if use_clock_time { clock_time.to_string() } else { at.since(Time::ZERO).to_string() };
-        let separator = if self.input.text.ends_with('\n') { "" } else { "\n" };
-        Ok(format!(
-            "{separator}\n[[faults]]\nname = \"what-if\"\npart = \"{component}\"\nat = \"{start_text}\"\nrepair-after = \"{OUTAGE_HOURS} h\"\n"
-        ))
     }
 
     /// Returns the kind of situation that `choices` describe: normal operation (the baseline) or an
@@ -354,6 +353,7 @@ impl Site {
             at,
             duration,
             window,
+            includes_whole_run: false,
         }))
     }
 
@@ -381,6 +381,7 @@ impl Site {
         let targets = Targets {
             claims: self.parse_targets(loaded)?,
             are_default: self.input.targets.is_empty(),
+            rules: CaseRules::Current,
         };
         let kind = self.situation_kind(scenario, choices)?;
         let mut sliders: Vec<_> = (0..self.resources.len()).collect();

@@ -197,12 +197,11 @@ fn printed_options_reproduce_each_remedy() {
         "big: 8 more lines on each survivor",
         "big: a second copy",
         "fax.storage: one more server, with the policy hardened",
-        "big: the policy hardened",
         "sip: a second trunk",
         "fax2: failover",
         "fax2: one more server, with failover",
         "fax: one more server, with failover",
-        "link: the policy hardened",
+        "a: one more trunk",
     ] {
         assert!(tried.iter().any(|it| it == expected), "{expected}: {tried:?}");
     }

@@ -172,7 +172,7 @@ fn counts_come_from_the_worst_case() {
 #[test]
 fn unread_faxes_and_headroom_are_reported_per_situation() {
     let results =
-        plan_situations(&fixture_dir("four-servers"), &["server down"], &["--replications", "200"]);
+        plan_situations(&fixture_dir("four-servers"), &["fax1 down"], &["--replications", "200"]);
     let counts = &results[1]["counts"];
     // Three of the four servers remain, with 18 lines for 10 erlangs. The expected count is the
     // 1,125 calls during the outage times B(18, 10), plus five calls that are cut off.

@@ -32,6 +32,7 @@ mod output_folders;
 mod page_images;
 mod peaks;
 mod plan;
+mod plan_agreement;
 mod plan_designs;
 mod policies;
 mod questions;

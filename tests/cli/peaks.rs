@@ -168,7 +168,7 @@ fn mixed_site() -> TestDir {
 
 #[test]
 fn plan_adds_a_situation_for_the_other_peak() {
-    let options = ["--also", "a down for 2 h", "--also", "10 % more", "--replications", "10"];
+    let options = ["--also", "a down for 2 h", "--also", "10 % more", "--replications", "20"];
     let arguments = ["plan", "office.toml", "--json", "--choose", "b.lines=4..12"];
     let plan = mixed_site().run(arguments.into_iter().chain(options)).json();
     let situations = plan["situations"].as_array().unwrap();
@@ -190,8 +190,8 @@ fn plan_skips_a_peak_that_no_target_covers() {
 }
 
 #[test]
-fn search_with_one_outage_warns_of_the_untested_peak() {
+fn search_along_one_key_names_the_other_peaks() {
     let command = "plan office.toml --choose b.lines=11..12 --survive-server --replications 4";
     let text = mixed_site().faxsim(command).stdout;
-    assert!(text.contains("Warning: This outage misses the traffic around Mon 09:15"), "{text}");
+    assert!(text.contains("each server also fails at Mon 09:15"), "{text}");
 }

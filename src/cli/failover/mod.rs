@@ -3,6 +3,7 @@
 mod output;
 mod runs;
 
+use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use clap::{Args, value_parser};
@@ -11,10 +12,11 @@ use serde::{Deserialize, Serialize};
 use self::runs::RunStore;
 use super::compare::OutputFormat;
 use super::exit::{Exit, Failure, usage};
-use super::plan::{parse_span, parse_targets};
+use super::plan::parse_span;
 use super::study::{StudyArguments, StudyDir, check_replications, shard};
 use super::{file_name, help_footer, load, option_args, policy_names, runner, screen};
 use crate::experiment::Source;
+use crate::experiment::cases::{CaseRules, Requirements};
 use crate::experiment::failover::{
     DEFAULT_REPLICATIONS, FailoverDesign, FailoverRequest, analyse, failure_runs,
 };
@@ -73,7 +75,7 @@ pub(super) struct Failover {
 /// The options that determine the results of single runs. A study's folder stores them.
 #[derive(Debug, Args, Serialize, Deserialize)]
 struct AnalysisOptions {
-    /// When the outage starts, such as 14:00, "Tue 09:30" or "90 min". Default: the start of the busy hour, and of
+    /// When the outage starts, such as 14:00, "Tue 09:30" or "90 min". Default: the worst time for its duration, and
     /// any other peak of traffic
     #[arg(long, value_name = "TIME")]
     at: Option<String>,
@@ -141,10 +143,14 @@ impl Failover {
         let (set, policies) = (&self.options.set, policies.collect::<Vec<_>>());
         super::scenario_notes::print_for_choices(&loaded.scenario, &self.file, set, &policies);
         let path = self.file.display().to_string();
-        let request = self.options.request(Source { name: &path, text: loaded.text() }, &loaded)?;
-        let design = FailoverDesign::new(&request, &loaded.scenario).map_err(usage)?;
-        let (plan, command) = (design.study_plan(), self.command_line(&loaded));
+        let (source, rules) = (
+            Source { name: &path, text: loaded.text() },
+            self.study.case_rules(self.report.as_deref()),
+        );
+        let request = self.options.request(source, &loaded, rules)?;
         let replications = self.replications.unwrap_or(DEFAULT_REPLICATIONS);
+        let design = plan_cases(&request, &loaded.scenario, replications)?;
+        let (plan, command) = (design.study_plan(), self.command_line(&loaded));
         check_replications(u64::from(replications) * plan.variations.len() as u64)?;
         let options = serde_json::to_value(&self.options).expect("the options are serializable");
         let manifest = StudyManifest::new(&self.file, &loaded, &plan, replications, None, &command)
@@ -167,12 +173,12 @@ impl Failover {
         if is_merge {
             store.require(&first_runs)?;
         }
-        let mut findings =
-            analyse(&design, self.replications, &mut |purpose, runs| store.fetch(purpose, runs))?;
+        let mut findings = analyse(&design, self.replications, &mut store)?;
         findings.year = self.average_year(&loaded.scenario, findings.main().policy)?;
         if let StudyDir::Persistent(folder, ..) = &dir {
             dir.write_pending_manifest()?;
-            let page = self.report.is_some().then(|| (design.baseline(), &command));
+            let baseline = design.baseline();
+            let page = self.report.is_some().then_some((&*baseline, &command));
             output::write_files(folder, &findings, &file_name(&self.file), page)?;
         }
         screen::print(&output::render(&findings, &path, format, self.report.as_deref()))?;
@@ -217,6 +223,7 @@ impl AnalysisOptions {
         &'a self,
         source: Source<'a>,
         loaded: &LoadedScenario,
+        rules: CaseRules,
     ) -> Result<FailoverRequest<'a>, Failure> {
         let scenario = &loaded.scenario;
         if !scenario.has_traffic(scenario.measured_window(), None) {
@@ -257,9 +264,34 @@ impl AnalysisOptions {
             tries_pairs: self.pairs,
             at: self.at.as_ref().map(parse_start).transpose()?,
             duration: self.duration.as_ref().map(parse_duration).transpose()?,
-            targets: parse_targets(&self.targets, loaded).map_err(usage)?,
+            targets: Requirements { targets: &self.targets, rules, ..Requirements::default() }
+                .targets(loaded)?,
         })
     }
+}
+
+/// Lists the cases of `request`. With pairs, which may take hours, says how many runs they need.
+fn plan_cases<'a>(
+    request: &FailoverRequest<'a>,
+    scenario: &Scenario,
+    replications: u32,
+) -> Result<FailoverDesign<'a>, Failure> {
+    const MANY_RUNS: u64 = 50_000;
+    let pairs = request.max_pairs(scenario);
+    let most_runs = pairs * u64::from(replications) * request.policies.len().max(1) as u64;
+    if most_runs > MANY_RUNS {
+        let _ = writeln!(
+            io::stderr(),
+            "warning: there are up to {pairs} pairs, which need {most_runs} runs unless some are \
+             identical; choose parts with --part, or divide the work with --shard"
+        );
+    }
+    let design = FailoverDesign::new(request, scenario).map_err(usage)?;
+    if request.tries_pairs {
+        let runs = design.run_count(replications);
+        let _ = writeln!(io::stderr(), "note: the failures and their pairs need {runs} runs");
+    }
+    Ok(design)
 }
 
 /// Succeeds if the targets hold under every policy, in every failure.

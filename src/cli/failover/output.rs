@@ -1,6 +1,6 @@
 //! Writes the findings of `faxsim failover` to the console and to its folder.
 
-use std::io::{self, Write as _};
+use std::io::{self, IsTerminal as _, Write as _};
 use std::path::Path;
 
 use crate::cli::compare::OutputFormat;
@@ -14,6 +14,9 @@ use crate::report::{json, page};
 use crate::scenario::Scenario;
 use crate::study_store::manifest::{is_read_only, write_atomically};
 use crate::study_store::ownership::check_replaceable;
+
+/// The number of pairs that the tables list on a terminal.
+const PAIRS_ON_TERMINAL: usize = 10;
 
 /// Formats the findings for standard output. `file` is the path of the scenario, and `report` the
 /// folder of the page.
@@ -32,7 +35,8 @@ pub(super) fn render(
         }
         OutputFormat::Table => {
             let location = report.map(|folder| format!("\n{}", report_location(folder)));
-            render_text(findings, file) + &location.unwrap_or_default()
+            let max_pairs = if io::stdout().is_terminal() { PAIRS_ON_TERMINAL } else { usize::MAX };
+            render_text(findings, file, max_pairs) + &location.unwrap_or_default()
         }
     }
 }

@@ -6,7 +6,7 @@ use std::num::NonZeroUsize;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::study::{RunBatch, StudyDir, check_revisions};
 use crate::experiment::design::WorkUnit;
-use crate::experiment::failover::{FailoverDesign, RunValues};
+use crate::experiment::failover::{FailoverDesign, RunSource, RunValues};
 use crate::record::study::StudyPlan;
 use crate::study_store::journal::Journal;
 use crate::study_store::shard::Shard;
@@ -86,14 +86,16 @@ impl<'a> RunStore<'a> {
             Some(vec![design.run((variation as usize, replication), should_continue)?])
         })
     }
+}
 
-    /// Returns the values of `runs`, executing the missing ones first.
-    pub(super) fn fetch(
-        &mut self,
-        purpose: &str,
-        runs: &[(usize, u32)],
-    ) -> Result<Vec<RunValues>, Failure> {
-        self.run_missing(purpose, runs)?;
-        runs.iter().map(|run| Ok(self.journal.outcome(unit_of(run))?.concat())).collect()
+impl RunSource for RunStore<'_> {
+    type Error = Failure;
+
+    fn execute(&mut self, purpose: &str, runs: &[(usize, u32)]) -> Result<(), Failure> {
+        self.run_missing(purpose, runs)
+    }
+
+    fn values(&mut self, run: (usize, u32)) -> Result<RunValues, Failure> {
+        Ok(self.journal.outcome(unit_of(&run))?.concat())
     }
 }

@@ -2,17 +2,15 @@
 //! sufficient, as a summary and optionally as an HTML page. If `--choose` is given without
 //! `--report`, `--also` or costs, the `search` module handles the command instead.
 
-use super::{Plan, early_verdict, parse_target, usage};
+use super::executor::Executor;
+use super::{Plan, early_verdict, usage};
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::reporting::ReportWriter;
 use crate::cli::{screen, what_if};
 use crate::experiment::Source;
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::capacity::{
-    CapacityRequest, default_max_runs, plan_capacity_reporting, situations,
-};
-use crate::experiment::criteria::{Criteria, Period, Targets};
-use crate::record::capacity::{CapacityPlan, OutageSubject, SituationKind};
+use crate::experiment::capacity::{CapacityRequest, default_max_runs, plan_capacity_reporting};
+use crate::record::capacity::{CapacityPlan, SituationKind};
 use crate::report::origin::Command;
 use crate::report::page;
 use crate::report::page::capacity::ScenarioSource;
@@ -30,15 +28,16 @@ impl Plan {
     pub(super) fn assess_capacity(
         &self,
         loaded: &LoadedScenario,
-        targets: &Targets,
+        resource: SizedResource,
         axis: Option<&Axis>,
     ) -> Result<(), Failure> {
-        let command = self.report_command(loaded)?;
+        let command = self.report_command(loaded);
         let report = self.start_report(&command)?;
-        let request = self.build_request(loaded, targets, axis)?;
+        let request = self.build_request(loaded, resource, axis)?;
+        let executor = Executor::open(&self.study)?;
         let answer = plan_capacity_reporting(
             &request,
-            &mut |status, runs, work| self.run_batch(status, runs, work),
+            &mut |status, runs| executor.run(status, runs),
             &mut |assessment| early_verdict::print(&loaded.scenario, &request.resource, assessment),
         )?;
         // The first situation is the baseline.
@@ -60,17 +59,11 @@ impl Plan {
         check_conclusive(&answer)
     }
 
-    /// Returns the command that a report records. Fails with `--out`, which stores only the runs of
-    /// a plain search.
-    pub(super) fn report_command(&self, loaded: &LoadedScenario) -> Result<Command, Failure> {
-        if self.study.out.is_some() {
-            return Err(usage(
-                "--out works only with a single --choose, and not with --also, --report or costs; use --report to save the result",
-            ));
-        }
+    /// Returns the command that a report records.
+    pub(super) fn report_command(&self, loaded: &LoadedScenario) -> Command {
         let mut command = self.command_line();
         command.blake3 = Some(fingerprint(loaded, ""));
-        Ok(command)
+        command
     }
 
     pub(super) fn start_report<'c>(
@@ -114,68 +107,18 @@ impl Plan {
         }
     }
 
-    /// Returns the baseline and the situations of `--also` and `--survive-server`, each with its
-    /// targets. Outages at other peaks come last, so that the rest keep their positions, and
-    /// are left out if no target covers their traffic.
-    pub(super) fn situations(
-        &self,
-        loaded: &LoadedScenario,
-        targets: &Targets,
-    ) -> Result<Vec<(SituationKind, Targets)>, String> {
-        let mut situations = vec![(SituationKind::Baseline, targets.clone())];
-        let mut at_other_peaks = Vec::new();
-        for text in &self.also {
-            let invalid = |message: String| format!("--also \"{text}\": {message}");
-            let (mut kinds, target_texts) = situations::parse(text, loaded).map_err(invalid)?;
-            let claims: Vec<_> = target_texts
-                .into_iter()
-                .map(|target| parse_target(target, loaded))
-                .collect::<Result<_, _>>()?;
-            let situation_targets = if claims.is_empty() {
-                targets.clone()
-            } else {
-                Targets { claims, are_default: false }
-            };
-            at_other_peaks.extend(kinds.drain(1..).map(|kind| (kind, situation_targets.clone())));
-            situations.push((kinds.remove(0), situation_targets));
-        }
-        if let Some(duration) = self.survive_server {
-            let (subject, scenario) = (OutageSubject::EachServer, &loaded.scenario);
-            let outage = situations::schedule_outage(subject, None, duration, scenario)?;
-            let situation = |outage| (SituationKind::Outage(outage), targets.clone());
-            let others = situations::at_other_peaks(&outage, scenario);
-            at_other_peaks.extend(others.into_iter().map(situation));
-            situations.push(situation(outage));
-        }
-        at_other_peaks.retain(|(kind, targets)| {
-            let period = kind.outage().map_or(Period::WholeRun, |it| Period::Outage(it.window));
-            !Criteria::new(&loaded.scenario, targets, period).checks.is_empty()
-        });
-        situations.extend(at_other_peaks);
-        Ok(situations)
-    }
-
     fn build_request(
         &self,
         loaded: &LoadedScenario,
-        targets: &Targets,
+        resource: SizedResource,
         axis: Option<&Axis>,
     ) -> Result<CapacityRequest, Failure> {
         let scenario = &loaded.scenario;
         let name = self.file.display().to_string();
         let source = Source { name: &name, text: loaded.text() };
-        let resource = match axis {
-            Some(axis) => SizedResource::from_axis(source, &self.set, axis).ok_or_else(|| {
-                usage(format!(
-                    "--report, --also and costs can size only lines or channels, not {}",
-                    axis.path
-                ))
-            })?,
-            None => SizedResource::from_scenario(scenario).map_err(usage)?,
-        };
-        let mut situations = self.situations(loaded, targets).map_err(usage)?;
+        let mut situations = self.requirements().situations(loaded)?;
         if let Some(factor) = scenario.busy_day_factor() {
-            situations.insert(1, (SituationKind::BusyDay(factor), targets.clone()));
+            situations.insert(1, (SituationKind::BusyDay(factor), situations[0].1.clone()));
         }
         let max_runs = self.replications.unwrap_or_else(|| default_max_runs(scenario));
         let request =

@@ -1,11 +1,14 @@
-//! `faxsim plan` with several `--choose` options or with equipment prices: lists the minimal
+//! `faxsim plan` with several `--choose` options, with equipment prices, or with a report or further
+//! situations for a key other than lines or channels: lists the minimal
 //! designs that meet the targets in all situations, or the cheapest ones.
 
+use super::executor::Executor;
 use super::{Plan, usage};
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::screen;
 use crate::experiment::capacity::default_max_runs;
 use crate::experiment::capacity::designs::DesignRequest;
+use crate::experiment::capacity::evaluator::Candidates;
 use crate::ordering::StableSort as _;
 use crate::record::designs::DesignPlan;
 use crate::record::sizing::TargetVerdict;
@@ -25,19 +28,15 @@ impl Plan {
         let prices = self.prices.parse_equipment_prices()?;
         axes.iter_mut().for_each(sort_numbers);
         check_axes(&axes)?;
-        let command = self.report_command(loaded)?;
+        let command = self.report_command(loaded);
         let report = self.start_report(&command)?;
         let request = DesignRequest {
-            loaded,
-            axes: &axes,
+            candidates: Candidates { loaded, axes: &axes, requirements: self.requirements() },
             prices,
-            situations: &|design| {
-                self.situations(design, &super::parse_targets(&self.targets, design)?)
-            },
             max_runs: self.replications.unwrap_or_else(|| default_max_runs(&loaded.scenario)),
-            invalid: usage,
         };
-        let plan = request.search(&mut |status, runs, work| self.run_batch(status, runs, work))?;
+        let executor = Executor::open(&self.study)?;
+        let plan = request.search(&mut |status, runs| executor.run(status, runs))?;
         let (_, baseline, _) = &plan.situations[0];
         if baseline.targets.iter().all(|result| result.mean.is_none()) {
             let message = "no run produced a value for the targets, so there is nothing to size";

@@ -2,11 +2,12 @@
 //! targets, and compares it with queueing theory and rules of thumb.
 
 mod answer;
-mod candidate;
 mod designs;
 mod early_verdict;
+mod executor;
 mod prices;
 mod search;
+mod study;
 mod theory;
 
 use std::path::PathBuf;
@@ -19,10 +20,13 @@ use super::study::{StudyArguments, check_replications};
 use super::what_if::SliderArguments;
 use super::{file_name, help_footer, option_args, runner};
 use crate::cli::load;
-use crate::experiment::capacity::{RunFn, RunObservation, RunSpec, default_targets};
-use crate::experiment::criteria::Targets;
+use crate::experiment::Source;
+use crate::experiment::capacity::designs::MissingPrice;
+use crate::experiment::capacity::evaluator::{CandidateError, Candidates};
+use crate::experiment::capacity::resource::SizedResource;
+use crate::experiment::cases::{CaseError, CaseRules, Requirements};
 use crate::report::origin::Command;
-use crate::scenario::{Axis, Comparison, LoadedScenario, MetricClaim, Overrides};
+use crate::scenario::{Axis, Overrides};
 use crate::units::Span;
 
 const EXAMPLES: &str = "  faxsim plan office.toml --report answer --open
@@ -39,7 +43,8 @@ const EXAMPLES: &str = "  faxsim plan office.toml --report answer --open
 ///
 /// Without --choose, reports whether the scenario has enough lines or channels, and how many are needed. With --choose,
 /// tries the largest value first and then bisects the range. Each value is run until its result is clear with 95 %
-/// confidence, and any smaller value that could not be ruled out is listed. The search assumes that more is never worse.
+/// confidence, and any smaller value that could not be ruled out is listed. The search assumes that more is never worse,
+/// except where lines compete for a trunk's channels.
 /// With several --choose, lists the minimal designs that meet the targets or, given prices, the cheapest.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
@@ -59,14 +64,14 @@ pub(super) struct Plan {
     /// Another situation to check: "40 % more", "server down at 10:00 for 4 h", "provider down for 30 min" (a carrier
     /// outage), "2 servers down", named parts as in "fax1 and sip down", or changed scenario values such as
     /// remote.busy=0.2. Join several with "and". Its own targets can follow a colon: "server down:
-    /// outgoing.within(1 h) >= 95 %". An outage is evaluated over its duration and in its busy hour. Without a time,
-    /// it is tried at each peak of traffic. Can be repeated
+    /// outgoing.within(1 h) >= 95 %". An outage is evaluated over its duration, and in its first and its busy hour.
+    /// Without a time, it is tried at each peak of traffic. Can be repeated
     #[arg(long, value_name = "SITUATION")]
     also: Vec<String>,
     /// Meet the targets even if one server fails in the busy hour (N+1 redundancy)
     ///
     /// Each server fails in separate runs, and the worst case counts. The targets must also hold over the outage alone,
-    /// and in its busy hour. The server fails 15 minutes into the busy hour, when it has work in progress. By default it
+    /// and in its first and its busy hour. The server fails 15 minutes into each peak, when it has work in progress. By default it
     /// stays down until the end of the run, so that the result does not depend on the repair time. With a duration,
     /// such as --survive-server="4 h", it restarts after that time.
     #[arg(long, value_name = "TIME", num_args = 0..=1, require_equals = true, value_parser = parse_span)]
@@ -117,33 +122,47 @@ impl Plan {
         check_replications(self.replications.unwrap_or(0).into())?;
         let overrides = Overrides { seed: None, set: self.set.clone() };
         let loaded = load(&self.file, &overrides)?;
-        let targets = parse_targets(&self.targets, &loaded).map_err(usage)?;
+        self.requirements().targets(&loaded)?;
         let parse_axis = |choose: &String| {
             Axis::parse(choose).map_err(|message| usage(format!("--choose {choose}: {message}")))
         };
-        let mut ranges = self.choose.iter().map(parse_axis).collect::<Result<Vec<_>, _>>()?;
+        let ranges = self.choose.iter().map(parse_axis).collect::<Result<Vec<_>, _>>()?;
         let ends = ends_of(&ranges);
         super::scenario_notes::print_for_choices(&loaded.scenario, &self.file, &self.set, &ends);
-        if ranges.len() > 1 || self.prices.are_for_equipment() {
-            return self.search_designs(&loaded, ranges);
+        if self.is_plain_search() {
+            let rules = self.study.case_rules(None);
+            let requirements = Requirements { rules, ..self.requirements() };
+            return self.search(Candidates { loaded: &loaded, axes: &ranges, requirements });
         }
-        match ranges.pop() {
-            Some(axis) if self.is_plain_search() => self.search(&loaded, &targets, &axis),
-            axis => self.assess_capacity(&loaded, &targets, axis.as_ref()),
+        let name = self.file.display().to_string();
+        let source = Source { name: &name, text: loaded.text() };
+        // Lines and channels also get formulas, curves and headroom.
+        match &ranges[..] {
+            _ if self.prices.are_for_equipment() => self.search_designs(&loaded, ranges),
+            [] => {
+                let resource = SizedResource::from_scenario(&loaded.scenario).map_err(usage)?;
+                self.assess_capacity(&loaded, resource, None)
+            }
+            [axis] => match SizedResource::from_axis(source, &self.set, axis) {
+                Some(resource) => self.assess_capacity(&loaded, resource, Some(axis)),
+                None if self.prices.are_given() => Err(usage(format_args!(
+                    "--lost-fax-cost can size only lines or channels, not {}",
+                    axis.path
+                ))),
+                None => self.search_designs(&loaded, ranges),
+            },
+            _ => self.search_designs(&loaded, ranges),
         }
     }
 
-    /// Executes `runs` in parallel, showing `status` on the progress bar.
-    fn run_batch(
-        &self,
-        status: &str,
-        runs: &[RunSpec],
-        work: RunFn<'_>,
-    ) -> Result<Vec<RunObservation>, Failure> {
-        let work = |run: &RunSpec, should_continue: &mut dyn FnMut(()) -> bool| {
-            work(run, &mut || should_continue(()))
-        };
-        runner::run_parallel(runs, self.study.jobs, &format!("runs ({status})"), work)
+    fn requirements(&self) -> Requirements<'_> {
+        Requirements {
+            targets: &self.targets,
+            situations: &self.also,
+            survives_server: self.survive_server.is_some(),
+            server_downtime: self.survive_server.flatten(),
+            rules: CaseRules::Current,
+        }
     }
 
     /// Returns the command line with only the options that define the results and the report's
@@ -170,39 +189,26 @@ impl Plan {
     }
 }
 
-/// Parses the values of `--target`, or returns the scenario's default targets if there are none.
-pub(super) fn parse_targets(texts: &[String], loaded: &LoadedScenario) -> Result<Targets, String> {
-    let are_default = texts.is_empty();
-    let targets: Vec<_> = if are_default {
-        default_targets(&loaded.scenario)
-    } else {
-        texts.iter().map(String::as_str).collect()
-    };
-    if targets.is_empty() {
-        return Err(
-            "the scenario sends and receives no faxes by phone, so no default target applies; give one with --target".to_owned(),
-        );
+impl From<CaseError> for Failure {
+    fn from(error: CaseError) -> Self {
+        usage(error)
     }
-    let claims = targets.iter().map(|target| parse_target(target, loaded));
-    Ok(Targets { claims: claims.collect::<Result<_, _>>()?, are_default })
+}
+
+impl From<CandidateError> for Failure {
+    fn from(error: CandidateError) -> Self {
+        usage(error)
+    }
+}
+
+impl From<MissingPrice> for Failure {
+    fn from(error: MissingPrice) -> Self {
+        usage(error)
+    }
 }
 
 pub(super) fn parse_span(text: &str) -> Result<Span, String> {
     text.parse().map_err(|error: crate::units::text::QuantityError| error.explain::<Span>())
-}
-
-/// Parses a target, which must be an upper or lower limit.
-fn parse_target(target: &str, loaded: &LoadedScenario) -> Result<MetricClaim, String> {
-    let invalid = |message: String| format!("--target {target}: {message}");
-    let claim = loaded.claim(target).map_err(invalid)?;
-    let is_one_sided = matches!(
-        claim.comparison,
-        Comparison::Less | Comparison::AtMost | Comparison::More | Comparison::AtLeast
-    );
-    if is_one_sided {
-        return Ok(claim);
-    }
-    Err(invalid("a target must be an upper or lower limit; use <, <=, > or >=".to_owned()))
 }
 
 /// Returns the overrides that choose the first value of every range, and those for the last.

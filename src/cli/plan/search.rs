@@ -1,201 +1,93 @@
-//! `faxsim plan --choose`: finds the smallest value in a range that meets the targets, using a
-//! study whose runs can be saved. The `Axis` of the search holds the path of the scenario key and
-//! its candidate values.
+//! `faxsim plan --choose`: finds the smallest value in a range that meets the targets, and lists the
+//! values that were tried.
 
 use std::fmt::Write as _;
 
-use super::candidate::{self, CandidateCase, CandidateRuns};
-use super::{DEFAULT_SEARCH_REPLICATIONS, Plan, theory, usage};
+use super::executor::Executor;
+use super::study::{SearchStudy, StudyExecutor};
+use super::{DEFAULT_SEARCH_REPLICATIONS, Plan, theory};
 use crate::cli::busy_signals::BusySignalMetrics;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::screen;
-use crate::cli::study::{StudyDir, StudyRunner, to_failure};
+use crate::cli::study::{StudyDir, StudyRunner};
 use crate::experiment::Source;
+use crate::experiment::capacity::bisection::{self, Bisection};
+use crate::experiment::capacity::evaluator::{Assessments, Candidates};
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::capacity::{Situation, assess, search_candidates, situations};
-use crate::experiment::criteria::{Criteria, Period, Targets};
-use crate::experiment::design::{Design, variations};
+use crate::experiment::cases::CaseRules;
 use crate::experiment::sizing::Search;
-use crate::record::capacity::{
-    Assessment, Bottleneck, BusyDaySizing, OutageSpec, OutageSubject, SituationKind,
-};
-use crate::record::metrics::{canonical_name, offered_metric};
-use crate::record::sizing::{ServerOutage, Sizing, TargetVerdict};
+use crate::record::capacity::{OutageSpec, TargetResult};
+use crate::record::sizing::{ServerOutage, Sizing, SizingTrial, TargetVerdict};
 use crate::report::capacity::{RunClock, days, details, verdict};
 use crate::report::{format, json, sizing};
-use crate::scenario::{
-    Axis, Combine, LoadedScenario, MetricClaim, Overrides, Scenario, load, unquote,
-};
+use crate::scenario::{Axis, MetricClaim, Scenario, unquote};
 use crate::study_store::manifest::StudyManifest;
-use crate::units::{Span, Time};
+use crate::units::Time;
 
 /// The maximum number of runs for an assessment that only feeds the explanatory notes.
 const EXPLANATION_RUNS: u32 = 10;
 
-/// The study of all candidate values.
-struct SearchStudy {
-    design: Design,
-    /// For each candidate value, its variations: one, or one for each server that may fail.
-    cases: Vec<Vec<CandidateCase>>,
-}
-
-/// The assessments of one candidate value. Each entry has a situation (the baseline or an outage),
-/// its assessment, and any bottleneck other than the resource being sized.
-type Assessments = Vec<(SituationKind, Assessment, Option<Bottleneck>)>;
+const OUTDATED_OUTAGE: &str = "The saved search tested only one outage, which may not be the worst, and not \
+    its first hour. The details of single outages are from new runs. To search again, add --force.";
 
 impl Plan {
-    /// Searches `axis` for the smallest value that meets the targets, and prints the result.
-    pub(super) fn search(
-        &self,
-        loaded: &LoadedScenario,
-        targets: &Targets,
-        axis: &Axis,
-    ) -> Result<(), Failure> {
-        let (scenario, claims) = (&loaded.scenario, &targets.claims);
-        let outage = self.survive_server.map(|duration| server_outage(scenario, duration));
-        let outage_window =
-            outage.as_ref().and_then(|it| scenario.outage_window(Time::ZERO + it.after, it.lasts));
-        let criteria = Criteria::new(
-            scenario,
-            targets,
-            outage_window.map_or(Period::WholeRun, Period::RunAndOutage),
-        );
-        let SearchStudy { mut design, cases } =
-            self.build_study(loaded, axis, outage.as_ref(), &required_metrics(&criteria))?;
-        design.measure_in_windows(&criteria.probes, outage_window);
-        let busy_signal_metrics =
-            BusySignalMetrics::new(claims.iter().map(|it| &*it.measure), scenario);
-        design.request_extra_metrics(busy_signal_metrics.metrics());
-        let replications = self.replications.unwrap_or(DEFAULT_SEARCH_REPLICATIONS);
-        let manifest = StudyManifest::new(
-            &self.file,
-            loaded,
-            &design.plan,
-            replications,
-            None,
-            &self.command_line(),
-        );
-        let study_dir = self.study.open_dir(None, manifest, loaded)?;
-        let mut runner = StudyRunner::new(&design, &study_dir, None, self.study.jobs)?;
-        let max_cases = cases.iter().map(Vec::len).max().unwrap_or(0);
-        let mut search = Search::new(axis.values.len(), replications)
-            .with_checks(criteria.checks.len() * max_cases);
-        let mut tried = Vec::new();
-        // The verdict and takeover fraction of the first value tried, which is the largest.
-        let mut largest_result = None;
-        while let Some(index) = search.next() {
-            runner.status = describe_progress(&search, axis);
-            let candidate_runs =
-                CandidateRuns::evaluate(&mut runner, &search, &cases[index], &criteria)?;
-            search.record(index, candidate_runs.verdict());
-            tried.extend(candidate_runs.worst_results(unquote(&axis.values[index])));
-            largest_result
-                .get_or_insert((candidate_runs.verdict(), candidate_runs.takeover_fraction()));
-        }
-        let Some((largest_verdict, takeover_fraction)) =
-            largest_result.filter(|_| tried.iter().any(|it| it.mean.is_some()))
-        else {
+    /// Searches the only axis of `candidates` for the smallest value that meets the targets, and
+    /// prints the result.
+    pub(super) fn search(&self, candidates: Candidates<'_>) -> Result<(), Failure> {
+        let (loaded, axis) = (candidates.loaded, &candidates.axes[0]);
+        let (scenario, claims) =
+            (&loaded.scenario, &candidates.requirements.targets(loaded)?.claims);
+        let name = self.file.display().to_string();
+        let mut study =
+            SearchStudy::new(Source { name: &name, text: loaded.text() }, &self.set, candidates)?;
+        let busy_signals = BusySignalMetrics::new(claims.iter().map(|it| &*it.measure), scenario);
+        study.design.request_extra_metrics(busy_signals.metrics());
+        let max_runs = self.replications.unwrap_or(DEFAULT_SEARCH_REPLICATIONS);
+        let (plan, command) = (&study.design.plan, self.command_line());
+        let manifest = StudyManifest::new(&self.file, loaded, plan, max_runs, None, &command);
+        let dir = self.study.open_dir(None, manifest, loaded)?;
+        let runner = StudyRunner::new(&study.design, &dir, None, self.study.jobs)?;
+        let mut executor = StudyExecutor::new(&study, runner);
+        let found =
+            bisection::search(candidates, max_runs, study.max_checks, &mut |status, runs| {
+                executor.run(status, runs)
+            })?;
+        let mut sizing = summarise(&found, axis, claims);
+        if sizing.tried.iter().all(|trial| trial.mean.is_none()) {
             let message = format_args!("no run produced a value for {}", claims[0].measure);
             return Err(Failure::new(Exit::Vacuous, message));
-        };
-        let value_text = |index: usize| unquote(&axis.values[index]).to_owned();
-        let answer_index = search.answer();
-        let sizing = Sizing {
-            target: join_targets(claims),
-            // Several targets have no common unit, so use "1", which means dimensionless.
-            unit: if let [claim] = &claims[..] { claim.unit } else { "1" },
-            tried,
-            answer: answer_index.map(value_text),
-            undecided: answer_index
-                .map_or_else(Vec::new, |_| search.undecided().map(value_text).collect()),
-            misses: search.undecided().start.checked_sub(1).map(value_text),
-            path: axis.path.clone(),
-            outage,
-            others: theory::estimates(
-                &self.file,
-                loaded,
-                &self.set,
-                axis,
-                claims,
-                takeover_fraction,
-            )?,
-        };
-        let busy_day = self.search_busy_day(loaded, targets, axis, replications)?;
-        let caveats = self.caveats(scenario);
+        }
+        let situations = candidates.requirements.situations(loaded)?;
+        let outages: Vec<_> = situations.iter().filter_map(|(kind, _)| kind.outage()).collect();
+        sizing.outage = outages.first().map(|outage| server_outage(scenario, outage));
+        let takeovers = executor.takeover_fraction();
+        sizing.others = theory::estimates(&self.file, loaded, &self.set, axis, claims, takeovers)?;
+        let threads = Executor::new(self.study.jobs);
+        let busy_day =
+            bisection::search_busy_day(candidates, found.count, max_runs, &mut |status, runs| {
+                threads.run(status, runs)
+            })?;
+        let mut caveats: Vec<_> =
+            scenario.caveats().into_iter().chain(found.warning.clone()).collect();
+        let is_outdated =
+            candidates.requirements.rules == CaseRules::Revision4 && !outages.is_empty();
+        caveats.extend(is_outdated.then(|| OUTDATED_OUTAGE.to_owned()));
         screen::print(&if self.json {
-            json::plan::render_search(
-                &sizing,
-                &self.assess(loaded, targets, axis, None, replications)?,
-                busy_day.as_ref(),
-                &caveats,
-            )
+            let as_written = self.assess(candidates, &[], max_runs)?;
+            json::plan::render_search(&sizing, &as_written, busy_day.as_ref(), &caveats)
         } else {
-            let reported_index = answer_index.unwrap_or(axis.values.len() - 1);
-            let setting = format!("{} = {}", axis.path, value_text(reported_index));
-            let busy_calls_note = format_busy_calls(
-                &busy_signal_metrics,
-                (&study_dir, &design),
-                claims,
-                (&setting, &cases[reported_index]),
-            );
-            let (warnings, notes) = self.explain(loaded, targets, axis, &search)?;
+            let index = found.search.answer().unwrap_or(axis.values.len() - 1);
+            let setting = format!("{} = {}", axis.path, unquote(&axis.values[index]));
+            let busy_calls =
+                format_busy_calls(&busy_signals, (&dir, &study), claims, (&setting, index));
+            let (warnings, notes) = self.explain(candidates, &found.search)?;
             let days = busy_day.map(|it| days::describe_search(&sizing, &it)).unwrap_or_default();
             let caveats = caveats.iter().map(|it| verdict::warning(it) + "\n");
             let warnings = days + &caveats.collect::<String>() + &warnings;
-            sizing::text_with_notes(&sizing, &warnings, &(notes + &busy_calls_note))
+            let notes = describe_other_peaks(scenario, &outages) + &notes + &busy_calls;
+            sizing::text_with_notes(&sizing, &warnings, &notes)
         })?;
-        if answer_index.is_some() { Ok(()) } else { Err(no_answer(largest_verdict)) }
-    }
-
-    /// Returns the outage of `--survive-server`, if that is given.
-    fn scheduled_outage(&self, scenario: &Scenario) -> Option<OutageSpec> {
-        let duration = self.survive_server?;
-        situations::schedule_outage(OutageSubject::EachServer, None, duration, scenario).ok()
-    }
-
-    /// Returns the scenario's caveats, and a warning if the outage leaves a peak untested.
-    fn caveats(&self, scenario: &Scenario) -> Vec<String> {
-        let outage = self.scheduled_outage(scenario);
-        let warning = outage.and_then(|it| situations::untested_peak_warning(&it, scenario));
-        scenario.caveats().into_iter().chain(warning).collect()
-    }
-
-    /// Repeats the search for a busy day, if the volume varies from day to day.
-    fn search_busy_day(
-        &self,
-        loaded: &LoadedScenario,
-        targets: &Targets,
-        axis: &Axis,
-        max_runs: u32,
-    ) -> Result<Option<BusyDaySizing>, Failure> {
-        let Some(factor) = loaded.scenario.busy_day_factor() else { return Ok(None) };
-        let situation_for = |index: usize| {
-            let scenario = self.scenario_with(axis, Some(&axis.values[index]))?;
-            Situation::new(SituationKind::BusyDay(factor), scenario, targets, None).map_err(usage)
-        };
-        let search = search_candidates(
-            axis.values.len(),
-            max_runs,
-            &situation_for,
-            &mut |status, runs, work| self.run_batch(status, runs, work),
-            "busy day",
-        )?;
-        let value_text = |index: usize| unquote(&axis.values[index]).to_owned();
-        Ok(Some(BusyDaySizing {
-            factor,
-            min_sufficient: search.answer().map(value_text),
-            undecided: search
-                .answer()
-                .map_or_else(Vec::new, |_| search.undecided().map(value_text).collect()),
-            max_insufficient: search.undecided().start.checked_sub(1).map(value_text),
-        }))
-    }
-
-    /// Loads the scenario with the key of `axis` set to `value`, if one is given.
-    fn scenario_with(&self, axis: &Axis, value: Option<&str>) -> Result<Scenario, Failure> {
-        let value_override = value.map(|value| format!("{}={value}", axis.path));
-        let set = self.set.iter().cloned().chain(value_override).collect();
-        Ok(load(&self.file, &Overrides { seed: None, set })?.scenario)
+        if sizing.answer.is_some() { Ok(()) } else { Err(no_answer(found.tried[0].1.verdict)) }
     }
 
     /// Returns `(warnings, notes)`. The warnings name failures that the targets do not measure. The
@@ -207,18 +99,15 @@ impl Plan {
     /// - the faxes that fail at the largest insufficient value.
     fn explain(
         &self,
-        loaded: &LoadedScenario,
-        targets: &Targets,
-        axis: &Axis,
+        candidates: Candidates<'_>,
         search: &Search,
     ) -> Result<(String, String), Failure> {
+        let (loaded, axis) = (candidates.loaded, &candidates.axes[0]);
         let clock = RunClock {
             start: loaded.scenario.start.since_monday(),
             end: loaded.scenario.measured_window().until,
         };
-        let assess = |index: usize| {
-            self.assess(loaded, targets, axis, Some(&axis.values[index]), EXPLANATION_RUNS)
-        };
+        let assess = |index: usize| self.assess(candidates, &[index], EXPLANATION_RUNS);
         let reported_index = search.answer().unwrap_or(axis.values.len() - 1);
         let (mut warnings, mut notes) = (String::new(), String::new());
         let mut last_heading_index = None;
@@ -236,7 +125,14 @@ impl Plan {
             for warning in verdict::blind_spot_warnings(clock, kind, assessment) {
                 let _ = writeln!(warnings, "{warning}");
             }
-            if kind.outage().is_some() && !assessment.is_vacuous() {
+            if let Some(outage) = kind.outage().filter(|_| !assessment.is_vacuous()) {
+                // The first assessment is that of the baseline.
+                if assessments.len() > 2 {
+                    add_notes(
+                        reported_index,
+                        &[format!("Outage {}:", clock.format_window(outage.window))],
+                    );
+                }
                 add_notes(reported_index, &details::outage_notes(clock, kind, assessment));
             }
         }
@@ -266,72 +162,59 @@ impl Plan {
         Ok((warnings, notes))
     }
 
-    /// Assesses the baseline and any `--survive-server` outage, with the key of `axis` set to
-    /// `value`. If `value` is `None`, the key keeps the value that the scenario gives it.
+    /// Assesses the value at `point`, or the scenario as written if that is empty.
     fn assess(
         &self,
-        loaded: &LoadedScenario,
-        targets: &Targets,
-        axis: &Axis,
-        value: Option<&str>,
+        candidates: Candidates<'_>,
+        point: &[usize],
         max_runs: u32,
     ) -> Result<Assessments, Failure> {
-        let scenario = self.scenario_with(axis, value)?;
         let name = self.file.display().to_string();
-        let resource =
-            SizedResource::from_axis(Source { name: &name, text: loaded.text() }, &self.set, axis);
-        let outage = self.scheduled_outage(&loaded.scenario).map(SituationKind::Outage);
-        let kinds = std::iter::once(SituationKind::Baseline).chain(outage);
-        let assess_kind = |kind: SituationKind| {
-            let situation =
-                Situation::new(kind.clone(), scenario.clone(), targets, resource.clone())
-                    .map_err(usage)?;
-            let (assessment, bottleneck) =
-                assess(&situation, max_runs, &mut |status, runs, work| {
-                    self.run_batch(status, runs, work)
-                })?;
-            Ok((kind, assessment, bottleneck))
-        };
-        kinds.map(assess_kind).collect()
+        let source = Source { name: &name, text: candidates.loaded.text() };
+        let resource = SizedResource::from_axis(source, &self.set, &candidates.axes[0]);
+        // These runs are not stored, so they need not be the cases of an earlier revision.
+        let candidates = Candidates { requirements: self.requirements(), ..candidates };
+        let executor = Executor::new(self.study.jobs);
+        candidates.assess(point, resource.as_ref(), max_runs, &mut |status, runs| {
+            executor.run(status, runs)
+        })
     }
+}
 
-    /// Builds a study with one variation for each candidate value or, if there is an `outage`, for
-    /// each combination of a value and a failing server.
-    fn build_study(
-        &self,
-        loaded: &LoadedScenario,
-        axis: &Axis,
-        outage: Option<&ServerOutage>,
-        metrics: &[String],
-    ) -> Result<SearchStudy, Failure> {
-        let varied = std::slice::from_ref(axis);
-        let candidate_variations =
-            variations(varied, Combine::Cartesian, &[], &self.set).map_err(usage)?;
-        let count = candidate_variations.len();
-        let metrics: Vec<_> = metrics.iter().map(String::as_str).collect();
-        let name = self.file.display().to_string();
-        let source = Source { name: &name, text: loaded.text() };
-        let policies = [loaded.scenario.rules];
-        let design = Design::new(source, candidate_variations, &policies, 0, &metrics)
-            .map_err(to_failure)?;
-        let Some(ServerOutage { after, lasts: duration, .. }) = outage else {
-            let case = |variation| {
-                vec![CandidateCase { variation: variation as u32, failed_server: None }]
-            };
-            return Ok(SearchStudy { design, cases: (0..count).map(case).collect() });
-        };
-        let (design, outages) = design.with_outages(Time::ZERO + *after, *duration);
-        let mut cases = vec![Vec::new(); count];
-        for (variation, outage) in (0..).zip(outages) {
-            // `outage.of` is the index of the candidate value.
-            cases[outage.of].push(CandidateCase { variation, failed_server: Some(outage.server) });
+/// Returns the result of a search, without its outage and the estimates of formulas.
+fn summarise(
+    Bisection { search, tried, .. }: &Bisection,
+    axis: &Axis,
+    claims: &[MetricClaim],
+) -> Sizing {
+    let value = |index: usize| unquote(&axis.values[index]).to_owned();
+    let mut trials = Vec::new();
+    for (index, evaluation) in tried {
+        for (claim, result) in claims.iter().zip(&evaluation.targets).filter(|it| it.1.applies) {
+            let TargetResult { failed_part, mean, verdict, .. } = result;
+            trials.push(SizingTrial {
+                value: value(*index),
+                target: claim.to_string(),
+                unit: claim.unit,
+                without: failed_part.as_ref().map(|parts| parts[0].path()),
+                mean: *mean,
+                met: *verdict,
+            });
         }
-        if cases.iter().any(Vec::is_empty) {
-            return Err(usage(
-                "the scenario has no server that could fail; remove --survive-server",
-            ));
-        }
-        Ok(SearchStudy { design, cases })
+    }
+    Sizing {
+        target: claims.iter().map(ToString::to_string).collect::<Vec<_>>().join(" and "),
+        // Several targets have no common unit, so use "1", which means dimensionless.
+        unit: if let [claim] = claims { claim.unit } else { "1" },
+        tried: trials,
+        answer: search.answer().map(value),
+        undecided: search
+            .answer()
+            .map_or_else(Vec::new, |_| search.undecided().map(value).collect()),
+        misses: search.undecided().start.checked_sub(1).map(value),
+        path: axis.path.clone(),
+        outage: None,
+        others: None,
     }
 }
 
@@ -350,13 +233,12 @@ fn no_answer(verdict: TargetVerdict) -> Failure {
 /// "fax.lines = 6".
 fn format_busy_calls(
     busy_signal_metrics: &BusySignalMetrics,
-    (study_dir, design): (&StudyDir, &Design),
+    (study_dir, study): (&StudyDir, &SearchStudy),
     claims: &[MetricClaim],
-    (setting, cases): (&str, &[CandidateCase]),
+    (setting, index): (&str, usize),
 ) -> String {
-    let notes = busy_signal_metrics.totals(study_dir, &design.plan).into_iter().filter_map(|(metric_names, totals)| {
-        let is_reported =
-            |variation: usize| cases.iter().any(|case| case.variation as usize == variation);
+    let notes = busy_signal_metrics.totals(study_dir, &study.design.plan).into_iter().filter_map(|(metric_names, totals)| {
+        let is_reported = |variation: usize| study.variations_of(index).any(|it| it == variation);
         // The totals are keyed by `[variation index, policy index]`.
         let totals = totals.into_iter().filter(|([variation, _], _)| is_reported(*variation));
         let (_, worst) =
@@ -371,62 +253,21 @@ fn format_busy_calls(
     notes.collect()
 }
 
-/// Describes the progress of a search, such as "fax.lines = 6 is enough, 4 is not".
-fn describe_progress(search: &Search, axis: &Axis) -> String {
-    let value = |index: usize| unquote(&axis.values[index]);
-    let too_small = search.undecided().start.checked_sub(1).map(value);
-    match (search.best_so_far().map(value), too_small) {
-        (None, None) => String::new(),
-        (None, Some(too_small)) => format!("{} = {too_small} is not enough", axis.path),
-        (Some(sufficient), None) => format!("{} = {sufficient} is enough", axis.path),
-        (Some(sufficient), Some(too_small)) => {
-            format!("{} = {sufficient} is enough, {too_small} is not", axis.path)
-        }
-    }
+fn server_outage(
+    scenario: &Scenario,
+    OutageSpec { at, duration, .. }: &OutageSpec,
+) -> ServerOutage {
+    ServerOutage::new(scenario.start.after(*at).to_string(), at.since(Time::ZERO), *duration)
 }
 
-/// Joins the targets with "and".
-fn join_targets(claims: &[MetricClaim]) -> String {
-    let claims: Vec<_> = claims.iter().map(ToString::to_string).collect();
-    claims.join(" and ")
-}
-
-/// Returns the outage that `--survive-server` simulates.
-fn server_outage(scenario: &Scenario, duration: Option<Span>) -> ServerOutage {
-    let at = situations::default_failure_time(scenario);
-    ServerOutage::new(scenario.start.after(at).to_string(), at.since(Time::ZERO), duration)
-}
-
-/// Returns the metrics to record over the whole run, without duplicates: the targets' metrics, the
-/// takeover counts, the counts of offered faxes, and any other metric that the criteria need.
-fn required_metrics(criteria: &Criteria) -> Vec<String> {
-    let mut names: Vec<String> = Vec::new();
-    let targets = criteria.claims.iter().map(|claim| claim.measure.clone());
-    let offered = criteria.claims.iter().map(|claim| offered_metric(&claim.measure));
-    let probes = criteria.probes.iter().map(|probe| probe.metric.clone());
-    for metric in
-        targets.chain(candidate::TAKEOVER_METRICS.map(str::to_owned)).chain(offered).chain(probes)
-    {
-        if !names.iter().any(|name| canonical_name(name) == canonical_name(&metric)) {
-            names.push(metric);
-        }
-    }
-    names
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn progress_names_the_bounds_found_so_far() {
-        let axis = Axis::parse("fax.lines=1..8").unwrap();
-        let mut search = Search::new(8, 100);
-        assert_eq!(describe_progress(&search, &axis), "");
-        // `record` takes an index into the values, so 7 stands for 8 lines and 3 for 4 lines.
-        search.record(7, TargetVerdict::Yes);
-        assert_eq!(describe_progress(&search, &axis), "fax.lines = 8 is enough");
-        search.record(3, TargetVerdict::No);
-        assert_eq!(describe_progress(&search, &axis), "fax.lines = 8 is enough, 4 is not");
+/// Names the times of all `outages` but the first.
+fn describe_other_peaks(scenario: &Scenario, outages: &[&OutageSpec]) -> String {
+    let times = outages.iter().skip(1).map(|outage| scenario.start.after(outage.at).to_string());
+    match &times.collect::<Vec<_>>()[..] {
+        [] => String::new(),
+        times => format!(
+            "Traffic has several peaks, so each server also fails at {}, in separate runs.\n",
+            format::join_with_and(times)
+        ),
     }
 }

@@ -23,6 +23,7 @@ use super::exit::{Exit, Failure};
 use super::folder::is_ignorable;
 use super::interrupts;
 use super::runner::{self, CountProgress};
+use crate::experiment::cases::CaseRules;
 use crate::experiment::design::{Design, WorkUnit};
 use crate::experiment::findings::Findings;
 use crate::experiment::stopping::StoppingRule;
@@ -36,6 +37,7 @@ use crate::study_store::journal::{Journal, read_headers};
 use crate::study_store::manifest::{StudyManifest, is_read_only};
 use crate::study_store::ownership;
 use crate::study_store::revisions::{self, Rerun, StoredRun};
+use crate::study_store::run_log::{self, RunLog};
 use crate::study_store::shard::Shard;
 
 /// Options for running a study and storing its results.
@@ -63,6 +65,41 @@ impl StudyArguments {
         scenario: &LoadedScenario,
     ) -> Result<StudyDir, Failure> {
         StudyDir::new(report.or(self.out.as_deref()), manifest, scenario, self.force)
+    }
+
+    /// Returns the rules for the cases of the study that [`Self::open_dir`] would open. That method
+    /// reports a folder that cannot be read.
+    pub(super) fn case_rules(&self, report: Option<&Path>) -> CaseRules {
+        let folder = report.or(self.out.as_deref()).filter(|_| !self.force);
+        let manifest = folder.and_then(|folder| StudyManifest::read(folder).ok().flatten());
+        manifest.map_or(CaseRules::Current, |manifest| manifest.case_rules())
+    }
+
+    /// Opens the log of runs in the folder of `--out`, if that is given.
+    pub(super) fn open_run_log(&self) -> Result<Option<RunLog>, Failure> {
+        let Some(folder) = &self.out else { return Ok(None) };
+        let _deferral = interrupts::defer_exit();
+        fs::create_dir_all(folder).map_err(|error| Failure::writing(folder, error))?;
+        let refusal = match StudyManifest::read(folder)? {
+            Some(study) if self.force => {
+                ownership::check_journals(folder)?;
+                ownership::remove_study(folder, &study)?;
+                let path = folder.join(crate::study_store::manifest::MANIFEST_FILE);
+                fs::remove_file(&path).map_err(|error| Failure::writing(&path, error))?;
+                None
+            }
+            Some(_) => {
+                Some("holds a different study; choose another folder, or replace it with --force")
+            }
+            None if folder.join(run_log::FILE).exists() || is_empty_folder(folder)? => None,
+            None => Some("is not empty and holds no study; choose another folder"),
+        };
+        match refusal {
+            Some(reason) => {
+                Err(Failure::new(Exit::Usage, format_args!("{} {reason}", folder.display())))
+            }
+            None => Ok(Some(RunLog::read(folder)?)),
+        }
     }
 }
 

@@ -22,9 +22,8 @@ fn failing_fraction(request: &CapacityRequest, capacity: u32) -> f64 {
     let situation = &request.situations[0];
     let mut scenario = situation.scenario().clone();
     request.resource.set_capacity(&mut scenario, capacity);
-    let simulate = |seed| {
-        situation.simulate(&situation.run(0, &scenario, Extent::Full, seed), &mut || true).unwrap()
-    };
+    let simulate =
+        |seed| situation.run(0, &scenario, Extent::Full, seed).simulate(&mut || true).unwrap();
     let runs: Vec<_> = (1_001..=1_400).map(simulate).collect();
     let sample =
         WeightedSample::new(&situation.criteria.checks[0], &mut runs.iter().map(AsRef::as_ref));

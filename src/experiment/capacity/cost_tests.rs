@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 
 use super::tests::build_request;
-use super::{CapacityRequest, RunFn, RunSpec, default_max_runs, plan_capacity_reporting};
+use super::{CapacityRequest, RunSpec, default_max_runs, plan_capacity_reporting};
 use crate::record::capacity::CapacityPlan;
 
 /// Plans the site `text` as `faxsim plan` does. Returns the answer, and the faxes simulated up to
@@ -14,10 +14,10 @@ fn plan_with_cost(text: &str) -> (CapacityPlan, [f64; 2]) {
     let (max_runs, faxes_per_run) = (default_max_runs(scenario), scenario.simulated_faxes());
     let request = CapacityRequest { max_runs, varies_other_inputs: true, ..request };
     let cost = std::cell::Cell::new(0.0);
-    let mut executor = |_: &str, batch: &[RunSpec], simulate: RunFn<'_>| {
+    let mut executor = |_: &str, batch: &[RunSpec<'_>]| {
         let faxes: f64 = batch.iter().map(|run| run.scenario.simulated_faxes()).sum();
         cost.set(cost.get() + faxes / faxes_per_run);
-        Ok::<_, Infallible>(batch.iter().map(|run| simulate(run, &mut || true).unwrap()).collect())
+        Ok::<_, Infallible>(batch.iter().map(|run| run.simulate(&mut || true).unwrap()).collect())
     };
     let mut verdict_cost = 0.0;
     let Ok(plan) =

@@ -8,13 +8,12 @@
 
 use std::collections::BTreeMap;
 
+use super::evaluator::Point;
 use crate::ordering::StableSort as _;
 use crate::record::sizing::TargetVerdict;
 
 /// The number of minimal points to find if there are costs: the cheapest and two runners-up.
 const CHEAPEST_POINTS: usize = 3;
-
-pub(super) type Point = Vec<usize>;
 
 /// Decides whether a point meets the targets.
 pub(super) type TestFn<'f, E> = &'f mut dyn FnMut(&[usize]) -> Result<TargetVerdict, E>;
@@ -28,8 +27,6 @@ pub(super) struct Frontier {
     pub(super) sufficient: Vec<Point>,
     /// The points that may meet the targets. With costs, only those cheaper than any that does.
     pub(super) undecided: Vec<Point>,
-    /// The tested points, in order.
-    pub(super) tested: Vec<(Point, TargetVerdict)>,
 }
 
 /// Searches a grid with `sizes` values on its axes. The highest point is tested first, and the
@@ -42,8 +39,7 @@ pub(super) fn search<'f, E>(
     let mut search = GridSearch { test, cost, tested: Vec::new(), costs: BTreeMap::new() };
     let highest: Point = sizes.iter().map(|size| size - 1).collect();
     if search.verdict(&highest)? != TargetVerdict::Yes {
-        let tested = search.tested;
-        return Ok(Frontier { sufficient: Vec::new(), undecided: Vec::new(), tested });
+        return Ok(Frontier { sufficient: Vec::new(), undecided: Vec::new() });
     }
     search.explore(highest)?;
     // In descending order, no open point lies above the first one that is found.
@@ -63,7 +59,7 @@ pub(super) fn search<'f, E>(
     }
     let [sufficient, undecided] =
         [sufficient, undecided].map(|list| list.into_iter().map(|(_, point)| point).collect());
-    Ok(Frontier { sufficient, undecided, tested: search.tested })
+    Ok(Frontier { sufficient, undecided })
 }
 
 /// Returns all points of a grid in ascending order. The last axis changes fastest.
@@ -217,20 +213,24 @@ mod tests {
         sizes: &[usize],
         verdict: PointFn<'_, TargetVerdict>,
         cost: Option<PointFn<'_, f64>>,
-    ) -> Frontier {
+    ) -> (Frontier, usize) {
+        let mut tests = 0;
         let cost_fn = |point: &[usize]| Ok(cost.map_or(0.0, |cost| cost(point)));
-        let mut test = |point: &[usize]| Ok::<_, Infallible>(verdict(point));
+        let mut test = |point: &[usize]| {
+            tests += 1;
+            Ok::<_, Infallible>(verdict(point))
+        };
         let Ok(frontier) = search(sizes, &mut test, cost.is_some().then_some(&cost_fn));
-        frontier
+        (frontier, tests)
     }
 
     #[test]
     fn independent_limits_take_few_tests() {
         let verdict = |point: &[usize]| erlang_verdict(point[0].min(point[1]), 10.0, 1.0);
-        let frontier = run(&[64, 64], &verdict, None);
+        let (frontier, tests) = run(&[64, 64], &verdict, None);
         assert_eq!(frontier.sufficient, [[18, 18]]);
         // The highest point, a bisection of each axis, and a look along each edge.
-        assert!(frontier.tested.len() <= 1 + 2 * 6 + 2, "{:?}", frontier.tested);
+        assert!(tests <= 1 + 2 * 6 + 2, "{tests}");
     }
 
     proptest! {
@@ -251,7 +251,7 @@ mod tests {
                 let items = counts.into_iter().zip(prices.iter().flatten());
                 items.map(|(count, price)| count as f64 * f64::from(*price)).sum::<f64>()
             };
-            let frontier = run(&sizes, &verdict, prices.is_some().then_some(&cost));
+            let (frontier, tests) = run(&sizes, &verdict, prices.is_some().then_some(&cost));
             let with = |wanted| -> Vec<Point> {
                 points(&sizes).into_iter().filter(|it| verdict(it) == wanted).collect()
             };
@@ -259,7 +259,7 @@ mod tests {
             let mut minimal = met.clone();
             minimal.retain(|point| !met.iter().any(|it| it != point && is_at_most(it, point)));
             if met.is_empty() {
-                prop_assert_eq!((frontier.sufficient.len(), frontier.tested.len()), (0, 1));
+                prop_assert_eq!((frontier.sufficient.len(), tests), (0, 1));
                 return Ok(());
             }
             prop_assert!(frontier.sufficient.iter().all(|point| minimal.contains(point)));

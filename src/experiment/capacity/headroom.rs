@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use super::situations::has_rate;
 use super::trial::{RunExecutor, Situation, Trial};
 use super::{effort, guided_search};
 use crate::engine::Distribution;
+use crate::experiment::cases::has_rate;
 use crate::experiment::sizing::Search;
 use crate::record::capacity::{Headroom, PlanningInput, SituationKind};
 use crate::record::sizing::TargetVerdict;

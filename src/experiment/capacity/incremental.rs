@@ -10,7 +10,7 @@ use std::convert::Infallible;
 use super::effort::reported_runs;
 use super::observer::RunObservation;
 use super::planner::MIN_CURVE_RUNS;
-use super::{CapacityRequest, RunFn, RunSpec, plan_capacity, preliminary_answer};
+use super::{CapacityRequest, RunSpec, plan_capacity, preliminary_answer};
 use crate::experiment::criteria::Criteria;
 use crate::experiment::sampling::{Extent, WeightedSample};
 use crate::record::capacity::CapacityPlan;
@@ -108,7 +108,7 @@ impl IncrementalPlanner {
         let mut scenario = situation.scenario().clone();
         self.request.resource.set_capacity(&mut scenario, capacity);
         let run = situation.run(0, &scenario, extent, seed);
-        let Some(observation) = situation.simulate(&run, &mut || true) else { return false };
+        let Some(observation) = run.simulate(&mut || true) else { return false };
         self.cache.runs.insert(key, observation);
         true
     }
@@ -145,7 +145,7 @@ impl IncrementalPlanner {
     /// Returns the answer, or the first run that the cache lacks.
     fn plan_from_cache(&self) -> Result<CapacityPlan, RunKey> {
         let resource = &self.request.resource;
-        let mut executor = |_: &str, batch: &[RunSpec], _: RunFn<'_>| {
+        let mut executor = |_: &str, batch: &[RunSpec<'_>]| {
             let observations = batch.iter().map(|RunSpec { scenario, .. }| {
                 let extent =
                     if scenario.excerpt().is_empty() { Extent::Full } else { Extent::Excerpt };
@@ -167,9 +167,9 @@ impl IncrementalPlanner {
         if let Some(final_answer) = &self.final_answer {
             return (final_answer.clone(), true);
         }
-        let mut executor = |_: &str, batch: &[RunSpec], _: RunFn<'_>| {
+        let mut executor = |_: &str, batch: &[RunSpec<'_>]| {
             let key =
-                |run: &RunSpec| (self.current_capacity, Extent::Full, run.scenario.seed as u32);
+                |run: &RunSpec<'_>| (self.current_capacity, Extent::Full, run.scenario.seed as u32);
             let observations = batch.iter().map(|run| self.cache.runs[&key(run)].clone());
             Ok::<_, Infallible>(observations.collect())
         };

@@ -5,13 +5,15 @@
 
 #[cfg(test)]
 mod backlog_tests;
+pub(crate) mod bisection;
 mod blind_spots;
+mod contention;
 #[cfg(test)]
 mod cost_tests;
 mod costs;
 pub(crate) mod designs;
 mod effort;
-mod failure_sets;
+pub(crate) mod evaluator;
 pub(crate) mod formula;
 mod frontier;
 mod guided_search;
@@ -24,15 +26,15 @@ mod property_tests;
 mod remedy;
 mod request;
 pub(crate) mod resource;
-pub(crate) mod situations;
 mod trial;
 
+use std::cell::Cell;
+
 pub(crate) use self::effort::default_max_runs;
-pub(crate) use self::observer::RunObservation;
+pub(crate) use self::observer::{RunObservation, StoredObservation};
 pub(crate) use self::request::CapacityRequest;
-pub(crate) use self::trial::{RunExecutor, RunFn, RunSpec, Situation};
-use crate::experiment::sizing::Search;
-use crate::record::capacity::{Assessment, Bottleneck, CapacityPlan, SituationResult};
+pub(crate) use self::trial::{RunExecutor, RunSpec, Situation};
+use crate::record::capacity::{Assessment, Bottleneck, CapacityPlan, Counter, SituationResult};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 use planner::Planner;
@@ -64,7 +66,16 @@ pub(crate) fn plan_capacity_reporting<E>(
     executor: RunExecutor<'_, E>,
     on_verdict: &mut dyn FnMut(&Assessment),
 ) -> Result<CapacityPlan, E> {
-    let mut planner = Planner::new(request, executor);
+    // An interrupted command prints its progress message.
+    let needed = Cell::new(None);
+    let mut executor = |step: &str, runs: &[RunSpec<'_>]| match needed.get() {
+        Some(count) => executor(
+            &format!("{step}; {count} {} are needed so far", request.resource.noun()),
+            runs,
+        ),
+        None => executor(step, runs),
+    };
+    let mut planner = Planner::new(request, &mut executor, &needed);
     on_verdict(&planner.assess_current_capacity(0)?);
     let situations = (0..request.situations.len()).map(|index| planner.evaluate_situation(index));
     let situations = situations.collect::<Result<_, _>>()?;
@@ -119,23 +130,11 @@ pub(crate) fn assess<E>(
     Ok((assessment, bottleneck))
 }
 
-/// Searches `count` candidates for the first that meets the targets, with at most `max_runs` runs
-/// for each. `situation_for` builds the situation of the candidate at an index.
-pub(crate) fn search_candidates<E>(
-    count: usize,
-    max_runs: u32,
-    situation_for: &dyn Fn(usize) -> Result<Situation, E>,
-    executor: RunExecutor<'_, E>,
-    progress_message: &str,
-) -> Result<Search, E> {
-    let mut search = situation_for(count - 1)?.new_search(count, max_runs);
-    while let Some(index) = search.next() {
-        let situation = situation_for(index)?;
-        let verdict =
-            Trial::new(&situation, &|_| {}).decide(&search, executor, progress_message)?;
-        search.record(index, verdict);
-    }
-    Ok(search)
+/// Returns the rule by which servers retry while a trunk is down, if it makes faxes fail.
+fn dead_trunk_note(scenario: &Scenario, assessment: &Assessment) -> Option<String> {
+    let failed = assessment.failed_part.iter().flatten().map(|component| component.part);
+    let has_failed_faxes = assessment.counts.get(Counter::SendFailed) >= 0.5;
+    scenario.dead_trunk_note(failed).filter(|_| has_failed_faxes)
 }
 
 #[cfg(test)]
@@ -145,8 +144,7 @@ pub(crate) mod tests {
     use super::resource::SizedResource;
     use super::*;
     use crate::experiment::Source;
-    use crate::experiment::criteria::Targets;
-    use crate::record::capacity::SituationKind;
+    use crate::experiment::cases::Requirements;
     use crate::scenario::{Overrides, parse};
 
     /// Plans capacity for the scenario `text`, in the baseline and in `extra_situations`. If
@@ -167,28 +165,12 @@ pub(crate) mod tests {
     ) -> CapacityRequest {
         let loaded = parse("office.toml", text, &Overrides::default()).unwrap();
         let baseline = &loaded.scenario;
-        let parse_target = |target: &&str| loaded.claim(target).unwrap();
-        let explicit_targets = |texts: &[&str]| Targets {
-            claims: texts.iter().map(parse_target).collect(),
-            are_default: false,
-        };
-        let targets = match targets {
-            [] => Targets { are_default: true, ..explicit_targets(&default_targets(baseline)) },
-            _ => explicit_targets(targets),
-        };
-        let mut situations = vec![(SituationKind::Baseline, targets.clone())];
-        for text in extra_situations {
-            let (mut kinds, own_targets) = situations::parse(text, &loaded).unwrap();
-            let kind = kinds.remove(0);
-            situations.push((
-                kind,
-                if own_targets.is_empty() {
-                    targets.clone()
-                } else {
-                    explicit_targets(&own_targets)
-                },
-            ));
-        }
+        let owned = |texts: &[&str]| texts.iter().map(ToString::to_string).collect::<Vec<_>>();
+        let (targets, situations) = (&owned(targets), &owned(extra_situations));
+        let requirements = Requirements { targets, situations, ..Requirements::default() };
+        let mut situations = requirements.situations(&loaded).unwrap();
+        // Leave out the outages at other peaks.
+        situations.truncate(1 + extra_situations.len());
         let source = Source { name: "office.toml", text };
         let resource = SizedResource::from_scenario(baseline).unwrap();
         let mut request =
@@ -199,8 +181,8 @@ pub(crate) mod tests {
 
     /// Plans capacity for `request`, executing all runs on the current thread.
     pub(crate) fn solve(request: &CapacityRequest) -> CapacityPlan {
-        let mut executor = |_: &str, batch: &[RunSpec], simulate: RunFn<'_>| {
-            let observations = batch.iter().map(|run| simulate(run, &mut || true).unwrap());
+        let mut executor = |_: &str, batch: &[RunSpec<'_>]| {
+            let observations = batch.iter().map(|run| run.simulate(&mut || true).unwrap());
             Ok::<_, Infallible>(observations.collect())
         };
         plan_capacity(request, &mut executor).unwrap()

@@ -1,6 +1,8 @@
 //! Observes what the metrics of a run do not show: hourly usage of lines or channels, counts of
 //! failed and delayed faxes, and the obstacles that calls and faxes encounter.
 
+use serde::{Deserialize, Serialize};
+
 use super::resource::SizedResource;
 use crate::record::capacity::{Counter, Counters};
 use crate::record::causes::{Cause, FailureReason, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
@@ -32,6 +34,48 @@ pub(crate) struct RunObservation {
     pub(super) longest_line_wait: Span,
 }
 
+impl RunObservation {
+    /// Creates the observation of a run of which only the probes were stored.
+    pub(crate) fn of_probes(values: Vec<Option<f64>>) -> Self {
+        let (counts, obstacles, in_use) = Default::default();
+        Self { values, counts, obstacles, in_use, longest_line_wait: Span::ZERO }
+    }
+}
+
+/// A [`RunObservation`] in a file. Numbers are stored as their bits, so that they are read exactly.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct StoredObservation {
+    values: Vec<Option<u64>>,
+    counts: [u64; Counter::CallSeconds as usize + 1],
+    obstacles: Vec<(Affected, Obstacle, u32)>,
+    in_use: Vec<[u64; 2]>,
+    longest_line_wait_ns: u64,
+}
+
+impl From<&RunObservation> for StoredObservation {
+    fn from(run: &RunObservation) -> Self {
+        Self {
+            values: run.values.iter().map(|value| value.map(f64::to_bits)).collect(),
+            counts: run.counts.0.map(f64::to_bits),
+            obstacles: run.obstacles.clone(),
+            in_use: run.in_use.iter().map(|hour| hour.map(f64::to_bits)).collect(),
+            longest_line_wait_ns: run.longest_line_wait.as_nanos(),
+        }
+    }
+}
+
+impl From<&StoredObservation> for RunObservation {
+    fn from(run: &StoredObservation) -> Self {
+        Self {
+            values: run.values.iter().map(|value| value.map(f64::from_bits)).collect(),
+            counts: Counters(run.counts.map(f64::from_bits)),
+            obstacles: run.obstacles.clone(),
+            in_use: run.in_use.iter().map(|hour| hour.map(f64::from_bits)).collect(),
+            longest_line_wait: Span::from_nanos(run.longest_line_wait_ns),
+        }
+    }
+}
+
 impl AsRef<[Option<f64>]> for RunObservation {
     fn as_ref(&self) -> &[Option<f64>] {
         &self.values
@@ -39,7 +83,7 @@ impl AsRef<[Option<f64>]> for RunObservation {
 }
 
 /// The kind of traffic that an obstacle affects.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Affected {
     /// An inbound call that is not answered.
     Call,

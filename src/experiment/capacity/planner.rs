@@ -2,16 +2,18 @@
 //! baseline, growth or an outage) needs. A trial is the set of runs of one situation at one
 //! capacity.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 
 use super::guided_search::{self, Pass};
 use super::headroom::find_headroom;
 use super::request::CapacityRequest;
+use super::resource::SizedResource;
 use super::trial::{RunExecutor, Situation, Trial};
-use super::{effort, formula, remedy};
+use super::{contention, effort, formula, remedy};
 use crate::experiment::sizing::Search;
 use crate::record::capacity::{
-    Assessment, Bottleneck, Remedy, RequiredCapacity, SituationKind, SituationResult,
+    Assessment, Bottleneck, JointCapacity, Remedy, RequiredCapacity, SituationKind, SituationResult,
 };
 use crate::record::sizing::TargetVerdict;
 
@@ -35,16 +37,23 @@ pub(super) struct Planner<'q, 'r, E> {
     trials: BTreeMap<(usize, u32), Trial<'q>>,
     /// The capacity that the baseline requires, once that is known.
     baseline_capacity: Option<u32>,
+    /// The largest capacity that a situation has been found to require.
+    needed_so_far: &'q Cell<Option<u32>>,
     executor: RunExecutor<'r, E>,
 }
 
 impl<'q, 'r, E> Planner<'q, 'r, E> {
-    pub(super) fn new(request: &'q CapacityRequest, executor: RunExecutor<'r, E>) -> Self {
+    pub(super) fn new(
+        request: &'q CapacityRequest,
+        executor: RunExecutor<'r, E>,
+        needed_so_far: &'q Cell<Option<u32>>,
+    ) -> Self {
         Self {
             request,
             current_capacity: request.current_capacity(),
             trials: BTreeMap::new(),
             baseline_capacity: None,
+            needed_so_far,
             executor,
         }
     }
@@ -109,6 +118,12 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             return Ok(result);
         }
         result.needed = self.find_required_capacity(index, &result)?;
+        if result.needed.min_sufficient.is_none()
+            && let Some(needed) = self.find_capacity_below_contention(index)?
+        {
+            result.needed = needed;
+        }
+        self.needed_so_far.set(self.needed_so_far.get().max(result.needed.min_sufficient));
         if situation.kind == SituationKind::Baseline {
             self.baseline_capacity = result.needed.min_sufficient;
         }
@@ -185,6 +200,48 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         Ok(RequiredCapacity { min_sufficient, undecided: all, max_insufficient, max_tried })
     }
 
+    /// Searches the capacities below those at which outbound calls take too many channels, if the
+    /// situation at `index` has such capacities and a smaller one meets the targets.
+    fn find_capacity_below_contention(
+        &mut self,
+        index: usize,
+    ) -> Result<Option<RequiredCapacity>, E> {
+        let (request, situation) = (self.request, &self.request.situations[index]);
+        let mut all = self.candidate_capacities(&situation.kind);
+        let (Some(resource), [smallest, .., largest]) = (&situation.resource, &all[..]) else {
+            return Ok(None);
+        };
+        let [smallest, largest] = [smallest, largest].map(|&capacity| {
+            let mut scenario = situation.scenario().clone();
+            resource.set_capacity(&mut scenario, capacity);
+            scenario
+        });
+        if !contention::grows(&smallest, &largest) {
+            return Ok(None);
+        }
+        let rule = situation.new_search(1, request.max_runs);
+        let mut evaluate = |point: &[usize]| {
+            let (trial, executor) = self.trial(index, all[point[0]]);
+            trial.evaluation(&rule, executor, "are fewer lines better?")
+        };
+        let Some(ceiling) =
+            contention::find_ceiling(&largest, &[all.len() - 1], &[0], &mut evaluate)?
+        else {
+            return Ok(None);
+        };
+        let mut search = Search::new(ceiling[0] + 1, request.max_runs);
+        while let Some(position) = search.next() {
+            search.record(position, evaluate(&[position])?.verdict);
+        }
+        all.truncate(ceiling[0] + 1);
+        Ok(Some(RequiredCapacity {
+            min_sufficient: search.answer().map(|position| all[position]),
+            undecided: all[search.undecided()].to_vec(),
+            max_insufficient: search.undecided().start.checked_sub(1).map(|position| all[position]),
+            max_tried: all[ceiling[0]],
+        }))
+    }
+
     /// Finds the remedy for a situation in which `target` is missed even at `max_capacity`. The
     /// remedy names the bottleneck. Where possible, a second search then relieves that bottleneck,
     /// by enabling failover or by sizing another resource. It yields either the capacity that is
@@ -207,44 +264,78 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         else {
             return Ok(None);
         };
-        let mut remedied = situation.clone();
-        if bottleneck == Bottleneck::NoFailover {
-            remedied.cases.iter_mut().for_each(|case| case.scenario.failover = true);
+        let mut remedy = Remedy {
+            bottleneck,
+            current_and_required: None,
+            next_bottleneck: None,
+            together: None,
+        };
+        let needs_failover = remedy.bottleneck == Bottleneck::NoFailover;
+        let situation = &situation.with_change(&|scenario| scenario.failover |= needs_failover);
+        let (sized, candidates) = if needs_failover {
+            (Some(resource.clone()), &request.candidates[..])
         } else {
-            remedied.resource = remedy::resource_for(&bottleneck, situation.scenario());
+            (remedy::resource_for(&remedy.bottleneck, situation), &[][..])
+        };
+        let Some(sized) = sized.filter(|_| request.varies_other_inputs) else {
+            return Ok(Some(remedy));
+        };
+        let result = self.size(situation, &sized, candidates)?;
+        remedy.next_bottleneck =
+            result.remedy.map(|it| it.bottleneck).filter(|it| *it != remedy.bottleneck);
+        let other = match &remedy.next_bottleneck {
+            Some(next) if needs_failover => remedy::resource_for(next, situation),
+            _ => Some(sized.clone()),
+        };
+        if let Some(other) =
+            other.filter(|it| result.needed.is_out_of_reach() && it.noun() != resource.noun())
+        {
+            remedy.together = self.size_together(situation, (resource, max_capacity), &other)?;
         }
-        let Some(resource) = remedied.resource.clone().filter(|_| request.varies_other_inputs)
-        else {
-            return Ok(Some(Remedy {
-                bottleneck,
-                current_and_required: None,
-                next_bottleneck: None,
-            }));
+        remedy.current_and_required = Some((sized.capacity(situation.scenario()), result.needed));
+        Ok(Some(remedy))
+    }
+
+    /// Sizes `other` while `resource` has an ample capacity, and then `resource` beside that.
+    fn size_together(
+        &mut self,
+        situation: &Situation,
+        (resource, ample): (&SizedResource, u32),
+        other: &SizedResource,
+    ) -> Result<Option<JointCapacity>, E> {
+        let with_ample = situation.with_change(&|scenario| resource.set_capacity(scenario, ample));
+        let Some(of_other) = self.size(&with_ample, other, &[])?.needed.min_sufficient else {
+            return Ok(None);
         };
-        let candidates = if bottleneck == Bottleneck::NoFailover {
-            request.candidates.clone()
-        } else {
-            Vec::new()
-        };
-        let situations = vec![remedied];
-        let remedied_request = CapacityRequest {
-            resource,
-            situations,
-            candidates,
+        let with_other = situation.with_change(&|scenario| other.set_capacity(scenario, of_other));
+        let candidates = &self.request.candidates;
+        let own =
+            self.size(&with_other, resource, candidates)?.needed.min_sufficient.unwrap_or(ample);
+        Ok(Some(match resource {
+            SizedResource::Lines(_) => JointCapacity { lines: own, channels: of_other },
+            _ => JointCapacity { lines: of_other, channels: own },
+        }))
+    }
+
+    /// Finds the required capacity of `resource` in a changed `situation`, and nothing else.
+    fn size(
+        &mut self,
+        situation: &Situation,
+        resource: &SizedResource,
+        candidates: &[u32],
+    ) -> Result<SituationResult, E> {
+        let mut situation = situation.clone();
+        situation.resource = Some(resource.clone());
+        let request = CapacityRequest {
+            resource: resource.clone(),
+            situations: vec![situation],
+            candidates: candidates.to_vec(),
             prices: None,
             wants_curves: false,
             varies_other_inputs: false,
-            ..*request
+            ..*self.request
         };
-        let mut planner = Planner::new(&remedied_request, &mut *self.executor);
-        let SituationResult { needed, remedy, .. } = planner.evaluate_situation(0)?;
-        let next_bottleneck =
-            remedy.map(|it| it.bottleneck).filter(|next_bottleneck| *next_bottleneck != bottleneck);
-        Ok(Some(Remedy {
-            bottleneck,
-            current_and_required: Some((planner.current_capacity, needed)),
-            next_bottleneck,
-        }))
+        Planner::new(&request, &mut *self.executor, &Cell::new(None)).evaluate_situation(0)
     }
 
     /// Returns `(capacity, mean of the limiting target's metric)` for capacities around the

@@ -4,7 +4,7 @@
 
 use super::observer::Affected;
 use super::resource::SizedResource;
-use super::trial::Trial;
+use super::trial::{Situation, Trial};
 use crate::record::capacity::{Bottleneck, Counter};
 use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
@@ -140,16 +140,28 @@ pub(super) fn is_sized_resource(
     }
 }
 
-/// Returns the resource that relieves `bottleneck`, if a single number sizes it: the lines per
-/// server, if all servers have the same number, or the channels of one trunk.
-pub(super) fn resource_for(bottleneck: &Bottleneck, scenario: &Scenario) -> Option<SizedResource> {
+/// Returns the resource that relieves `bottleneck`, if a single number sizes it: the lines of each
+/// working server, if they all have the same number, or the channels of one trunk.
+pub(super) fn resource_for(
+    bottleneck: &Bottleneck,
+    situation: &Situation,
+) -> Option<SizedResource> {
+    let scenario = situation.scenario();
+    let works = |part| situation.cases.iter().any(|case| !case.failed_parts().contains(&part));
     match bottleneck {
         Bottleneck::Lines(_) => {
-            let are_equal = scenario.servers.iter().all(|it| it.lines == scenario.servers[0].lines);
-            are_equal.then(|| SizedResource::Lines((0..scenario.servers.len()).collect()))
+            let servers = (0..scenario.servers.len()).filter(|&it| works(Part::Server(it.into())));
+            let servers: Vec<_> = servers.collect();
+            let lines = scenario.servers[*servers.first()?].lines;
+            let are_equal = servers.iter().all(|&it| scenario.servers[it].lines == lines);
+            are_equal.then_some(SizedResource::Lines(servers))
         }
         Bottleneck::Channels(Some(name)) => {
             scenario.trunks.iter().position(|it| it.name == *name).map(SizedResource::Channels)
+        }
+        Bottleneck::Channels(None) => {
+            let mut trunks = (0..scenario.trunks.len()).filter(|&it| works(Part::Trunk(it.into())));
+            trunks.next().filter(|_| trunks.next().is_none()).map(SizedResource::Channels)
         }
         _ => None,
     }

@@ -3,10 +3,10 @@
 
 use super::formula;
 use super::resource::SizedResource;
-use super::situations::has_rate;
 use super::trial::{Situation, Trial};
 use crate::experiment::Source;
 use crate::experiment::busy_hour::busy_hour;
+use crate::experiment::cases::has_rate;
 use crate::experiment::criteria::{TargetCheck, Targets};
 use crate::experiment::design::parse_with_overrides;
 use crate::experiment::sampling::WeightedSample;
@@ -55,7 +55,7 @@ impl CapacityRequest {
             } else {
                 (baseline.clone(), resource.clone())
             };
-            Situation::new(kind, scenario, &targets, Some(resource))
+            Situation::new(kind, scenario, &targets, Some(resource)).map_err(|it| it.to_string())
         };
         let mut situations =
             situations.into_iter().map(build_situation).collect::<Result<Vec<_>, _>>()?;
@@ -117,6 +117,9 @@ impl CapacityRequest {
             let claims = &baseline_situation.criteria.claims;
             formula::analytic_estimate(baseline, &self.resource, claims, &situations[0])
         });
+        let mut caveats = baseline.caveats();
+        let mut assessments = situations.iter().map(|it| &it.at_current_capacity);
+        caveats.extend(assessments.find_map(|it| super::dead_trunk_note(baseline, it)));
         CapacityPlan {
             resource: self.resource.noun(),
             trunks,
@@ -133,7 +136,7 @@ impl CapacityRequest {
             call_blocking,
             costs: None,
             busy_day_factor: baseline.busy_day_factor(),
-            caveats: baseline.caveats(),
+            caveats,
         }
     }
 }

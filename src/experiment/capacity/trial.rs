@@ -4,24 +4,24 @@
 
 use super::blind_spots::BlindSpotProbes;
 use super::effort;
+use super::evaluator::Evaluation;
 use super::guided_search::Pass;
 use super::observer::{CapacityObserver, ObservationScope, RunObservation};
 use super::resource::SizedResource;
-use super::situations::{Case, expand_cases};
 use crate::experiment::busy_hour::busy_hour;
-use crate::experiment::criteria::{Criteria, Period, Targets};
+use crate::experiment::cases::{self, Case, CaseError};
+use crate::experiment::criteria::{Criteria, Targets};
 use crate::experiment::excerpts::{ExcerptPlan, LONG_LINE_WAIT};
 use crate::experiment::sampling::{self, Extent, ExtentSampler};
 use crate::experiment::sizing::Search;
-use crate::record::capacity::{
-    Assessment, Counter, Counters, ServiceTarget, SituationKind, TargetResult,
-};
+use crate::record::capacity::{Assessment, Counter, Counters, SituationKind, TargetResult};
+use crate::record::events::Direction;
 use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
+use crate::record::window::Window;
 use crate::scenario::{MetricClaim, Scenario};
 use crate::simulation;
-use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
 use crate::units::{Span, Time};
 
 /// Without excerpts, the first pass of a search gives each candidate this many runs.
@@ -31,30 +31,68 @@ const MIN_WAIT_FRACTION: f64 = 0.005;
 /// The delivery deadline to assume if no target has one.
 const DEFAULT_DEADLINE: Span = Span::from_secs(600);
 
-/// Executes a batch of runs by applying the given function to each. The string is a progress
-/// message.
+/// Executes a batch of runs: in threads, through a journal, or one at a time in the browser. The
+/// string is a progress message.
 pub(crate) type RunExecutor<'r, E> =
-    &'r mut dyn FnMut(&str, &[RunSpec], RunFn<'_>) -> Result<Vec<RunObservation>, E>;
+    &'r mut dyn FnMut(&str, &[RunSpec<'_>]) -> Result<Vec<RunObservation>, E>;
 
-/// Simulates one run. Returns `None` if the callback cancels the run by returning `false`.
-pub(crate) type RunFn<'w> =
-    &'w (dyn Fn(&RunSpec, &mut dyn FnMut() -> bool) -> Option<RunObservation> + Sync);
+/// A run to execute.
+pub(crate) struct RunSpec<'s> {
+    pub(crate) situation: &'s Situation,
+    /// The index of the run's case in the situation.
+    pub(crate) case: usize,
+    /// The scenario of that case, with the candidate's changes and the seed.
+    pub(crate) scenario: Scenario,
+}
 
-/// A run to execute: the index of its case in `Situation::cases`, and its scenario with the seed
-/// set.
-pub(crate) struct RunSpec {
-    pub(super) case: usize,
-    pub(super) scenario: Scenario,
+impl RunSpec<'_> {
+    fn scope(&self) -> ObservationScope {
+        let Situation { kind, criteria, cases, day_start, .. } = self.situation;
+        let deadlines = criteria.claims.iter().filter_map(delivery_deadline);
+        ObservationScope {
+            window: kind.outage().map_or_else(|| self.scenario.measured_window(), |it| it.window),
+            failed_parts: cases[self.case].failed_parts().to_vec(),
+            day_start: *day_start,
+            deadline: deadlines.min().unwrap_or(DEFAULT_DEADLINE),
+        }
+    }
+
+    /// Returns `None` if `should_continue` cancels the run.
+    pub(crate) fn simulate(
+        &self,
+        should_continue: &mut dyn FnMut() -> bool,
+    ) -> Option<RunObservation> {
+        let (Situation { kind, criteria, resource, .. }, scenario) =
+            (self.situation, &self.scenario);
+        let mut observer = CapacityObserver::new(scenario, resource.as_ref(), self.scope());
+        let values = simulation::measure_probes(
+            scenario,
+            &criteria.probes,
+            kind.outage().map(|outage| outage.window),
+            &mut observer,
+            &mut |_| should_continue(),
+        )?;
+        Some(observer.finish(scenario.measured_window().until, values))
+    }
+
+    /// Returns a text that has everything on which the result of the run depends.
+    pub(crate) fn definition(&self) -> String {
+        let Situation { kind, criteria, resource, .. } = self.situation;
+        let has_outage = kind.outage().is_some();
+        format!("{:?}", (&self.scenario, &criteria.probes, resource, has_outage, self.scope()))
+    }
 }
 
 /// An operating condition, such as the baseline or an outage, in which the targets must hold.
 #[derive(Clone, Debug)]
 pub(crate) struct Situation {
-    pub(super) kind: SituationKind,
+    pub(crate) kind: SituationKind,
+    /// The `--set` options that give the candidate design, if a search has chosen any.
+    pub(crate) design: Vec<String>,
     /// The scenarios to run, such as one for each server that can fail. The worst case decides the
     /// verdict.
-    pub(super) cases: Vec<Case>,
-    pub(super) criteria: Criteria,
+    pub(crate) cases: Vec<Case>,
+    pub(crate) criteria: Criteria,
     /// The shorter runs that can measure some of the checks, if any can.
     pub(super) excerpts: Option<ExcerptPlan>,
     /// The lines or channels being sized, if any.
@@ -71,13 +109,12 @@ impl Situation {
         mut scenario: Scenario,
         targets: &Targets,
         resource: Option<SizedResource>,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, CaseError> {
         if matches!(kind, SituationKind::BusyDay(_)) {
             scenario.make_every_day_busy();
         }
         let outage = kind.outage().map(|outage| outage.window);
-        let mut criteria =
-            Criteria::new(&scenario, targets, outage.map_or(Period::WholeRun, Period::Outage));
+        let mut criteria = Criteria::new(&scenario, targets, cases::period_of(&kind));
         let blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage);
         // A run produces a parameterized metric, such as `within(10 min)`, only if its scenario
         // lists that metric.
@@ -85,8 +122,9 @@ impl Situation {
         let day_start = busy_day_start(&scenario);
         Ok(Self {
             excerpts: ExcerptPlan::new(&scenario, &criteria),
-            cases: expand_cases(&kind, scenario)?,
+            cases: cases::expand(&kind, scenario)?,
             kind,
+            design: Vec::new(),
             criteria,
             resource,
             day_start,
@@ -102,8 +140,19 @@ impl Situation {
     /// Creates a search for the smallest of `candidate_count` candidate values that passes all
     /// checks in all cases. Each candidate gets at most `max_runs` runs per case.
     pub(super) fn new_search(&self, candidate_count: usize, max_runs: u32) -> Search {
-        Search::new(candidate_count, max_runs)
-            .with_checks(self.criteria.checks.len() * self.cases.len())
+        Search::new(candidate_count, max_runs).with_checks(self.check_count())
+    }
+
+    /// Returns the number of checks in all cases. An outage without traffic has none.
+    pub(crate) const fn check_count(&self) -> usize {
+        self.criteria.checks.len() * self.cases.len()
+    }
+
+    /// Applies `change` to the scenario of every case.
+    pub(super) fn with_change(&self, change: &dyn Fn(&mut Scenario)) -> Self {
+        let mut changed = self.clone();
+        changed.cases.iter_mut().for_each(|case| change(&mut case.scenario));
+        changed
     }
 
     /// Returns the run of `scenario`, which is that of `case` with any changes applied.
@@ -113,50 +162,32 @@ impl Situation {
         scenario: &Scenario,
         extent: Extent,
         seed: u32,
-    ) -> RunSpec {
+    ) -> RunSpec<'_> {
         let mut scenario = Scenario { seed: seed.into(), ..scenario.clone() };
         if let (Extent::Excerpt, Some(excerpts)) = (extent, &self.excerpts) {
             scenario.restrict_traffic_to(&excerpts.windows);
         }
-        RunSpec { case, scenario }
+        RunSpec { situation: self, case, scenario }
     }
 
-    /// Simulates `run`. Returns `None` if `should_continue` cancels it.
-    pub(super) fn simulate(
-        &self,
-        run: &RunSpec,
-        should_continue: &mut dyn FnMut() -> bool,
-    ) -> Option<RunObservation> {
-        let scenario = &run.scenario;
-        let outage = self.kind.outage().map(|outage| outage.window);
-        let window = outage.unwrap_or_else(|| scenario.measured_window());
-        let deadline = self
-            .criteria
-            .claims
-            .iter()
-            .filter_map(delivery_deadline)
-            .min()
-            .unwrap_or(DEFAULT_DEADLINE);
-        let scope = ObservationScope {
-            window,
-            failed_parts: self.cases[run.case].failed.clone(),
-            day_start: self.day_start,
-            deadline,
-        };
-        let mut observer = CapacityObserver::new(scenario, self.resource.as_ref(), scope);
-        let values = simulation::measure_probes(
-            scenario,
-            &self.criteria.probes,
-            outage,
-            &mut observer,
-            &mut |_| should_continue(),
-        )?;
-        Some(observer.finish(scenario.measured_window().until, values))
+    /// Returns the busy hours of the outage in which targets are evaluated.
+    fn busy_hours(&self) -> Vec<Window> {
+        let Some(outage) = self.kind.outage() else { return Vec::new() };
+        let directions = [None].into_iter().chain(Direction::ALL.map(Some));
+        let hours = directions.filter_map(|it| self.scenario().busy_hour_within(outage.window, it));
+        let hours: Vec<_> = hours.collect();
+        let mut evaluated = Vec::new();
+        for window in self.criteria.checked_probes().iter().filter_map(|probe| probe.window) {
+            if hours.contains(&window) && !evaluated.contains(&window) {
+                evaluated.push(window);
+            }
+        }
+        evaluated
     }
 
     /// Returns the components that are down in the case at index `case`, if any.
     pub(super) fn failed_part(&self, case: usize) -> Option<Vec<Component>> {
-        let Case { scenario, failed } = &self.cases[case];
+        let (scenario, failed) = (&self.cases[case].scenario, self.cases[case].failed_parts());
         (!failed.is_empty()).then(|| failed.iter().map(|part| scenario.component(*part)).collect())
     }
 }
@@ -225,11 +256,7 @@ impl<'s> Trial<'s> {
                 let (case, scenario) = &cases[index];
                 situation.run(*case, scenario, extent, seed)
             };
-            executor(
-                progress_message,
-                &requested.iter().map(run).collect::<Vec<_>>(),
-                &|run, should_continue| situation.simulate(run, should_continue),
-            )
+            executor(progress_message, &requested.iter().map(run).collect::<Vec<_>>())
         })
     }
 
@@ -318,32 +345,24 @@ impl<'s> Trial<'s> {
         Ok(self.assess(&search))
     }
 
+    fn target_results(&self, search: &Search) -> Vec<TargetResult> {
+        self.sequential_test.target_results(search, &|case| self.situation.failed_part(case))
+    }
+
+    /// Like [`Self::decide`], but also returns the result of each target.
+    pub(super) fn evaluation<E>(
+        &mut self,
+        search: &Search,
+        executor: RunExecutor<'_, E>,
+        progress_message: &str,
+    ) -> Result<Evaluation, E> {
+        let verdict = self.decide(search, executor, progress_message)?;
+        Ok(Evaluation { verdict, targets: self.target_results(search) })
+    }
+
     /// Summarizes the runs so far. Every case must have at least one run.
     pub(super) fn assess(&self, search: &Search) -> Assessment {
         let Self { situation, sequential_test, .. } = self;
-        let criteria = &situation.criteria;
-        let target_result = |(index, claim): (usize, &MetricClaim)| {
-            // The `(case, check)` pair with the worst result. A target without checks has none.
-            let worst = sequential_test.worst_for_target(index);
-            let probe = worst.map(|(_, check)| criteria.probe_of(check));
-            TargetResult {
-                target: target_from_claim(claim),
-                applies: worst.is_some(),
-                mean: worst.and_then(|(case, check)| {
-                    interval::mean_from_moments(
-                        &sequential_test.moments(case, check),
-                        DEFAULT_CONFIDENCE,
-                    )
-                }),
-                verdict: worst.map_or(TargetVerdict::Undecided, |(case, check)| {
-                    sequential_test.verdict_of(case, check)
-                }),
-                margin: worst.and_then(|(case, check)| sequential_test.margin(case, check, search)),
-                metric: probe.map_or(&claim.measure, |probe| &probe.metric).clone(),
-                window: probe.and_then(|probe| probe.window),
-                failed_part: worst.and_then(|(case, _)| situation.failed_part(case)),
-            }
-        };
         let worst_case = sequential_test.worst_case();
         let observations = sequential_test.runs(worst_case);
         let counts = Counters::mean(&observations.iter().map(|run| run.counts).collect::<Vec<_>>());
@@ -354,21 +373,11 @@ impl<'s> Trial<'s> {
                     / observations.len() as f64
             })
         };
-        let outage = situation.kind.outage().map(|outage| outage.window);
-        // In an outage situation, every window other than the outage itself is a busy hour within
-        // it.
-        let mut busy_hours = Vec::new();
-        for window in (0..criteria.checks.len()).filter_map(|check| criteria.probe_of(check).window)
-        {
-            if outage.is_some_and(|outage| outage != window) && !busy_hours.contains(&window) {
-                busy_hours.push(window);
-            }
-        }
         let mut assessment = Assessment {
             verdict: sequential_test.verdict(),
-            targets: criteria.claims.iter().enumerate().map(target_result).collect(),
+            targets: self.target_results(search),
             failed_part: situation.failed_part(worst_case),
-            busy_hours,
+            busy_hours: situation.busy_hours(),
             blind_spots: situation.blind_spots.find(self),
             counts,
             main_wait: None,
@@ -403,17 +412,5 @@ impl<'s> Trial<'s> {
         };
         (counts.get(dominant) > MIN_WAIT_FRACTION * counts.get(Counter::OutboundOffered))
             .then_some(root_cause)
-    }
-}
-
-fn target_from_claim(claim: &MetricClaim) -> ServiceTarget {
-    let MetricClaim { measure, unit, comparison, limit, limit_text } = claim;
-    let text = format!("{comparison} {limit_text}");
-    ServiceTarget {
-        metric: measure.clone(),
-        unit,
-        is_upper_bound: claim.is_upper_bound(),
-        limit: *limit,
-        text,
     }
 }

@@ -2,6 +2,7 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use super::*;
+use crate::experiment::cases::CaseRules;
 use crate::experiment::criteria::{Period, Targets};
 use crate::scenario::{Overrides, parse};
 use crate::simulation::measure_probes;
@@ -26,7 +27,7 @@ fn site(lines: u32, peak_hour: u32, extra_toml: &str) -> (Scenario, Criteria) {
     );
     let loaded = parse("site.toml", &text, &Overrides::default()).unwrap();
     let claims = vec![loaded.claim(BUSY_HOUR_TARGET).unwrap()];
-    let targets = Targets { claims, are_default: true };
+    let targets = Targets { claims, are_default: true, rules: CaseRules::Current };
     let criteria = Criteria::new(&loaded.scenario, &targets, Period::WholeRun);
     (loaded.scenario, criteria)
 }

@@ -3,15 +3,16 @@
 //! simulated. The numbering does not depend on any result, which lets shards and resumed studies
 //! share their runs.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::OnceLock;
 
 use super::failures::{self, Failure};
 use super::measurement::{Measurement, RunValues};
-use super::outage::{self, fault_options};
 use super::remedies::{self, Remedy};
 use crate::experiment::Source;
+use crate::experiment::cases::{CaseRules, Outage, times};
 use crate::experiment::criteria::Targets;
 use crate::record::study::{StudyMetric, StudyPlan, Variation};
 use crate::record::window::Window;
@@ -46,9 +47,10 @@ pub(crate) struct FailoverDesign<'a> {
     pub(super) failures: Vec<Failure>,
     /// Whether the user chose the parts.
     pub(super) has_chosen_parts: bool,
+    pub(super) rules: CaseRules,
     pub(super) policies: Vec<PolicyCases>,
     /// For each failure, the remedies under the first policy.
-    pub(super) remedies: Vec<Vec<RemedyCases>>,
+    remedies: Vec<Vec<RemedyCases>>,
     cases: Vec<Case>,
     /// The number of cases without a remedy, which come first.
     pub(super) failure_case_count: usize,
@@ -85,8 +87,9 @@ struct Case {
     set: Vec<String>,
     /// The index of the outage time.
     time: usize,
-    /// Parsed when first needed. `None` if the options give no valid scenario.
-    scenario: OnceLock<Option<Scenario>>,
+    /// Parsed when first needed, and `None` inside if the options give no valid scenario. Pairs are
+    /// too many to keep, so theirs is parsed for each run.
+    scenario: Option<Box<OnceLock<Option<Scenario>>>>,
 }
 
 /// Numbers distinct cases.
@@ -103,7 +106,7 @@ impl CaseList<'_> {
         let case = |(time, &outage): (usize, &Window)| {
             let set = [options.concat(), fault_options(self.scenario, outage, parts)].concat();
             *self.indices.entry((time, set.clone())).or_insert_with(|| {
-                self.cases.push(Case { set, time, scenario: OnceLock::new() });
+                self.cases.push(Case { set, time, scenario: (parts.len() < 2).then(Box::default) });
                 self.cases.len() - 1
             })
         };
@@ -115,7 +118,9 @@ impl<'a> FailoverDesign<'a> {
     /// Plans the analysis of `scenario`, which is the request's source with its `--set` options.
     /// The error is a message for the user.
     pub(crate) fn new(request: &FailoverRequest<'a>, scenario: &Scenario) -> Result<Self, String> {
-        let outages = outage::schedule(scenario, request.at, request.duration)?;
+        let rules = request.targets.rules;
+        let outages = times::for_ranking(scenario, request.at, request.duration, rules)
+            .map_err(|it| it.to_string())?;
         let faults = |names: &[String]| fault_options(scenario, outages[0], names);
         let load = |options: &[&[String]]| parse(request.source, options.concat());
         let mut common = request.set.to_vec();
@@ -126,7 +131,7 @@ impl<'a> FailoverDesign<'a> {
             let is_valid = |option: &String| {
                 load(&[request.set, std::slice::from_ref(option), &faults(&[])]).is_ok()
             };
-            common.extend(outage::length_option(scenario, &outages).filter(is_valid));
+            common.extend(times::length_option(scenario, &outages).filter(is_valid));
         }
         let mut policy_options: Vec<_> = (request.policies.iter())
             .map(|policy| vec![format!("rules={}", display_policy_name(policy))])
@@ -161,7 +166,7 @@ impl<'a> FailoverDesign<'a> {
             RemedyCases { remedy, baseline, failed }
         };
         let remedies = failures.iter().map(|failure| {
-            let proposed = remedies::propose(&baselines[0], failure).into_iter();
+            let proposed = remedies::propose(&baselines[0], failure, rules).into_iter();
             proposed.map(|remedy| remedy_cases(failure, remedy)).collect()
         });
         let remedies = remedies.collect();
@@ -172,6 +177,7 @@ impl<'a> FailoverDesign<'a> {
             measurements: outages.iter().map(measurement).collect(),
             failures,
             has_chosen_parts: !request.parts.is_empty(),
+            rules,
             policies,
             remedies,
             cases: list.cases,
@@ -185,14 +191,28 @@ impl<'a> FailoverDesign<'a> {
     }
 
     /// Returns the scenario of `case`, or `None` if its remedy conflicts with another key.
-    pub(super) fn scenario(&self, case: usize) -> Option<&Scenario> {
+    pub(super) fn scenario(&self, case: usize) -> Option<Cow<'_, Scenario>> {
         let Case { set, scenario, .. } = &self.cases[case];
-        scenario.get_or_init(|| parse(self.source, set.clone()).ok().map(|it| it.scenario)).as_ref()
+        let load = || parse(self.source, set.clone()).ok().map(|it| it.scenario);
+        match scenario {
+            Some(kept) => kept.get_or_init(load).as_ref().map(Cow::Borrowed),
+            None => load().map(Cow::Owned),
+        }
+    }
+
+    /// Returns the number of runs that the failures need, without remedies.
+    pub(crate) const fn run_count(&self, replications: u32) -> u64 {
+        self.failure_case_count as u64 * replications as u64
     }
 
     /// Returns the scenario under the first policy, without a failure.
-    pub(crate) fn baseline(&self) -> &Scenario {
+    pub(crate) fn baseline(&self) -> Cow<'_, Scenario> {
         self.scenario(self.policies[0].baseline[0]).expect("the baseline was validated")
+    }
+
+    /// Returns the remedies for the failure at `index` in the first policy's list.
+    pub(super) fn remedies_of(&self, index: usize) -> &[RemedyCases] {
+        &self.remedies[self.policies[0].failures[index].0]
     }
 
     pub(super) fn measurement(&self, case: usize) -> &Measurement {
@@ -215,7 +235,7 @@ impl<'a> FailoverDesign<'a> {
         should_continue: &mut dyn FnMut() -> bool,
     ) -> Option<RunValues> {
         let scenario = self.scenario(case).expect("only valid cases are run");
-        let values = self.measurement(case).run(scenario, replication, should_continue)?;
+        let values = self.measurement(case).run(&scenario, replication, should_continue)?;
         let mut row = vec![None; self.measurements.iter().map(Measurement::value_count).sum()];
         row[self.columns(case)].copy_from_slice(&values);
         Some(row)
@@ -240,6 +260,22 @@ impl<'a> FailoverDesign<'a> {
             batches: 1,
         }
     }
+}
+
+impl FailoverRequest<'_> {
+    /// Returns an upper bound on the number of pairs of failures in `scenario`, at little cost.
+    pub(crate) fn max_pairs(&self, scenario: &Scenario) -> u64 {
+        let singles = match self.parts.len() {
+            0 => failures::of_every_part(scenario).len(),
+            chosen => chosen,
+        };
+        if self.tries_pairs { (singles * (singles - 1) / 2) as u64 } else { 0 }
+    }
+}
+
+/// Returns the options that let the parts with these `names` fail during `window`, and no others.
+fn fault_options(scenario: &Scenario, window: Window, names: &[String]) -> Vec<String> {
+    Outage { names: names.to_vec(), ..Outage::of_nothing(window) }.replacing_options(scenario)
 }
 
 fn parse(source: Source<'_>, set: Vec<String>) -> Result<LoadedScenario, ScenarioError> {

@@ -164,42 +164,12 @@ impl Measurement {
             Ok(requested.iter().map(|&(_, seed)| runs[seed as usize - 1].clone()).collect())
         });
         test.update_verdicts(&search);
-        self.target_results(&test, &search)
+        test.target_results(&search, &|_| None)
     }
 
     /// Returns the rule for testing one scenario with at most `max_runs` runs.
     pub(super) fn search(&self, max_runs: u32) -> Search {
         Search::new(1, max_runs).with_checks(self.criteria.checks.len().max(1))
-    }
-
-    /// Returns the result of each target in its worst window.
-    pub(super) fn target_results(
-        &self,
-        test: &SequentialTest<'_, RunValues>,
-        search: &Search,
-    ) -> Vec<TargetResult> {
-        let results = self.criteria.claims.iter().enumerate().map(|(index, claim)| {
-            let check = test.worst_for_target(index).map(|(_, check)| check);
-            let probe = check.map(|check| self.criteria.probe_of(check));
-            let moments = check.map(|check| test.moments(0, check));
-            TargetResult {
-                target: ServiceTarget {
-                    metric: claim.measure.clone(),
-                    unit: claim.unit,
-                    is_upper_bound: claim.is_upper_bound(),
-                    limit: claim.limit,
-                    text: format!("{} {}", claim.comparison, claim.limit_text),
-                },
-                applies: check.is_some(),
-                mean: moments.and_then(|it| interval::mean_from_moments(&it, DEFAULT_CONFIDENCE)),
-                verdict: check.map_or(TargetVerdict::Undecided, |check| test.verdict_of(0, check)),
-                margin: check.and_then(|check| test.margin(0, check, search)),
-                metric: probe.map_or(&claim.measure, |probe| &probe.metric).clone(),
-                window: probe.and_then(|probe| probe.window),
-                failed_part: None,
-            }
-        });
-        results.collect()
     }
 }
 

@@ -2,14 +2,13 @@
 //! traffic without the failure, and simulates remedies for the worst failures. The caller supplies
 //! the runs.
 //!
-//! - `outage` chooses when parts fail, `failures` which, and `remedies` what to change.
+//! - `failures` chooses which parts fail, and `remedies` what to change.
 //! - `design` numbers the resulting scenarios, called cases.
 //! - `measurement` runs a case and summarises its runs.
 
 mod design;
 mod failures;
 mod measurement;
-mod outage;
 mod remedies;
 
 use std::collections::BTreeMap;
@@ -17,15 +16,16 @@ use std::collections::BTreeMap;
 use self::design::{Cases, PolicyCases, RemedyCases};
 pub(crate) use self::design::{FailoverDesign, FailoverRequest};
 pub(crate) use self::measurement::RunValues;
+use super::cases::CaseRules;
 use super::sampling::SequentialTest;
 use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
+use crate::record::events::Direction;
 use crate::record::failover::{
-    FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding,
+    DOMAIN_KIND, FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding,
 };
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Part;
-use crate::scenario::Scenario;
 use crate::simulation::ServiceModel;
 
 /// The number of runs of each case, unless the user chooses it.
@@ -38,10 +38,16 @@ const REMEDIED_FAILURES: usize = 3;
 const NO_REROUTING: &str = "faxsim does not reroute around a failed bridge or LAN, so redundant \
     bridges give no protection here. With spanning tree or dynamic routing, real ones do.";
 
-/// Returns the values of runs, each given as a case and a replication number, in the same order.
-/// The text says what they are for.
-pub(crate) type RunSource<'s, E> =
-    &'s mut dyn FnMut(&str, &[(usize, u32)]) -> Result<Vec<RunValues>, E>;
+/// Executes and keeps runs, each given as a case and a replication number. The analysis reads them
+/// case by case, so that its memory does not grow with their number.
+pub(crate) trait RunSource {
+    type Error;
+
+    /// Executes those of `runs` that are missing. `purpose` says what they are for.
+    fn execute(&mut self, purpose: &str, runs: &[(usize, u32)]) -> Result<(), Self::Error>;
+
+    fn values(&mut self, run: (usize, u32)) -> Result<RunValues, Self::Error>;
+}
 
 /// Returns the runs that every analysis needs, whatever their results.
 pub(crate) fn failure_runs(design: &FailoverDesign<'_>, replications: u32) -> Vec<(usize, u32)> {
@@ -54,12 +60,12 @@ pub(crate) fn failure_runs(design: &FailoverDesign<'_>, replications: u32) -> Ve
 pub(crate) fn analyse<E>(
     design: &FailoverDesign<'_>,
     replications: Option<u32>,
-    source: RunSource<'_, E>,
+    source: &mut dyn RunSource<Error = E>,
 ) -> Result<FailoverFindings, E> {
     let count = replications.unwrap_or(DEFAULT_REPLICATIONS);
-    let (runs, settled) = (BTreeMap::new(), BTreeMap::new());
-    let mut analysis = Analysis { design, replications: count, source, runs, settled };
-    analysis.fetch("failures", &failure_runs(design, count))?;
+    let (run_counts, settled) = (BTreeMap::new(), BTreeMap::new());
+    let mut analysis = Analysis { design, replications: count, source, run_counts, settled };
+    analysis.execute("failures", &failure_runs(design, count))?;
     let scenario = design.baseline();
     let mut findings = FailoverFindings {
         outages: design.measurements.iter().map(|it| it.outage).collect(),
@@ -69,22 +75,30 @@ pub(crate) fn analyse<E>(
         has_chosen_parts: design.has_chosen_parts,
         replications: count,
         runs: 0,
-        policies: analysis.findings_by_policy(),
+        policies: analysis.findings_by_policy()?,
         caveats: scenario.caveats(),
+        dead_trunk_note: None,
         year: None,
     };
     findings.caveats.extend(scenario.has_redundant_bridges().then(|| NO_REROUTING.to_owned()));
     let baselines = design.policies.iter().filter_map(|it| design.scenario(it.baseline[0]));
-    findings.caveats.extend(baselines.filter_map(Scenario::availability_warning));
+    findings.caveats.extend(baselines.filter_map(|it| it.availability_warning()));
     if replications.is_none() && findings.verdict() == Some(TargetVerdict::Undecided) {
         analysis.settle_targets()?;
-        findings.policies = analysis.findings_by_policy();
+        findings.policies = analysis.findings_by_policy()?;
+    }
+    if scenario.has_traffic(findings.measured, Some(Direction::Outgoing)) {
+        let failures = design.policies[0].failures.iter().zip(&findings.policies[0].failures);
+        let harmful = failures.filter(|(_, finding)| finding.impact.is_harmful());
+        let parts =
+            harmful.flat_map(|((index, _), _)| design.failures[*index].parts.iter().copied());
+        findings.dead_trunk_note = scenario.dead_trunk_note(parts);
     }
     analysis.add_remedies(&mut findings.policies[0].failures)?;
     for policy in &mut findings.policies {
         policy.failures.stable_sort_by(|a, b| b.impact.compare(&a.impact));
     }
-    findings.runs = analysis.runs.values().map(Vec::len).sum();
+    findings.runs = analysis.run_counts.values().map(|&count| count as usize).sum();
     Ok(findings)
 }
 
@@ -92,29 +106,34 @@ pub(crate) fn analyse<E>(
 struct Analysis<'a, 's, E> {
     design: &'a FailoverDesign<'a>,
     replications: u32,
-    source: RunSource<'s, E>,
-    /// The runs of each case so far, by replication.
-    runs: BTreeMap<usize, Vec<RunValues>>,
+    source: &'s mut dyn RunSource<Error = E>,
+    /// The number of runs of each case so far.
+    run_counts: BTreeMap<usize, u32>,
     /// The targets of the cases that got further runs.
     settled: BTreeMap<usize, Vec<TargetResult>>,
 }
 
 impl<E> Analysis<'_, '_, E> {
-    /// Obtains those of the `wanted` runs that are missing. Each case's must be in order.
-    fn fetch(&mut self, purpose: &str, wanted: &[(usize, u32)]) -> Result<(), E> {
-        let is_missing = |(case, number): &(usize, u32)| {
-            self.runs.get(case).is_none_or(|runs| runs.len() < *number as usize)
-        };
-        let missing: Vec<_> = wanted.iter().copied().filter(is_missing).collect();
-        for (&(case, _), run) in missing.iter().zip((self.source)(purpose, &missing)?) {
-            self.runs.entry(case).or_default().push(run[self.design.columns(case)].to_vec());
+    fn execute(&mut self, purpose: &str, runs: &[(usize, u32)]) -> Result<(), E> {
+        for &(case, number) in runs {
+            let count = self.run_counts.entry(case).or_default();
+            *count = number.max(*count);
         }
-        Ok(())
+        self.source.execute(purpose, runs)
     }
 
-    fn impact_of_case(&self, case: usize, baseline: Option<usize>) -> Impact {
-        let runs = |case: usize| &self.runs[&case][..self.replications as usize];
-        let mut impact = self.design.measurement(case).summarise(runs(case), baseline.map(runs));
+    fn values(&mut self, run @ (case, _): (usize, u32)) -> Result<RunValues, E> {
+        Ok(self.source.values(run)?[self.design.columns(case)].to_vec())
+    }
+
+    fn runs_of(&mut self, case: usize) -> Result<Vec<RunValues>, E> {
+        (1..=self.replications).map(|number| self.values((case, number))).collect()
+    }
+
+    fn impact_of_case(&mut self, case: usize, baseline: Option<usize>) -> Result<Impact, E> {
+        let (runs, baseline) =
+            (self.runs_of(case)?, baseline.map(|it| self.runs_of(it)).transpose()?);
+        let mut impact = self.design.measurement(case).summarise(&runs, baseline.as_deref());
         if let Some(targets) = self.settled.get(&case) {
             impact.targets.clone_from(targets);
         }
@@ -122,49 +141,53 @@ impl<E> Analysis<'_, '_, E> {
             let scenario = self.design.scenario(case).expect("only valid cases are run");
             let age = impact.outage.length();
             let down: Vec<_> = scenario.faults.iter().map(|fault| (fault.part, age)).collect();
-            let model = ServiceModel::new(scenario);
+            let model = ServiceModel::new(&scenario);
             impact.cut_off_at_end = model.cut_off(model.served_after(&down, &[]));
         }
-        impact
+        Ok(impact)
     }
 
     /// Returns the case with the worst of the outage times, and its impact. Each target has its
     /// worst result at any of the times.
-    fn worst_impact(&self, cases: &Cases, baseline: Option<&Cases>) -> (usize, Impact) {
-        let impacts = cases.iter().enumerate().map(|(time, &case)| {
-            (case, self.impact_of_case(case, baseline.map(|baseline| baseline[time])))
-        });
+    fn worst_impact(
+        &mut self,
+        cases: &Cases,
+        baseline: Option<&Cases>,
+    ) -> Result<(usize, Impact), E> {
+        let mut impacts = Vec::new();
+        for (time, &case) in cases.iter().enumerate() {
+            impacts
+                .push((case, self.impact_of_case(case, baseline.map(|baseline| baseline[time]))?));
+        }
         let worse_of = |a: (usize, Impact), b: (usize, Impact)| {
             let (mut worse, milder) = if b.1.compare(&a.1).is_gt() { (b, a) } else { (a, b) };
             worse.1.include_targets(milder.1);
             worse
         };
-        impacts.reduce(worse_of).expect("there is an outage time")
+        Ok(impacts.into_iter().reduce(worse_of).expect("there is an outage time"))
     }
 
-    fn findings_by_policy(&self) -> Vec<PolicyFindings> {
+    fn findings_by_policy(&mut self) -> Result<Vec<PolicyFindings>, E> {
         self.design.policies.iter().map(|cases| self.policy_findings(cases)).collect()
     }
 
-    fn policy_findings(&self, cases: &PolicyCases) -> PolicyFindings {
-        let finding = |(index, failed): &(usize, Cases)| {
-            let failure = &self.design.failures[*index];
-            let (case, impact) = self.worst_impact(failed, Some(&cases.baseline));
-            FailureFinding {
+    fn policy_findings(&mut self, cases: &PolicyCases) -> Result<PolicyFindings, E> {
+        let (design, mut failures) = (self.design, Vec::new());
+        for (index, failed) in &cases.failures {
+            let failure = &design.failures[*index];
+            let (case, impact) = self.worst_impact(failed, Some(&cases.baseline))?;
+            failures.push(FailureFinding {
                 parts: failure.names.clone(),
                 kind: failure.kind,
                 loses_data: failure.parts.iter().any(|part| matches!(part, Part::Storage(_))),
                 identical: failure.identical.clone(),
                 impact,
-                replay: self.design.options(case).to_vec(),
+                replay: design.options(case).to_vec(),
                 remedies: None,
-            }
-        };
-        PolicyFindings {
-            policy: cases.policy,
-            baseline: self.worst_impact(&cases.baseline, None).1,
-            failures: cases.failures.iter().map(finding).collect(),
+            });
         }
+        let (_, baseline) = self.worst_impact(&cases.baseline, None)?;
+        Ok(PolicyFindings { policy: cases.policy, baseline, failures })
     }
 
     /// Adds runs to the cases with an inconclusive target, until one misses a target.
@@ -174,7 +197,7 @@ impl<E> Analysis<'_, '_, E> {
             policy.failures.iter().flat_map(|(_, cases)| cases).chain(&policy.baseline)
         });
         for &case in cases {
-            if self.impact_of_case(case, None).verdict() != Some(TargetVerdict::Undecided) {
+            if self.impact_of_case(case, None)?.verdict() != Some(TargetVerdict::Undecided) {
                 continue;
             }
             let measurement = design.measurement(case);
@@ -182,12 +205,12 @@ impl<E> Analysis<'_, '_, E> {
             let mut test = SequentialTest::new(&measurement.criteria, 1);
             let mut sampler = |requested: &[(usize, u32)]| {
                 let wanted: Vec<_> = requested.iter().map(|it| (case, it.1)).collect();
-                self.fetch("inconclusive targets", &wanted)?;
-                Ok(wanted.iter().map(|it| self.runs[&case][it.1 as usize - 1].clone()).collect())
+                self.execute("inconclusive targets", &wanted)?;
+                wanted.into_iter().map(|run| self.values(run)).collect()
             };
             test.extend(&[0], DEFAULT_REPLICATIONS, &mut sampler)?;
             let verdict = test.decide(&search, &mut sampler)?;
-            self.settled.insert(case, measurement.target_results(&test, &search));
+            self.settled.insert(case, test.target_results(&search, &|_| None));
             if verdict == TargetVerdict::No {
                 break;
             }
@@ -195,9 +218,9 @@ impl<E> Analysis<'_, '_, E> {
         Ok(())
     }
 
-    /// Simulates the remedies for the worst of the first policy's `failures`, or for all if the
-    /// user chose them.
-    fn add_remedies(&mut self, failures: &mut [FailureFinding]) -> Result<(), E> {
+    /// Returns the indices of those of the first policy's `failures` that get remedies: the worst of
+    /// each kind, or all if the user chose them.
+    fn failures_to_remedy(&self, failures: &[FailureFinding]) -> Vec<usize> {
         let design = self.design;
         let needs_remedy = |index: &usize| {
             let impact = &failures[*index].impact;
@@ -207,16 +230,35 @@ impl<E> Analysis<'_, '_, E> {
         };
         let mut worst: Vec<_> = (0..failures.len()).filter(needs_remedy).collect();
         worst.stable_sort_by(|&a, &b| failures[b].impact.compare(&failures[a].impact));
-        if !design.has_chosen_parts {
-            // Pairs would crowd out the single failures, which are far more likely.
-            let (pairs, singles): (Vec<_>, Vec<_>) =
-                worst.iter().partition(|&&index| failures[index].is_pair());
-            let first = |indices: Vec<usize>| indices.into_iter().take(REMEDIED_FAILURES);
-            worst = first(singles).chain(first(pairs)).collect();
+        if design.has_chosen_parts {
+            return worst;
         }
+        // Pairs would crowd out the single failures, which are far more likely.
+        let (pairs, singles): (Vec<_>, Vec<_>) =
+            worst.iter().partition(|&&it| failures[it].is_pair());
+        let mut chosen = Vec::new();
+        for group in [singles, pairs] {
+            let mut kinds = Vec::new();
+            let is_new_kind = |&index: &usize| {
+                let failure = &failures[index];
+                // Domains and pairs are of one kind if they get the same remedies.
+                let is_mixed = failure.is_pair() || failure.kind == DOMAIN_KIND;
+                let proposed = design.remedies_of(index).iter().filter(|_| is_mixed);
+                let names: Vec<_> = proposed.map(|it| &it.remedy.description).collect();
+                let is_new = !kinds.contains(&(failure.kind, names.clone()));
+                kinds.push((failure.kind, names));
+                is_new || design.rules == CaseRules::Revision4
+            };
+            chosen.extend(group.into_iter().filter(is_new_kind).take(REMEDIED_FAILURES));
+        }
+        chosen
+    }
+
+    /// Simulates the remedies for the worst of the first policy's `failures`.
+    fn add_remedies(&mut self, failures: &mut [FailureFinding]) -> Result<(), E> {
+        let (design, worst) = (self.design, self.failures_to_remedy(failures));
         let remedies_for = |index: usize| {
-            let proposed = design.remedies[design.policies[0].failures[index].0].iter();
-            let proposed = proposed.filter(|it| it.remedy.is_simulated);
+            let proposed = design.remedies_of(index).iter().filter(|it| it.remedy.is_simulated);
             proposed.filter(|it| it.cases().all(|case| design.scenario(case).is_some()))
         };
         let all_remedies = worst.iter().flat_map(|&index| remedies_for(index));
@@ -225,15 +267,18 @@ impl<E> Analysis<'_, '_, E> {
         cases.dedup();
         let of_replication = |number| cases.iter().map(move |&case| (case, number));
         let wanted: Vec<_> = (1..=self.replications).flat_map(of_replication).collect();
-        self.fetch("remedies", &wanted)?;
+        self.execute("remedies", &wanted)?;
         for index in worst {
-            let finding = |RemedyCases { remedy, baseline, failed }: &RemedyCases| RemedyFinding {
-                description: remedy.description.clone(),
-                set: remedy.set.clone(),
-                impact: self.worst_impact(failed, Some(baseline)).1,
-                missed_without_failure: self.impact_of_case(baseline[0], None).faxes.missed,
-            };
-            let mut remedies: Vec<_> = remedies_for(index).map(finding).collect();
+            let mut remedies = Vec::new();
+            for RemedyCases { remedy, baseline, failed } in remedies_for(index) {
+                remedies.push(RemedyFinding {
+                    description: remedy.description.clone(),
+                    set: remedy.set.clone(),
+                    impact: self.worst_impact(failed, Some(baseline))?.1,
+                    missed_without_failure: self.impact_of_case(baseline[0], None)?.faxes.missed,
+                });
+            }
+            remedies.retain(|remedy| !remedy.impact.is_like(&failures[index].impact));
             // A remedy that makes ordinary days worse must not rank first.
             let missed =
                 |it: &RemedyFinding| it.impact.faxes.missed.value + it.missed_without_failure.value;

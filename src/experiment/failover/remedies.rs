@@ -2,6 +2,7 @@
 //! options. Runs decide whether they do.
 
 use super::failures::Failure;
+use crate::experiment::cases::CaseRules;
 use crate::scenario::{LoadedScenario, Part, Scenario};
 use crate::units::Span;
 
@@ -35,7 +36,7 @@ impl Remedy {
 }
 
 /// Returns the remedies that can affect `failure`.
-pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure) -> Vec<Remedy> {
+pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRules) -> Vec<Remedy> {
     let (scenario, parts) = (&loaded.scenario, &failure.parts);
     let is_failed = |index: &usize| parts.iter().any(|it| it.server() == Some((*index).into()));
     let servers: Vec<_> = (0..scenario.servers.len()).filter(is_failed).collect();
@@ -50,6 +51,8 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure) -> Vec<Remedy>
         let mut own_trunks = scenario.trunks_of(index.into()).peekable();
         own_trunks.peek().is_none() || own_trunks.any(|it| !trunks.contains(&it.index()))
     };
+    // A new part must not share the failure.
+    let avoided = (rules == CaseRules::Current).then_some(failure);
     let mut remedies = Vec::new();
     if has_survivors && (0..scenario.servers.len()).any(has_route) {
         remedies.extend(policy_changes(scenario, parts));
@@ -59,13 +62,13 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure) -> Vec<Remedy>
         if trunks.is_empty() {
             remedies.extend(more_channels(scenario, &stranded_trunks(scenario, &servers)));
         }
-        remedies.push(one_more_server(loaded, servers[0]));
+        remedies.push(one_more_server(loaded, servers[0], avoided));
         remedies = remedies.into_iter().map(|it| it.with_failover(scenario)).collect();
         if has_survivors && !scenario.failover {
             remedies.insert(0, Remedy::new("failover", vec![FAILOVER.to_owned()]));
         }
     } else if let (Some(&server), false) = (servers.first(), has_survivors) {
-        let mut remedy = one_more_server(loaded, server);
+        let mut remedy = one_more_server(loaded, server, avoided);
         remedy.description += ", with the policy hardened";
         remedy.set.push(HARDENED.to_owned());
         remedies.push(remedy);
@@ -75,6 +78,14 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure) -> Vec<Remedy>
         let description = if scenario.trunks.len() == 1 { "a second" } else { "one more" };
         remedies.push(Remedy::new(&format!("{description} trunk"), vec![copy]));
         remedies.extend(more_channels(scenario, &trunks));
+        if can_fail_over && avoided.is_some() {
+            // A new server may have no working trunk, and a new trunk no working server.
+            let mut both = one_more_server(loaded, servers[0], avoided);
+            both.description = format!("{} and {description} trunk", both.description);
+            let name = &scenario.trunks[trunk].name;
+            both.set.push(copy_option(loaded, "trunks", name, "backup", &["servers"]));
+            remedies.push(both.with_failover(scenario));
+        }
     }
     remedies.extend(faster_rerouting(scenario, &servers, &trunks));
     for part in parts.iter().filter(|it| matches!(it, Part::Bridge(_))) {
@@ -182,16 +193,33 @@ fn more_channels(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
 }
 
 /// Adds a server like the one at `index`: to its group, or else as a copy without clients that
-/// joins its hunt groups, trunks, failure domains and peers.
-fn one_more_server(loaded: &LoadedScenario, index: usize) -> Remedy {
+/// joins its hunt groups, trunks, failure domains and peers. It stays out of the domains and LANs
+/// that are down in `avoided`, and gets a trunk that is not.
+fn one_more_server(loaded: &LoadedScenario, index: usize, avoided: Option<&Failure>) -> Remedy {
     const DESCRIPTION: &str = "one more server";
     let scenario = &loaded.scenario;
     let server = &scenario.servers[index];
+    let is_down = |part| avoided.is_some_and(|failure| failure.parts.contains(&part));
+    let is_avoided = |name: &String| avoided.is_some_and(|failure| failure.names.contains(name));
+    let other_lan = (0..scenario.lans.len()).find(|&lan| !is_down(Part::Lan(lan.into())));
+    let other_lan = other_lan.filter(|_| is_down(Part::Lan(server.lan.id())));
     if let Some((group, count)) = loaded.server_group(&server.name) {
-        return Remedy::new(DESCRIPTION, vec![format!("{group}.count={}", count + 1)]);
+        let set = vec![format!("{group}.count={}", count + 1)];
+        let failed_parts = |scenario: &Scenario| {
+            let domains = scenario.failure_domains().iter().filter(|it| is_avoided(&it.name));
+            domains.map(|domain| domain.parts.len()).sum::<usize>()
+        };
+        let joins_domain = failed_parts(scenario) > 0
+            && loaded
+                .with_overrides(&set)
+                .is_ok_and(|it| failed_parts(&it.scenario) > failed_parts(scenario));
+        if !joins_domain && other_lan.is_none() {
+            return Remedy::new(DESCRIPTION, set);
+        }
     }
     let (spare, id) = (loaded.unused_name("spare"), index.into());
     let mut set = vec![copy_option(loaded, "servers", &server.name, "spare", &["peers", "proxy"])];
+    set.extend(other_lan.map(|lan| format!("{spare}.lan={}", scenario.lans[lan].name)));
     let list = |names: &mut dyn Iterator<Item = String>| {
         format!("['{}']", names.collect::<Vec<_>>().join("','"))
     };
@@ -204,13 +232,18 @@ fn one_more_server(loaded: &LoadedScenario, index: usize) -> Remedy {
             append(path, &mut group.servers.iter().map(ToString::to_string));
         }
     }
-    for trunk in scenario.trunks_of(id).map(|trunk| &scenario.trunks[trunk.index()]) {
+    let mut trunks: Vec<_> = scenario.trunks_of(id).collect();
+    if !trunks.is_empty() && trunks.iter().all(|&trunk| is_down(Part::Trunk(trunk))) {
+        let all = (0..scenario.trunks.len()).map(Into::into);
+        trunks.extend(all.filter(|&trunk| !is_down(Part::Trunk(trunk))).take(1));
+    }
+    for trunk in trunks.iter().map(|trunk| &scenario.trunks[trunk.index()]) {
         if let Some(users) = &trunk.servers {
             append(format!("{}.servers", trunk.name), &mut users.iter().map(ToString::to_string));
         }
     }
     for domain in scenario.failure_domains() {
-        if domain.parts.contains(&Part::Server(id)) {
+        if domain.parts.contains(&Part::Server(id)) && !is_avoided(&domain.name) {
             let mut parts = domain.parts.iter().map(|part| scenario.component(*part).path());
             append(format!("failure-domains.{}.parts", domain.name), &mut parts);
         }

@@ -101,7 +101,9 @@ fn describe_failure(plan: &DesignPlan, name: &str) -> Vec<String> {
         format!("{}, {reason}.", capitalise(&describe_condition(clock(plan), kind)))
     });
     let answer = format!("No design meets the targets, not even the largest, {name}.");
-    std::iter::once(answer).chain(reasons).collect()
+    let assumption =
+        "This assumes that more is never worse, except where lines compete for channels.";
+    std::iter::once(answer).chain(reasons).chain([assumption.to_owned()]).collect()
 }
 
 /// Returns the scenario's caveats, and the warnings on each situation of the assessed design.

@@ -8,8 +8,8 @@ use super::{
     format_volume, is_or_are, name_parts,
 };
 use crate::record::capacity::{
-    Assessment, BlindSpot, Bottleneck, CapacityPlan, Remedy, RequiredCapacity, SituationKind,
-    SituationResult, TargetResult,
+    Assessment, BlindSpot, Bottleneck, CapacityPlan, JointCapacity, Remedy, RequiredCapacity,
+    SituationKind, SituationResult, TargetResult,
 };
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
@@ -152,6 +152,11 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
         );
     }
     match (assessment.verdict, needed.range()) {
+        (TargetVerdict::No, Some(range)) if range[1] < capacity => format!(
+            "{subject_and_verb} too many, because their calls compete for the same channels: \
+             {} meet the targets",
+            range[1]
+        ),
         (TargetVerdict::No, Some(range)) => {
             format!("{subject_and_verb} too few: {} are needed", format_range(range))
         }
@@ -238,9 +243,15 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
 /// is unknown, names the next bottleneck instead, if there is one.
 fn describe_remedy(
     plan: &CapacityPlan,
-    Remedy { bottleneck, current_and_required: capacities, next_bottleneck: next }: &Remedy,
+    Remedy { bottleneck, current_and_required: capacities, next_bottleneck: next, together }: &Remedy,
 ) -> String {
     let description = describe_bottleneck(bottleneck);
+    if let Some(JointCapacity { lines, channels }) = together {
+        return format!(
+            "{description}; the targets are met with {lines} lines on each working server and \
+             {channels} channels on each working trunk"
+        );
+    }
     let Some((capacity, Some(range))) =
         capacities.as_ref().map(|(capacity, needed)| (*capacity, needed.range()))
     else {
@@ -286,7 +297,10 @@ pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) 
         TargetVerdict::Yes => {
             format!("{} to spare", format_range([capacity - high, capacity - low]))
         }
-        TargetVerdict::No => format!("add {}", format_range([low - capacity, high - capacity])),
+        TargetVerdict::No if high < capacity => format!("remove {}", capacity - high),
+        TargetVerdict::No => {
+            format!("add {}", format_range([low.saturating_sub(capacity), high - capacity]))
+        }
     };
     [format!("{} needed", format_range(range)), difference]
 }

@@ -216,6 +216,7 @@ pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
                 .to_owned(),
         );
     }
+    notes.extend(findings.dead_trunk_note.clone());
     let targets = findings.main().baseline.targets.iter();
     let targets: Vec<_> = targets.map(|it| TargetLabels::new(&it.target).requirement()).collect();
     notes.push(format!("Targets during the outage: {}.", targets.join("; ")));

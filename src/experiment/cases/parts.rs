@@ -1,7 +1,7 @@
 //! Finds the parts that fail in an outage such as "fax1 and 2 trunks down", and lists the
 //! combinations to simulate.
 
-use super::situations::UNKNOWN;
+use super::error::CaseError;
 use crate::record::capacity::{OutageSubject, PartSelection};
 use crate::scenario::{LoadedScenario, Part, Scenario};
 
@@ -14,7 +14,7 @@ const MAX_COMBINATIONS: usize = 120;
 pub(super) fn select_parts(
     subjects: &[String],
     loaded: &LoadedScenario,
-) -> Result<OutageSubject, String> {
+) -> Result<OutageSubject, CaseError> {
     let scenario = &loaded.scenario;
     let mut selection = PartSelection::default();
     for subject in subjects {
@@ -29,13 +29,13 @@ pub(super) fn select_parts(
                 add_named(&mut selection, name, loaded)?;
                 continue;
             }
-            [count, noun] => (parse_count(count).ok_or(UNKNOWN)?, noun),
-            _ => return Err(UNKNOWN.to_owned()),
+            [count, noun] => (parse_count(count).ok_or(CaseError::UnknownSituation)?, noun),
+            _ => return Err(CaseError::UnknownSituation),
         };
         match noun.strip_suffix('s').unwrap_or(noun) {
             "server" => selection.servers += count,
             "trunk" | "provider" => selection.trunks += count,
-            _ => return Err(UNKNOWN.to_owned()),
+            _ => return Err(CaseError::UnknownSituation),
         }
     }
     let subject = match (&selection.names[..], selection.servers, selection.trunks) {
@@ -60,13 +60,14 @@ fn add_named(
     selection: &mut PartSelection,
     name: &str,
     loaded: &LoadedScenario,
-) -> Result<(), String> {
+) -> Result<(), CaseError> {
     let scenario = &loaded.scenario;
-    let parts = loaded.parts_named(name).map_err(|error| error.message().to_owned())?;
+    let parts =
+        loaded.parts_named(name).map_err(|it| CaseError::Syntax(it.message().to_owned()))?;
     let components: Vec<_> = parts.into_iter().map(|part| scenario.component(part)).collect();
     let has_queue = scenario.rules_of(scenario.rules).is_some_and(|it| it.assumptions().has_queue);
     if !has_queue && components.iter().all(|component| component.is_queue) {
-        return Err(format!("`{name}` cannot fail, because this policy has no shared queue"));
+        return Err(CaseError::NoSharedQueue(name.to_owned()));
     }
     for component in components {
         if !selection.named.contains(&component) {
@@ -83,7 +84,7 @@ fn add_named(
 pub(super) fn failure_sets(
     subject: &OutageSubject,
     scenario: &Scenario,
-) -> Result<Vec<Vec<Part>>, String> {
+) -> Result<Vec<Vec<Part>>, CaseError> {
     let (named, server_count, trunk_count) = match subject {
         OutageSubject::EachServer => (Vec::new(), 1, 0),
         OutageSubject::EachTrunk => (Vec::new(), 0, 1),
@@ -93,7 +94,7 @@ pub(super) fn failure_sets(
         }
     };
     if trunk_count > 0 && scenario.trunks.is_empty() {
-        return Err("the scenario has no trunk that could fail; add [trunks.NAME]".to_owned());
+        return Err(CaseError::NoTrunk);
     }
     let servers: Vec<_> = (0..scenario.servers.len()).map(|it| Part::Server(it.into())).collect();
     let trunks: Vec<_> = (0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())).collect();
@@ -106,26 +107,15 @@ pub(super) fn failure_sets(
         pool.retain(|part| !named.contains(part));
         if count > pool.len() {
             let needed = count + total - pool.len();
-            let plural = if needed == 1 { "" } else { "s" };
-            return Err(format!(
-                "{needed} {noun}{plural} cannot fail, because the scenario has {total}; add \
-                 {noun}s, or with --choose start the range higher"
-            ));
+            return Err(CaseError::TooFewParts { needed, noun, total });
         }
         let extended = sets.iter().flat_map(|set| {
             combinations(&pool, count).map(move |further| [&set[..], &further[..]].concat())
         });
         sets = extended.take(limit.saturating_add(1)).collect();
         if sets.len() > limit {
-            return Err(format!(
-                "there are more than {limit} combinations of these parts, too many to simulate; name the \
-                 parts that fail, as in \"{} down\"",
-                sets[0]
-                    .iter()
-                    .map(|it| scenario.component(*it).path())
-                    .collect::<Vec<_>>()
-                    .join(" and ")
-            ));
+            let example = sets[0].iter().map(|it| scenario.component(*it).path()).collect();
+            return Err(CaseError::TooManyCombinations { limit, example });
         }
     }
     Ok(sets)

@@ -1,0 +1,99 @@
+//! Finds the smallest sufficient value of one scenario key.
+
+use super::contention;
+use super::evaluator::{CandidateError, Candidates, Evaluation, Evaluator, Sampling};
+use super::trial::{RunExecutor, Trial};
+use crate::experiment::sizing::Search;
+use crate::record::capacity::BusyDaySizing;
+use crate::scenario::{Axis, unquote};
+
+/// A finished search along the only axis of some candidates.
+pub(crate) struct Bisection {
+    pub(crate) search: Search,
+    /// The number of values, from the first, that `search` covers.
+    pub(crate) count: usize,
+    /// The index of each value that was tried, in order. The first is the largest.
+    pub(crate) tried: Vec<(usize, Evaluation)>,
+    /// Set if the largest value is too large.
+    pub(crate) warning: Option<String>,
+}
+
+/// Searches with at most `max_runs` runs of each case. No candidate has more than `checks` checks.
+pub(crate) fn search<E: From<CandidateError>>(
+    candidates: Candidates<'_>,
+    max_runs: u32,
+    checks: usize,
+    executor: RunExecutor<'_, E>,
+) -> Result<Bisection, E> {
+    let (axis, rule) = (&candidates.axes[0], |_| Search::new(1, max_runs).with_checks(checks));
+    let mut evaluator = Evaluator::new(candidates, &rule, Sampling::FullRuns, executor);
+    let (largest, ceiling) = (candidates.largest(), evaluator.find_ceiling()?);
+    let mut search = Search::new(ceiling[0] + 1, max_runs);
+    while let Some(index) = search.next() {
+        let evaluation = evaluator.evaluate(&[index], &describe_progress(&search, axis))?;
+        search.record(index, evaluation.verdict);
+    }
+    let warning = (ceiling != largest).then(|| {
+        contention::warning(&candidates.options(&largest)[0], &candidates.options(&ceiling)[0])
+    });
+    let tried = evaluator.tried.into_iter().map(|(point, it)| (point[0], it)).collect();
+    Ok(Bisection { search, count: ceiling[0] + 1, tried, warning })
+}
+
+/// Repeats the search for a busy day among the first `count` values, if the volume varies from day
+/// to day.
+pub(crate) fn search_busy_day<E: From<CandidateError>>(
+    candidates: Candidates<'_>,
+    count: usize,
+    max_runs: u32,
+    executor: RunExecutor<'_, E>,
+) -> Result<Option<BusyDaySizing>, E> {
+    let Some(factor) = candidates.loaded.scenario.busy_day_factor() else { return Ok(None) };
+    let mut search = candidates.busy_day(&[count - 1], factor)?.new_search(count, max_runs);
+    while let Some(index) = search.next() {
+        let situation = candidates.busy_day(&[index], factor)?;
+        let verdict = Trial::new(&situation, &|_| {}).decide(&search, executor, "busy day")?;
+        search.record(index, verdict);
+    }
+    let value = |index: usize| unquote(&candidates.axes[0].values[index]).to_owned();
+    Ok(Some(BusyDaySizing {
+        factor,
+        min_sufficient: search.answer().map(value),
+        undecided: search
+            .answer()
+            .map_or_else(Vec::new, |_| search.undecided().map(value).collect()),
+        max_insufficient: search.undecided().start.checked_sub(1).map(value),
+    }))
+}
+
+/// Describes the progress of a search, such as "fax.lines = 6 is enough, 4 is not".
+fn describe_progress(search: &Search, axis: &Axis) -> String {
+    let value = |index: usize| unquote(&axis.values[index]);
+    let too_small = search.undecided().start.checked_sub(1).map(value);
+    match (search.best_so_far().map(value), too_small) {
+        (None, None) => String::new(),
+        (None, Some(too_small)) => format!("{} = {too_small} is not enough", axis.path),
+        (Some(sufficient), None) => format!("{} = {sufficient} is enough", axis.path),
+        (Some(sufficient), Some(too_small)) => {
+            format!("{} = {sufficient} is enough, {too_small} is not", axis.path)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::record::sizing::TargetVerdict;
+
+    #[test]
+    fn progress_names_the_bounds_found_so_far() {
+        let axis = Axis::parse("fax.lines=1..8").unwrap();
+        let mut search = Search::new(8, 100);
+        assert_eq!(describe_progress(&search, &axis), "");
+        // `record` takes an index into the values, so 7 stands for 8 lines and 3 for 4 lines.
+        search.record(7, TargetVerdict::Yes);
+        assert_eq!(describe_progress(&search, &axis), "fax.lines = 8 is enough");
+        search.record(3, TargetVerdict::No);
+        assert_eq!(describe_progress(&search, &axis), "fax.lines = 8 is enough, 4 is not");
+    }
+}

@@ -1,0 +1,245 @@
+//! Decides whether one candidate design meets the targets in all cases. A search only chooses which
+//! candidate comes next.
+
+use super::resource::SizedResource;
+use super::trial::{RunExecutor, Situation, Trial};
+use super::{assess, contention};
+use crate::experiment::cases::{CaseError, Requirements};
+use crate::experiment::sizing::Search;
+use crate::record::capacity::{
+    Assessment, Bottleneck, SituationKind, TargetResult, keep_worse_results,
+};
+use crate::record::events::Direction;
+use crate::record::metrics;
+use crate::record::sizing::TargetVerdict;
+use crate::scenario::{Axis, LoadedScenario};
+
+/// A candidate: the index of its value on each axis. Without any, it is the scenario as written.
+pub(crate) type Point = Vec<usize>;
+
+/// The results of a candidate in each situation, with any bottleneck besides the sized resource.
+pub(crate) type Assessments = Vec<(SituationKind, Assessment, Option<Bottleneck>)>;
+
+/// A candidate that gives no valid cases.
+#[derive(Clone, Debug, thiserror::Error)]
+#[error("with {}: {}", .options.join(" and "), describe(.cause))]
+pub(crate) struct CandidateError {
+    pub(crate) options: Vec<String>,
+    pub(crate) cause: Box<CaseError>,
+}
+
+fn describe(error: &CaseError) -> String {
+    match error {
+        CaseError::Scenario(error) => error.message().to_owned(),
+        error => error.to_string(),
+    }
+}
+
+/// The verdict on a candidate.
+#[derive(Clone, Debug)]
+pub(crate) struct Evaluation {
+    pub(crate) verdict: TargetVerdict,
+    /// The worst result of each distinct target. Situations after the first miss are not simulated.
+    pub(crate) targets: Vec<TargetResult>,
+}
+
+impl Evaluation {
+    /// Returns whether a target for outbound faxes is missed.
+    pub(super) fn misses_outbound_target(&self) -> bool {
+        self.targets.iter().any(|result| {
+            result.verdict == TargetVerdict::No
+                && metrics::direction(&result.metric) == Some(Direction::Outgoing)
+        })
+    }
+
+    fn include(&mut self, other: Self) {
+        self.verdict = std::cmp::min_by_key(self.verdict, other.verdict, |it| it.rank());
+        if self.targets.iter().map(|it| &it.target).eq(other.targets.iter().map(|it| &it.target)) {
+            keep_worse_results(&mut self.targets, other.targets);
+        } else {
+            self.targets.extend(other.targets);
+        }
+    }
+}
+
+/// The candidates of a search, and what they must achieve.
+#[derive(Clone, Copy)]
+pub(crate) struct Candidates<'c> {
+    pub(crate) loaded: &'c LoadedScenario,
+    /// The keys to choose, each with its values from the least to the most capable.
+    pub(crate) axes: &'c [Axis],
+    pub(crate) requirements: Requirements<'c>,
+}
+
+impl Candidates<'_> {
+    pub(super) fn largest(&self) -> Point {
+        self.axes.iter().map(|axis| axis.values.len() - 1).collect()
+    }
+
+    /// Returns the `--set` options of the candidate at `point`.
+    pub(crate) fn options(&self, point: &[usize]) -> Vec<String> {
+        let option =
+            |(axis, index): (&Axis, &usize)| format!("{}={}", axis.path, axis.values[*index]);
+        self.axes.iter().zip(point).map(option).collect()
+    }
+
+    fn error_at(&self, point: &[usize], cause: CaseError) -> CandidateError {
+        CandidateError { options: self.options(point), cause: Box::new(cause) }
+    }
+
+    pub(super) fn load(&self, point: &[usize]) -> Result<LoadedScenario, CandidateError> {
+        let loaded = self.loaded.with_overrides(&self.options(point));
+        loaded.map_err(|error| self.error_at(point, error.into()))
+    }
+
+    /// Builds the situations of the candidate at `point`, starting with the baseline.
+    pub(crate) fn situations(&self, point: &[usize]) -> Result<Vec<Situation>, CandidateError> {
+        let loaded = self.load(point)?;
+        self.situations_of(&loaded, point).map_err(|cause| self.error_at(point, cause))
+    }
+
+    fn situations_of(
+        &self,
+        loaded: &LoadedScenario,
+        point: &[usize],
+    ) -> Result<Vec<Situation>, CaseError> {
+        let mut situations = Vec::new();
+        for (kind, targets) in self.requirements.situations(loaded)? {
+            let overrides = kind.overrides().unwrap_or_default();
+            let mut paths = overrides.iter().filter_map(|it| Some(it.split_once('=')?.0.trim()));
+            if let Some(path) = paths.find(|path| self.axes.iter().any(|it| it.path == *path)) {
+                return Err(CaseError::ChangesChosenKey(path.to_owned()));
+            }
+            let scenario = match overrides {
+                [] => loaded.scenario.clone(),
+                _ => loaded.with_overrides(overrides)?.scenario,
+            };
+            let mut situation = Situation::new(kind, scenario, &targets, None)?;
+            situation.design = self.options(point);
+            situations.push(situation);
+        }
+        Ok(situations)
+    }
+
+    /// Builds the situation in which every day has `factor` times the mean volume.
+    pub(super) fn busy_day(
+        &self,
+        point: &[usize],
+        factor: f64,
+    ) -> Result<Situation, CandidateError> {
+        let loaded = self.load(point)?;
+        let situation = self.requirements.targets(&loaded).and_then(|targets| {
+            Situation::new(SituationKind::BusyDay(factor), loaded.scenario, &targets, None)
+        });
+        situation.map_err(|cause| self.error_at(point, cause))
+    }
+
+    /// Assesses the candidate at `point` in every situation, with at most `max_runs` runs of each
+    /// case. `resource` is what the search sizes, if that is lines or channels.
+    pub(crate) fn assess<E: From<CandidateError>>(
+        &self,
+        point: &[usize],
+        resource: Option<&SizedResource>,
+        max_runs: u32,
+        executor: RunExecutor<'_, E>,
+    ) -> Result<Assessments, E> {
+        let mut assessments = Vec::new();
+        for mut situation in self.situations(point)? {
+            situation.resource = resource.cloned();
+            let (assessment, bottleneck) = assess(&situation, max_runs, &mut *executor)?;
+            assessments.push((situation.kind, assessment, bottleneck));
+        }
+        Ok(assessments)
+    }
+
+    /// Returns the axes along which outbound calls can take more and more channels.
+    fn competing_axes(&self) -> Result<Vec<usize>, CandidateError> {
+        let (largest, mut axes) = (self.load(&self.largest())?, Vec::new());
+        for axis in 0..self.axes.len() {
+            let mut point = self.largest();
+            point[axis] = 0;
+            // Keys that are valid only together are reported if the search reaches them.
+            let competes = |it: LoadedScenario| contention::grows(&it.scenario, &largest.scenario);
+            axes.extend(self.load(&point).is_ok_and(competes).then_some(axis));
+        }
+        Ok(axes)
+    }
+}
+
+/// How the runs of a candidate are chosen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Sampling {
+    /// Only full runs, which a study can store.
+    FullRuns,
+    WithExcerpts,
+}
+
+/// Evaluates candidates, each at most once.
+pub(super) struct Evaluator<'c, 'r, E> {
+    candidates: Candidates<'c>,
+    /// Returns the rule for testing a candidate that has so many checks.
+    rule: &'c dyn Fn(usize) -> Search,
+    sampling: Sampling,
+    executor: RunExecutor<'r, E>,
+    /// The index of the situation that was missed last. It goes first, because one miss is enough.
+    hardest: Option<usize>,
+    /// The candidates so far, in order.
+    pub(super) tried: Vec<(Point, Evaluation)>,
+}
+
+impl<'c, 'r, E: From<CandidateError>> Evaluator<'c, 'r, E> {
+    pub(super) fn new(
+        candidates: Candidates<'c>,
+        rule: &'c dyn Fn(usize) -> Search,
+        sampling: Sampling,
+        executor: RunExecutor<'r, E>,
+    ) -> Self {
+        Self { candidates, rule, sampling, executor, hardest: None, tried: Vec::new() }
+    }
+
+    pub(super) fn evaluate(&mut self, point: &[usize], progress: &str) -> Result<Evaluation, E> {
+        if let Some((_, evaluation)) = self.tried.iter().find(|it| it.0 == point) {
+            return Ok(evaluation.clone());
+        }
+        let mut situations = self.candidates.situations(point)?;
+        let search = (self.rule)(situations.iter().map(Situation::check_count).sum());
+        // Designs whose traffic differs may have different numbers of peaks, and so of situations.
+        let first = self.hardest.filter(|&index| index < situations.len());
+        let others = (0..situations.len()).rev().filter(|index| Some(*index) != first);
+        let mut evaluation = Evaluation { verdict: TargetVerdict::Yes, targets: Vec::new() };
+        for index in first.into_iter().chain(others) {
+            let situation = &mut situations[index];
+            if self.sampling == Sampling::FullRuns {
+                situation.excerpts = None;
+            }
+            // An outage without traffic has no checks, and the report says so.
+            if situation.check_count() > 0 {
+                let mut trial = Trial::new(situation, &|_| {});
+                evaluation.include(trial.evaluation(&search, &mut *self.executor, progress)?);
+            }
+            if evaluation.verdict == TargetVerdict::No {
+                self.hardest = Some(index);
+                break;
+            }
+        }
+        self.tried.push((point.to_vec(), evaluation.clone()));
+        Ok(evaluation)
+    }
+
+    /// Returns the candidate below which more is never worse: the largest, unless that is too large.
+    pub(super) fn find_ceiling(&mut self) -> Result<Point, E> {
+        let (candidates, largest) = (self.candidates, self.candidates.largest());
+        let mut evaluate =
+            |point: &[usize]| self.evaluate(point, &candidates.options(point).join(", "));
+        if evaluate(&largest)?.verdict == TargetVerdict::Yes {
+            return Ok(largest);
+        }
+        let ceiling = contention::find_ceiling(
+            &candidates.load(&largest)?.scenario,
+            &largest,
+            &candidates.competing_axes()?,
+            &mut evaluate,
+        )?;
+        Ok(ceiling.unwrap_or(largest))
+    }
+}

@@ -1,0 +1,103 @@
+//! Expands what the user asks for into cases: scenarios in which targets must hold. Every command
+//! that sizes a site or ranks its failures gets its outages here.
+//!
+//! - `requirements` lists the situations (operating conditions) with their targets, and `situations`
+//!   parses their descriptions.
+//! - `parts` chooses what fails, and `times` when.
+//! - `outage` adds the result to a scenario.
+
+mod error;
+mod outage;
+mod parts;
+mod requirements;
+mod situations;
+pub(crate) mod times;
+
+pub(crate) use self::error::CaseError;
+pub(crate) use self::outage::Outage;
+pub(crate) use self::requirements::Requirements;
+use super::criteria::Period;
+use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
+use crate::scenario::limits::MAX_LOAD;
+use crate::scenario::{Arrivals, Part, Scenario, Traffic};
+use crate::units::Span;
+
+/// The rules by which cases are chosen. A stored study has runs only for the cases of its time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum CaseRules {
+    #[default]
+    Current,
+    /// Those of model revision 4 and before. They serve only to show a finished study again.
+    Revision4,
+}
+
+/// One scenario of a situation. For example, "server down" has one case for each server.
+#[derive(Clone, Debug)]
+pub(crate) struct Case {
+    pub(crate) scenario: Scenario,
+    /// The outage that has been added to the scenario, if any.
+    pub(crate) outage: Option<Outage>,
+}
+
+impl Case {
+    pub(crate) fn failed_parts(&self) -> &[Part] {
+        self.outage.as_ref().map_or(&[], |outage| &outage.parts)
+    }
+}
+
+/// Returns the outages of `subject` for which capacity is sized; see [`times::for_sizing`].
+pub(crate) fn schedule(
+    subject: &OutageSubject,
+    at: Option<Span>,
+    duration: Option<Span>,
+    scenario: &Scenario,
+    rules: CaseRules,
+) -> Result<Vec<OutageSpec>, CaseError> {
+    let spec = |at| {
+        let window = scenario.outage_window(at, duration).ok_or(CaseError::InWarmUp)?;
+        Ok(OutageSpec { part: subject.clone(), at, duration, window, includes_whole_run: false })
+    };
+    times::for_sizing(scenario, at, duration, rules)?.into_iter().map(spec).collect()
+}
+
+/// Returns the part of a run in which the targets of a situation of this `kind` must hold.
+pub(crate) fn period_of(kind: &SituationKind) -> Period {
+    match kind.outage() {
+        None => Period::WholeRun,
+        Some(outage) if outage.includes_whole_run => Period::RunAndOutage(outage.window),
+        Some(outage) => Period::Outage(outage.window),
+    }
+}
+
+/// Returns whether `traffic` has an arrival rate that can be scaled.
+pub(crate) const fn has_rate(traffic: &Traffic) -> bool {
+    matches!(traffic.arrivals, Arrivals::Poisson { .. })
+}
+
+/// Returns the cases of a situation: one for each set of parts that can fail in it, or else a
+/// single case. `scenario` must already have the situation's overrides.
+pub(crate) fn expand(kind: &SituationKind, mut scenario: Scenario) -> Result<Vec<Case>, CaseError> {
+    for change in kind.changes() {
+        let SituationKind::HigherLoad(factor) = change else { continue };
+        if let Some(unscalable) = scenario.traffic.iter().find(|it| it.active && !has_rate(it)) {
+            return Err(CaseError::UnscalableTraffic(unscalable.name.clone()));
+        }
+        scenario.load *= factor;
+        if scenario.load > MAX_LOAD {
+            return Err(CaseError::TooMuchLoad);
+        }
+    }
+    let Some(OutageSpec { part: subject, at, duration, .. }) = kind.outage() else {
+        return Ok(vec![Case { scenario, outage: None }]);
+    };
+    let mut cases = Vec::new();
+    for parts in parts::failure_sets(subject, &scenario)? {
+        let outage = Outage::new(&scenario, parts, *at, *duration);
+        let mut scenario = scenario.clone();
+        if !matches!(subject, OutageSubject::Scripted(_)) {
+            outage.add_to(&mut scenario);
+        }
+        cases.push(Case { scenario, outage: Some(outage) });
+    }
+    Ok(cases)
+}

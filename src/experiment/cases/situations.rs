@@ -1,0 +1,134 @@
+//! Parses situations, such as "40 % more faxes", "fax1 and sip down at 10:00 for 4 h" or `key=value`
+//! overrides.
+
+use super::error::CaseError;
+use super::parts::select_parts;
+use super::{CaseRules, schedule};
+use crate::record::capacity::{OutageSpec, SituationKind};
+use crate::scenario::LoadedScenario;
+use crate::units::Span;
+
+/// Parses `SITUATION` or `SITUATION: TARGET, TARGET`, where a target is a service target such as
+/// `calls.busy <= 2 %`. Returns the situation, followed by its copies for other
+/// peaks, and the texts of its own targets, if it has any.
+pub(super) fn parse<'t>(
+    text: &'t str,
+    baseline: &LoadedScenario,
+) -> Result<(Vec<SituationKind>, Vec<&'t str>), CaseError> {
+    let (description, targets) = text.split_once(": ").unwrap_or((text, ""));
+    let targets = targets.split(", ").map(str::trim).filter(|target| !target.is_empty());
+    Ok((parse_kinds(description.trim(), baseline)?, targets.collect()))
+}
+
+/// Parses a situation without its targets: one change, or several that are joined by "and".
+fn parse_kinds(
+    description: &str,
+    baseline: &LoadedScenario,
+) -> Result<Vec<SituationKind>, CaseError> {
+    let (mut overrides, mut factor, mut outage_clauses) = (Vec::new(), None, Vec::new());
+    for clause in description.split(" and ").map(str::trim) {
+        if clause.contains('=') {
+            overrides.push(clause.to_owned());
+        } else if !clause.contains('%') {
+            outage_clauses.push(clause);
+        } else if factor
+            .replace(parse_load_factor(clause).ok_or(CaseError::UnknownSituation)?)
+            .is_some()
+        {
+            return Err(CaseError::TwoVolumes);
+        }
+    }
+    let combine = |outage: Option<OutageSpec>| {
+        let changes = [
+            (!overrides.is_empty()).then(|| SituationKind::Overrides(overrides.clone())),
+            factor.map(SituationKind::HigherLoad),
+            outage.map(SituationKind::Outage),
+        ];
+        let mut changes: Vec<_> = changes.into_iter().flatten().collect();
+        if changes.len() == 1 { changes.remove(0) } else { SituationKind::Combined(changes) }
+    };
+    // Overrides may add servers or move the busy hour, so they apply before the outage is read.
+    let outages = match (&outage_clauses[..], &overrides[..]) {
+        ([], _) => return Ok(vec![combine(None)]),
+        (clauses, []) => parse_outage(clauses, baseline)?,
+        (clauses, overrides) => {
+            let changed = baseline.with_overrides(overrides)?;
+            parse_outage(clauses, &changed)?
+        }
+    };
+    Ok(outages.into_iter().map(Some).map(combine).collect())
+}
+
+/// Parses "40 % more" or "20 % fewer faxes" into a multiple of the volume.
+fn parse_load_factor(clause: &str) -> Option<f64> {
+    let (percent, rest) = clause.split_once('%')?;
+    let percent: f64 = percent.trim().parse().ok()?;
+    // Further words are ignored, but an outage among them must not be.
+    if rest.split_whitespace().any(|word| word == "down") {
+        return None;
+    }
+    match rest.split_whitespace().next()? {
+        "more" if percent.is_finite() && percent > 0.0 => Some(1.0 + percent / 100.0),
+        "fewer" | "less" if percent > 0.0 && percent < 100.0 => Some(1.0 - percent / 100.0),
+        _ => None,
+    }
+}
+
+/// Parses the clauses of an outage, such as "fax1, fax2" and "sip down at 10:00". The last one must
+/// contain "down". An outage without a time is followed by its copies for other peaks.
+fn parse_outage(clauses: &[&str], loaded: &LoadedScenario) -> Result<Vec<OutageSpec>, CaseError> {
+    let (mut subjects, mut timing, mut is_complete) = (Vec::new(), None, false);
+    for clause in clauses {
+        let words: Vec<_> = clause.split_whitespace().collect();
+        let down = words.iter().rposition(|word| *word == "down");
+        let subject = words[..down.unwrap_or(words.len())].join(" ");
+        let list = subject.split(',').map(str::trim).filter(|it| !it.is_empty());
+        subjects.extend(list.map(str::to_owned));
+        is_complete = down.is_some();
+        let timing_words = down.map_or(&[][..], |down| &words[down + 1..]);
+        if !timing_words.is_empty() {
+            let parsed = parse_timing(timing_words)?;
+            if *timing.get_or_insert(parsed) != parsed {
+                return Err(CaseError::TwoTimes);
+            }
+        }
+    }
+    if !is_complete || subjects.is_empty() {
+        return Err(CaseError::UnknownSituation);
+    }
+    let (at, duration) = timing.unwrap_or_default();
+    schedule(&select_parts(&subjects, loaded)?, at, duration, &loaded.scenario, CaseRules::Current)
+}
+
+/// Parses the words of "at 10:00 for 4 h" into the time of day and the duration. Either may be
+/// absent.
+fn parse_timing(words: &[&str]) -> Result<(Option<Span>, Option<Span>), CaseError> {
+    let (mut at, mut duration) = (None, None);
+    let mut words = words.iter().copied().peekable();
+    while let Some(word) = words.next() {
+        match word {
+            "at" => {
+                at = Some(
+                    words.next().and_then(parse_time_of_day).ok_or(CaseError::UnknownSituation)?,
+                );
+            }
+            "for" => {
+                let mut text = words.next().unwrap_or_default().to_owned();
+                while let Some(continuation) = words.next_if(|word| *word != "at") {
+                    text = format!("{text} {continuation}");
+                }
+                let span = text.parse::<Span>();
+                duration = Some(span.map_err(|error| CaseError::Syntax(error.explain::<Span>()))?);
+            }
+            _ => return Err(CaseError::UnknownSituation),
+        }
+    }
+    Ok((at, duration))
+}
+
+/// Parses a time such as "10:00" into the time since midnight.
+fn parse_time_of_day(text: &str) -> Option<Span> {
+    let (hours, minutes) = text.split_once(':')?;
+    let [hours, minutes] = [hours.parse::<u64>().ok()?, minutes.parse::<u64>().ok()?];
+    (hours < 24 && minutes < 60).then(|| Span::from_secs(hours * 3_600 + minutes * 60))
+}

@@ -1,0 +1,81 @@
+//! The finished runs of a search that chooses them as it goes. Each line of the file has one run,
+//! under a hash of all that its result depends on. A run is therefore never used for another
+//! scenario or model revision, and searches can share a folder.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File, OpenOptions};
+use std::io::{ErrorKind, Write as _};
+use std::path::{Path, PathBuf};
+
+use super::StoreError;
+use crate::experiment::capacity::{RunObservation, RunSpec, StoredObservation};
+use crate::record::revision::REVISION;
+
+pub(crate) const FILE: &str = "plan-runs.jsonl";
+const HEADER: &str = r#"{"program":"faxsim","format":"plan runs 1"}"#;
+
+/// Identifies a run.
+pub(crate) fn key_of(run: &RunSpec<'_>) -> String {
+    let definition = format!("{REVISION} {}", run.definition());
+    blake3::hash(definition.as_bytes()).to_hex().to_string()
+}
+
+pub(crate) struct RunLog {
+    path: PathBuf,
+    runs: BTreeMap<String, StoredObservation>,
+    /// The text that must precede the next run: the header, or the end of an incomplete line.
+    prefix: String,
+    /// Opened for the first new run, so that a finished search works in a read-only folder.
+    file: Option<File>,
+}
+
+impl RunLog {
+    /// Reads the runs in `folder`. A line that was cut short is skipped, and its run repeated.
+    pub(crate) fn read(folder: &Path) -> Result<Self, StoreError> {
+        let path = folder.join(FILE);
+        let text = match fs::read(&path) {
+            Ok(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
+            Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
+            Err(error) => return Err(StoreError::reading(&path, error)),
+        };
+        let prefix = match text.lines().next() {
+            None => format!("{HEADER}\n"),
+            Some(HEADER) if text.ends_with('\n') => String::new(),
+            Some(HEADER) => "\n".to_owned(),
+            Some(_) => {
+                let path = path.display();
+                return Err(StoreError::unusable(format_args!(
+                    "{path} was not written by this faxsim; choose another folder"
+                )));
+            }
+        };
+        let mut runs = BTreeMap::new();
+        runs.extend(text.lines().filter_map(|line| serde_json::from_str::<(String, _)>(line).ok()));
+        Ok(Self { path, runs, prefix, file: None })
+    }
+
+    pub(crate) fn count(&self) -> usize {
+        self.runs.len()
+    }
+
+    pub(crate) fn get(&self, key: &str) -> Option<RunObservation> {
+        self.runs.get(key).map(RunObservation::from)
+    }
+
+    pub(crate) fn append(&mut self, key: String, run: &RunObservation) -> Result<(), StoreError> {
+        let run = StoredObservation::from(run);
+        let line = serde_json::to_string(&(&key, &run)).expect("a run is serializable");
+        let text = format!("{}{line}\n", std::mem::take(&mut self.prefix));
+        let failure = |error| StoreError::writing(&self.path, error);
+        let mut file = match self.file.take() {
+            Some(file) => file,
+            None => {
+                OpenOptions::new().create(true).append(true).open(&self.path).map_err(failure)?
+            }
+        };
+        file.write_all(text.as_bytes()).map_err(failure)?;
+        self.file = Some(file);
+        self.runs.insert(key, run);
+        Ok(())
+    }
+}

@@ -1,0 +1,239 @@
+//! `faxsim plan` gives one answer, whatever its output options. Also tests the sites on which `plan`
+//! and `failover` must look beyond the busy hour, the largest design or a single remedy.
+
+use std::fmt::Write as _;
+use std::fs;
+
+use faxsim::engine::{RandomStream, RandomStreams};
+use serde_json::Value;
+
+use super::{CommandOutput, TestDir};
+
+fn fixture_dir(name: &str) -> TestDir {
+    TestDir::new(&fs::read_to_string(format!("tests/fixtures/failover/{name}.toml")).unwrap())
+}
+
+/// Runs `command` on the scenario in `dir`. `options` are separated by semicolons.
+fn run(dir: &TestDir, command: &str, options: &str) -> CommandOutput {
+    dir.run(
+        [command, "office.toml"].into_iter().chain(options.split(';').filter(|it| !it.is_empty())),
+    )
+}
+
+fn pick<'a>(random: &mut RandomStream, choices: &[&'a str]) -> &'a str {
+    choices[random.below(choices.len() as u32) as usize]
+}
+
+/// Returns a site, and the options that state its requirements.
+fn generate_site(seed: u64) -> (String, String) {
+    let random = &mut RandomStreams::new(seed, 0).stream("site");
+    let policy = pick(random, &["conventional", "hardened", "patent"]);
+    let mut site = format!(
+        "rules = '{policy}'\nfailover = true\nlength = '8 h'\nfacsimiles.remote.lines = 100\n\
+         servers.fax = {{ count = 2, lines = 4, storage = '1 GiB' }}\n\
+         documents.letter = {{ pages = ['itu1'], holding-time = '2 min' }}\n"
+    );
+    for (direction, hour) in [("to", 1 + random.below(2)), ("from", 1 + random.below(5))] {
+        let (rate, variation) = (30 + random.below(60), pick(random, &["0", "0", "0.2"]));
+        let _ = write!(
+            site,
+            "[[traffic]]\n{direction} = 'remote'\nday-variation = {variation}\nstages = [\
+             {{ at = '0 h', rate = '15 /h' }}, {{ at = '{hour} h', rate = '{rate} /h' }}, \
+             {{ at = '{} h', rate = '15 /h' }}]\n",
+            hour + 1
+        );
+    }
+    site += pick(random, &["", "[[traffic]]\nto = 'remote'\nat = '6 h'\nbatch = 40\n"]);
+    let outage = pick(
+        random,
+        &["", "--survive-server=1 h", "--survive-server=3 h", "--also=server down for 1 h"],
+    );
+    let targets =
+        "--target=outgoing.within(10 min) >= 90 %;--target=calls.incoming.answered >= 90 %";
+    (site, format!("{targets};{outage};--choose=fax.lines=1..30;--replications=60"))
+}
+
+/// Returns the fewest lines that may be enough and the fewest that are, from any of the three shapes
+/// of JSON. 31 stands for more than the largest candidate.
+fn needed_lines(plan: &Value) -> [u64; 2] {
+    let number = |value: &Value| value.as_u64().or_else(|| value.as_str()?.parse().ok());
+    let range = |needed: &Value| {
+        [number(&needed["too_few"]).map_or(1, |it| it + 1), number(&needed["enough"]).unwrap_or(31)]
+    };
+    if let Some(designs) = plan.get("designs") {
+        let lines = |verdict: &'static str| {
+            let tried = designs["tried"].as_array().unwrap().iter();
+            let tried = tried.filter(move |design| design["verdict"] == verdict);
+            tried.map(|design| number(&design["values"]["fax.lines"]).unwrap())
+        };
+        return [lines("missed").max().map_or(1, |it| it + 1), lines("met").min().unwrap_or(31)];
+    }
+    if let Some(search) = plan.get("search") {
+        return range(search);
+    }
+    let ranges = plan["situations"].as_array().unwrap().iter().map(|it| range(&it["needed"]));
+    ranges.fold([1, 1], |most, it| [most[0].max(it[0]), most[1].max(it[1])])
+}
+
+/// Returns the number of sites whose answer is known to within two lines.
+fn assert_answers_agree(seeds: std::ops::Range<u64>) -> u64 {
+    let mut conclusive = 0;
+    for seed in seeds {
+        let (site, requirements) = generate_site(seed);
+        let dir = TestDir::new(&site);
+        let answers =
+            ["", "--out=out", "--report=report", "--line-cost=10", "--choose=fax.count=2"].map(
+                |option| {
+                    needed_lines(
+                        &run(&dir, "plan", &format!("{requirements};--json;{option}")).json(),
+                    )
+                },
+            );
+        let fewest = answers.iter().map(|[fewest, _]| *fewest).max().unwrap();
+        let enough = answers.iter().map(|[_, enough]| *enough).min().unwrap();
+        assert!(
+            fewest <= enough && answers[0] == answers[1],
+            "{answers:?}\n{requirements}\n{site}"
+        );
+        conclusive += u64::from(enough < 31 && enough - fewest <= 2);
+    }
+    conclusive
+}
+
+#[test]
+fn output_options_do_not_change_the_answer() {
+    assert!(assert_answers_agree(0..2) >= 1);
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn output_options_do_not_change_the_answer_on_many_sites() {
+    assert!(assert_answers_agree(100..120) >= 10);
+}
+
+/// One server must send 90 of the evening's 100 one-minute faxes in ten minutes.
+#[test]
+fn every_search_tries_every_peak() {
+    let dir = fixture_dir("two-peaks");
+    let target = "--target=outgoing.within(10 min) >= 90 %;--replications=15;--json";
+    let plain =
+        run(&dir, "plan", &format!("{target};--choose=fax.lines=1..20;--survive-server=1 h"));
+    assert_eq!(needed_lines(&plain.json()), [10, 10]);
+    let any_key =
+        run(&dir, "plan", &format!("{target};--choose=fax.count=2..4;--also=server down for 1 h"));
+    assert_eq!(any_key.json()["designs"]["enough"][0]["values"]["fax.count"], "4");
+}
+
+/// A standby that takes 5 minutes loses 8 % of the first hour's calls, and one that takes 30 s 1 %.
+#[test]
+fn length_of_the_run_does_not_decide_the_verdict() {
+    let dir = fixture_dir("switchover-long-run");
+    for (switchover, verdict) in [("5 min", "missed"), ("30 s", "met")] {
+        for length in ["13 h", "1 d", "3 d", "14 d"] {
+            let options = format!(
+                "--also=server down;--target=calls.incoming.answered >= 95 %;--choose=main.lines=8;\
+                 --replications=30;--set=length={length};--set=spare.switchover-time={switchover};--json"
+            );
+            let plan = run(&dir, "plan", &options).json();
+            assert_eq!(plan["situations"][1]["verdict"], verdict, "{switchover}, {length}");
+        }
+    }
+}
+
+/// The four hours from 13:00 have 3 × 90 + 100 calls.
+#[test]
+fn long_outage_starts_at_its_worst_time() {
+    let dir = fixture_dir("four-hour-outage");
+    let failures = run(&dir, "failover", "--for=4 h;--part=fax;--replications=10;--json").json();
+    let plan = run(&dir, "plan", "--also=server down for 4 h;--replications=10;--json").json();
+    for callers in
+        [&failures["failures"][0]["missed"], &plan["situations"][1]["counts"]["callers_gave_up"]]
+    {
+        assert!((callers.as_f64().unwrap() - 373.0).abs() < 25.0, "{callers}");
+    }
+}
+
+/// The batch needs 10 lines for 600 calls of two minutes, and with 23 it takes all channels.
+#[test]
+fn answer_is_found_below_a_design_that_is_too_large() {
+    let dir = fixture_dir("more-lines-hurt");
+    let requirements = "--target=calls.incoming.answered >= 98 %;--target=outgoing.within(130 min) >= 99 %;\
+                        --choose=send.lines=1..23;--replications=20";
+    for (options, answer) in [
+        ("", "send.lines = 10 is the minimum"),
+        ("--choose=recv.lines=8..23;--line-cost=10", "send.lines = 10 and recv.lines"),
+        ("--set=pri.when-full=no-answer", "send.lines = 10 is the minimum"),
+        ("--set=send.lines=23;--report=report", "23 lines are too many"),
+    ] {
+        let output = run(&dir, "plan", &format!("{requirements};{options}"));
+        assert!(output.code == 0 && output.stdout.starts_with(answer), "{output:?}");
+    }
+}
+
+/// Erlang B: 10 erlangs need 18 lines and channels for 1 % blocking.
+#[test]
+fn lines_and_channels_are_sized_together() {
+    let dir = TestDir::new(
+        "length = '6 h'\nrules = 'conventional'\nfailover = true\nsetup-time = '0 s'\n\
+         servers.fax = { count = 2, lines = 10 }\n\
+         trunks.east = { channels = 10, servers = ['fax1'] }\ntrunks.west = { channels = 10, servers = ['fax2'] }\n\
+         failure-domains.centre.parts = ['fax1', 'east']\nhunt-groups.main.servers = ['fax']\n\
+         terminals.desk = { server = 'fax2', number = 'main' }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
+         traffic = [{ from = 'remote', rate = '300 /h', redials = 0 }]",
+    );
+    let plan = run(&dir, "plan", "--also=centre down;--replications=30;--json").json();
+    let together = &plan["situations"][1]["remedy"]["together"];
+    for resource in ["lines", "channels"] {
+        assert!(together[resource].as_u64().is_some_and(|it| (18..=22).contains(&it)), "{plan:#}");
+    }
+}
+
+#[test]
+fn remedy_for_a_failure_domain_lies_outside_it() {
+    let dir = fixture_dir("rack-remedy");
+    for parts in ["['fax1', 'fax2', 'sip']", "['fax', 'sip']"] {
+        let options =
+            format!("--part=rack;--replications=5;--json;--set=failure-domains.rack.parts={parts}");
+        let failure = &run(&dir, "failover", &options).json()["failures"][0];
+        let [remedy] = &failure["remedies"].as_array().unwrap()[..] else { panic!("{failure:#}") };
+        assert!(
+            failure["missed"].as_f64() > Some(70.0) && remedy["missed"].as_f64() < Some(6.0),
+            "{failure:#}"
+        );
+    }
+}
+
+#[test]
+fn retry_interval_of_a_dead_trunk_is_named() {
+    let dir = fixture_dir("trunk-retry");
+    for (when_full, key) in [("wait", "no-answer"), ("busy", "busy")] {
+        let options =
+            format!("--for=2 h;--part=sip;--replications=3;--set=sip.when-full={when_full}");
+        let text = run(&dir, "failover", &options).stdout;
+        assert!(text.contains(&format!("is repeated after `redial-after-{key}`")), "{text}");
+    }
+}
+
+#[test]
+fn any_search_resumes_from_its_saved_runs() {
+    let dir = fixture_dir("rack-remedy");
+    for search in ["--also=20 % more", "--choose=fax.lines=2..6;--choose=sip.channels=6..12"] {
+        let plan = |options: &str| {
+            run(&dir, "plan", &format!("{search};--replications=10;--json;{options}")).stdout
+        };
+        let expected = plan("");
+        assert_eq!(plan("--out=out"), expected);
+        let path = dir.path("out/plan-runs.jsonl");
+        let saved = fs::read_to_string(&path).unwrap();
+        assert_eq!(
+            (plan("--out=out"), fs::read_to_string(&path).unwrap()),
+            (expected.clone(), saved.clone())
+        );
+        // An interruption may cut a line short.
+        fs::write(&path, &saved[..saved.len() * 3 / 4]).unwrap();
+        assert_eq!(plan("--out=out"), expected);
+        assert!(fs::read_to_string(&path).unwrap().lines().count() <= saved.lines().count() + 1);
+        assert_eq!(plan("--out=out;--set=load=1.5"), plan("--set=load=1.5"));
+    }
+}
