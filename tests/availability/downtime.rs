@@ -268,7 +268,7 @@ fn trunk_that_can_carry_no_call_is_an_outage_without_any_fault() {
 fn server_whose_calls_are_all_rejected_gets_no_help() {
     for (when_full, availability) in [("wait", 1.0), ("busy", 0.0)] {
         let metrics = run(&format!(
-            "rules = 'hardened'\nlength = '2 h'\nservers.fax.count = 2\nterminals.pc.server = 'fax1'\n\
+            "rules = 'hardened'\nlength = '2 h'\nservers.fax = {{ count = 2, lines = 8 }}\nterminals.pc.server = 'fax1'\n\
              trunks.a = {{ channels = 2, incoming-only = 2, servers = ['fax1'], when-full = '{when_full}' }}\n\
              trunks.b = {{ channels = 2, servers = ['fax2'] }}\ntraffic = [{{ rate = '9 /h' }}]"
         ));

@@ -144,8 +144,17 @@ mod tests {
             let replaced = load(&text, outage.replacing_options(&loaded.scenario));
             let [unchanged, added, appended, replaced] =
                 [loaded.scenario, added, appended.scenario, replaced.scenario]
-                    .map(|it| run_scenario(&it, &mut || true).unwrap().values());
-            assert!(added != unchanged && added == appended && added == replaced, "{outage:?}");
+                    .map(|it| run_scenario(&it, &mut || true).unwrap().values())
+                    // The members of a group fail in one event, or in one each.
+                    .map(|values| {
+                        Vec::from_iter(values.into_iter().filter(|it| it.name != "events"))
+                    });
+            assert!(added != unchanged, "{policy}: {outage:?}");
+            for other in [appended, replaced] {
+                let differences: Vec<_> =
+                    added.iter().zip(&other).filter(|(a, b)| a != b).collect();
+                assert!(added == other, "{policy}: {outage:?}: {differences:?}");
+            }
         }
     }
 }
