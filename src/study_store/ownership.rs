@@ -74,7 +74,8 @@ pub(crate) fn check_scenario_copy(
 /// scenario stays, because that may be the file that the user works with. The journals must have
 /// passed [`check_journals`].
 pub(crate) fn remove_study(folder: &Path, manifest: &StudyManifest) -> Result<(), StoreError> {
-    let results = result_names(manifest).into_iter().map(|name| folder.join(name));
+    let page = fs::read_to_string(folder.join(page::FILE)).unwrap_or_default();
+    let results = result_names(manifest, &page).into_iter().map(|name| folder.join(name));
     // Decide on all files first, because a PNG figure is recognised by its SVG file.
     let mut paths: Vec<_> = results.filter(|path| is_result(path)).collect();
     paths.extend(journal_paths(folder)?);
@@ -92,13 +93,15 @@ fn in_the_way(path: &Path) -> StoreError {
     ))
 }
 
-/// Returns the names of all results that the study may have.
-fn result_names(manifest: &StudyManifest) -> BTreeSet<String> {
+/// Returns the names of all results that the study may have. `page` is its report.
+fn result_names(manifest: &StudyManifest, page: &str) -> BTreeSet<String> {
     let (tables, charts) = match manifest.failover {
-        Some(_) => (
-            [FAILURES_FILE, BACKLOG_FILE, json::failover::FILE],
-            page::failover::chart_names(manifest.variation_count()),
-        ),
+        Some(_) => {
+            // Only the page tells how many failures have a chart. Further numbers are the user's.
+            let mut charts = page::failover::chart_names(manifest.variation_count());
+            charts.retain(|chart| page.contains(&format!("{chart}.svg")));
+            ([FAILURES_FILE, BACKLOG_FILE, json::failover::FILE], charts)
+        }
         None => (
             [RUNS_FILE, SUMMARY_CSV_FILE, SUMMARY_JSON_FILE],
             page::study::chart_names(&manifest.metric_names()),

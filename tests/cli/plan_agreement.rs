@@ -237,3 +237,14 @@ fn any_search_resumes_from_its_saved_runs() {
         assert_eq!(plan("--out=out;--set=load=1.5"), plan("--set=load=1.5"));
     }
 }
+
+#[test]
+fn numbered_copy_of_a_failover_chart_is_kept() {
+    let dir = fixture_dir("rack-remedy");
+    let options = "--part=rack;--replications=2;--report=out";
+    run(&dir, "failover", options);
+    fs::copy(dir.path("out/01-backlog.svg"), dir.path("out/02-backlog.svg")).unwrap();
+    run(&dir, "failover", &format!("{options};--set=load=2;--force"));
+    let [new, copy] = ["01", "02"].map(|it| fs::read(dir.path(&format!("out/{it}-backlog.svg"))));
+    assert_ne!(new.unwrap(), copy.unwrap());
+}
