@@ -14,6 +14,21 @@ impl LoadedScenario {
         parse(&self.source.name, self.text(), &Overrides { seed: None, set })
     }
 
+    /// Returns a server that `original` lacks and that is on no trunk, although the first of its
+    /// group is. It gets direct lines, and so would seem to relieve the trunk.
+    pub(crate) fn added_server_without_trunk(&self, original: &super::Scenario) -> Option<&str> {
+        let servers = &self.scenario.servers;
+        let has_trunk = |index: usize| self.scenario.trunk_of(index.into()).is_some();
+        let is_in_group_with_trunk = |name: &str| {
+            let first = self.server_group(name).map(|(group, _)| groups::member_name(group, 1));
+            servers.iter().position(|it| Some(&it.name) == first.as_ref()).is_some_and(has_trunk)
+        };
+        let is_added = |name: &str| original.servers.iter().all(|it| it.name != name);
+        let without_trunk = (0..servers.len()).filter(|&index| !has_trunk(index));
+        let mut names = without_trunk.map(|index| servers[index].name.as_str());
+        names.find(|name| is_added(name) && is_in_group_with_trunk(name))
+    }
+
     /// Returns the parts that a `[[faults]]` table with `part = name` takes down: one, or all the
     /// members of a group.
     pub(crate) fn parts_named(&self, name: &str) -> Result<Vec<Part>, ScenarioError> {

@@ -390,19 +390,12 @@ impl Site {
             // The page still needs a verdict.
             sliders.push(0);
         }
-        let source = Source { name: &self.input.name, text: loaded.text() };
         let request = |slider: usize| {
             let (resource, situations) =
                 (self.resources[slider].clone(), vec![(kind.clone(), targets.clone())]);
-            let request = CapacityRequest::new(
-                source,
-                &[],
-                scenario,
-                resource,
-                situations,
-                default_max_runs(scenario),
-            );
-            Ok((slider, request?))
+            let request =
+                CapacityRequest::new(loaded, resource, situations, default_max_runs(scenario));
+            Ok((slider, request.map_err(|error| error.to_string())?))
         };
         sliders.into_iter().map(request).collect()
     }

@@ -248,3 +248,28 @@ fn numbered_copy_of_a_failover_chart_is_kept() {
     let [new, copy] = ["01", "02"].map(|it| fs::read(dir.path(&format!("out/{it}-backlog.svg"))));
     assert_ne!(new.unwrap(), copy.unwrap());
 }
+
+/// Erlang B: 8 channels block 7 % of 5 erlangs, however many servers share them.
+#[test]
+fn added_server_gets_no_direct_lines() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nfailover = true\nlength = '8 h'\nservers.fax = { count = 2, lines = 6 }\n\
+         trunks.sip = { channels = 8, servers = ['fax1', 'fax2'] }\nhunt-groups.main.servers = ['fax']\n\
+         terminals.desk = { server = 'fax1', number = 'main' }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
+         traffic = [{ from = 'remote', rate = '150 /h', redials = 0 }]",
+    );
+    let failures = run(&dir, "failover", "--part=fax1;--replications=5;--json").json();
+    let remedies = failures["failures"][0]["remedies"].as_array().unwrap();
+    assert!(remedies.iter().any(|it| it["remedy"] == "one more server"), "{remedies:#?}");
+    for remedy in remedies {
+        assert!(remedy["missed_without_failure"].as_f64() > Some(50.0), "{remedy:#}");
+    }
+    for options in ["--choose=fax.count=2..5", "--also=fax.count=3"] {
+        let output = run(&dir, "plan", options);
+        assert!(
+            output.code == 2 && output.stderr.contains("fax3 would be on no trunk"),
+            "{output:?}"
+        );
+    }
+}

@@ -286,7 +286,7 @@ fn plan_cases<'a>(
              identical; choose parts with --part, or divide the work with --shard"
         );
     }
-    let design = FailoverDesign::new(request, scenario).map_err(usage)?;
+    let design = FailoverDesign::new(request, scenario)?;
     if request.tries_pairs {
         let runs = design.run_count(replications);
         let _ = writeln!(io::stderr(), "note: the failures and their pairs need {runs} runs");

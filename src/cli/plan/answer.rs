@@ -7,7 +7,6 @@ use super::{Plan, early_verdict, usage};
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::reporting::ReportWriter;
 use crate::cli::{screen, what_if};
-use crate::experiment::Source;
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{CapacityRequest, default_max_runs, plan_capacity_reporting};
 use crate::record::capacity::{CapacityPlan, SituationKind};
@@ -114,18 +113,15 @@ impl Plan {
         axis: Option<&Axis>,
     ) -> Result<CapacityRequest, Failure> {
         let scenario = &loaded.scenario;
-        let name = self.file.display().to_string();
-        let source = Source { name: &name, text: loaded.text() };
         let mut situations = self.requirements().situations(loaded)?;
         if let Some(factor) = scenario.busy_day_factor() {
             situations.insert(1, (SituationKind::BusyDay(factor), situations[0].1.clone()));
         }
         let max_runs = self.replications.unwrap_or_else(|| default_max_runs(scenario));
-        let request =
-            CapacityRequest::new(source, &self.set, scenario, resource, situations, max_runs);
+        let request = CapacityRequest::new(loaded, resource, situations, max_runs);
         let (wants_curves, prices) = (self.report.is_some(), self.prices.parse(axis)?);
         let candidates = axis.map(candidate_counts).transpose()?.unwrap_or_default();
-        Ok(CapacityRequest { candidates, prices, wants_curves, ..request.map_err(usage)? })
+        Ok(CapacityRequest { candidates, prices, wants_curves, ..request? })
     }
 }
 

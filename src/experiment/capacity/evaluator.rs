@@ -4,7 +4,7 @@
 use super::resource::SizedResource;
 use super::trial::{RunExecutor, Situation, Trial};
 use super::{assess, contention};
-use crate::experiment::cases::{CaseError, Requirements};
+use crate::experiment::cases::{CaseError, Requirements, changed_design};
 use crate::experiment::sizing::Search;
 use crate::record::capacity::{
     Assessment, Bottleneck, SituationKind, TargetResult, keep_worse_results,
@@ -88,8 +88,8 @@ impl Candidates<'_> {
     }
 
     pub(super) fn load(&self, point: &[usize]) -> Result<LoadedScenario, CandidateError> {
-        let loaded = self.loaded.with_overrides(&self.options(point));
-        loaded.map_err(|error| self.error_at(point, error.into()))
+        let loaded = changed_design(self.loaded, &self.options(point));
+        loaded.map_err(|error| self.error_at(point, error))
     }
 
     /// Builds the situations of the candidate at `point`, starting with the baseline.
@@ -112,7 +112,7 @@ impl Candidates<'_> {
             }
             let scenario = match overrides {
                 [] => loaded.scenario.clone(),
-                _ => loaded.with_overrides(overrides)?.scenario,
+                _ => changed_design(loaded, overrides)?.scenario,
             };
             let mut situation = Situation::new(kind, scenario, &targets, None)?;
             situation.design = self.options(point);

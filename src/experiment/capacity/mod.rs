@@ -143,7 +143,6 @@ pub(crate) mod tests {
 
     use super::resource::SizedResource;
     use super::*;
-    use crate::experiment::Source;
     use crate::experiment::cases::Requirements;
     use crate::scenario::{Overrides, parse};
 
@@ -171,10 +170,8 @@ pub(crate) mod tests {
         let mut situations = requirements.situations(&loaded).unwrap();
         // Leave out the outages at other peaks.
         situations.truncate(1 + extra_situations.len());
-        let source = Source { name: "office.toml", text };
         let resource = SizedResource::from_scenario(baseline).unwrap();
-        let mut request =
-            CapacityRequest::new(source, &[], baseline, resource, situations, 15).unwrap();
+        let mut request = CapacityRequest::new(&loaded, resource, situations, 15).unwrap();
         (request.wants_curves, request.varies_other_inputs) = (false, false);
         request
     }

@@ -4,15 +4,13 @@
 use super::formula;
 use super::resource::SizedResource;
 use super::trial::{Situation, Trial};
-use crate::experiment::Source;
 use crate::experiment::busy_hour::busy_hour;
-use crate::experiment::cases::has_rate;
+use crate::experiment::cases::{CaseError, changed_design, has_rate};
 use crate::experiment::criteria::{TargetCheck, Targets};
-use crate::experiment::design::parse_with_overrides;
 use crate::experiment::sampling::WeightedSample;
 use crate::record::capacity::{CapacityPlan, Prices, SituationKind, SituationResult};
 use crate::scenario::busy_hour::busy_periods;
-use crate::scenario::{Arrivals, Scenario, Traffic};
+use crate::scenario::{Arrivals, LoadedScenario, Traffic};
 
 /// A capacity planning problem.
 #[derive(Clone, Debug)]
@@ -35,27 +33,23 @@ pub(crate) struct CapacityRequest {
 }
 
 impl CapacityRequest {
-    /// Creates a request to size `resource` in `situations`, each with its own targets. `set` holds
-    /// the `--set` overrides, and `baseline` is the scenario from `source` with these applied.
+    /// Creates a request to size `resource` in `situations`, each with its own targets.
     pub(crate) fn new(
-        source: Source<'_>,
-        set: &[String],
-        baseline: &Scenario,
+        loaded: &LoadedScenario,
         resource: SizedResource,
         situations: Vec<(SituationKind, Targets)>,
         max_runs: u32,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, CaseError> {
+        let baseline = &loaded.scenario;
         let build_situation = |(kind, targets): (SituationKind, Targets)| {
             let (scenario, resource) = if let Some(overrides) = kind.overrides() {
-                let set = set.iter().chain(overrides).cloned().collect();
-                let changed =
-                    parse_with_overrides(source, set).map_err(|problem| problem.to_string())?;
+                let changed = changed_design(loaded, overrides)?.scenario;
                 let resource = resource.for_changed_scenario(baseline, &changed)?;
                 (changed, resource)
             } else {
                 (baseline.clone(), resource.clone())
             };
-            Situation::new(kind, scenario, &targets, Some(resource)).map_err(|it| it.to_string())
+            Situation::new(kind, scenario, &targets, Some(resource))
         };
         let mut situations =
             situations.into_iter().map(build_situation).collect::<Result<Vec<_>, _>>()?;

@@ -1,6 +1,7 @@
 //! The resource that capacity planning sizes: the channels of trunks, or the lines of servers.
 
 use crate::experiment::Source;
+use crate::experiment::cases::CaseError;
 use crate::experiment::design::parse_with_overrides;
 use crate::experiment::offered::UNLIMITED_LINES;
 use crate::record::capacity::SizedTrunk;
@@ -23,25 +24,35 @@ pub(crate) enum SizedResource {
     Trunks(Vec<SizedTrunk>),
 }
 
+/// A site with no obvious resource to size. `example` is a value for `--choose`.
+#[derive(Clone, Debug, thiserror::Error)]
+pub(crate) enum AmbiguousResource {
+    #[error(
+        "the servers have different numbers of lines; specify what to size, such as --choose {example}"
+    )]
+    UnequalLines { example: String },
+    #[error(
+        "some servers have a trunk, but {server} has none; specify what to size, such as --choose {example}"
+    )]
+    ServerWithoutTrunk { server: String, example: String },
+}
+
 impl SizedResource {
     /// Returns the resource that limits the site's calls: the trunks if every server has one, or
-    /// the servers' lines if there is no trunk and all servers have equally many. In any other
-    /// case, returns an error message that asks the user what to size.
-    pub(crate) fn from_scenario(scenario: &Scenario) -> Result<Self, String> {
+    /// the servers' lines if there is no trunk and all servers have equally many.
+    pub(crate) fn from_scenario(scenario: &Scenario) -> Result<Self, AmbiguousResource> {
         let servers = 0..scenario.servers.len();
         let lines = |server: usize| scenario.servers[server].lines;
-        let example = |name: &str, key: &str, current: u32| {
-            format!("specify what to size, such as --choose {name}.{key}=1..{}", 2 * current)
-        };
+        let example =
+            |name: &str, key: &str, current: u32| format!("{name}.{key}=1..{}", 2 * current);
         let without_trunk = servers.clone().find(|it| scenario.trunk_of((*it).into()).is_none());
         match (&scenario.trunks[..], without_trunk) {
             ([], _) if servers.clone().all(|server| lines(server) == lines(0)) => {
                 Ok(Self::Lines(servers.collect()))
             }
-            ([], _) => Err(format!(
-                "the servers have different numbers of lines; {}",
-                example(&scenario.servers[0].name, "lines", lines(0))
-            )),
+            ([], _) => Err(AmbiguousResource::UnequalLines {
+                example: example(&scenario.servers[0].name, "lines", lines(0)),
+            }),
             ([_], None) => Ok(Self::Channels(0)),
             (trunks, None) => {
                 let smallest = trunks.iter().map(|trunk| trunk.channels).min();
@@ -51,11 +62,10 @@ impl SizedResource {
                 });
                 Ok(Self::Trunks(sized.collect()))
             }
-            ([first, ..], Some(server)) => Err(format!(
-                "some servers have a trunk, but {} has none; {}",
-                scenario.servers[server].name,
-                example(&first.name, "channels", first.channels)
-            )),
+            ([first, ..], Some(server)) => Err(AmbiguousResource::ServerWithoutTrunk {
+                server: scenario.servers[server].name.clone(),
+                example: example(&first.name, "channels", first.channels),
+            }),
         }
     }
 
@@ -92,24 +102,21 @@ impl SizedResource {
         &self,
         baseline: &Scenario,
         changed: &Scenario,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, CaseError> {
         let server_count = changed.servers.len();
         let resource = match self {
             Self::Lines(sized) if sized.len() == baseline.servers.len() => {
                 Self::Lines((0..server_count).collect())
             }
             Self::Lines(_) if server_count != baseline.servers.len() => {
-                return Err("a situation cannot change the number of servers when only some servers' lines are being sized".to_owned());
+                return Err(CaseError::ChangesServerCount);
             }
             _ => self.clone(),
         };
         let sizes = |it: &Scenario| it.trunks.iter().map(|it| it.channels).collect::<Vec<_>>();
         let resizes_trunk = matches!(self, Self::Trunks(_)) && sizes(changed) != sizes(baseline);
         if resizes_trunk || resource.capacity(changed) != self.capacity(baseline) {
-            let noun = self.noun();
-            return Err(format!(
-                "a situation cannot change the number of {noun}, which is the value being sized"
-            ));
+            return Err(CaseError::ChangesSizedCapacity(self.noun()));
         }
         Ok(resource)
     }

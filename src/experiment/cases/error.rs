@@ -49,7 +49,25 @@ pub(crate) enum CaseError {
     TooMuchLoad,
     #[error("a situation cannot change {0}, which is being chosen")]
     ChangesChosenKey(String),
+    #[error("a situation cannot change the number of {0}, which is the value being sized")]
+    ChangesSizedCapacity(&'static str),
+    #[error(
+        "a situation cannot change the number of servers when only some servers' lines are being \
+         sized"
+    )]
+    ChangesServerCount,
+    #[error(
+        "{0} would be on no trunk, and so get direct lines; in a trunk's `servers`, name its group \
+         instead of the members"
+    )]
+    ServerWithoutTrunk(String),
 
+    #[error("--part {name}: {cause}")]
+    InPart { name: String, cause: Box<Self> },
+    #[error("there is no such part; name one as in `[[faults]]`")]
+    UnknownPart,
+    #[error("only the policy `shared-queue` has a queue")]
+    QueueOfOtherPolicy,
     #[error("`{0}` cannot fail, because this policy has no shared queue")]
     NoSharedQueue(String),
     #[error("the scenario has no trunk that could fail; add [trunks.NAME]")]

@@ -19,7 +19,7 @@ pub(crate) use self::requirements::Requirements;
 use super::criteria::Period;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::scenario::limits::MAX_LOAD;
-use crate::scenario::{Arrivals, Part, Scenario, Traffic};
+use crate::scenario::{Arrivals, LoadedScenario, Part, Scenario, Traffic};
 use crate::units::Span;
 
 /// The rules by which cases are chosen. A stored study has runs only for the cases of its time.
@@ -66,6 +66,18 @@ pub(crate) fn period_of(kind: &SituationKind) -> Period {
         None => Period::WholeRun,
         Some(outage) if outage.includes_whole_run => Period::RunAndOutage(outage.window),
         Some(outage) => Period::Outage(outage.window),
+    }
+}
+
+/// Returns the design that the `--set` options in `set` make of `loaded`.
+pub(crate) fn changed_design(
+    loaded: &LoadedScenario,
+    set: &[String],
+) -> Result<LoadedScenario, CaseError> {
+    let changed = loaded.with_overrides(set)?;
+    match changed.added_server_without_trunk(&loaded.scenario) {
+        Some(name) => Err(CaseError::ServerWithoutTrunk(name.to_owned())),
+        None => Ok(changed),
     }
 }
 

@@ -12,7 +12,7 @@ use super::failures::{self, Failure};
 use super::measurement::{Measurement, RunValues};
 use super::remedies::{self, Remedy};
 use crate::experiment::Source;
-use crate::experiment::cases::{CaseRules, Outage, times};
+use crate::experiment::cases::{CaseError, CaseRules, Outage, times};
 use crate::experiment::criteria::Targets;
 use crate::record::study::{StudyMetric, StudyPlan, Variation};
 use crate::record::window::Window;
@@ -116,11 +116,12 @@ impl CaseList<'_> {
 
 impl<'a> FailoverDesign<'a> {
     /// Plans the analysis of `scenario`, which is the request's source with its `--set` options.
-    /// The error is a message for the user.
-    pub(crate) fn new(request: &FailoverRequest<'a>, scenario: &Scenario) -> Result<Self, String> {
+    pub(crate) fn new(
+        request: &FailoverRequest<'a>,
+        scenario: &Scenario,
+    ) -> Result<Self, CaseError> {
         let rules = request.targets.rules;
-        let outages = times::for_ranking(scenario, request.at, request.duration, rules)
-            .map_err(|it| it.to_string())?;
+        let outages = times::for_ranking(scenario, request.at, request.duration, rules)?;
         let faults = |names: &[String]| fault_options(scenario, outages[0], names);
         let load = |options: &[&[String]]| parse(request.source, options.concat());
         let mut common = request.set.to_vec();
@@ -140,7 +141,7 @@ impl<'a> FailoverDesign<'a> {
             policy_options.push(Vec::new());
         }
         let baselines = policy_options.iter().map(|policy| load(&[&common, policy, &faults(&[])]));
-        let baselines: Vec<_> = baselines.collect::<Result<_, _>>().map_err(|it| it.to_string())?;
+        let baselines: Vec<_> = baselines.collect::<Result<_, _>>()?;
         let failures = list_failures(request, &baselines, &|name| {
             load(&[&common, &faults(&[name.to_owned()])])
         })?;
@@ -288,24 +289,25 @@ fn list_failures(
     request: &FailoverRequest<'_>,
     baselines: &[LoadedScenario],
     with_fault: &dyn Fn(&str) -> Result<LoadedScenario, ScenarioError>,
-) -> Result<Vec<Failure>, String> {
+) -> Result<Vec<Failure>, CaseError> {
     let scenario = &baselines[0].scenario;
     let applies = |failure: &Failure| baselines.iter().any(|it| failure.applies_to(&it.scenario));
     let mut singles = Vec::<Failure>::new();
     for name in request.parts {
-        let invalid = |message: &str| format!("--part {name}: {message}");
+        let invalid = |cause| CaseError::InPart { name: name.clone(), cause: Box::new(cause) };
         if !name.chars().all(|it| it.is_ascii_alphanumeric() || "._-".contains(it)) {
-            return Err(invalid("there is no such part; name one as in `[[faults]]`"));
+            return Err(invalid(CaseError::UnknownPart));
         }
         let loaded = with_fault(name).map_err(|error| {
             // The message starts with the `--set` option, which the user did not write.
             let message = error.to_string();
-            invalid(message.split_once("}]: ").map_or(&message, |(_, problem)| problem))
+            let problem = message.split_once("}]: ").map_or(&*message, |(_, problem)| problem);
+            invalid(CaseError::Syntax(problem.to_owned()))
         })?;
         let parts = loaded.scenario.faults.iter().map(|fault| fault.part).collect();
         let failure = Failure::new(name.clone(), parts, scenario);
         if !applies(&failure) {
-            return Err(invalid("only the policy `shared-queue` has a queue"));
+            return Err(invalid(CaseError::QueueOfOtherPolicy));
         }
         if singles.iter().all(|it| it.names != failure.names) {
             singles.push(failure);

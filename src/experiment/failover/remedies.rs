@@ -209,11 +209,13 @@ fn one_more_server(loaded: &LoadedScenario, index: usize, avoided: Option<&Failu
             let domains = scenario.failure_domains().iter().filter(|it| is_avoided(&it.name));
             domains.map(|domain| domain.parts.len()).sum::<usize>()
         };
-        let joins_domain = failed_parts(scenario) > 0
-            && loaded
-                .with_overrides(&set)
-                .is_ok_and(|it| failed_parts(&it.scenario) > failed_parts(scenario));
-        if !joins_domain && other_lan.is_none() {
+        let is_unsuitable = |grown: LoadedScenario| {
+            failed_parts(&grown.scenario) > failed_parts(scenario)
+                || grown.added_server_without_trunk(scenario).is_some()
+        };
+        let is_unsuitable =
+            avoided.is_some() && loaded.with_overrides(&set).is_ok_and(is_unsuitable);
+        if !is_unsuitable && other_lan.is_none() {
             return Remedy::new(DESCRIPTION, set);
         }
     }
