@@ -273,3 +273,28 @@ fn added_server_gets_no_direct_lines() {
         );
     }
 }
+
+/// 200 one-minute faxes in 45 minutes need 5 lines, and 7 or more take too many channels from callers.
+#[test]
+fn upper_end_of_a_range_does_not_hide_the_answer() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '4 h'\nlans.lan.rate = '1 Gbit/s'\ntrunks.sip.channels = 16\n\
+         servers.rx = { lines = 16, storage = '1 GiB' }\n\
+         servers.tx = { lines = 20, storage = '1 GiB', imaging-rate = '1 Gbit/s' }\n\
+         terminals = { i.server = 'rx', o.server = 'tx' }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '60 s' }\n\
+         traffic = [{ from = 'remote', to = 'i', rate = '180 /h', redials = 0 }, { from = 'o', at = '1 h', batch = 200 }]",
+    );
+    let targets =
+        "--target=calls.incoming.answered >= 99 %;--target=outgoing.within(45 min) >= 95 %";
+    let rejecting = "--set=sip.channels=12;--set=sip.when-full=busy;--choose=tx.lines=1..";
+    for (range, ends) in
+        [(rejecting, ["30", "100"]), ("--choose=sip.incoming-only=0..", ["10", "16"])]
+    {
+        let [narrow, wide] = ends.map(|end| {
+            let options = format!("{targets};--replications=30;--json;{range}{end}");
+            run(&dir, "plan", &options).json()["search"]["enough"].clone()
+        });
+        assert!(!narrow.is_null() && narrow == wide, "{range}: {narrow}, {wide}");
+    }
+}

@@ -1,6 +1,7 @@
 //! Handles the keys for which more can be worse. Outbound calls and inbound calls share a trunk's
 //! channels, and a server's lines limit how many of them its backlog takes. If the carrier rejects
-//! the surplus calls, these also wait for a retry.
+//! the surplus calls, these also wait for a retry. Channels reserved for one direction are taken
+//! from the other.
 
 use super::evaluator::{Evaluation, Point};
 use crate::record::events::Direction;
@@ -10,9 +11,27 @@ use crate::scenario::{Named, Scenario, TrunkSpec, WhenFull};
 /// A longer range is first tried in this many steps.
 const MAX_STEPS: usize = 32;
 
-/// Returns whether outbound calls can take more channels from inbound ones in `larger` than in
-/// `smaller`.
-pub(super) fn grows(smaller: &Scenario, larger: &Scenario) -> bool {
+/// Returns the direction whose calls can take more channels from the others in `larger` than in
+/// `smaller`, if there is one.
+pub(super) fn favoured_direction(smaller: &Scenario, larger: &Scenario) -> Option<Direction> {
+    let reserves_more = |reserved: fn(&TrunkSpec) -> u32| {
+        smaller
+            .trunks
+            .iter()
+            .zip(&larger.trunks)
+            .any(|(less, more)| reserved(more) > reserved(less))
+    };
+    if reserves_more(|trunk| trunk.incoming_only) {
+        Some(Direction::Incoming)
+    } else {
+        let favours_outbound =
+            reserves_more(|trunk| trunk.outgoing_only) || has_more_lines(smaller, larger);
+        favours_outbound.then_some(Direction::Outgoing)
+    }
+}
+
+/// Returns whether `larger` has more lines than `smaller` on a trunk for which they compete.
+fn has_more_lines(smaller: &Scenario, larger: &Scenario) -> bool {
     let lines_on = |scenario: &Scenario, trunk: usize| -> u32 {
         let uses_trunk = |&it: &usize| scenario.trunks_of(it.into()).any(|id| id.index() == trunk);
         (0..scenario.servers.len()).filter(uses_trunk).map(|it| scenario.servers[it].lines).sum()
@@ -35,42 +54,50 @@ fn rejects_calls(scenario: &Scenario) -> bool {
 /// Returns the warning for an answer that lies below a candidate which is too large.
 pub(crate) fn warning(largest: &str, ceiling: &str) -> String {
     format!(
-        "More is not always better here, because the calls of more lines compete for the same channels. \
+        "More is not always better here, because calls compete for the same channels. \
          The targets do not hold with {largest}, so only values up to {ceiling} were searched."
     )
 }
 
 /// Looks below `largest` for a candidate that meets the targets. Lowers each of `competing_axes`
-/// alone, and then all together, until outbound faxes lack lines.
+/// alone, and then all together, until the direction that they favour misses a target.
 pub(super) fn find_ceiling<E>(
     scenario: &Scenario,
     largest: &[usize],
-    competing_axes: &[usize],
+    competing_axes: &[(usize, Direction)],
     evaluate: &mut dyn FnMut(&[usize]) -> Result<Evaluation, E>,
 ) -> Result<Option<Point>, E> {
-    let lacks_lines = |it: &Evaluation| it.misses_outbound_target() && !rejects_calls(scenario);
-    if competing_axes.is_empty() || lacks_lines(&evaluate(largest)?) {
-        return Ok(None);
-    }
+    let channels = scenario.trunks.iter().map(|trunk| trunk.channels as usize).sum();
     let together = (competing_axes.len() > 1).then_some(competing_axes);
     for axes in competing_axes.chunks(1).chain(together) {
-        let length = axes.iter().map(|&axis| largest[axis]).max().unwrap_or(0);
+        // Rejected calls make outbound faxes late too, so a miss does not tell which way to go.
+        let is_blind = rejects_calls(scenario) && axes.iter().any(|it| it.1 == Direction::Outgoing);
+        let is_too_low =
+            |it: &Evaluation| !is_blind && axes.iter().all(|axis| it.misses_target_of(axis.1));
+        if is_too_low(&evaluate(largest)?) {
+            continue;
+        }
+        let length = axes.iter().map(|&(axis, _)| largest[axis]).max().unwrap_or(0);
         let point_at = |position: usize| {
             let mut point = largest.to_vec();
-            for &axis in axes {
+            for &(axis, _) in axes {
                 point[axis] = largest[axis] * position / length;
             }
             point
         };
-        // Positions below `floor` have too few lines, and `tried` is the lowest that has enough.
+        // Positions below `floor` are too low, and `tried` is the lowest that may not be.
         let (mut floor, mut tried, mut step) = (0, length, length.div_ceil(MAX_STEPS));
         while tried > floor {
-            let position = tried.saturating_sub(step).max(floor);
+            let mut position = tried.saturating_sub(step).max(floor);
+            if is_blind {
+                // Any number of lines up to that of the channels may be the only one that passes.
+                position = position.max((tried - 1).min(channels));
+            }
             let evaluation = evaluate(&point_at(position))?;
             if evaluation.verdict == TargetVerdict::Yes {
                 return Ok(Some(point_at(position)));
             }
-            if lacks_lines(&evaluation) {
+            if is_too_low(&evaluation) {
                 (floor, step) = (position + 1, 1);
             } else {
                 tried = position;

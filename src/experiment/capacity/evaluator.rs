@@ -44,11 +44,11 @@ pub(crate) struct Evaluation {
 }
 
 impl Evaluation {
-    /// Returns whether a target for outbound faxes is missed.
-    pub(super) fn misses_outbound_target(&self) -> bool {
+    /// Returns whether a target for the faxes or calls of `direction` is missed.
+    pub(super) fn misses_target_of(&self, direction: Direction) -> bool {
         self.targets.iter().any(|result| {
             result.verdict == TargetVerdict::No
-                && metrics::direction(&result.metric) == Some(Direction::Outgoing)
+                && metrics::direction(&result.metric) == Some(direction)
         })
     }
 
@@ -152,15 +152,16 @@ impl Candidates<'_> {
         Ok(assessments)
     }
 
-    /// Returns the axes along which outbound calls can take more and more channels.
-    fn competing_axes(&self) -> Result<Vec<usize>, CandidateError> {
+    /// Returns the axes along which the calls of one direction can take more and more channels.
+    fn competing_axes(&self) -> Result<Vec<(usize, Direction)>, CandidateError> {
         let (largest, mut axes) = (self.load(&self.largest())?, Vec::new());
         for axis in 0..self.axes.len() {
             let mut point = self.largest();
             point[axis] = 0;
             // Keys that are valid only together are reported if the search reaches them.
-            let competes = |it: LoadedScenario| contention::grows(&it.scenario, &largest.scenario);
-            axes.extend(self.load(&point).is_ok_and(competes).then_some(axis));
+            let Ok(smallest) = self.load(&point) else { continue };
+            let favoured = contention::favoured_direction(&smallest.scenario, &largest.scenario);
+            axes.extend(favoured.map(|direction| (axis, direction)));
         }
         Ok(axes)
     }

@@ -216,16 +216,16 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             resource.set_capacity(&mut scenario, capacity);
             scenario
         });
-        if !contention::grows(&smallest, &largest) {
+        let Some(favoured) = contention::favoured_direction(&smallest, &largest) else {
             return Ok(None);
-        }
+        };
         let rule = situation.new_search(1, request.max_runs);
         let mut evaluate = |point: &[usize]| {
             let (trial, executor) = self.trial(index, all[point[0]]);
             trial.evaluation(&rule, executor, "are fewer lines better?")
         };
         let Some(ceiling) =
-            contention::find_ceiling(&largest, &[all.len() - 1], &[0], &mut evaluate)?
+            contention::find_ceiling(&largest, &[all.len() - 1], &[(0, favoured)], &mut evaluate)?
         else {
             return Ok(None);
         };
