@@ -35,7 +35,7 @@
 //! if you need only the metrics. Its last argument is a progress callback, which returns `false` to
 //! cancel the run. The [`Results`](record::Results) hold the metrics as fields, and
 //! [`values`](record::Results::values) lists them by name. A run that exceeds a limit has no
-//! result either, and [`simulation::take_limit_error`] names the limit.
+//! result either, and [`simulation::try_run`] says which of the two happened.
 //!
 //! ```
 //! use faxsim::scenario::{self, Overrides};

@@ -77,10 +77,19 @@ fn on_interrupt() {
 /// limit. A thread whose run ends without a result must call this to tell the other threads.
 pub(super) fn is_interrupted() -> bool {
     if let Some(error) = simulation::take_limit_error() {
-        state().limit_error.get_or_insert(error);
-        INTERRUPTED.store(true, Ordering::Relaxed);
+        stop_at_limit(error);
     }
     INTERRUPTED.load(Ordering::Relaxed)
+}
+
+/// Returns the result of a run. If the run exceeded a limit, stops the command with that error.
+pub(super) fn finished<T>(result: Result<T, simulation::RunStopped>) -> Option<T> {
+    result.map_err(|stopped| stopped.into_limit_error().map(stop_at_limit)).ok()
+}
+
+fn stop_at_limit(error: ScenarioError) {
+    state().limit_error.get_or_insert(error);
+    INTERRUPTED.store(true, Ordering::Relaxed);
 }
 
 /// Runs `command`. If one of its runs exceeded a limit, that is the failure, whatever the command

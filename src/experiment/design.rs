@@ -249,7 +249,7 @@ impl Design {
                     should_continue()
                 })
             };
-            return scenarios.map(measure).collect();
+            return simulation::keep_limit_error(scenarios.map(measure).collect());
         }
         let by_policy: Vec<_> = scenarios
             .map(|scenario| self.run_batches(&scenario, should_continue))
@@ -320,10 +320,9 @@ fn resolve_metrics(
     let mut values = Vec::new();
     for scenario in scenarios {
         let scenario = Scenario { length, warm_up: Span::ZERO, ..scenario.clone() };
-        let results = run_scenario(&scenario, &mut || true).ok_or_else(|| {
-            simulation::take_limit_error().expect("only a limit can stop this run")
-        })?;
-        values.extend(results.values());
+        let run = simulation::try_run(&scenario, &mut (), &mut |_| true)
+            .map_err(|stopped| stopped.into_limit_error().expect("nothing cancels this run"))?;
+        values.extend(run.results(&scenario).values());
     }
     let metric = |name: &String| {
         let found = values.iter().find(|value| value.name == *name);

@@ -10,13 +10,40 @@ use crate::scenario::{Route, ScenarioError, Traffic};
 use crate::units::Time;
 
 thread_local! {
-    /// The functions that run a simulation return an `Option`, which has no room for a reason.
+    /// The reason for the functions that return an `Option` or a `bool`, which have no room for it.
     static LIMIT_ERROR: Cell<Option<ScenarioError>> = const { Cell::new(None) };
+}
+
+/// The reason why a run has no result.
+#[derive(Clone, Debug, PartialEq, thiserror::Error)]
+#[non_exhaustive]
+pub enum RunStopped {
+    /// The progress callback returned `false`.
+    #[error("the run was cancelled")]
+    Cancelled,
+    /// The run exceeded one of the [limits](crate::scenario::limits::all).
+    #[error(transparent)]
+    LimitExceeded(ScenarioError),
+}
+
+impl RunStopped {
+    pub(crate) fn into_limit_error(self) -> Option<ScenarioError> {
+        match self {
+            Self::Cancelled => None,
+            Self::LimitExceeded(error) => Some(error),
+        }
+    }
+}
+
+/// Returns the result of a run, or else keeps any exceeded limit for [`take_limit_error`].
+pub(crate) fn keep_limit_error<T>(result: Result<T, RunStopped>) -> Option<T> {
+    result.map_err(|stopped| LIMIT_ERROR.set(stopped.into_limit_error())).ok()
 }
 
 /// Returns the reason if this thread's latest run stopped at one of the
 /// [limits](crate::scenario::limits::all), and forgets it. Such a run has no result: [`run`]
 /// returns `None`, as it does when cancelled, and [`Simulation::advance`] returns `false`.
+/// [`try_run`](super::try_run) returns the reason instead.
 ///
 /// [`run`]: super::run
 pub fn take_limit_error() -> Option<ScenarioError> {
@@ -26,7 +53,7 @@ pub fn take_limit_error() -> Option<ScenarioError> {
 /// The state of a run's limits.
 #[derive(Debug)]
 pub(super) struct RunLimits {
-    is_exceeded: bool,
+    exceeded: Option<Box<ScenarioError>>,
     /// An upper bound on the pages of the jobs in memory, which saves counting them for every job.
     page_bound: u64,
 }
@@ -35,14 +62,19 @@ impl RunLimits {
     /// Starts a run, and forgets the error of an earlier one.
     pub(super) fn start() -> Self {
         LIMIT_ERROR.set(None);
-        Self { is_exceeded: false, page_bound: 0 }
+        Self { exceeded: None, page_bound: 0 }
+    }
+
+    /// Fails if the run has stopped at a limit.
+    pub(super) fn check(&self) -> Result<(), RunStopped> {
+        self.exceeded.as_deref().cloned().map(RunStopped::LimitExceeded).map_or(Ok(()), Err)
     }
 }
 
 impl<O: Observer> Simulation<'_, O> {
     /// Returns whether the run has stopped at a limit.
     pub(crate) const fn is_past_limit(&self) -> bool {
-        self.limits.is_exceeded
+        self.limits.exceeded.is_some()
     }
 
     /// Stops the run unless there is room for the jobs of `count` more documents of `traffic`.
@@ -71,8 +103,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     #[cold]
     fn stop_at(&mut self, limit: Limit) {
-        self.limits.is_exceeded = true;
         let place = format!("run stopped at {:.0} s", self.now.since(Time::ZERO).as_secs_f64());
-        LIMIT_ERROR.set(Some(limit.error(place)));
+        self.limits.exceeded = Some(Box::new(limit.error(place)));
     }
 }

@@ -45,7 +45,8 @@ use slab::Slab;
 
 pub use faxes::jobs::{Direction, Outcome};
 pub use faxes::ledger::Ledger;
-pub use limits::take_limit_error;
+pub(crate) use limits::keep_limit_error;
+pub use limits::{RunStopped, take_limit_error};
 pub use metrics::MetricsCollector;
 pub(crate) use metrics::batches::results_in_batches;
 pub use metrics::batches::run_in_batches;
@@ -247,25 +248,35 @@ pub struct FinishedRun<O> {
 }
 
 /// Runs `scenario` to its end and collects metrics. `observer` receives every event; pass `&mut ()`
-/// to ignore them. Returns `None` if `progress` cancels the run, or if the run exceeds a limit;
-/// [`take_limit_error`] tells which.
+/// to ignore them. Fails if `progress` cancels the run, or if the run exceeds a limit.
+pub fn try_run(
+    scenario: &Scenario,
+    observer: &mut dyn Observer,
+    progress: Progress,
+) -> Result<FinishedRun<MetricsCollector>, RunStopped> {
+    let finished = measured_simulation(scenario, observer).try_run(progress)?;
+    let FinishedRun { observer: (observer, _), ledger, digest, events, parts } = finished;
+    Ok(FinishedRun { observer, ledger, digest, events, parts })
+}
+
+/// Like [`try_run`], but returns `None` instead of the reason; see [`take_limit_error`].
 pub fn run(
     scenario: &Scenario,
     observer: &mut dyn Observer,
     progress: Progress,
 ) -> Option<FinishedRun<MetricsCollector>> {
-    let finished = measured_simulation(scenario, observer).run(progress)?;
-    let FinishedRun { observer: (observer, _), ledger, digest, events, parts } = finished;
-    Some(FinishedRun { observer, ledger, digest, events, parts })
+    keep_limit_error(try_run(scenario, observer, progress))
 }
 
-/// Like [`run`] without an observer, but slightly slower: it shares its machine code with
+/// Like [`try_run`] without an observer, but slightly slower: it shares its machine code with
 /// [`measure_probes`], which keeps a second copy of the simulator out of `what-if.html`.
-pub(crate) fn run_with_shared_code(scenario: &Scenario) -> Option<FinishedRun<MetricsCollector>> {
+pub(crate) fn run_with_shared_code(
+    scenario: &Scenario,
+) -> Result<FinishedRun<MetricsCollector>, RunStopped> {
     let mut observer = MetricsCollector::new(scenario);
     let FinishedRun { ledger, digest, events, parts, .. } =
-        Simulation::new(scenario, &mut observer as &mut dyn Observer).run(&mut |_| true)?;
-    Some(FinishedRun { observer, ledger, digest, events, parts })
+        Simulation::new(scenario, &mut observer as &mut dyn Observer).try_run(&mut |_| true)?;
+    Ok(FinishedRun { observer, ledger, digest, events, parts })
 }
 
 /// A simulation that collects metrics and also notifies a second observer.
@@ -384,9 +395,13 @@ impl<'s, O: Observer> Simulation<'s, O> {
 
     /// Runs to the end of the scenario, calling `progress` periodically. Returns `None` if
     /// `progress` cancels the run, or if it exceeds a limit (see [`take_limit_error`]).
-    pub fn run(mut self, progress: Progress) -> Option<FinishedRun<O>> {
+    pub fn run(self, progress: Progress) -> Option<FinishedRun<O>> {
+        keep_limit_error(self.try_run(progress))
+    }
+
+    fn try_run(mut self, progress: Progress) -> Result<FinishedRun<O>, RunStopped> {
         self.run_until(Time::ZERO + self.scenario.length, progress)?;
-        Some(self.finish())
+        Ok(self.finish())
     }
 
     /// Splits the measurement period into `count` equal intervals and returns the time at which
@@ -398,31 +413,36 @@ impl<'s, O: Observer> Simulation<'s, O> {
         Time::ZERO + *warm_up + Span::from_nanos(elapsed_nanos as u64)
     }
 
-    /// Runs up to and including `end`. Returns `None` if `progress` or a limit stops the run.
-    fn run_until(&mut self, end: Time, progress: Progress) -> Option<()> {
+    /// Runs up to and including `end`.
+    fn run_until(&mut self, end: Time, progress: Progress) -> Result<(), RunStopped> {
         let mut handled = 0_u64;
-        while self.advance(end) {
+        while self.step(end) {
             handled += 1;
             if handled.is_multiple_of(EVENTS_PER_PROGRESS_CHECK) {
                 if handled.is_multiple_of(EVENTS_PER_AUDIT) {
                     self.audit();
                 }
                 if !progress(self.now) {
-                    return None;
+                    return Err(RunStopped::Cancelled);
                 }
             }
         }
-        if self.is_past_limit() {
-            return None;
-        }
+        self.limits.check()?;
         self.now = end;
         self.audit();
-        Some(())
+        Ok(())
     }
 
     /// Handles the next event and all the work it triggers at the same instant. Returns `false` if
     /// no event is due by `end`, or if the run has exceeded a limit (see [`take_limit_error`]).
     pub fn advance(&mut self, end: Time) -> bool {
+        let has_advanced = self.step(end);
+        keep_limit_error(self.limits.check());
+        has_advanced
+    }
+
+    /// Like [`Self::advance`], but leaves an exceeded limit to the caller.
+    fn step(&mut self, end: Time) -> bool {
         self.time_limit = end;
         if self.is_past_limit() || !self.handle_next_event(end) {
             return false;

@@ -128,10 +128,11 @@ impl WhatIfSession {
             if self.limit_error.is_some() {
                 break;
             }
-            if planner.step() {
-                return true;
+            match planner.step() {
+                Ok(true) => return true,
+                Ok(false) => {}
+                Err(stopped) => self.limit_error = stopped.into_limit_error(),
             }
-            self.limit_error = simulation::take_limit_error();
         }
         false
     }
@@ -189,9 +190,9 @@ impl WhatIfSession {
 
     fn print(&self) -> Json {
         let Some(loaded) = &self.loaded else { return Json::Null };
-        let run = simulation::run_with_shared_code(&loaded.scenario);
-        let Some(results) = run.map(|run| run.results(&loaded.scenario)) else {
-            return json!({ "printed": simulation::take_limit_error().map(|it| it.to_string()) });
+        let results = match simulation::run_with_shared_code(&loaded.scenario) {
+            Ok(run) => run.results(&loaded.scenario),
+            Err(stopped) => return json!({ "printed": stopped.to_string() }),
         };
         let text = tables::render_results(&results, false)
             + &tables::render_caveats(&loaded.scenario.caveats());

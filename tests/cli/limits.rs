@@ -77,6 +77,9 @@ fn library_and_what_if_page_name_the_limit() {
     assert!(simulation::take_limit_error().unwrap().to_string().contains(FAXES_ALIVE));
     assert!(!run(&text) && run(SMALL));
     assert_eq!(simulation::take_limit_error(), None, "only the latest run counts");
+    let scenario = scenario::parse("a.toml", &text, &Overrides::default()).unwrap().scenario;
+    let stopped = simulation::try_run(&scenario, &mut (), &mut |_| true).err().unwrap();
+    assert!(stopped.to_string().contains(FAXES_ALIVE) && simulation::take_limit_error().is_none());
 
     let variations = [Variation { name: "as it is".to_owned(), set: Vec::new() }];
     let effort = Effort { replications: 3.try_into().unwrap(), threads: 2.try_into().unwrap() };

@@ -4,6 +4,7 @@
 use std::num::NonZeroUsize;
 
 use crate::cli::exit::{Exit, Failure};
+use crate::cli::interrupts;
 use crate::cli::study::{RunBatch, StudyDir, check_revisions};
 use crate::experiment::design::WorkUnit;
 use crate::experiment::failover::{FailoverDesign, RunSource, RunValues};
@@ -83,7 +84,8 @@ impl<'a> RunStore<'a> {
         };
         let design = self.design;
         batch.run(&mut self.journal, &|WorkUnit { variation, replication }, should_continue| {
-            Some(vec![design.run((variation as usize, replication), should_continue)?])
+            let values = design.run((variation as usize, replication), should_continue);
+            Some(vec![interrupts::finished(values)?])
         })
     }
 }

@@ -52,12 +52,13 @@ impl Executor {
         run: &RunSpec<'_>,
         should_continue: &mut dyn FnMut() -> bool,
     ) -> Option<Result<RunObservation, StoreError>> {
-        let Some((_, log)) = &self.log else { return run.simulate(should_continue).map(Ok) };
+        let mut simulate = || interrupts::finished(run.simulate(should_continue));
+        let Some((_, log)) = &self.log else { return simulate().map(Ok) };
         let key = run_log::key_of(run);
         if let Some(stored) = log.lock().ok()?.get(&key) {
             return Some(Ok(stored));
         }
-        let observation = run.simulate(should_continue)?;
+        let observation = simulate()?;
         let _deferral = interrupts::defer_exit();
         Some(log.lock().ok()?.append(key, &observation).map(|()| observation))
     }

@@ -4,7 +4,7 @@
 use super::resource::SizedResource;
 use super::trial::{RunExecutor, Situation, Trial};
 use super::{assess, contention};
-use crate::experiment::cases::{CaseError, Requirements, changed_design};
+use crate::experiment::cases::{CaseError, CaseRules, Requirements, changed_design};
 use crate::experiment::sizing::Search;
 use crate::record::capacity::{
     Assessment, Bottleneck, SituationKind, TargetResult, keep_worse_results,
@@ -88,7 +88,12 @@ impl Candidates<'_> {
     }
 
     pub(super) fn load(&self, point: &[usize]) -> Result<LoadedScenario, CandidateError> {
-        let loaded = changed_design(self.loaded, &self.options(point));
+        let loaded = match self.requirements.rules {
+            CaseRules::Current => changed_design(self.loaded, &self.options(point)),
+            CaseRules::Revision4 => {
+                self.loaded.with_overrides(&self.options(point)).map_err(Into::into)
+            }
+        };
         loaded.map_err(|error| self.error_at(point, error))
     }
 

@@ -14,6 +14,7 @@ use super::{CapacityRequest, RunSpec, plan_capacity, preliminary_answer};
 use crate::experiment::criteria::Criteria;
 use crate::experiment::sampling::{Extent, WeightedSample};
 use crate::record::capacity::CapacityPlan;
+use crate::simulation::RunStopped;
 
 /// The number of runs at each curve point before the search for the required capacity starts.
 const INITIAL_CURVE_RUNS: u32 = 2;
@@ -101,16 +102,15 @@ impl IncrementalPlanner {
     }
 
     /// Executes the next missing run, as chosen by `next_run`. Returns `false` if no run is
-    /// missing, or if the run exceeded a limit.
-    pub(crate) fn step(&mut self) -> bool {
-        let Some(key @ (capacity, extent, seed)) = self.next_run() else { return false };
+    /// missing.
+    pub(crate) fn step(&mut self) -> Result<bool, RunStopped> {
+        let Some(key @ (capacity, extent, seed)) = self.next_run() else { return Ok(false) };
         let situation = &self.request.situations[0];
         let mut scenario = situation.scenario().clone();
         self.request.resource.set_capacity(&mut scenario, capacity);
         let run = situation.run(0, &scenario, extent, seed);
-        let Some(observation) = run.simulate(&mut || true) else { return false };
-        self.cache.runs.insert(key, observation);
-        true
+        self.cache.runs.insert(key, run.simulate(&mut || true)?);
+        Ok(true)
     }
 
     /// Returns the next run to execute. Stores the final answer once the
@@ -203,7 +203,7 @@ mod tests {
             vec![4, 8],
             None,
         );
-        assert!(planner.step());
+        assert!(planner.step().unwrap());
         let (preliminary, is_final) = planner.answer();
         assert_eq!(
             (
@@ -213,7 +213,7 @@ mod tests {
             ),
             (TargetVerdict::Undecided, 1, false)
         );
-        while planner.step() {}
+        while planner.step().unwrap() {}
         assert_eq!(planner.answer(), (expected, true));
         let [busy_signal_curve] = &planner.curves()[..] else { panic!("one target") };
         // The points are (capacity, mean). More calls get a busy signal with 4 lines than with 8.
@@ -230,6 +230,7 @@ mod tests {
                 Some(cache)
             )
             .step()
+            .unwrap()
         );
     }
 }

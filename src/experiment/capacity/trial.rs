@@ -21,7 +21,7 @@ use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
 use crate::scenario::{MetricClaim, Scenario};
-use crate::simulation;
+use crate::simulation::{self, RunStopped};
 use crate::units::{Span, Time};
 
 /// Without excerpts, the first pass of a search gives each candidate this many runs.
@@ -57,11 +57,10 @@ impl RunSpec<'_> {
         }
     }
 
-    /// Returns `None` if `should_continue` cancels the run.
     pub(crate) fn simulate(
         &self,
         should_continue: &mut dyn FnMut() -> bool,
-    ) -> Option<RunObservation> {
+    ) -> Result<RunObservation, RunStopped> {
         let (Situation { kind, criteria, resource, .. }, scenario) =
             (self.situation, &self.scenario);
         let mut observer = CapacityObserver::new(scenario, resource.as_ref(), self.scope());
@@ -72,7 +71,7 @@ impl RunSpec<'_> {
             &mut observer,
             &mut |_| should_continue(),
         )?;
-        Some(observer.finish(scenario.measured_window().until, values))
+        Ok(observer.finish(scenario.measured_window().until, values))
     }
 
     /// Returns a text that has everything on which the result of the run depends.

@@ -147,7 +147,7 @@ mod tests {
                     .map(|it| run_scenario(&it, &mut || true).unwrap().values())
                     // The members of a group fail in one event, or in one each.
                     .map(|values| {
-                        Vec::from_iter(values.into_iter().filter(|it| it.name != "events"))
+                        values.into_iter().filter(|it| it.name != "events").collect::<Vec<_>>()
                     });
             assert!(added != unchanged, "{policy}: {outage:?}");
             for other in [appended, replaced] {

@@ -20,6 +20,7 @@ use crate::scenario::calendar::Moment;
 use crate::scenario::{
     self, LoadedScenario, Overrides, Scenario, ScenarioError, display_policy_name,
 };
+use crate::simulation::RunStopped;
 use crate::units::Span;
 
 /// The options of an analysis.
@@ -229,17 +230,16 @@ impl<'a> FailoverDesign<'a> {
     }
 
     /// Runs one replication of `case`, and returns a value for each metric of [`Self::study_plan`].
-    /// Returns `None` if `should_continue` cancels the run.
     pub(crate) fn run(
         &self,
         (case, replication): (usize, u32),
         should_continue: &mut dyn FnMut() -> bool,
-    ) -> Option<RunValues> {
+    ) -> Result<RunValues, RunStopped> {
         let scenario = self.scenario(case).expect("only valid cases are run");
         let values = self.measurement(case).run(&scenario, replication, should_continue)?;
         let mut row = vec![None; self.measurements.iter().map(Measurement::value_count).sum()];
         row[self.columns(case)].copy_from_slice(&values);
-        Some(row)
+        Ok(row)
     }
 
     /// Describes the cases as the variations of a study, so that a journal can store their runs.

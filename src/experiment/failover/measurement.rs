@@ -14,7 +14,7 @@ use crate::record::service::is_unrecovered;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
-use crate::simulation::{self, Observer, Settlement, TraceEvent, classify_harm};
+use crate::simulation::{self, Observer, RunStopped, Settlement, TraceEvent, classify_harm};
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE, MeanEstimate};
 use crate::units::{Span, Time};
 
@@ -72,13 +72,13 @@ impl Measurement {
         probes.chain(counts).chain(backlog).collect()
     }
 
-    /// Runs `scenario` with `seed`. Returns `None` if `should_continue` cancels the run.
+    /// Runs `scenario` with `seed`.
     pub(super) fn run(
         &self,
         scenario: &Scenario,
         seed: u32,
         should_continue: &mut dyn FnMut() -> bool,
-    ) -> Option<RunValues> {
+    ) -> Result<RunValues, RunStopped> {
         let probes = &self.criteria.probes;
         let mut scenario = Scenario { seed: seed.into(), ..scenario.clone() };
         // A run has a metric with a parameter, such as `within(10 min)`, only if it is listed here.
@@ -97,7 +97,7 @@ impl Measurement {
         )?;
         values.extend(observer.counts.map(|count| Some(f64::from(count))));
         values.extend(observer.backlog.finish().into_iter().map(Some));
-        Some(values)
+        Ok(values)
     }
 
     /// Summarises `runs`. If `baseline` is given, counts are the differences from its runs, which

@@ -9,7 +9,7 @@ use crate::record::{Record, Results};
 use crate::scenario::Scenario;
 use crate::simulation::faxes::ledger;
 use crate::simulation::metrics;
-use crate::simulation::{Progress, measured_simulation};
+use crate::simulation::{Progress, keep_limit_error, measured_simulation};
 
 /// Runs a scenario and returns a record for each of `count` batches. Returns `None` if `progress`
 /// cancels the run.
@@ -33,7 +33,7 @@ pub(crate) fn results_in_batches(
             [batch - 1, batch].map(|boundary| simulation.end_of_interval(boundary, count as usize));
         // `run.observer.0` is the metrics collector.
         simulation.observer.0.set_interval(from, until);
-        simulation.run_until(until, progress)?;
+        keep_limit_error(simulation.run_until(until, progress))?;
         let in_flight = simulation.faxes.iter().filter(|job| job.outcome.is_none() && job.counted);
         for job in in_flight {
             simulation.observer.0.record_on_time_only(until, &ledger::settlement(job));

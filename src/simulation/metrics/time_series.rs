@@ -14,7 +14,7 @@ use crate::record::{Record, Results};
 use crate::scenario::{Drain, Scenario};
 use crate::simulation::faxes::jobs::Outcome;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
-use crate::simulation::{FinishedRun, Progress, Simulation, measured_simulation};
+use crate::simulation::{FinishedRun, Progress, Simulation, keep_limit_error, measured_simulation};
 use crate::units::Time;
 
 /// The number of intervals in a time series.
@@ -258,7 +258,7 @@ pub(crate) fn results_with_time_series(
     let mut snapshots = Vec::with_capacity(INTERVAL_COUNT + 1);
     for boundary in 0..=INTERVAL_COUNT {
         let until = simulation.end_of_interval(boundary, INTERVAL_COUNT);
-        simulation.run_until(until, progress)?;
+        keep_limit_error(simulation.run_until(until, progress))?;
         snapshots.push(IntegralSnapshot::capture(&simulation));
     }
     let FinishedRun { observer: (collector, _), digest, events, parts: resources, .. } =

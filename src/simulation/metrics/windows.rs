@@ -10,11 +10,11 @@ use crate::record::metrics::{self, MetricSpec, MetricValue};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
-use crate::simulation::{Progress, Simulation};
+use crate::simulation::{Progress, RunStopped, Simulation};
 use crate::units::{Span, Time};
 
 /// Runs a scenario and returns the value of each of `probes`. A probe is a metric with an optional
-/// time window. Returns `None` if `progress` cancels the run.
+/// time window.
 ///
 /// If `outage` is given, time-weighted means such as the number of busy lines cover only that
 /// window. The service metrics, such as `availability`, always cover the window of their probe.
@@ -24,7 +24,7 @@ pub(crate) fn measure_probes(
     outage: Option<Window>,
     observer: &mut dyn Observer,
     progress: Progress,
-) -> Option<Vec<Option<f64>>> {
+) -> Result<Vec<Option<f64>>, RunStopped> {
     let scope_of = |probe: &WindowedMetric| match probe.window {
         None => MetricScope::ALL,
         // A metric that is a count also includes the faxes that are already in flight when the
@@ -58,7 +58,7 @@ pub(crate) fn measure_probes(
         simulation.run_until(until, progress)?;
         resources = Some(ResourceMetrics::read(&simulation));
     }
-    let finished = simulation.run(progress)?;
+    let finished = simulation.try_run(progress)?;
     let service_records = finished.parts.service_by_window.clone();
     let (resources, events, digest) =
         (resources.unwrap_or(finished.parts), finished.events, finished.digest);
@@ -75,7 +75,7 @@ pub(crate) fn measure_probes(
         let mut values = values_by_collector[indices[position]].iter();
         values.find(|it| it.name == probes[position].metric)?.value
     };
-    Some((0..probes.len()).map(probe_value).collect())
+    Ok((0..probes.len()).map(probe_value).collect())
 }
 
 /// Returns whether `metric` follows from the offers, dials and outcomes of faxes alone. These are
