@@ -31,15 +31,13 @@ impl NetworkState<'_, '_> {
     }
 
     /// Returns the peer to which `server` copies by a call if the LAN leads to none, provided that
-    /// the call succeeds. The server keeps calling the first peer that it takes to be alive. It also
-    /// calls about every unread fax, which takes all lines in the end unless it can render them.
+    /// the call succeeds. The server keeps calling the first peer that it takes to be alive.
     fn called_mirror(&self, server: ServerId) -> Option<ServerId> {
         let is_called = |&peer: &ServerId| {
             self.is_up(peer) && !self.hears(server, peer) && !self.finds_dead(server, peer)
         };
         self.ring(server).find(is_called).filter(|&peer| {
             self.can_call(server, Direction::Outgoing)
-                && self.can_render(server)
                 && self.can_store(peer)
                 && self.can_call(peer, Direction::Incoming)
         })
@@ -54,7 +52,9 @@ impl NetworkState<'_, '_> {
                 && !self.reaches(client.lan.id(), server)
         };
         // The caller occupies a line, and so do the calls about faxes that cannot be read.
-        if self.working_lines(server) < 2 || self.model.scenario.terminals.iter().any(is_cut_off) {
+        let stays_unread =
+            !self.can_render(server) || self.model.scenario.terminals.iter().any(is_cut_off);
+        if self.working_lines(server) < 2 || stays_unread {
             return 0.0;
         }
         let mut fractions = self.model.copies_in_time.borrow_mut();
