@@ -5,10 +5,12 @@
 //!
 //! - `site` holds the scenario and its controls. Each value of a control stands for `--set` options
 //!   or for an extra fault.
+//! - `peaks` tries an outage at each peak of traffic.
 //! - `experiment::capacity::incremental` estimates how many lines or channels are needed, and
 //!   refines that answer with each run.
 //! - `report::page::what_if` renders the HTML. The page's script only inserts it.
 
+mod peaks;
 mod site;
 
 use std::collections::BTreeMap;
@@ -17,12 +19,12 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use crate::experiment::capacity::incremental::{IncrementalPlanner, RunCache};
-use crate::experiment::cases::{CaseRules, times};
-use crate::record::capacity::{CapacityPlan, OutageSpec, SizedTrunk};
+use crate::record::capacity::{CapacityPlan, SizedTrunk};
 use crate::report::page::what_if::{SliderResult, WhatIfView, render_controls, render_outputs};
 use crate::report::{format, tables};
-use crate::scenario::{LoadedScenario, Scenario, ScenarioError};
+use crate::scenario::{LoadedScenario, ScenarioError};
 use crate::simulation;
+use peaks::PeakPlanners;
 use site::Site;
 pub(crate) use site::{PageInput, self_contained_text};
 
@@ -52,13 +54,13 @@ pub struct WhatIfSession {
     site: Option<Site>,
     /// For each control, the index of its selected value.
     choices: Vec<usize>,
-    /// The scenario with `choices` applied.
+    /// The scenario with `choices` applied, and any outage at the first peak.
     loaded: Option<LoadedScenario>,
     /// A planner for each capacity slider that matters in `loaded`, with the slider's index. They
     /// run one after the other. Empty if the scenario has no targets.
-    planners: Vec<(usize, IncrementalPlanner)>,
-    /// The runs for earlier choices, by [`cache_key`].
-    caches: BTreeMap<(usize, Vec<usize>), RunCache>,
+    planners: Vec<(usize, PeakPlanners)>,
+    /// The runs for earlier choices, by [`cache_key`] and then by peak.
+    caches: BTreeMap<(usize, Vec<usize>), Vec<RunCache>>,
     /// The reason why a run for `choices` has no result. Replaces the answer.
     limit_error: Option<ScenarioError>,
 }
@@ -107,15 +109,25 @@ impl WhatIfSession {
 
     fn set_choices(&mut self, choices: Vec<usize>) -> Result<Json, String> {
         let Some(site) = &self.site else { return Err("no scenario is loaded".to_owned()) };
-        let loaded = site.apply_choices(&choices)?;
-        let requests = site.capacity_requests(&loaded, &choices)?;
-        for (slider, planner) in self.planners.drain(..) {
-            self.caches.insert(cache_key(slider, &self.choices), planner.into_cache());
+        let loaded = site.apply_choices(&choices, 0)?;
+        let mut requests = site.capacity_requests(&loaded, &choices)?;
+        for peak in 1..site.chosen_outages(&choices).len() {
+            requests
+                .extend(site.capacity_requests(&site.apply_choices(&choices, peak)?, &choices)?);
         }
+        for (slider, planners) in self.planners.drain(..) {
+            self.caches.insert(cache_key(slider, &self.choices), planners.into_caches());
+        }
+        let mut by_slider = BTreeMap::<_, Vec<_>>::new();
         for (slider, request) in requests {
-            let cache = self.caches.remove(&cache_key(slider, &choices));
-            let planner = IncrementalPlanner::new(request, site.curve_capacities(slider), cache);
-            self.planners.push((slider, planner));
+            by_slider.entry(slider).or_default().push(request);
+        }
+        for (slider, requests) in by_slider {
+            let mut caches = self.caches.remove(&cache_key(slider, &choices)).into_iter().flatten();
+            let planner = |request| {
+                IncrementalPlanner::new(request, site.curve_capacities(slider), caches.next())
+            };
+            self.planners.push((slider, PeakPlanners(requests.into_iter().map(planner).collect())));
         }
         let text = loaded.text_with_overrides();
         (self.loaded, self.choices, self.limit_error) = (Some(loaded), choices, None);
@@ -154,18 +166,24 @@ impl WhatIfSession {
         let is_sufficient =
             |plan: &CapacityPlan| plan.situations[0].needed.min_sufficient.is_some();
         let can_suffice = |slider: usize| matches!(&sliders[slider], SliderResult::Known(plan) if is_sufficient(plan));
-        let (slider, planner) = self.planners.iter().find(|it| can_suffice(it.0)).unwrap_or(first);
-        let (mut answer, is_final) = planner.answer();
+        let (slider, planners) = self.planners.iter().find(|it| can_suffice(it.0)).unwrap_or(first);
+        let (planner, mut answer, is_final) = planners.worst();
         let trunk = site.resources[*slider].distinct_trunk(&loaded.scenario);
         answer.trunks.extend(trunk.map(|name| SizedTrunk { name: name.to_owned(), floor: 0 }));
-        if let Some(outage) = answer.situations[0].kind.outage() {
-            answer.caveats.extend(untested_peak_warning(outage, &loaded.scenario));
+        let worst_start = answer.situations[0].kind.outage().map(|outage| outage.at);
+        let first_start = site.chosen_outages(&self.choices).first().map(|outage| outage.at);
+        if let Some(first_start) = first_start.filter(|_| first_start != worst_start) {
+            answer.caveats.push(format!(
+                "The outage was tried at each peak of traffic, and this is the worst. The scenario \
+                 below has it at {}.",
+                loaded.scenario.start.after(first_start)
+            ));
         }
         let initial_choices: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
         // The baseline, shown for comparison, is the scenario with every control at its initial
         // value.
         let initial_cache = self.caches.get(&cache_key(*slider, &initial_choices));
-        let baseline_curves = initial_cache.map(|cache| planner.curves_from(cache));
+        let baseline_curves = initial_cache.map(|caches| planner.curves_from(&caches[0]));
         let view = WhatIfView {
             plan: &answer,
             is_complete: is_final,
@@ -179,11 +197,11 @@ impl WhatIfSession {
     }
 
     fn slider_result(&self, slider: usize) -> SliderResult {
-        let Some((_, planner)) = self.planners.iter().find(|it| it.0 == slider) else {
+        let Some((_, planners)) = self.planners.iter().find(|it| it.0 == slider) else {
             return SliderResult::Unused;
         };
-        match (planner.completed_runs() > 0).then(|| planner.answer()) {
-            Some((plan, true)) => SliderResult::Known(Box::new(plan)),
+        match planners.has_runs().then(|| planners.worst()) {
+            Some((_, plan, true)) => SliderResult::Known(Box::new(plan)),
             _ => SliderResult::Pending,
         }
     }
@@ -198,17 +216,6 @@ impl WhatIfSession {
             + &tables::render_caveats(&loaded.scenario.caveats());
         json!({ "printed": strip_ansi_styles(&text) })
     }
-}
-
-/// Returns a warning if the site has peaks that `outage` does not test.
-fn untested_peak_warning(outage: &OutageSpec, scenario: &Scenario) -> Option<String> {
-    let starts = times::for_sizing(scenario, None, outage.duration, CaseRules::Current).ok()?;
-    let other = starts.iter().find(|&&start| start != outage.at).filter(|_| starts.len() > 1)?;
-    Some(format!(
-        "This outage misses the traffic around {}, so a failure then may need more. Choose that \
-         outage too, or let `faxsim plan --also \"server down\"` try each peak.",
-        scenario.start.after(*other)
-    ))
 }
 
 /// Removes ANSI style sequences from `text`.

@@ -65,8 +65,8 @@ pub(crate) fn self_contained_text(loaded: &LoadedScenario) -> (String, usize) {
 enum ScenarioChange {
     /// Applies these `--set` options.
     Set(Vec<String>),
-    /// Adds this outage of a server or trunk.
-    Outage(Outage),
+    /// Adds one of these outages of a server or trunk. There is one for each peak.
+    Outage(Vec<Outage>),
 }
 
 /// A scenario with its controls.
@@ -220,7 +220,7 @@ impl Site {
         );
     }
 
-    /// Adds the outage of each server and trunk at each of the times that `faxsim plan` tries.
+    /// Adds the outage of each server and trunk, at the times that `faxsim plan` tries.
     fn add_outage_control(&mut self, scenario: &Scenario) {
         let duration = Some(OUTAGE_DURATION);
         let starts =
@@ -228,16 +228,10 @@ impl Site {
         let servers = (0..scenario.servers.len()).map(|it| Part::Server(it.into()));
         let parts = servers.chain((0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())));
         let mut choices = vec![("nothing".to_owned(), ScenarioChange::Set(Vec::new()))];
-        for (index, &at) in starts.iter().enumerate() {
-            for part in parts.clone().take(MAX_OUTAGE_CHOICES) {
-                let outage = Outage::new(scenario, vec![part], at, duration);
-                let time = if index == 0 {
-                    String::new()
-                } else {
-                    format!(" at {}", scenario.start.after(at))
-                };
-                choices.push((outage.names.concat() + &time, ScenarioChange::Outage(outage)));
-            }
+        for part in parts.take(if starts.is_empty() { 0 } else { MAX_OUTAGE_CHOICES }) {
+            let outages = starts.iter().map(|&at| Outage::new(scenario, vec![part], at, duration));
+            choices
+                .push((scenario.component(part).path(), ScenarioChange::Outage(outages.collect())));
         }
         self.add_control("down", "Outage", ControlKind::DropDown, 0, choices);
     }
@@ -310,17 +304,31 @@ impl Site {
         Ok(())
     }
 
-    /// Returns the scenario with `choices` applied.
-    pub(super) fn apply_choices(&self, choices: &[usize]) -> Result<LoadedScenario, String> {
+    /// Returns the outage that `choices` select, at each peak. Empty if they select none.
+    pub(super) fn chosen_outages(&self, choices: &[usize]) -> &[Outage] {
+        for (changes, &choice) in self.changes.iter().zip(choices) {
+            if let Some(ScenarioChange::Outage(outages)) = changes.get(choice) {
+                return outages;
+            }
+        }
+        &[]
+    }
+
+    /// Returns the scenario with `choices` applied, and any outage at the peak with the index `peak`.
+    pub(super) fn apply_choices(
+        &self,
+        choices: &[usize],
+        peak: usize,
+    ) -> Result<LoadedScenario, String> {
         let (mut text, mut overrides) = (self.input.text.clone(), Vec::new());
         for ((control, changes), &choice) in self.controls.iter().zip(&self.changes).zip(choices) {
             match changes.get(choice) {
                 Some(_) if choice == control.initial => {}
                 Some(ScenarioChange::Set(options)) => overrides.extend(options.iter().cloned()),
-                Some(ScenarioChange::Outage(outage)) => {
+                Some(ScenarioChange::Outage(outages)) => {
                     let scenario = parse_scenario(&self.input, &text, Vec::new())?.scenario;
                     text += if text.ends_with('\n') { "" } else { "\n" };
-                    text += &outage.fault_tables(&scenario);
+                    text += &outages[peak].fault_tables(&scenario);
                 }
                 None => return Err(format!("{} has no choice {choice}", control.label)),
             }
@@ -336,9 +344,7 @@ impl Site {
         scenario: &Scenario,
         choices: &[usize],
     ) -> Result<SituationKind, String> {
-        let mut chosen =
-            self.changes.iter().zip(choices).filter_map(|(changes, choice)| changes.get(*choice));
-        let has_outage = chosen.any(|change| matches!(change, ScenarioChange::Outage(_)));
+        let has_outage = !self.chosen_outages(choices).is_empty();
         let Some(Fault { part, when: FaultSchedule::At { instants, repair_after }, .. }) =
             scenario.faults.last().filter(|_| has_outage)
         else {

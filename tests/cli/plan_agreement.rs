@@ -5,7 +5,8 @@ use std::fmt::Write as _;
 use std::fs;
 
 use faxsim::engine::{RandomStream, RandomStreams};
-use serde_json::Value;
+use faxsim::what_if::WhatIfSession;
+use serde_json::{Value, json};
 
 use super::{CommandOutput, TestDir};
 
@@ -73,6 +74,65 @@ fn needed_lines(plan: &Value) -> [u64; 2] {
     }
     let ranges = plan["situations"].as_array().unwrap().iter().map(|it| range(&it["needed"]));
     ranges.fold([1, 1], |most, it| [most[0].max(it[0]), most[1].max(it[1])])
+}
+
+/// Returns the lines that `what-if.html` asks for while its first server is down, in the form of
+/// [`needed_lines`].
+fn needed_on_what_if_page(site: &str, targets: &[&str]) -> [u64; 2] {
+    let mut session = WhatIfSession::default();
+    let mut send = |request: Value| -> Value {
+        serde_json::from_str(&session.handle_request(&request.to_string())).unwrap()
+    };
+    let opened = send(json!({ "do": "open", "name": "a.toml", "text": site, "targets": targets }));
+    let controls = opened["html"]["controls"].as_str().unwrap();
+    let mut choices = Vec::new();
+    for control in controls.split(" name=\"").skip(1) {
+        let initial = control.split("data-now=\"").nth(1).unwrap().split('"').next().unwrap();
+        choices.push(if control.starts_with("down") { 1 } else { initial.parse().unwrap() });
+    }
+    send(json!({ "do": "set", "choices": choices }));
+    while send(json!({ "do": "run" }))["more"] == true {}
+    let shown = send(json!({ "do": "show" }));
+    let label = shown["html"]["o0"].as_str().unwrap().split_once("<small>").unwrap().1;
+    let range = label.split_once(" needed").unwrap_or_else(|| panic!("{label}\n{site}")).0;
+    let numbers: Vec<u64> = range.split(' ').filter_map(|word| word.parse().ok()).collect();
+    [numbers[0], numbers[numbers.len() - 1]]
+}
+
+fn assert_what_if_page_agrees(site: &str, targets: &[&str]) -> [u64; 2] {
+    let options =
+        format!("--target={};--also=fax1 down for 4 h;--json", targets.join(";--target="));
+    let mut plan = run(&TestDir::new(site), "plan", &options).json();
+    // The page shows the outage without the baseline.
+    let situations = plan["situations"].as_array_mut().unwrap();
+    situations.drain(..if site.contains("day-variation = 0.2") { 2 } else { 1 });
+    let (planned, shown) = (needed_lines(&plan), needed_on_what_if_page(site, targets));
+    assert!(planned[0] <= shown[1] && shown[0] <= planned[1], "{planned:?}, {shown:?}\n{site}");
+    shown
+}
+
+/// A batch of 100 one-minute faxes at 10 h needs 10 lines, and the busy hour far fewer.
+#[test]
+fn what_if_page_tries_every_peak() {
+    let site = "rules = 'conventional'\nfailover = true\nlength = '16 h'\nfacsimiles.remote.lines = 100\n\
+                lans.lan.rate = '1 Gbit/s'\nsetup-time = '0 s'\n\
+                servers.fax = { count = 2, lines = 6, storage = '1 GiB', imaging-rate = '1 Gbit/s' }\n\
+                documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
+                traffic = [{ stages = [{ at = '0 h', rate = '0 /h' }, { at = '1 h', rate = '150 /h' }, \
+                { at = '2 h', rate = '0 /h' }] }, { at = '10 h', batch = 100 }]";
+    assert_eq!(assert_what_if_page_agrees(site, &["outgoing.within(10 min) >= 85 %"]), [10, 10]);
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn what_if_page_agrees_with_plan_on_many_sites() {
+    for seed in 200..206 {
+        let site = generate_site(seed).0.replace("lines = 4", "lines = 8");
+        assert_what_if_page_agrees(
+            &site,
+            &["outgoing.within(10 min) >= 90 %", "calls.incoming.answered >= 90 %"],
+        );
+    }
 }
 
 /// Returns the number of sites whose answer is known to within two lines.
