@@ -65,6 +65,10 @@ impl NetworkGraph {
         graph
     }
 
+    pub(crate) fn has_node(&self, name: &str) -> bool {
+        self.nodes.contains_key(name)
+    }
+
     fn number(&mut self, label: &str) -> u64 {
         let next = self.label_numbers.len() as u64;
         *self.label_numbers.entry(label.to_owned()).or_insert(next)

@@ -115,11 +115,12 @@ impl Candidates<'_> {
             if let Some(path) = paths.find(|path| self.axes.iter().any(|it| it.path == *path)) {
                 return Err(CaseError::ChangesChosenKey(path.to_owned()));
             }
-            let scenario = match overrides {
-                [] => loaded.scenario.clone(),
-                _ => changed_design(loaded, overrides)?.scenario,
-            };
-            let mut situation = Situation::new(kind, scenario, &targets, None)?;
+            let changed = kind.overrides().map(|it| changed_design(loaded, it)).transpose()?;
+            let own = changed.as_ref().unwrap_or(loaded);
+            let mut situation = Situation::new(kind, own.scenario.clone(), &targets, None)?;
+            if self.requirements.rules == CaseRules::Current {
+                situation.merge_identical_cases(own);
+            }
             situation.design = self.options(point);
             situations.push(situation);
         }

@@ -8,23 +8,28 @@ use super::{effort, guided_search};
 use crate::engine::Distribution;
 use crate::experiment::cases::has_rate;
 use crate::experiment::sizing::Search;
-use crate::record::capacity::{Headroom, PlanningInput, SituationKind};
+use crate::record::capacity::{Headroom, PlanningInput, SituationKind, SituationResult};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 
+/// The rough share of a call that its pages take. It only decides where a search starts.
+const PAGE_SHARE: f64 = 0.7;
+const MAX_FIRST_FACTOR: f64 = 2.0;
+
 /// Finds the headroom of a situation (an operating condition) in one of its cases, such as the
-/// outage of one particular server. `verdict` tells whether that case meets the targets, and
-/// `expected_faxes` is its current volume.
+/// outage of one particular server. `result` tells whether that case meets the targets, and the
+/// search starts where the load is `likely_growth` times the current one.
 ///
 /// For the baseline, every input is varied: upwards if the targets are met, downwards if they are
 /// missed. For an outage, only the volume is varied, and only if the targets are met. Other
 /// situations and undecided verdicts get no headroom.
 pub(super) fn find_headroom<E>(
     (situation, case): (&Situation, usize),
-    (verdict, expected_faxes): (TargetVerdict, f64),
+    (result, likely_growth): (&SituationResult, f64),
     max_runs: u32,
     executor: RunExecutor<'_, E>,
 ) -> Result<Vec<Headroom>, E> {
+    let (verdict, expected_faxes) = (result.at_current_capacity.verdict, result.expected_faxes);
     let inputs: &[PlanningInput] = match (&situation.kind, verdict) {
         (SituationKind::Baseline, TargetVerdict::Yes | TargetVerdict::No) => {
             &[PlanningInput::Faxes, PlanningInput::Pages, PlanningInput::CallTime]
@@ -42,12 +47,16 @@ pub(super) fn find_headroom<E>(
             continue;
         };
         let mut search = Search::new(factors.len(), max_runs).rough();
-        // Start next to the current value, because runs far beyond the limit can be very slow.
-        let mut start = 0;
+        let guess = match input {
+            PlanningInput::Pages => 1.0 + (likely_growth - 1.0) / PAGE_SHARE,
+            PlanningInput::Faxes | PlanningInput::CallTime => likely_growth,
+        };
+        // Runs far beyond the limit can be very slow, and the guess knows only of lines.
+        let guess = guess.min(MAX_FIRST_FACTOR);
+        let start = factors.partition_point(|factor| *factor > guess + 0.05).min(factors.len() - 1);
         if verdict == TargetVerdict::Yes {
             // The last factor is 1, which is already known to meet the targets.
-            start = factors.len() - 1;
-            search.record(start, TargetVerdict::Yes);
+            search.record(factors.len() - 1, TargetVerdict::Yes);
         }
         let mut trials = BTreeMap::new();
         let search = guided_search::run(&search, start, &mut |index, pass, search| {

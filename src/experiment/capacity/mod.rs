@@ -26,6 +26,7 @@ mod property_tests;
 mod remedy;
 mod request;
 pub(crate) mod resource;
+mod staffing;
 mod trial;
 
 use std::cell::Cell;
@@ -192,6 +193,24 @@ pub(crate) mod tests {
             "length = \"1 h\"\n[servers.fax]\nlines = {lines}\n[documents.letter]\npages = [\"itu1\"]\n\
              holding-time = \"3 min\"\n[[traffic]]\nname = \"calls\"\nfrom = \"remote\"\nrate = \"{rate}\"\n{extra_toml}"
         )
+    }
+
+    #[test]
+    fn only_identical_outages_share_their_runs() {
+        let site = "rules = 'conventional'\nlength = '2 h'\nservers.fax = { count = 3, lines = 4 }\n\
+                    traffic = [{ from = 'remote', rate = '60 /h' }]\n";
+        let hunt_group = "hunt-groups.main.servers = ['fax']\nterminals.pc = { count = 3, server = 'fax', number = 'main' }";
+        for (difference, target, cases) in [
+            ("", "calls.busy <= 2 %", 1),
+            ("", "fax2.lines_busy.share <= 90 %", 3),
+            ("servers.fax3.storage = '1 MiB'", "calls.busy <= 2 %", 2),
+            ("faults = [{ part = 'fax2', at = '1 h' }]", "calls.busy <= 2 %", 3),
+            (hunt_group, "calls.busy <= 2 %", 3),
+        ] {
+            let request =
+                build_request(&format!("{site}{difference}"), &[target], &["server down"]);
+            assert_eq!(request.situations[1].cases.len(), cases, "{difference}, {target}");
+        }
     }
 
     #[test]

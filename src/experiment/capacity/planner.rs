@@ -9,6 +9,7 @@ use super::guided_search::{self, Pass};
 use super::headroom::find_headroom;
 use super::request::CapacityRequest;
 use super::resource::SizedResource;
+use super::staffing::Staffing;
 use super::trial::{RunExecutor, Situation, Trial};
 use super::{contention, effort, formula, remedy};
 use crate::experiment::sizing::Search;
@@ -35,8 +36,8 @@ pub(super) struct Planner<'q, 'r, E> {
     pub(super) current_capacity: u32,
     /// Keyed by situation index and capacity.
     trials: BTreeMap<(usize, u32), Trial<'q>>,
-    /// The capacity that the baseline requires, once that is known.
-    baseline_capacity: Option<u32>,
+    /// The capacity that the baseline requires, and its relation to the load, once they are known.
+    baseline: Option<(u32, Option<Staffing>)>,
     /// The largest capacity that a situation has been found to require.
     needed_so_far: &'q Cell<Option<u32>>,
     executor: RunExecutor<'r, E>,
@@ -52,7 +53,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             request,
             current_capacity: request.current_capacity(),
             trials: BTreeMap::new(),
-            baseline_capacity: None,
+            baseline: None,
             needed_so_far,
             executor,
         }
@@ -124,8 +125,12 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             result.needed = needed;
         }
         self.needed_so_far.set(self.needed_so_far.get().max(result.needed.min_sufficient));
+        let total = |capacity| f64::from(request.resource.total(capacity));
+        let staffing = result.needed.min_sufficient.and_then(|needed| {
+            Staffing::new(result.at_current_capacity.peak_use()[0], total(needed))
+        });
         if situation.kind == SituationKind::Baseline {
-            self.baseline_capacity = result.needed.min_sufficient;
+            self.baseline = result.needed.min_sufficient.map(|needed| (needed, staffing));
         }
         let insufficient_trial =
             result.needed.max_insufficient.map(|capacity| &self.trials[&(index, capacity)]);
@@ -142,10 +147,10 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             result.curve = self.compute_curve(index, &result)?;
         }
         if request.varies_other_inputs && result.remedy.is_none() {
-            let verdict_and_faxes = (result.at_current_capacity.verdict, result.expected_faxes);
+            let likely_growth = staffing.map_or(1.0, |it| it.growth_for(total(current)));
             result.headroom = find_headroom(
                 (situation, worst_case),
-                verdict_and_faxes,
+                (&result, likely_growth),
                 request.max_runs,
                 self.executor,
             )?;
@@ -158,7 +163,10 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
     fn first_guess(&self, situation: &Situation, result: &SituationResult) -> u32 {
         let (scenario, claims) = (situation.scenario(), &situation.criteria.claims);
         let growth = scenario.load / self.request.situations[0].scenario().load;
-        let from_baseline = self.baseline_capacity.map(|it| (f64::from(it) * growth) as u32);
+        let from_baseline = self.baseline.map(|(needed, staffing)| {
+            (f64::from(needed) * staffing.map_or(growth, |it| it.capacity_factor(growth))).round()
+                as u32
+        });
         let erlang = formula::analytic_estimate(scenario, &self.request.resource, claims, result);
         erlang.map(|it| it.required).or(from_baseline).unwrap_or(self.current_capacity)
     }

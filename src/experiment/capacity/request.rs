@@ -42,14 +42,13 @@ impl CapacityRequest {
     ) -> Result<Self, CaseError> {
         let baseline = &loaded.scenario;
         let build_situation = |(kind, targets): (SituationKind, Targets)| {
-            let (scenario, resource) = if let Some(overrides) = kind.overrides() {
-                let changed = changed_design(loaded, overrides)?.scenario;
-                let resource = resource.for_changed_scenario(baseline, &changed)?;
-                (changed, resource)
-            } else {
-                (baseline.clone(), resource.clone())
-            };
-            Situation::new(kind, scenario, &targets, Some(resource))
+            let changed = kind.overrides().map(|it| changed_design(loaded, it)).transpose()?;
+            let own = changed.as_ref().unwrap_or(loaded);
+            let resource = resource.for_changed_scenario(baseline, &own.scenario)?;
+            let mut situation =
+                Situation::new(kind, own.scenario.clone(), &targets, Some(resource))?;
+            situation.merge_identical_cases(own);
+            Ok::<_, CaseError>(situation)
         };
         let mut situations =
             situations.into_iter().map(build_situation).collect::<Result<Vec<_>, _>>()?;

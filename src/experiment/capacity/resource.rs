@@ -166,6 +166,15 @@ impl SizedResource {
         }
     }
 
+    /// Returns whether parts that are alike in `scenario` stay alike at every capacity.
+    pub(super) const fn keeps_symmetry(&self, scenario: &Scenario) -> bool {
+        match self {
+            Self::Channels(_) => scenario.trunks.len() == 1,
+            Self::Lines(servers) => servers.len() == scenario.servers.len(),
+            Self::Trunks(_) => true,
+        }
+    }
+
     /// Returns whether the calls of `server` use this resource.
     pub(super) fn is_used_by(&self, scenario: &Scenario, server: usize) -> bool {
         match self {

@@ -20,7 +20,7 @@ use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
-use crate::scenario::{MetricClaim, Scenario};
+use crate::scenario::{LoadedScenario, MetricClaim, Scenario};
 use crate::simulation::{self, RunStopped};
 use crate::units::{Span, Time};
 
@@ -91,6 +91,8 @@ pub(crate) struct Situation {
     /// The scenarios to run, such as one for each server that can fail. The worst case decides the
     /// verdict.
     pub(crate) cases: Vec<Case>,
+    /// The cases that need no runs, because they differ from one of `cases` only in names.
+    identical_cases: Vec<Case>,
     pub(crate) criteria: Criteria,
     /// The shorter runs that can measure some of the checks, if any can.
     pub(super) excerpts: Option<ExcerptPlan>,
@@ -122,6 +124,7 @@ impl Situation {
         Ok(Self {
             excerpts: ExcerptPlan::new(&scenario, &criteria),
             cases: cases::expand(&kind, scenario)?,
+            identical_cases: Vec::new(),
             kind,
             design: Vec::new(),
             criteria,
@@ -129,6 +132,15 @@ impl Situation {
             day_start,
             blind_spots,
         })
+    }
+
+    /// Keeps one of each set of cases that are identical in `loaded`, the scenario of this situation.
+    pub(super) fn merge_identical_cases(&mut self, loaded: &LoadedScenario) {
+        if self.resource.as_ref().is_none_or(|it| it.keeps_symmetry(&loaded.scenario)) {
+            let cases = std::mem::take(&mut self.cases);
+            [self.cases, self.identical_cases] =
+                cases::split_identical(cases, loaded, &self.criteria.claims);
+        }
     }
 
     /// Returns the scenario of the first case.
@@ -147,9 +159,10 @@ impl Situation {
         self.criteria.checks.len() * self.cases.len()
     }
 
-    /// Applies `change` to the scenario of every case.
+    /// Applies `change` to the scenario of every case. It may make identical cases differ.
     pub(super) fn with_change(&self, change: &dyn Fn(&mut Scenario)) -> Self {
         let mut changed = self.clone();
+        changed.cases.append(&mut changed.identical_cases);
         changed.cases.iter_mut().for_each(|case| change(&mut case.scenario));
         changed
     }

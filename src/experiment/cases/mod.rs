@@ -13,13 +13,17 @@ mod requirements;
 mod situations;
 pub(crate) mod times;
 
+use std::collections::BTreeSet;
+
 pub(crate) use self::error::CaseError;
 pub(crate) use self::outage::Outage;
 pub(crate) use self::requirements::Requirements;
 use super::criteria::Period;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::scenario::limits::MAX_LOAD;
-use crate::scenario::{Arrivals, LoadedScenario, Part, Scenario, Traffic};
+use crate::scenario::{
+    Arrivals, LoadedScenario, MetricClaim, NetworkGraph, Part, Scenario, Traffic,
+};
 use crate::units::Span;
 
 /// The rules by which cases are chosen. A stored study has runs only for the cases of its time.
@@ -84,6 +88,31 @@ pub(crate) fn changed_design(
 /// Returns whether `traffic` has an arrival rate that can be scaled.
 pub(crate) const fn has_rate(traffic: &Traffic) -> bool {
     matches!(traffic.arrivals, Arrivals::Poisson { .. })
+}
+
+/// Returns the first of each set of `cases` that differ only in names, and then the others.
+pub(crate) fn split_identical(
+    cases: Vec<Case>,
+    loaded: &LoadedScenario,
+    targets: &[MetricClaim],
+) -> [Vec<Case>; 2] {
+    let scenario = &loaded.scenario;
+    // The graph knows neither the scenario's own incidents nor the targets.
+    let has_incidents = scenario.faults.iter().any(|it| it.active)
+        || scenario.drains.iter().any(|it| it.active)
+        || scenario.disturbances.iter().any(|it| it.active);
+    if cases.len() < 2 || has_incidents {
+        return [cases, Vec::new()];
+    }
+    let graph = NetworkGraph::new(loaded);
+    let is_name =
+        |word: &str| graph.has_node(word) || scenario.traffic.iter().any(|it| it.name == word);
+    if targets.iter().any(|target| target.measure.split('.').any(is_name)) {
+        return [cases, Vec::new()];
+    }
+    let mut known = BTreeSet::new();
+    let is_new = |case: &Case| known.insert(graph.describe_failure(case.failed_parts(), scenario));
+    <[_; 2]>::from(cases.into_iter().partition(is_new))
 }
 
 /// Returns the cases of a situation: one for each set of parts that can fail in it, or else a

@@ -5,8 +5,7 @@ use super::error::CaseError;
 use crate::record::capacity::{OutageSubject, PartSelection};
 use crate::scenario::{LoadedScenario, Part, Scenario};
 
-/// The most combinations of several failed parts in one situation. None can stand for another:
-/// even servers of the same size differ in their clients and their place in a hunt group.
+/// The most combinations of several failed parts in one situation.
 const MAX_COMBINATIONS: usize = 120;
 
 /// Resolves `subjects`, each of which is a name as in `[[faults]]`, or a phrase such as "a server"

@@ -36,10 +36,13 @@ pub(crate) fn measure_probes(
     };
     let template = MetricsCollector::new(scenario);
     let mut collectors = ScopedCollectors { scoped: Vec::new(), needs_all_events: false };
-    let indices: Vec<_> = probes
-        .iter()
-        .map(|probe| collectors.add(scope_of(probe), &probe.metric, || template.fresh(scenario)))
-        .collect();
+    let add_collector = |probe: &WindowedMetric| {
+        // The simulation tracks the service metrics itself.
+        metrics::service_accessor(&probe.metric)
+            .is_none()
+            .then(|| collectors.add(scope_of(probe), &probe.metric, || template.fresh(scenario)))
+    };
+    let indices: Vec<_> = probes.iter().map(add_collector).collect();
     let mut observers = (&mut collectors, observer);
     let mut simulation = Simulation::new(scenario, &mut observers as &mut dyn Observer);
     let watch_service = |probe: &WindowedMetric| {
@@ -72,7 +75,7 @@ pub(crate) fn measure_probes(
         if let Some((get, window)) = service_probes[position] {
             return get(&service_records[window?]);
         }
-        let mut values = values_by_collector[indices[position]].iter();
+        let mut values = values_by_collector[indices[position]?].iter();
         values.find(|it| it.name == probes[position].metric)?.value
     };
     Ok((0..probes.len()).map(probe_value).collect())
