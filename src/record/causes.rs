@@ -21,7 +21,7 @@ macro_rules! causes {
         /// The activity or wait to which a fax's time is attributed. Time lost because a part has
         /// failed counts as [`Cause::Down`], whatever the fax appears to wait for. A fax that lacks
         /// both a line and a channel counts as waiting for a line.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+        #[derive(Clone, Copy, Debug, Hash, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
         #[non_exhaustive]
         pub enum Cause {
             $($(#[doc = $doc])* $cause,)*
@@ -184,7 +184,7 @@ const QUEUE_CAUSES: [Cause; 4] = [Cause::Line, Cause::Channel, Cause::Number, Ca
 pub(crate) const MIN_NOTICEABLE_DELAY: Span = Span::from_secs(10);
 
 /// The time attributed to each cause.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Hash, Default, PartialEq, Eq)]
 pub struct TimeByCause([Span; CAUSE_COUNT]);
 
 impl TimeByCause {
@@ -259,7 +259,7 @@ pub struct LatencyBreakdown {
 }
 
 /// The time that a fax spent on [`Cause::Down`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Hash, PartialEq, Eq)]
 pub(crate) struct OutageDelay {
     /// The part that caused most of the delay.
     pub(crate) part: Part,
@@ -309,7 +309,7 @@ impl CauseTotals {
 }
 
 /// Attributes one fax's time to causes while the fax is in the system.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Hash)]
 pub(crate) struct CauseTracker {
     spent: TimeByCause,
     /// The current activity or wait.

@@ -8,6 +8,7 @@ use crate::cli::interrupts;
 use crate::cli::study::{RunBatch, StudyDir, check_revisions};
 use crate::experiment::design::WorkUnit;
 use crate::experiment::failover::{FailoverDesign, RunSource, RunValues};
+use crate::ordering::StableSort as _;
 use crate::record::study::StudyPlan;
 use crate::study_store::journal::Journal;
 use crate::study_store::shard::Shard;
@@ -74,6 +75,8 @@ impl<'a> RunStore<'a> {
             check_revisions(&mut self.journal, folder, true, None, self.jobs)?;
             self.dir.write_pending_manifest()?;
         }
+        let mut runs = runs.to_vec();
+        runs.stable_sort_by_key(|&run| self.design.execution_rank(run));
         let units: Vec<_> = runs.iter().map(unit_of).collect();
         let batch = RunBatch {
             units: &units,

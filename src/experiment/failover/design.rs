@@ -8,9 +8,11 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::OnceLock;
 
+use super::baselines::BaselineCache;
 use super::failures::{self, Failure};
 use super::measurement::{Measurement, RunValues};
 use super::remedies::{self, Remedy};
+use super::splicing::Replication;
 use crate::experiment::Source;
 use crate::experiment::cases::{CaseError, CaseRules, Outage, times};
 use crate::experiment::criteria::Targets;
@@ -55,6 +57,7 @@ pub(crate) struct FailoverDesign<'a> {
     cases: Vec<Case>,
     /// The number of cases without a remedy, which come first.
     pub(super) failure_case_count: usize,
+    baselines: BaselineCache,
 }
 
 /// The indices of the cases of one design and failure, one for each outage time.
@@ -88,6 +91,8 @@ struct Case {
     set: Vec<String>,
     /// The index of the outage time.
     time: usize,
+    /// The case of the same design and time in which nothing fails. It may be this one.
+    baseline: usize,
     /// Parsed when first needed, and `None` inside if the options give no valid scenario. Pairs are
     /// too many to keep, so theirs is parsed for each run.
     scenario: Option<Box<OnceLock<Option<Scenario>>>>,
@@ -104,10 +109,17 @@ struct CaseList<'a> {
 impl CaseList<'_> {
     /// Returns the cases in which `parts` fail in the design that `options` give.
     fn cases_of(&mut self, options: [&[String]; 2], parts: &[String]) -> Cases {
+        let baselines = if parts.is_empty() { Vec::new() } else { self.cases_of(options, &[]) };
         let case = |(time, &outage): (usize, &Window)| {
             let set = [options.concat(), fault_options(self.scenario, outage, parts)].concat();
             *self.indices.entry((time, set.clone())).or_insert_with(|| {
-                self.cases.push(Case { set, time, scenario: (parts.len() < 2).then(Box::default) });
+                let baseline = baselines.get(time).copied().unwrap_or(self.cases.len());
+                self.cases.push(Case {
+                    set,
+                    time,
+                    baseline,
+                    scenario: (parts.len() < 2).then(Box::default),
+                });
                 self.cases.len() - 1
             })
         };
@@ -184,6 +196,7 @@ impl<'a> FailoverDesign<'a> {
             remedies,
             cases: list.cases,
             failure_case_count,
+            baselines: BaselineCache::default(),
         })
     }
 
@@ -229,14 +242,29 @@ impl<'a> FailoverDesign<'a> {
         start..start + self.measurement(case).value_count()
     }
 
+    /// Returns the rank of a run in the order of execution. Baselines go a little ahead of their
+    /// failures, so that threads seldom wait for one.
+    pub(crate) fn execution_rank(&self, (case, replication): (usize, u32)) -> impl Ord + use<> {
+        (replication / 32, self.cases[case].baseline != case)
+    }
+
     /// Runs one replication of `case`, and returns a value for each metric of [`Self::study_plan`].
     pub(crate) fn run(
         &self,
         (case, replication): (usize, u32),
         should_continue: &mut dyn FnMut() -> bool,
     ) -> Result<RunValues, RunStopped> {
-        let scenario = self.scenario(case).expect("only valid cases are run");
-        let values = self.measurement(case).run(&scenario, replication, should_continue)?;
+        let scenario_of = |case| self.scenario(case).expect("only valid cases are run");
+        let (measurement, unfailed) = (self.measurement(case), self.cases[case].baseline);
+        let mut runs = Replication { measurement, seed: replication, should_continue };
+        let baseline = self
+            .baselines
+            .get((unfailed, replication), || runs.run_baseline(&scenario_of(unfailed)))?;
+        let values = if case == unfailed {
+            baseline.values.clone()
+        } else {
+            runs.run_failure(&scenario_of(case), &baseline)?
+        };
         let mut row = vec![None; self.measurements.iter().map(Measurement::value_count).sum()];
         row[self.columns(case)].copy_from_slice(&values);
         Ok(row)

@@ -1,29 +1,23 @@
-//! Measures one run as a row of numbers, which a study's journal can store, and summarises the rows
+//! Defines the result of one run as a row of numbers, which a study's journal can store, and summarises the rows
 //! of many runs.
 
+use super::harm::BACKLOG_INTERVALS;
 use crate::experiment::criteria::{Criteria, Period, Targets};
 use crate::experiment::sampling::SequentialTest;
 use crate::experiment::sizing::Search;
 use crate::record::capacity::{ServiceTarget, TargetResult};
-use crate::record::causes::LatencyBreakdown;
-use crate::record::events::{Annotation, AnnotationKind, Direction};
+use crate::record::events::Direction;
 use crate::record::failover::{HarmEstimates, Impact};
-use crate::record::findings::HarmKind;
 use crate::record::metrics;
 use crate::record::service::is_unrecovered;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
-use crate::simulation::{self, Observer, RunStopped, Settlement, TraceEvent, classify_harm};
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE, MeanEstimate};
-use crate::units::{Span, Time};
 
 /// The values of one run: the probes of the criteria, the counts of harmed faxes in the order of
 /// [`HarmEstimates::NAMES`], and the backlog over time.
 pub(crate) type RunValues = Vec<Option<f64>>;
-
-/// The number of intervals in which the backlog is averaged.
-const BACKLOG_INTERVALS: usize = 288;
 
 /// Service counts as stopped for the whole outage if it is down for at least this fraction of it.
 /// The difference from 1 allows for rounding.
@@ -37,7 +31,7 @@ pub(super) struct Measurement {
     /// The indices of the probes for outgoing, incoming and any traffic.
     downtime_probes: [usize; 3],
     availability_probe: usize,
-    backlog_probe: usize,
+    pub(super) backlog_probe: usize,
     recovery_probe: usize,
 }
 
@@ -70,34 +64,6 @@ impl Measurement {
         let counts = HarmEstimates::NAMES.iter().map(|name| format!("faxes:{name}"));
         let backlog = (1..=BACKLOG_INTERVALS).map(|number| format!("backlog:{number}"));
         probes.chain(counts).chain(backlog).collect()
-    }
-
-    /// Runs `scenario` with `seed`.
-    pub(super) fn run(
-        &self,
-        scenario: &Scenario,
-        seed: u32,
-        should_continue: &mut dyn FnMut() -> bool,
-    ) -> Result<RunValues, RunStopped> {
-        let probes = &self.criteria.probes;
-        let mut scenario = Scenario { seed: seed.into(), ..scenario.clone() };
-        // A run has a metric with a parameter, such as `within(10 min)`, only if it is listed here.
-        scenario.study.metrics = Some(probes.iter().map(|it| it.metric.clone()).collect());
-        let mut observer = HarmObserver {
-            late_after: scenario.late_after,
-            counts: [0; 5],
-            backlog: BacklogSeries::new(scenario.measured_window()),
-        };
-        let mut values = simulation::measure_probes(
-            &scenario,
-            probes,
-            Some(self.outage),
-            &mut observer,
-            &mut |_| should_continue(),
-        )?;
-        values.extend(observer.counts.map(|count| Some(f64::from(count))));
-        values.extend(observer.backlog.finish().into_iter().map(Some));
-        Ok(values)
     }
 
     /// Summarises `runs`. If `baseline` is given, counts are the differences from its runs, which
@@ -175,71 +141,4 @@ impl Measurement {
 
 fn estimate(values: &mut dyn Iterator<Item = f64>) -> MeanEstimate {
     interval::mean_from_moments(&values.collect(), DEFAULT_CONFIDENCE).expect("there are runs")
-}
-
-/// Counts the harmed faxes of the whole run, whatever the cause, and records the backlog.
-struct HarmObserver {
-    late_after: Span,
-    /// In the order of [`HarmEstimates::NAMES`].
-    counts: [u32; 5],
-    backlog: BacklogSeries,
-}
-
-impl Observer for HarmObserver {
-    fn see(&mut self, _: Time, _: &TraceEvent) {}
-
-    fn needs_heartbeats_in_order(&self) -> bool {
-        false
-    }
-
-    fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        let [.., duplicated, _] = &mut self.counts;
-        match annotation.0 {
-            AnnotationKind::Duplicate { is_result_only: false, .. } => *duplicated += 1,
-            AnnotationKind::Backlog(level) => self.backlog.set(now, level),
-            _ => {}
-        }
-    }
-
-    fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
-        let harm = classify_harm(job, breakdown, self.late_after).map(|(kind, _)| kind);
-        let [missed, late, lost, _, unfinished] = &mut self.counts;
-        *missed += u32::from(matches!(harm, Some(HarmKind::Failed | HarmKind::Lost)));
-        *late += u32::from(harm == Some(HarmKind::Late));
-        *lost += u32::from(harm == Some(HarmKind::Lost));
-        *unfinished += u32::from(job.outcome.is_none());
-    }
-}
-
-/// The mean backlog in equal intervals of a window.
-struct BacklogSeries {
-    window: Window,
-    level: u64,
-    /// The time of the last change, in intervals since the start of the window.
-    position: f64,
-    means: Vec<f64>,
-}
-
-impl BacklogSeries {
-    fn new(window: Window) -> Self {
-        Self { window, level: 0, position: 0.0, means: vec![0.0; BACKLOG_INTERVALS] }
-    }
-
-    fn set(&mut self, now: Time, level: u64) {
-        let elapsed = now.clamp(self.window.from, self.window.until).since(self.window.from);
-        let position =
-            elapsed.as_secs_f64() / self.window.length().as_secs_f64() * BACKLOG_INTERVALS as f64;
-        while self.position < position {
-            let step_end = position.min(self.position.floor() + 1.0);
-            self.means[self.position as usize] += self.level as f64 * (step_end - self.position);
-            self.position = step_end;
-        }
-        self.level = level;
-    }
-
-    /// Returns the means, rounded to keep the journal short.
-    fn finish(mut self) -> Vec<f64> {
-        self.set(self.window.until, 0);
-        self.means.iter().map(|mean| (mean * 100.0).round() / 100.0).collect()
-    }
 }

@@ -4,12 +4,16 @@
 //!
 //! - `failures` chooses which parts fail, and `remedies` what to change.
 //! - `design` numbers the resulting scenarios, called cases.
-//! - `measurement` runs a case and summarises its runs.
+//! - `splicing` runs a case, with the help of the `baselines`, and `harm` observes the run.
+//! - `measurement` summarises the runs of a case.
 
+mod baselines;
 mod design;
 mod failures;
+mod harm;
 mod measurement;
 mod remedies;
+mod splicing;
 
 use std::collections::BTreeMap;
 

@@ -200,10 +200,23 @@ impl ServiceTracker<'_> {
         self.tallies().for_each(|tally| tally.add_states(&previous, now));
     }
 
+    fn mean_backlog(&self) -> u64 {
+        (self.undisturbed_integral / u128::from(self.undisturbed_time.as_nanos().max(1))) as u64
+    }
+
+    /// Returns the backlog that would count as normal after a failure `now`, or `None` unless all
+    /// parts work, all traffic gets through and every recovery is over.
+    pub(crate) fn normal_backlog(&mut self, now: Time) -> Option<u64> {
+        self.advance(now);
+        let is_cut_off =
+            self.states.last().is_some_and(|&(from, it)| from > now || it.cut_off > 0.0);
+        let is_normal = self.impairments == 0 && self.disruption.is_none() && !is_cut_off;
+        is_normal.then(|| self.backlog.max(self.mean_backlog()))
+    }
+
     fn on_failure(&mut self, now: Time) {
         self.impairments += 1;
-        let mean = self.undisturbed_integral / u128::from(self.undisturbed_time.as_nanos().max(1));
-        let normal_backlog = self.previous_backlog.max(mean as u64);
+        let normal_backlog = self.previous_backlog.max(self.mean_backlog());
         let fresh = Disruption { began: now, normal_backlog, repaired_at: None, last_normal: now };
         let disruption = self.disruption.get_or_insert(fresh);
         // The level before an earlier failure is outdated if the site has been coping with that one.

@@ -1,6 +1,6 @@
 //! Measures the calls and faxes offered in given time windows of one run.
 
-use std::ops::RangeInclusive;
+use std::ops::{ControlFlow, RangeInclusive};
 
 use super::{MetricsCollector, ResourceMetrics};
 use crate::ids::{JobId, ServerId};
@@ -10,7 +10,7 @@ use crate::record::metrics::{self, MetricSpec, MetricValue};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
-use crate::simulation::{Progress, RunStopped, Simulation};
+use crate::simulation::{Progress, RunStopped, Simulation, StateSummary};
 use crate::units::{Span, Time};
 
 /// Runs a scenario and returns the value of each of `probes`. A probe is a metric with an optional
@@ -23,6 +23,45 @@ pub(crate) fn measure_probes(
     probes: &[WindowedMetric],
     outage: Option<Window>,
     observer: &mut dyn Observer,
+    progress: Progress,
+) -> Result<Vec<Option<f64>>, RunStopped> {
+    let checkpoints = Checkpoints { times: &[], visit: &mut |_, _| ControlFlow::Continue(()) };
+    measure_with_checkpoints(scenario, (probes, outage), observer, checkpoints, progress)
+}
+
+/// The times at which a run shows its state, in order.
+pub(crate) struct Checkpoints<'c> {
+    pub(crate) times: &'c [Time],
+    /// Can end the run early.
+    pub(crate) visit: &'c mut dyn FnMut(Time, Option<StateSummary>) -> ControlFlow<()>,
+}
+
+impl Checkpoints<'_> {
+    /// Runs `simulation` until `end`, unless a visit on the way ends it.
+    fn run_until<O: Observer>(
+        &mut self,
+        simulation: &mut Simulation<'_, O>,
+        end: Time,
+        progress: Progress,
+    ) -> Result<ControlFlow<()>, RunStopped> {
+        while let Some((&time, later)) = self.times.split_first().filter(|(time, _)| **time < end) {
+            self.times = later;
+            simulation.run_until(time, progress)?;
+            if (self.visit)(time, StateSummary::of(simulation)).is_break() {
+                return Ok(ControlFlow::Break(()));
+            }
+        }
+        simulation.run_until(end, progress).map(ControlFlow::Continue)
+    }
+}
+
+/// Like [`measure_probes`]. If a checkpoint ends the run, the values cover the time until then. If
+/// that is before the outage, there are none. No checkpoint may lie within the outage.
+pub(crate) fn measure_with_checkpoints(
+    scenario: &Scenario,
+    (probes, outage): (&[WindowedMetric], Option<Window>),
+    observer: &mut dyn Observer,
+    mut checkpoints: Checkpoints<'_>,
     progress: Progress,
 ) -> Result<Vec<Option<f64>>, RunStopped> {
     let scope_of = |probe: &WindowedMetric| match probe.window {
@@ -56,12 +95,15 @@ pub(crate) fn measure_probes(
     if let Some(Window { from, until }) =
         outage.and_then(|it| it.intersection(scenario.measured_window()))
     {
-        simulation.run_until(from, progress)?;
+        if checkpoints.run_until(&mut simulation, from, progress)?.is_break() {
+            return Ok(Vec::new());
+        }
         simulation.reset_all_metrics();
         simulation.run_until(until, progress)?;
         resources = Some(ResourceMetrics::read(&simulation));
     }
-    let finished = simulation.try_run(progress)?;
+    let _ = checkpoints.run_until(&mut simulation, Time::ZERO + scenario.length, progress)?;
+    let finished = simulation.finish();
     let service_records = finished.parts.service_by_window.clone();
     let (resources, events, digest) =
         (resources.unwrap_or(finished.parts), finished.events, finished.digest);

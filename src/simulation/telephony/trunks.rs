@@ -156,6 +156,10 @@ impl Trunk {
 }
 
 impl TrunkTable {
+    pub(super) fn background_streams(&self) -> impl Iterator<Item = &RandomStream> {
+        self.trunks.iter().filter_map(|trunk| Some(&trunk.background.as_ref()?.stream))
+    }
+
     pub(crate) fn new(scenario: &Scenario, streams: &RandomStreams) -> Self {
         let servers = || (0..scenario.servers.len()).map(ServerId::from);
         let trunks = scenario.trunks.iter().map(|spec| Trunk {
