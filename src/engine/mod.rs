@@ -9,6 +9,7 @@
 mod digest;
 mod distribution;
 mod fast_map;
+mod fingerprint;
 mod normal;
 mod queue;
 mod streams;
@@ -16,6 +17,7 @@ mod streams;
 pub use digest::{Digest, DigestLevel};
 pub use distribution::{Distribution, choose_weighted};
 pub(crate) use fast_map::FastMap;
+pub(crate) use fingerprint::FingerprintHasher;
 pub(crate) use normal::quantile as normal_quantile;
 pub use queue::{EventKey, EventQueue};
 pub use streams::{KeyedStreams, RandomStream, RandomStreams};

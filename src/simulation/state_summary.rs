@@ -1,12 +1,12 @@
 //! Summarises what decides the future of a run, so that two runs of one site with the same traffic
 //! can be seen to have the same future. Statistics of the past are left out.
 
-use std::hash::{DefaultHasher, Hash, Hasher as _};
+use std::hash::{Hash, Hasher as _};
 use std::mem::discriminant;
 
 use super::faxes::jobs::Job;
 use super::{Observer, SimEvent, Simulation};
-use crate::engine::{Digest, DigestLevel};
+use crate::engine::{Digest, DigestLevel, FingerprintHasher};
 use crate::units::Time;
 
 /// The state of a run in which everything works.
@@ -24,7 +24,7 @@ impl StateSummary {
     /// Returns `None` during an outage and the recovery from it.
     pub(super) fn of<O: Observer>(run: &mut Simulation<'_, O>) -> Option<Self> {
         let normal_backlog = run.service.normal_backlog(run.now)?;
-        let mut hasher = DefaultHasher::new();
+        let mut hasher = FingerprintHasher::new();
         run.faxes.iter().for_each(|job| hash_job(job, &mut hasher));
         for site in &run.sites {
             (site.station.held_node(), site.station.storage.used(), site.active_drains)
@@ -40,7 +40,8 @@ impl StateSummary {
         // The runs differ in their faults. A sum does not depend on the order of the events.
         let events =
             run.queue.pending().filter(|(_, event)| !matches!(event, SimEvent::Fault { .. }));
-        let events = events.map(|(at, event)| hash_of(&(at, discriminant(event))));
+        let events =
+            events.map(|(at, event)| FingerprintHasher::fingerprint(&(at, discriminant(event))));
         events.fold(0, u64::wrapping_add).hash(&mut hasher);
         let oldest_arrival = run.faxes.iter().map(|job| job.arrived).min().unwrap_or(run.now);
         Some(Self { fingerprint: hasher.finish(), oldest_arrival, normal_backlog })
@@ -48,17 +49,11 @@ impl StateSummary {
 }
 
 /// The time account holds the job's whole history, to the nanosecond.
-fn hash_job(job: &Job, hasher: &mut DefaultHasher) {
+fn hash_job(job: &Job, hasher: &mut FingerprintHasher) {
     (job.id, job.outcome, &job.time_account, job.stored_at, job.accepted, job.has_result)
         .hash(hasher);
     (job.home, job.receiver, &job.holders[..], job.call.is_some(), job.handovers().len())
         .hash(hasher);
     (job.dials, job.redials_left, job.partial_send, job.pages_received, job.deliveries)
         .hash(hasher);
-}
-
-fn hash_of(value: &impl Hash) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    value.hash(&mut hasher);
-    hasher.finish()
 }

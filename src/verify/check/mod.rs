@@ -3,11 +3,9 @@
 //! The search is breadth first, so it finds the shortest counterexample to each invariant.
 //!
 //! `system` defines the transitions, `search` explores them, `visited` and `graph` store the
-//! states, `fingerprint` hashes states, and `coverage` records which kinds of messages, timers and
-//! faults occurred.
+//! states, and `coverage` records which kinds of messages, timers and faults occurred.
 
 mod coverage;
-mod fingerprint;
 mod graph;
 mod search;
 mod system;

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::fingerprint::FingerprintHasher;
+use crate::engine::FingerprintHasher;
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{CallEnd, Input, JobOptions, Node, Output, Timer};
 use crate::systems::Rules;

@@ -1,7 +1,7 @@
-//! 64-bit fingerprints (hashes) of model checker states. The hash has fixed keys, so it is the same
-//! in every run and on every machine.
+//! 64-bit fingerprints (hashes) of the states of runs and of the model checker. The hash has fixed
+//! keys, so it is the same in every run and on every machine.
 //!
-//! The search remembers visited states only by their fingerprints (hash compaction: Stern and Dill,
+//! The checker remembers visited states only by their fingerprints (hash compaction: Stern and Dill,
 //! CHARME 1995). If two states have the same fingerprint, it misses one of them. Among `n` states,
 //! the probability of a collision is about `n² / 2⁶⁵`: one in ten thousand at sixty million states.
 
@@ -19,15 +19,15 @@ const fn folded_multiply(a: u64, b: u64) -> u64 {
 
 /// A hasher that consumes its input in 64-bit words.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct FingerprintHasher(u64);
+pub(crate) struct FingerprintHasher(u64);
 
 impl FingerprintHasher {
-    pub(super) const fn new() -> Self {
+    pub(crate) const fn new() -> Self {
         Self(KEYS[1])
     }
 
     /// Returns the fingerprint of `value`.
-    pub(super) fn fingerprint(value: &impl Hash) -> u64 {
+    pub(crate) fn fingerprint(value: &impl Hash) -> u64 {
         let mut hasher = Self::new();
         value.hash(&mut hasher);
         hasher.finish()
