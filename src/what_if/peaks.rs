@@ -1,7 +1,7 @@
 //! Sizes one resource for an outage at each peak of traffic. The worst peak gives the answer.
 
 use crate::experiment::capacity::incremental::{IncrementalPlanner, RunCache};
-use crate::record::capacity::CapacityPlan;
+use crate::record::capacity::{CapacityPlan, JointCapacity, Remedy};
 use crate::simulation::RunStopped;
 
 /// A planner for each peak, or a single one without an outage. They run one after the other.
@@ -42,12 +42,23 @@ impl PeakPlanners {
     }
 }
 
-/// Orders answers by their verdict, then by the capacity that is enough, then by that which is not.
-/// An outage without traffic comes first.
+/// Orders answers by their verdict, then by the capacity that is enough, then by what a remedy needs,
+/// and then by the capacity that is not enough. An outage without traffic comes first.
 fn severity(plan: &CapacityPlan) -> Option<impl Ord + use<>> {
     let (assessment, needed) =
         (&plan.situations[0].at_current_capacity, &plan.situations[0].needed);
     let verdict = std::cmp::Reverse(assessment.verdict.rank());
     let enough = needed.min_sufficient.unwrap_or(u32::MAX);
-    (!assessment.is_vacuous()).then_some((verdict, enough, needed.max_insufficient))
+    let remedy = plan.situations[0].remedy.as_ref().map(remedy_size);
+    (!assessment.is_vacuous()).then_some((verdict, enough, remedy, needed.max_insufficient))
+}
+
+/// Orders remedies: those that size one resource, those that size two, and those without a number.
+fn remedy_size(remedy: &Remedy) -> (u32, u32) {
+    let alone = remedy.current_and_required.as_ref().and_then(|(_, it)| it.min_sufficient);
+    match (remedy.together, alone) {
+        (Some(JointCapacity { lines, channels }), _) => (lines, channels),
+        (None, Some(needed)) => (0, needed),
+        (None, None) => (u32::MAX, u32::MAX),
+    }
 }

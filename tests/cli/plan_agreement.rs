@@ -76,9 +76,8 @@ fn needed_lines(plan: &Value) -> [u64; 2] {
     ranges.fold([1, 1], |most, it| [most[0].max(it[0]), most[1].max(it[1])])
 }
 
-/// Returns the lines that `what-if.html` asks for while its first server is down, in the form of
-/// [`needed_lines`].
-fn needed_on_what_if_page(site: &str, targets: &[&str]) -> [u64; 2] {
+/// Returns the finished parts of `what-if.html` while its first server is down.
+fn what_if_page(site: &str, targets: &[&str]) -> Value {
     let mut session = WhatIfSession::default();
     let mut send = |request: Value| -> Value {
         serde_json::from_str(&session.handle_request(&request.to_string())).unwrap()
@@ -92,8 +91,13 @@ fn needed_on_what_if_page(site: &str, targets: &[&str]) -> [u64; 2] {
     }
     send(json!({ "do": "set", "choices": choices }));
     while send(json!({ "do": "run" }))["more"] == true {}
-    let shown = send(json!({ "do": "show" }));
-    let label = shown["html"]["o0"].as_str().unwrap().split_once("<small>").unwrap().1;
+    send(json!({ "do": "show" }))["html"].take()
+}
+
+/// Returns the lines that [`what_if_page`] asks for, in the form of [`needed_lines`].
+fn needed_on_what_if_page(site: &str, targets: &[&str]) -> [u64; 2] {
+    let page = what_if_page(site, targets);
+    let label = page["o0"].as_str().unwrap().split_once("<small>").unwrap().1;
     let range = label.split_once(" needed").unwrap_or_else(|| panic!("{label}\n{site}")).0;
     let numbers: Vec<u64> = range.split(' ').filter_map(|word| word.parse().ok()).collect();
     [numbers[0], numbers[numbers.len() - 1]]
@@ -200,6 +204,84 @@ fn length_of_the_run_does_not_decide_the_verdict() {
     }
 }
 
+/// Returns a site whose traffic repeats daily.
+fn generate_daily_site(random: &mut RandomStream) -> String {
+    let (policy, lines) =
+        (pick(random, &["conventional", "hardened", "patent"]), 3 + random.below(6));
+    let mut site = format!(
+        "rules = '{policy}'\nfailover = true\nstart = 'Mon 00:00'\nfacsimiles.remote.lines = 100\n\
+         servers.fax = {{ count = 2, lines = {lines}, storage = '1 GiB' }}\n\
+         documents.letter = {{ pages = ['itu1'], holding-time = '2 min' }}\n"
+    );
+    let standby = format!(
+        "servers.spare = {{ lines = {lines}, standby-for = 'fax', switchover-time = '20 min' }}\n"
+    );
+    site += pick(random, &["", &standby, "trunks.sip.channels = 10\n"]);
+    for direction in ["to", "from"] {
+        let (rate, hour) = (20 + random.below(50), 7 + random.below(12));
+        let _ = write!(
+            site,
+            "[[traffic]]\n{direction} = 'remote'\nevery = 'day'\nstages = [{{ at = '06:00', rate = '6 /h' }}, \
+             {{ at = '{hour:02}:00', rate = '{rate} /h' }}, {{ at = '{:02}:00', rate = '6 /h' }}, \
+             {{ at = '22:00', rate = '0 /h' }}]\n",
+            hour + 2
+        );
+    }
+    site
+}
+
+/// Returns the verdicts of `plan` and of `failover` on the outage of a server.
+fn outage_verdicts(dir: &TestDir, duration: &str, length: &str) -> [String; 2] {
+    let common = format!(
+        "--target=outgoing.within(10 min) >= 90 %;--target=calls.incoming.answered >= 90 %;\
+         --set=length={length};--replications=15;--json"
+    );
+    let (situation, outage) = match duration {
+        "" => ("server down".to_owned(), String::new()),
+        _ => (format!("server down for {duration}"), format!("--for={duration}")),
+    };
+    let plan =
+        run(dir, "plan", &format!("{common};--also={situation};--choose=fax.count=2")).json();
+    let peaks = &plan["situations"].as_array().unwrap()[1..];
+    let is_found = |verdict: &&str| peaks.iter().any(|it| it["verdict"] == *verdict);
+    let worst = ["missed", "inconclusive", "met"].into_iter().find(is_found).unwrap();
+    let failures = run(dir, "failover", &format!("{common};{outage};--part=fax1")).json();
+    [worst, failures["failures"][0]["verdict"].as_str().unwrap()].map(str::to_owned)
+}
+
+/// Returns how many verdicts were "met" and "missed" at every length.
+fn assert_longer_runs_agree(seeds: std::ops::Range<u64>, lengths: &[&str]) -> [usize; 2] {
+    let mut counts = [0; 2];
+    for seed in seeds {
+        let random = &mut RandomStreams::new(seed, 0).stream("daily site");
+        let (site, duration) = (generate_daily_site(random), pick(random, &["", "1 h", "5 h"]));
+        let dir = TestDir::new(&site);
+        let by_length: Vec<_> =
+            lengths.iter().map(|length| outage_verdicts(&dir, duration, length)).collect();
+        for index in 0..2 {
+            let found = ["met", "missed"]
+                .map(|verdict| by_length.iter().filter(|it| it[index] == verdict).count());
+            assert!(found.contains(&0), "seed {seed}, {duration}: {by_length:?}\n{site}");
+            for (count, found) in counts.iter_mut().zip(found) {
+                *count += usize::from(found == lengths.len());
+            }
+        }
+    }
+    counts
+}
+
+#[test]
+fn longer_run_changes_no_verdict() {
+    assert_ne!(assert_longer_runs_agree(0..2, &["1 d", "2 d"]), [0, 0]);
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn longer_run_changes_no_verdict_on_many_sites() {
+    let counts = assert_longer_runs_agree(100..124, &["1 d", "2 d", "4 d"]);
+    assert!(counts.iter().all(|&count| count >= 5), "{counts:?}");
+}
+
 /// The four hours from 13:00 have 3 × 90 + 100 calls.
 #[test]
 fn long_outage_starts_at_its_worst_time() {
@@ -247,6 +329,21 @@ fn lines_and_channels_are_sized_together() {
     for resource in ["lines", "channels"] {
         assert!(together[resource].as_u64().is_some_and(|it| (18..=22).contains(&it)), "{plan:#}");
     }
+}
+
+/// Erlang B: 5 erlangs need 9 lines and channels for 5 % blocking.
+#[test]
+fn what_if_page_sizes_lines_and_channels_together() {
+    let site = "length = '6 h'\nrules = 'conventional'\nfailover = true\nsetup-time = '0 s'\n\
+                servers.fax = { count = 2, lines = 5 }\ntrunks.sip.channels = 6\n\
+                hunt-groups.main.servers = ['fax']\nterminals.desk = { server = 'fax2', number = 'main' }\n\
+                documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
+                traffic = [{ from = 'remote', rate = '150 /h', redials = 0 }]";
+    let page = what_if_page(site, &["calls.incoming.answered >= 95 %"]);
+    let verdict = page["say"].as_str().unwrap();
+    let (_, remedy) = verdict.split_once("are met with").unwrap_or_else(|| panic!("{verdict}"));
+    let numbers: Vec<u32> = remedy.split(' ').filter_map(|word| word.parse().ok()).collect();
+    assert!(numbers.len() == 2 && numbers.iter().all(|it| (9..=10).contains(it)), "{verdict}");
 }
 
 #[test]

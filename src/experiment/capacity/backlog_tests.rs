@@ -67,7 +67,7 @@ fn outbound_calls_of_a_backlog_count_in_the_fraction_of_all_calls() {
 fn headroom_is_found_where_days_differ() {
     let text = site("day-variation = 0.3\n[servers.fax]\nlines = 14\n[terminals.office]");
     let request = build_request(&text, &[INBOUND_TARGET], &[]);
-    let plan = solve(&CapacityRequest { max_runs: 200, varies_other_inputs: true, ..request });
+    let plan = solve(&CapacityRequest { max_runs: 200, wants_headroom: true, ..request });
     // With twice the mean volume, Erlang B blocks 0.006 % of the calls on an average day.
     assert!(plan.situations[0].headroom[0].met_at >= 2.0, "{plan:#?}");
 }

@@ -12,7 +12,7 @@ fn plan_with_cost(text: &str) -> (CapacityPlan, [f64; 2]) {
     let request = build_request(text, &[], &[]);
     let scenario = request.situations[0].scenario();
     let (max_runs, faxes_per_run) = (default_max_runs(scenario), scenario.simulated_faxes());
-    let request = CapacityRequest { max_runs, varies_other_inputs: true, ..request };
+    let request = CapacityRequest { max_runs, wants_headroom: true, ..request };
     let cost = std::cell::Cell::new(0.0);
     let mut executor = |_: &str, batch: &[RunSpec<'_>]| {
         let faxes: f64 = batch.iter().map(|run| run.scenario.simulated_faxes()).sum();

@@ -10,10 +10,12 @@ use std::convert::Infallible;
 use super::effort::reported_runs;
 use super::observer::RunObservation;
 use super::planner::MIN_CURVE_RUNS;
+use super::trial::Situation;
 use super::{CapacityRequest, RunSpec, plan_capacity, preliminary_answer};
 use crate::experiment::criteria::Criteria;
 use crate::experiment::sampling::{Extent, WeightedSample};
 use crate::record::capacity::CapacityPlan;
+use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
 
 /// The number of runs at each curve point before the search for the required capacity starts.
@@ -21,6 +23,13 @@ const INITIAL_CURVE_RUNS: u32 = 2;
 
 /// Identifies a run of a site by its capacity (lines or channels), its extent and its seed.
 type RunKey = (u32, Extent, u32);
+
+/// A run that the answer needs.
+enum MissingRun {
+    OfSite(RunKey),
+    /// A run in which more than the sized resource is changed.
+    OfRemedy(Box<(Situation, Scenario)>),
+}
 
 /// The completed runs of one site.
 pub(crate) struct RunCache {
@@ -68,6 +77,8 @@ pub(crate) struct IncrementalPlanner {
     curve_capacities: Vec<u32>,
     current_capacity: u32,
     cache: RunCache,
+    /// The runs of the remedy, in the order in which the search asks for them.
+    remedy_runs: Vec<RunObservation>,
     /// The answer, once the search has finished.
     final_answer: Option<CapacityPlan>,
 }
@@ -82,17 +93,14 @@ impl IncrementalPlanner {
     ) -> Self {
         let criteria = request.situations[0].criteria.clone();
         let cache = cache.unwrap_or(RunCache { criteria, runs: BTreeMap::new() });
-        let request = CapacityRequest {
-            wants_curves: false,
-            varies_other_inputs: false,
-            prices: None,
-            ..request
-        };
+        let request =
+            CapacityRequest { wants_curves: false, wants_headroom: false, prices: None, ..request };
         Self {
             current_capacity: request.current_capacity(),
             request,
             curve_capacities,
             cache,
+            remedy_runs: Vec::new(),
             final_answer: None,
         }
     }
@@ -104,12 +112,21 @@ impl IncrementalPlanner {
     /// Executes the next missing run, as chosen by `next_run`. Returns `false` if no run is
     /// missing.
     pub(crate) fn step(&mut self) -> Result<bool, RunStopped> {
-        let Some(key @ (capacity, extent, seed)) = self.next_run() else { return Ok(false) };
-        let situation = &self.request.situations[0];
-        let mut scenario = situation.scenario().clone();
-        self.request.resource.set_capacity(&mut scenario, capacity);
-        let run = situation.run(0, &scenario, extent, seed);
-        self.cache.runs.insert(key, run.simulate(&mut || true)?);
+        match self.next_run() {
+            None => return Ok(false),
+            Some(MissingRun::OfSite(key @ (capacity, extent, seed))) => {
+                let situation = &self.request.situations[0];
+                let mut scenario = situation.scenario().clone();
+                self.request.resource.set_capacity(&mut scenario, capacity);
+                let run = situation.run(0, &scenario, extent, seed);
+                self.cache.runs.insert(key, run.simulate(&mut || true)?);
+            }
+            Some(MissingRun::OfRemedy(changed)) => {
+                let (situation, scenario) = *changed;
+                let run = RunSpec { situation: &situation, case: 0, scenario };
+                self.remedy_runs.push(run.simulate(&mut || true)?);
+            }
+        }
         Ok(true)
     }
 
@@ -120,12 +137,15 @@ impl IncrementalPlanner {
     /// 2. a few for each curve point;
     /// 3. those that the search needs;
     /// 4. the remaining ones for the curves.
-    fn next_run(&mut self) -> Option<RunKey> {
+    fn next_run(&mut self) -> Option<MissingRun> {
         let first_missing = |capacities: &[u32], run_count: u32| {
             let required = (1..=run_count).flat_map(|seed| {
                 capacities.iter().map(move |capacity| (*capacity, Extent::Full, seed))
             });
-            required.into_iter().find(|key| !self.cache.runs.contains_key(key))
+            required
+                .into_iter()
+                .find(|key| !self.cache.runs.contains_key(key))
+                .map(MissingRun::OfSite)
         };
         let reported = reported_runs(self.request.situations[0].scenario(), self.request.max_runs);
         let initial = first_missing(&[self.current_capacity], reported)
@@ -143,18 +163,18 @@ impl IncrementalPlanner {
     }
 
     /// Returns the answer, or the first run that the cache lacks.
-    fn plan_from_cache(&self) -> Result<CapacityPlan, RunKey> {
-        let resource = &self.request.resource;
-        let mut executor = |_: &str, batch: &[RunSpec<'_>]| {
-            let observations = batch.iter().map(|RunSpec { scenario, .. }| {
-                let extent =
-                    if scenario.excerpt().is_empty() { Extent::Full } else { Extent::Excerpt };
-                let key = (resource.capacity(scenario), extent, scenario.seed as u32);
-                self.cache.runs.get(&key).cloned().ok_or(key)
-            });
-            observations.collect()
+    fn plan_from_cache(&self) -> Result<CapacityPlan, MissingRun> {
+        let mut remedy_runs = self.remedy_runs.iter();
+        let mut look_up = |RunSpec { situation, scenario, .. }: &RunSpec<'_>| {
+            if !std::ptr::eq(*situation, &raw const self.request.situations[0]) {
+                let changed = || Box::new(((*situation).clone(), scenario.clone()));
+                return remedy_runs.next().cloned().ok_or_else(|| MissingRun::OfRemedy(changed()));
+            }
+            let extent = if scenario.excerpt().is_empty() { Extent::Full } else { Extent::Excerpt };
+            let key = (self.request.resource.capacity(scenario), extent, scenario.seed as u32);
+            self.cache.runs.get(&key).cloned().ok_or(MissingRun::OfSite(key))
         };
-        plan_capacity(&self.request, &mut executor)
+        plan_capacity(&self.request, &mut |_, batch| batch.iter().map(&mut look_up).collect())
     }
 
     /// Returns the number of runs completed at the current capacity.

@@ -173,7 +173,8 @@ pub(crate) mod tests {
         situations.truncate(1 + extra_situations.len());
         let resource = SizedResource::from_scenario(baseline).unwrap();
         let mut request = CapacityRequest::new(&loaded, resource, situations, 15).unwrap();
-        (request.wants_curves, request.varies_other_inputs) = (false, false);
+        (request.wants_curves, request.wants_headroom) = (false, false);
+        request.sizes_remedies = false;
         request
     }
 

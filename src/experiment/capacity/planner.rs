@@ -146,7 +146,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         if request.wants_curves {
             result.curve = self.compute_curve(index, &result)?;
         }
-        if request.varies_other_inputs && result.remedy.is_none() {
+        if request.wants_headroom && result.remedy.is_none() {
             let likely_growth = staffing.map_or(1.0, |it| it.growth_for(total(current)));
             result.headroom = find_headroom(
                 (situation, worst_case),
@@ -285,7 +285,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         } else {
             (remedy::resource_for(&remedy.bottleneck, situation), &[][..])
         };
-        let Some(sized) = sized.filter(|_| request.varies_other_inputs) else {
+        let Some(sized) = sized.filter(|_| request.sizes_remedies) else {
             return Ok(Some(remedy));
         };
         let result = self.size(situation, &sized, candidates)?;
@@ -340,7 +340,8 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             candidates: candidates.to_vec(),
             prices: None,
             wants_curves: false,
-            varies_other_inputs: false,
+            wants_headroom: false,
+            sizes_remedies: false,
             ..*self.request
         };
         Planner::new(&request, &mut *self.executor, &Cell::new(None)).evaluate_situation(0)

@@ -27,9 +27,10 @@ pub(crate) struct CapacityRequest {
     pub(crate) max_runs: u32,
     /// Whether to compute curves: the metric that limits the capacity, at several capacities.
     pub(crate) wants_curves: bool,
-    /// Whether to vary inputs other than the capacity. This finds how far each input can change
-    /// (its headroom), and how much of another resource would relieve a bottleneck.
-    pub(crate) varies_other_inputs: bool,
+    /// Whether to find how far the volume and the length of faxes can grow.
+    pub(crate) wants_headroom: bool,
+    /// Whether to find how much of another resource would relieve a bottleneck.
+    pub(crate) sizes_remedies: bool,
 }
 
 impl CapacityRequest {
@@ -64,7 +65,8 @@ impl CapacityRequest {
             prices,
             max_runs,
             wants_curves: true,
-            varies_other_inputs: true,
+            wants_headroom: true,
+            sizes_remedies: true,
         })
     }
 
