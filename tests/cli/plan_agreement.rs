@@ -108,8 +108,7 @@ fn assert_what_if_page_agrees(site: &str, targets: &[&str]) -> [u64; 2] {
         format!("--target={};--also=fax1 down for 4 h;--json", targets.join(";--target="));
     let mut plan = run(&TestDir::new(site), "plan", &options).json();
     // The page shows the outage without the baseline.
-    let situations = plan["situations"].as_array_mut().unwrap();
-    situations.drain(..if site.contains("day-variation = 0.2") { 2 } else { 1 });
+    plan["situations"].as_array_mut().unwrap().retain(|situation| situation["kind"] == "outage");
     let (planned, shown) = (needed_lines(&plan), needed_on_what_if_page(site, targets));
     assert!(planned[0] <= shown[1] && shown[0] <= planned[1], "{planned:?}, {shown:?}\n{site}");
     shown

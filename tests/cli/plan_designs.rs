@@ -177,7 +177,7 @@ fn impossible_situations_are_errors() {
 #[ignore = "takes a minute without optimisation"]
 fn each_of_two_sites_needs_the_channels_for_all_calls() {
     let dir = TestDir::new(&fixture("two-sites"));
-    let output = plan(&dir, &["server down"], "--replications 50 --json").json();
+    let output = plan(&dir, &["server down"], "--json").json();
     let needed = &output["situations"][1]["needed"];
     assert_eq!(needed["trunks"], json!({ "sip-east": 18, "sip-west": 18 }), "{needed}");
     assert_eq!(output["trunks"], json!({ "sip-east": 12, "sip-west": 12 }));
