@@ -330,6 +330,30 @@ fn lines_and_channels_are_sized_together() {
     }
 }
 
+#[test]
+fn joint_remedy_meets_the_targets_on_sites_with_unequal_parts() {
+    let site = |[east, west]: [u64; 2], [north, south]: [u64; 2]| {
+        TestDir::new(&format!(
+            "length = '6 h'\nrules = 'conventional'\nservers.east.lines = {east}\nservers.west.lines = {west}\n\
+             trunks.north.channels = {north}\ntrunks.south.channels = {south}\n\
+             hunt-groups.main.servers = ['east', 'west']\nterminals.desk = {{ server = 'east', number = 'main' }}\n\
+             documents.letter = {{ pages = ['itu1'], holding-time = '2 min' }}\n\
+             traffic = [{{ from = 'remote', rate = '120 /h', redials = 0 }}]"
+        ))
+    };
+    let options = "--target=calls.incoming.answered >= 98 %;--replications=40;--json";
+    for (lines, channels) in [([4, 2], [3, 3]), ([1, 3], [2, 8])] {
+        let plan = run(&site(lines, channels), "plan", options).json();
+        let together = &plan["situations"][0]["remedy"]["together"];
+        let [lines, channels] = ["lines", "channels"]
+            .map(|it| together[it].as_u64().unwrap_or_else(|| panic!("{plan:#}")));
+        // Erlang B: 4 erlangs need 9 lines in all, so 5 on each server.
+        assert_eq!(lines, 5, "{plan:#}");
+        let check = run(&site([lines; 2], [channels; 2]), "plan", options).json();
+        assert_eq!(check["situations"][0]["verdict"], "met", "{lines}, {channels}");
+    }
+}
+
 /// Erlang B: 5 erlangs need 9 lines and channels for 5 % blocking.
 #[test]
 fn what_if_page_sizes_lines_and_channels_together() {

@@ -17,6 +17,7 @@ use crate::record::capacity::{
     Assessment, Bottleneck, JointCapacity, Remedy, RequiredCapacity, SituationKind, SituationResult,
 };
 use crate::record::sizing::TargetVerdict;
+use crate::scenario::Part;
 
 /// Minimum runs for each point of a curve that plots a metric against capacity.
 pub(super) const MIN_CURVE_RUNS: u32 = 10;
@@ -288,6 +289,14 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         let Some(sized) = sized.filter(|_| request.sizes_remedies) else {
             return Ok(Some(remedy));
         };
+        if sized.has_unequal_lines(situation.scenario()) {
+            // There is no current number to compare with, so the remedy is a whole design.
+            if sized.noun() != resource.noun() {
+                remedy.together =
+                    self.size_together(situation, (resource, max_capacity), &sized)?;
+            }
+            return Ok(Some(remedy));
+        }
         let result = self.size(situation, &sized, candidates)?;
         remedy.next_bottleneck =
             result.remedy.map(|it| it.bottleneck).filter(|it| *it != remedy.bottleneck);
@@ -319,10 +328,14 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         let candidates = &self.request.candidates;
         let own =
             self.size(&with_other, resource, candidates)?.needed.min_sufficient.unwrap_or(ample);
-        Ok(Some(match resource {
-            SizedResource::Lines(_) => JointCapacity { lines: own, channels: of_other },
-            _ => JointCapacity { lines: of_other, channels: own },
-        }))
+        // A larger trunk may have kept its size, and the answer gives one number for all.
+        let mut design = with_other.scenario().clone();
+        resource.set_capacity(&mut design, own);
+        let working =
+            (0..design.trunks.len()).filter(|&it| situation.can_work(Part::Trunk(it.into())));
+        let channels = working.map(|trunk| design.trunks[trunk].channels).max();
+        let lines = if matches!(resource, SizedResource::Lines(_)) { own } else { of_other };
+        Ok(channels.map(|channels| JointCapacity { lines, channels }))
     }
 
     /// Finds the required capacity of `resource` in a changed `situation`, and nothing else.

@@ -141,20 +141,18 @@ pub(super) fn is_sized_resource(
 }
 
 /// Returns the resource that relieves `bottleneck`, if a single number sizes it: the lines of each
-/// working server, if they all have the same number, or the channels of one trunk.
+/// working server, or the channels of one trunk.
 pub(super) fn resource_for(
     bottleneck: &Bottleneck,
     situation: &Situation,
 ) -> Option<SizedResource> {
     let scenario = situation.scenario();
-    let works = |part| situation.cases.iter().any(|case| !case.failed_parts().contains(&part));
+    let works = |part| situation.can_work(part);
     match bottleneck {
         Bottleneck::Lines(_) => {
             let servers = (0..scenario.servers.len()).filter(|&it| works(Part::Server(it.into())));
             let servers: Vec<_> = servers.collect();
-            let lines = scenario.servers[*servers.first()?].lines;
-            let are_equal = servers.iter().all(|&it| scenario.servers[it].lines == lines);
-            are_equal.then_some(SizedResource::Lines(servers))
+            (!servers.is_empty()).then_some(SizedResource::Lines(servers))
         }
         Bottleneck::Channels(Some(name)) => {
             scenario.trunks.iter().position(|it| it.name == *name).map(SizedResource::Channels)

@@ -130,6 +130,12 @@ impl SizedResource {
         }
     }
 
+    /// Returns whether these are lines, of which the servers have different numbers in `scenario`.
+    pub(super) fn has_unequal_lines(&self, scenario: &Scenario) -> bool {
+        let differs = |server: &usize| scenario.servers[*server].lines != self.capacity(scenario);
+        matches!(self, Self::Lines(servers) if servers.iter().any(differs))
+    }
+
     /// Returns the smallest valid capacity. It is at least 1, and must cover the channels reserved
     /// for one direction or the lines that a server reserves for its own clients.
     pub(crate) fn min_capacity(&self, scenario: &Scenario) -> u32 {

@@ -20,7 +20,7 @@ use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
-use crate::scenario::{LoadedScenario, MetricClaim, Scenario};
+use crate::scenario::{LoadedScenario, MetricClaim, Part, Scenario};
 use crate::simulation::{self, RunStopped};
 use crate::units::{Span, Time};
 
@@ -146,6 +146,11 @@ impl Situation {
     /// Returns the scenario of the first case.
     pub(super) fn scenario(&self) -> &Scenario {
         &self.cases[0].scenario
+    }
+
+    /// Returns whether `part` is up in any of the cases.
+    pub(super) fn can_work(&self, part: Part) -> bool {
+        self.cases.iter().any(|case| !case.failed_parts().contains(&part))
     }
 
     /// Creates a search for the smallest of `candidate_count` candidate values that passes all
