@@ -37,17 +37,16 @@ pub(crate) fn render_plan(plan: &CapacityPlan) -> String {
         if let Some(Remedy {
             current_and_required: Some((current, required)),
             next_bottleneck,
-            together,
             ..
         }) = &situation.remedy
         {
             object["remedy"]["capacity"] = json!(current);
             object["remedy"]["needed"] = required_capacity_json(required);
             object["remedy"]["next"] = next_bottleneck.as_ref().map_or(Json::Null, bottleneck_json);
-            if let Some(together) = together {
-                object["remedy"]["together"] =
-                    json!({ "lines": together.lines, "channels": together.channels });
-            }
+        }
+        if let Some(Remedy { together: Some(together), .. }) = &situation.remedy {
+            object["remedy"]["together"] =
+                json!({ "lines": together.lines, "channels": together.channels });
         }
         object
     };
