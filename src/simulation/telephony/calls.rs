@@ -20,6 +20,7 @@ use crate::record::causes::Cause;
 use crate::record::events::{AnnotationKind, Obstacle};
 use crate::scenario::FacsimileSpec;
 use crate::simulation::connections::Connection;
+use crate::simulation::faxes::jobs::ReadState;
 use crate::simulation::faxes::references::JobRef;
 use crate::simulation::observer::{CallParties, FinishedCall, Observer, TraceEvent};
 use crate::simulation::servers::site;
@@ -661,8 +662,13 @@ impl<O: Observer> Simulation<'_, O> {
         if call.stage != CallStage::Unanswered {
             self.enqueue_input(server, Input::CallEnded { job, end });
         }
-        let is_complete = end == CallEnd::Complete;
-        self.charge_time_to(job, if is_complete { Cause::Transfer } else { Cause::Caller });
+        let cause = match self.faxes.get(job).read_state {
+            // The server has notified the client as soon as it had the last page.
+            ReadState::Requesting { first_request: None, .. } => Cause::Reader,
+            _ if end == CallEnd::Complete => Cause::Transfer,
+            _ => Cause::Caller,
+        };
+        self.charge_time_to(job, cause);
         if end == CallEnd::Complete {
             self.emit_call_complete(server, job);
             self.on_document_received(job);
