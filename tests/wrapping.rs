@@ -337,6 +337,18 @@ fn minimal_wrapper_has_no_additional_violations() {
     }
 }
 
+/// The wrapper hands its heartbeats to the search, but wants to see every one that arrives.
+#[test]
+fn heartbeats_without_effect_delay_no_job() {
+    wrapper!(Attentive {
+        fn heartbeat(&self) -> Option<Message> { self.0.heartbeat() }
+    });
+    let (_, hardened) =
+        wrappable_policies().into_iter().find(|(name, _)| *name == "hardened").unwrap();
+    let report = search(wrap(Entry::new::<Attentive>("attentive", ""), hardened), 2, 0, 20_000);
+    assert!(report.is_exhausted && report.broken.is_empty(), "{:?}", report.broken);
+}
+
 /// Swapping two servers requires `Protocol::take_place_of`, which renames the server IDs in a node.
 /// The minimal wrapper does not forward that method, although it inherits the assumption that IDs
 /// do not matter (`names_matter` is false).

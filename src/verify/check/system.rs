@@ -404,19 +404,27 @@ impl System {
         }
     }
 
-    /// Visits the delivery of each heartbeat that would affect its receiver. Returns whether there
-    /// are any.
+    /// Visits the delivery of each heartbeat that its receiver wants to see. Returns whether one of
+    /// them changes the state. A node may want to see all heartbeats, and these must not keep every
+    /// slow action waiting.
     fn visit_heartbeats(&self, state: &State, visit: &mut impl FnMut(Step, State)) -> bool {
         let State { world, faults, losses } = state;
-        let effective = world.effective_heartbeats();
-        for &envelope in &effective {
+        let mut any_has_effect = false;
+        for envelope in world.effective_heartbeats() {
             if let Node::Server(from) = envelope.from {
                 let (action, then) =
                     (Action::Elapse(from, Timer::Heartbeat), Action::Deliver(envelope));
-                self.visit_step_and_crashes(world, (*faults, *losses), (action, Some(then)), visit);
+                let mut has_effect = true;
+                let mut compare = |step, next: State| {
+                    has_effect &= next != *state;
+                    visit(step, next);
+                };
+                let budgets = (*faults, *losses);
+                self.visit_step_and_crashes(world, budgets, (action, Some(then)), &mut compare);
+                any_has_effect |= has_effect;
             }
         }
-        !effective.is_empty()
+        any_has_effect
     }
 
     /// Returns whether `state` is quiescent: all repairable faults are repaired, every job has
