@@ -10,8 +10,9 @@ use std::process::ExitCode;
 
 use faxsim::ids::{JobId, ServerId};
 use faxsim::protocol::{
-    Assumptions, ClusterLayout, FaxSpooler, Input, LoadSharing, Medium, Message, Node, NodeView,
-    Outbox, Output, PeersTried, Protocol, RenderedBy, ServerSetup, Timer,
+    Assumptions, ClusterLayout, CustomValue, Decoded, FaxSpooler, FaxStatus, Input, Invariant,
+    LoadSharing, NodeState, NodeView, Outbox, Output, PeersTried, Protocol, RenderedBy,
+    ServerSetup,
 };
 use faxsim::systems::Entry;
 use faxsim::units::Span;
@@ -48,10 +49,24 @@ struct Server {
     spooler: FaxSpooler,
 }
 
-/// The type codes (`letter`) of the protocol's own two messages: "Can you take this fax?" and
-/// "Yes."
-const TAKEOVER_REQUEST: char = '?';
-const ACCEPTANCE: char = '!';
+/// The protocol's own messages. A variant can also have fields.
+#[derive(Debug, Serialize, Deserialize)]
+enum RingMessage {
+    /// "Can you take this fax?"
+    Request,
+    /// "Yes."
+    Offer,
+}
+
+impl CustomValue for RingMessage {}
+
+/// The protocol's own timers.
+#[derive(Debug, Serialize, Deserialize)]
+enum RingTimer {
+    AskAgain,
+}
+
+impl CustomValue for RingTimer {}
 
 impl Protocol for Server {
     type Settings = Settings;
@@ -72,26 +87,36 @@ impl Protocol for Server {
         assumptions
     }
 
+    fn invariants(_: &Settings) -> Vec<Invariant<Self>> {
+        vec![Invariant::new("a fax is handed over only once", check_single_handover)]
+    }
+
     fn view(&self) -> NodeView {
         self.spooler.view()
     }
 
+    fn waits_for_line(&self, job: JobId) -> bool {
+        self.spooler.waits_for_line(job)
+    }
+
+    fn next_for_line(&self) -> Option<(u8, JobId)> {
+        self.spooler.next_for_line()
+    }
+
     fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
-        match input {
-            Input::Received {
-                from,
-                message: Message::Own { letter: TAKEOVER_REQUEST, job, .. },
-            } => {
+        match input.decode() {
+            Decoded::Message { from, job, value: RingMessage::Request } => {
                 if self.view().waiting_for_line <= settings.queue as usize {
-                    out.put(lan_message(from, ACCEPTANCE, job));
+                    out.put(Output::send_custom(from, job, &RingMessage::Offer));
                 }
             }
-            Input::Received {
-                from: Node::Server(next),
-                message: Message::Own { letter: ACCEPTANCE, job, .. },
-            } => self.spooler.hand_over(job, next, out),
-            Input::TransferEnded { job, .. } => self.spooler.let_go(job, out),
-            Input::Elapsed(Timer::Answers(job)) => self.ask_next(job, settings, out),
+            Decoded::Message { from, job: Some(job), value: RingMessage::Offer } => {
+                self.spooler.hand_over(job, from, out);
+            }
+            Decoded::Timer { job: Some(job), value: RingTimer::AskAgain } => {
+                self.ask_next(job, settings, out);
+            }
+            Decoded::Other(Input::TransferEnded { job, .. }) => self.spooler.let_go(job, out),
             _ => {
                 // The spooler handles all other inputs. It returns a fax that found no idle line.
                 if let Some(job) = self.spooler.step(input, out) {
@@ -110,13 +135,17 @@ impl Server {
             && self.spooler.waits_for_line(job)
             && self.spooler.delegator(job).is_none()
         {
-            out.put(lan_message(Node::Server(next), TAKEOVER_REQUEST, job));
-            out.put(Output::Arm { timer: Timer::Answers(job), span: settings.ask_again });
+            out.put(Output::send_custom(next, Some(job), &RingMessage::Request));
+            out.put(Output::arm_custom(Some(job), &RingTimer::AskAgain, settings.ask_again));
         }
     }
 }
 
-/// Builds an output that sends one of the protocol's own messages over the LAN.
-fn lan_message(to: Node, letter: char, job: JobId) -> Output {
-    Output::Send { to, message: Message::Own { letter, job, value: 0 }, way: Medium::Lan }
+fn check_single_handover(nodes: &[NodeState<'_, Server>]) -> Result<(), String> {
+    for fax in nodes.iter().flat_map(|state| state.node.spooler.faxes()) {
+        if fax.status == FaxStatus::HandingOver && fax.delegator.is_some() {
+            return Err(format!("job {} is handed over a second time", fax.job.0));
+        }
+    }
+    Ok(())
 }

@@ -190,6 +190,8 @@ pub mod cli;
 mod compat;
 pub mod engine;
 pub mod experiment;
+#[cfg(feature = "cli")]
+mod external;
 pub mod ids;
 mod image;
 #[cfg(feature = "cli")]

@@ -62,7 +62,7 @@ fn batching_preserves_the_order_of_simultaneous_failure_detections() {
         let output = command.arg("trace").arg(&file).args(["--format", "story"]).output();
         String::from_utf8(output.expect("faxsim runs").stdout).expect("a story is UTF-8")
     });
-    assert!(batched.contains("s3 takes s1 for dead"), "{batched}");
+    assert!(batched.contains("s3 declares s1 dead"), "{batched}");
     assert_eq!(batched, unbatched);
 }
 

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 const UTILITIES: &str = "ordering";
 
 /// Each top-level module with the lower modules that it may use, from the lowest layer up.
-const LAYERS: [(&str, &[&str]); 26] = [
+const LAYERS: [(&str, &[&str]); 27] = [
     (UTILITIES, &[]),
     ("units", &[]),
     ("ids", &[]),
@@ -21,6 +21,7 @@ const LAYERS: [(&str, &[&str]); 26] = [
     ("network", &["units", "ids", "engine", "storage"]),
     ("image", &["units", "network"]),
     ("systems", &["units", "ids", "protocol"]),
+    ("external", &["units", "ids", "protocol", "systems"]),
     ("station", &["units", "ids", "storage", "protocol", "systems"]),
     ("statistics", &["units"]),
     ("record", &["units", "ids", "protocol", "network", "statistics"]),
@@ -69,7 +70,7 @@ const LAYERS: [(&str, &[&str]); 26] = [
         &["units", "ids", "protocol", "network", "image", "systems", "scenario", "simulation"],
     ),
     ("report", &["units", "ids", "protocol", "statistics", "record", "scenario"]),
-    ("study_store", &["units", "ids", "record", "scenario", "experiment", "report"]),
+    ("study_store", &["units", "ids", "systems", "record", "scenario", "experiment", "report"]),
     (
         "trace",
         &["units", "ids", "protocol", "record", "scenario", "simulation", "verify", "report"],
@@ -103,6 +104,7 @@ const LAYERS: [(&str, &[&str]); 26] = [
             "scenario",
             "simulation",
             "live",
+            "external",
             "experiment",
             "verify",
             "report",

@@ -26,6 +26,7 @@ use crate::report::{format, invariants};
 use crate::scenario::{self, Overrides};
 use crate::systems::{self, Entry, Rules};
 use crate::verify::check::{self, ExtraFaults, Limits, Reductions, System, timeless};
+use crate::verify::invariants::{EVERY_JOB_COMPLETES, NO_RESOURCE_LEAKED, Violation};
 use crate::verify::mutants::MutantSetup;
 
 const EXAMPLES: &str = "  faxsim check
@@ -38,6 +39,9 @@ const EXAMPLES: &str = "  faxsim check
   faxsim check --policy hardened/mine --policies office.toml --servers 3
   faxsim check --policy shared-queue --servers 3 --losses 0
   faxsim check --policy patent --report patent --open";
+
+/// The most characters of an invariant's name in the name of a file.
+const MAX_NAME_CHARS: usize = 60;
 
 /// Model-check a small system for lost, duplicated or stuck faxes
 ///
@@ -220,7 +224,8 @@ impl Check {
         }
         let log_paths =
             self.out.as_ref().map_or(Ok(Vec::new()), |folder| self.write_logs(&report, folder));
-        let mut text = format_report(&report, log_paths.as_deref().unwrap_or_default(), elapsed);
+        let mut text = format_counterexamples(&report, log_paths.as_deref().unwrap_or_default())?;
+        text += &format_summary(&report, &system.rules, elapsed);
         if self.mutant.is_none() && !runner::is_interrupted() {
             text += &format_coverage(&report, &system.rules);
         }
@@ -282,14 +287,17 @@ impl Check {
     /// `report.broken`.
     fn write_logs(&self, report: &check::Report, folder: &Path) -> Result<Vec<PathBuf>, Failure> {
         let logs = report.broken.iter().map(|counterexample| {
-            let log = (self.log_name(counterexample), counterexample.log());
+            let log = (self.log_name(counterexample), format_log(counterexample));
             Ok(counterexample_files::write(folder, &[log])?.remove(0))
         });
         logs.collect()
     }
 
     fn log_name(&self, counterexample: &check::CounterexampleTrace) -> String {
-        let invariant = counterexample.violation.law.replace(' ', "-");
+        // A protocol's own invariant may have any name.
+        let words = counterexample.violation.law.split(|char: char| !char.is_alphanumeric());
+        let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
+        let invariant: String = words.join("-").chars().take(MAX_NAME_CHARS).collect();
         format!("{}-{invariant}.log", self.rules.replace('/', "-"))
     }
 
@@ -305,7 +313,7 @@ impl Check {
             .add(page::DEPTHS_FILE, &|out| page::write_depths_csv(&report.by_depth, out))?;
         let sections = report.broken.iter().map(|counterexample| {
             let name = self.log_name(counterexample);
-            let log = counterexample.log();
+            let log = format_log(counterexample);
             let (chart, story) = replay::chart_and_story(&name, &log)?;
             let chart_file =
                 chart.iter().map(|chart| (name.replace(".log", ".svg"), chart.clone()));
@@ -371,36 +379,52 @@ fn format_steps(counterexample: &check::CounterexampleTrace) -> String {
 }
 
 fn format_length(counterexample: &check::CounterexampleTrace) -> String {
-    format!(
-        "Shortest counterexample: {}",
-        pluralise(counterexample.steps.len() as u64, "step", "steps")
-    )
+    // The event log and a replay number every action, and one transition may have several.
+    let actions = counterexample.steps.iter().flat_map(check::Step::actions).count();
+    format!("Shortest counterexample: {}", pluralise(actions as u64, "step", "steps"))
 }
 
-fn format_report(report: &check::Report, log_paths: &[PathBuf], elapsed: Duration) -> String {
+fn format_log(counterexample: &check::CounterexampleTrace) -> String {
+    counterexample_files::node_comment(&counterexample.setting.rules) + &counterexample.log()
+}
+
+/// Formats the jobs, the event log and the violation of each counterexample.
+fn format_counterexamples(
+    report: &check::Report,
+    log_paths: &[PathBuf],
+) -> Result<String, Failure> {
     let mut text = String::new();
     for (index, counterexample) in report.broken.iter().enumerate() {
-        let verdict = invariants::format_verdict(
-            counterexample.violation.law,
-            &counterexample.violation.what,
-        );
-        let _ = writeln!(
-            text,
-            "{}{verdict}\n{}.",
-            format_steps(counterexample),
-            format_length(counterexample)
-        );
+        for (number, job) in (1..).zip(&counterexample.setting.jobs) {
+            let _ = writeln!(text, "job {number}: {job}");
+        }
+        for line in replay::events(&counterexample.log())? {
+            let _ = writeln!(text, "{line}");
+        }
+        let Violation { law, what } = &counterexample.violation;
+        if [EVERY_JOB_COMPLETES, NO_RESOURCE_LEAKED].contains(law) {
+            text +=
+                "        then  All faults are repaired, and the system runs until it is idle.\n";
+        }
+        let verdict = invariants::format_verdict(law, what);
+        let _ = writeln!(text, "{verdict}\n{}.", format_length(counterexample));
         if let Some(log) = log_paths.get(index) {
-            let _ = writeln!(text, "faxsim replay {}", format::path_argument(log));
+            let _ = writeln!(text, "{} {}", format::command("replay"), format::path_argument(log));
         }
         text.push('\n');
     }
+    Ok(text)
+}
+
+fn format_summary(report: &check::Report, policy: &Rules, elapsed: Duration) -> String {
+    let mut text = String::new();
     if report.broken.is_empty() {
         let qualifier = if report.is_exhausted { "" } else { " so far" };
         let _ = writeln!(text, "No invariant is violated{qualifier}.");
     } else {
         text += "In the steps, s0 is a server, t0 a client and f0 a remote fax machine.\n";
     }
+    text += &invariants::format_own_invariants(policy.own_invariants());
     let check::Report { states, transitions, depth, octets, .. } = *report;
     let status = if report.is_exhausted { "search complete" } else { "search incomplete" };
     let seconds = elapsed.as_secs_f64();
@@ -416,9 +440,15 @@ fn format_report(report: &check::Report, log_paths: &[PathBuf], elapsed: Duratio
 /// Lists the kinds of messages, timers and faults that the search never encountered.
 fn format_coverage(report: &check::Report, policy: &Rules) -> String {
     let missing: Vec<_> = report.reached.missing(policy).collect();
+    let (tracked, note) = match policy {
+        Rules::Registered(_) => {
+            ("fault", "Which messages and timers occurred is not tracked for a custom protocol.\n")
+        }
+        _ => ("message, timer and fault", ""),
+    };
     if missing.is_empty() {
-        return "The search covered every kind of message, timer and fault.\n".to_owned();
+        return format!("The search covered every kind of {tracked}.\n{note}");
     }
     let lines = missing.iter().map(|kind| format!("  {kind}\n"));
-    format!("Not covered by this search:\n{}", lines.collect::<String>())
+    format!("Not covered by this search:\n{}{note}", lines.collect::<String>())
 }

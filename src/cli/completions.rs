@@ -1,10 +1,10 @@
 //! `faxsim completions`: prints a shell completion script.
 
-use clap::{Args, CommandFactory};
+use clap::Args;
 use clap_complete::{Shell, generate};
 
 use super::exit::Failure;
-use super::{Cli, help_footer, screen};
+use super::{definition, help_footer, screen};
 use crate::report::format;
 
 const EXAMPLES: &str =
@@ -24,7 +24,7 @@ pub(super) struct Completions {
 impl Completions {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let mut script = Vec::new();
-        generate(self.shell, &mut Cli::command(), format::program_name(), &mut script);
+        generate(self.shell, &mut definition(), format::program_name(), &mut script);
         screen::print(&String::from_utf8(script).expect("completion scripts are valid UTF-8"))
     }
 }

@@ -97,6 +97,11 @@ impl Failure {
         Self { exit, message: shorten_message(format!("error: {message}")) }
     }
 
+    /// Like [`Self::new`], for a message that limits its own quotations.
+    pub(super) fn unshortened(exit: Exit, message: impl std::fmt::Display) -> Self {
+        Self { exit, message: format!("error: {message}") }
+    }
+
     /// Creates the failure for an interruption by the user.
     pub fn interrupted() -> Self {
         Self { exit: Exit::Interrupted, message: "interrupted".to_owned() }

@@ -45,6 +45,8 @@ const EXAMPLES: &str = "  faxsim fuzz office.toml
 
 /// Maximum number of additional failing seeds to print for each invariant.
 const MAX_SEEDS_LISTED: usize = 8;
+/// The number of lines shown from the start and from the end of a long story.
+const HEAD_AND_TAIL_LINES: (usize, usize) = (15, 30);
 /// With up to this many servers, the runs in progress at Ctrl-C end soon enough by themselves.
 const MAX_SERVERS_FOR_SHORT_RUNS: usize = 10;
 
@@ -151,7 +153,10 @@ impl Fuzz {
         let texts = counterexamples
             .iter()
             .map(|counterexample| format_counterexample(counterexample, path_groups.next()) + "\n");
-        screen::print(&(texts.collect::<String>() + &self.format_summary(&campaign_result)))?;
+        let own_invariants =
+            policy.map(|it| invariants::format_own_invariants(it.own_invariants()));
+        let summary = self.format_summary(&campaign_result) + &own_invariants.unwrap_or_default();
+        screen::print(&(texts.collect::<String>() + &summary))?;
         written_paths?;
         self.report.open_if_requested()?;
         self.verdict(&campaign_result)
@@ -259,21 +264,26 @@ impl Fuzz {
             details.push(format!("finish   {}", self.rerun_command(seed)));
         }
         let log = shrunk.plan.log(&network.name, &self.overrides_with_mutant());
-        // The title has only the invariant's name, because the violation's full description is too
-        // long for a small chart.
-        let title = format!("Violated: {}", invariants::display_name(final_violation.law));
+        let title = invariants::chart_title(final_violation.law);
         let scenario = Scenario { title, ..network.apply_plan(&shrunk.plan)? };
         let run = CheckedRun::new(&scenario, &shrunk.trial);
         let job = mentioned_job(final_violation);
         let full_chart = render_chart(&run, None)?;
         let job_chart = job.map_or(Ok(None), |job| render_chart(&run, Some(job)))?;
-        let story = story::lines(&run, job, None)?;
+        // Other faxes are often part of the cause, so show them too if there is space.
+        let mut story = story::lines(&run, None, None)?;
+        if job.is_some() && story.len() > HEAD_AND_TAIL_LINES.0 + HEAD_AND_TAIL_LINES.1 {
+            story = story::lines(&run, job, None)?;
+        }
+        let node_comment =
+            scenario.rules_of(scenario.rules).map(|it| counterexample_files::node_comment(&it));
+        let node_comment = node_comment.unwrap_or_default();
         let file_name_with = |extension: &str| format!("{}.{extension}", shrunk.plan.seed);
-        let toml = network.text(&shrunk.plan, &final_violation.to_string());
+        let toml = network.text(&shrunk.plan, &scenario.title);
         let toml = toml + &regression_expectation(final_violation.law, &scenario);
         let mut files = vec![
-            (file_name_with("log"), format_comment(final_violation) + &log),
-            (file_name_with("toml"), toml),
+            (file_name_with("log"), format_comment(final_violation) + &node_comment + &log),
+            (file_name_with("toml"), node_comment + &toml),
         ];
         let chart = full_chart.as_ref().or(job_chart.as_ref());
         files.extend(chart.map(|chart| (file_name_with("svg"), chart.clone())));
@@ -293,7 +303,11 @@ impl Fuzz {
         let file = format::path_argument(&self.file);
         let set = self.overrides_with_mutant();
         let set = set.iter().flat_map(|option| [" --set ".to_owned(), shell_quote(option)]);
-        format!("faxsim fuzz {file} --seed {seed} --runs 1{}", set.collect::<String>())
+        format!(
+            "{} {file} --seed {seed} --runs 1{}",
+            format::command("fuzz"),
+            set.collect::<String>()
+        )
     }
 
     fn write_report(
@@ -405,11 +419,18 @@ fn format_counterexample(counterexample: &ViolationReport, files: Option<&Vec<Pa
     for action in &counterexample.actions {
         let _ = writeln!(text, "    {action}");
     }
+    text += "  events\n";
+    let mut events = counterexample.story.clone();
+    // The closing sentence repeats the verdict.
+    events.pop();
+    for line in story::without_middle(events, HEAD_AND_TAIL_LINES) {
+        let _ = writeln!(text, "  {line}");
+    }
     if let Some(files) = files {
         let paths: Vec<_> = files.iter().map(format::path_argument).collect();
         let _ = writeln!(text, "  written  {}", paths.join(", "));
-        let _ = writeln!(text, "  replay   faxsim replay {}", paths[0]);
-        let _ = writeln!(text, "  run      faxsim run {}", paths[1]);
+        let _ = writeln!(text, "  replay   {} {}", format::command("replay"), paths[0]);
+        let _ = writeln!(text, "  run      {} {}", format::command("run"), paths[1]);
     }
     text
 }

@@ -1,23 +1,25 @@
-//! Stops a command early, on Ctrl-C or when one of its runs exceeds a limit.
+//! Stops a command early, on Ctrl-C, when one of its runs exceeds a limit, or when the program of a
+//! node fails.
 //!
 //! Commands poll [`is_interrupted`] and wind down by themselves. Some work cannot poll, such as
 //! setting up a large network. If a command is still busy [`GRACE_PERIOD`] after Ctrl-C, its
 //! temporary folders are removed and the process exits. Files stay whole, because output is staged
 //! and renamed, and the exit waits for steps that must not be split.
 
-use std::io::{self, Write as _};
+use std::io::{self, IsTerminal as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, Once, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use std::{fs, process, thread};
 
-use super::exit::{Exit, Failure, usage};
+use super::exit::{Failure, usage};
 use crate::scenario::ScenarioError;
 use crate::simulation;
 
 /// The time that a command has for winding down, so that Ctrl-C is answered within a second.
 const GRACE_PERIOD: Duration = Duration::from_millis(700);
+const MAX_DEFERRAL: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
@@ -61,15 +63,38 @@ fn on_interrupt() {
             return;
         }
         if state.deferrals == 0 {
-            // The lock stays held, so the command can neither write more nor report an error.
-            for folder in &state.temporary_folders {
-                let _ = fs::remove_dir_all(folder);
-            }
-            let _ = writeln!(io::stderr(), "interrupted");
-            process::exit(Exit::Interrupted.code().into());
+            state.exit(Failure::interrupted());
         }
         drop(state);
         thread::sleep(POLL_INTERVAL);
+    }
+}
+
+/// Ends the process with `failure`, from any thread. The wait for steps that must not be split is
+/// limited, because the failing thread may be in one itself.
+pub(super) fn exit_with(failure: Failure) -> ! {
+    let deadline = Instant::now() + MAX_DEFERRAL;
+    loop {
+        let state = state();
+        if state.deferrals == 0 || Instant::now() >= deadline {
+            state.exit(failure);
+        }
+        drop(state);
+        thread::sleep(POLL_INTERVAL);
+    }
+}
+
+impl State {
+    /// The caller holds the lock, so the command can neither write more nor report an error.
+    fn exit(&self, failure: Failure) -> ! {
+        for folder in &self.temporary_folders {
+            let _ = fs::remove_dir_all(folder);
+        }
+        if io::stderr().is_terminal() {
+            // Leave the line of any progress bar.
+            let _ = writeln!(io::stderr());
+        }
+        process::exit(failure.report().code().into());
     }
 }
 

@@ -1,9 +1,9 @@
 //! `faxsim man`: generates man pages from the commands' help.
 
-use clap::{Args, CommandFactory as _};
+use clap::Args;
 
 use super::exit::{Exit, Failure};
-use super::{Cli, help_footer, screen};
+use super::{definition, help_footer, screen};
 
 const EXAMPLES: &str = "  faxsim man > faxsim.1
   faxsim man run > faxsim-run.1";
@@ -30,7 +30,7 @@ impl Man {
 
     /// Returns the command to document. Building the root first gives subcommands their full names.
     fn selected_command(&self) -> Result<clap::Command, Failure> {
-        let mut root = Cli::command().disable_help_subcommand(true);
+        let mut root = definition().disable_help_subcommand(true);
         root.build();
         let Some(name) = &self.command else { return Ok(root) };
         root.find_subcommand(name).cloned().ok_or_else(|| {

@@ -12,7 +12,7 @@ use super::study::figure_options::FigureArguments;
 use super::study::{check_replications, check_revisions, output, units_between};
 use super::{help_footer, screen, spelling};
 use crate::experiment::findings::Findings;
-use crate::report::comparison;
+use crate::report::{comparison, format};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::journal::Journal;
 use crate::study_store::manifest::StudyManifest;
@@ -53,6 +53,12 @@ impl Merge {
         let manifest = StudyManifest::read(folder)?
             .ok_or_else(|| refuse("holds no study; give the folder of `faxsim compare --out`"))?;
         if let Some(entry) = &manifest.failover {
+            if let Some(node) = manifest.missing_node() {
+                let node = format::shell_quote(&node);
+                return Err(refuse(&format!(
+                    "needs further runs of a program; to allow that, add --node {node}"
+                )));
+            }
             spelling::adopt_from_study(&manifest, folder);
             let files = (&**folder, manifest.scenario_path(folder));
             return Failover::merge(files, entry, self.report, self.format);

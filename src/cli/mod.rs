@@ -24,6 +24,7 @@ mod merge;
 mod metrics;
 mod mutants;
 mod new;
+mod nodes;
 mod plan;
 mod policy_names;
 mod queue_warning;
@@ -50,7 +51,7 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::sync::LazyLock;
 
-use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
+use clap::{ArgMatches, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use arguments::{ScenarioArguments, file_name, load, option_args};
 pub use exit::{Exit, Failure};
@@ -114,7 +115,7 @@ impl Command {
             Self::Keys(keys) => keys.run(),
             Self::Metrics(metrics) => metrics.run(),
             Self::Facts(facts) => facts.run(),
-            Self::Schema(_) => schema::Schema::run(),
+            Self::Schema(schema) => schema.run(),
             Self::Completions(completions) => completions.run(),
             Self::Man(man) => man.run(),
         }
@@ -153,7 +154,9 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
         return window::run_prompt();
     }
     let result = match parse(arguments) {
-        Ok(cli) => interrupts::supervise(|| cli.command.run()),
+        Ok((cli, matches)) => {
+            nodes::run_with(&matches, || interrupts::supervise(|| cli.command.run()))
+        }
         Err(error) if error.use_stderr() => {
             print_usage_error(&error);
             return Exit::Usage;
@@ -171,11 +174,16 @@ fn print_usage_error(error: &clap::Error) {
     let _ = if shortened == text { error.print() } else { write!(io::stderr(), "{shortened}") };
 }
 
-fn parse(arguments: Vec<OsString>) -> Result<Cli, clap::Error> {
-    let matches = help::with_grouped_help(Cli::command()).try_get_matches_from(arguments);
+/// Returns the definition of all commands and their options.
+fn definition() -> clap::Command {
+    nodes::with_options(Cli::command())
+}
+
+fn parse(arguments: Vec<OsString>) -> Result<(Cli, ArgMatches), clap::Error> {
+    let matches = help::with_grouped_help(definition()).try_get_matches_from(arguments);
     let matches = matches.map_err(help::with_policy_tip)?;
     if let Some((_, options)) = matches.subcommand() {
         spelling::adopt_from_options(options);
     }
-    Cli::from_arg_matches(&matches)
+    Ok((Cli::from_arg_matches(&matches)?, matches))
 }

@@ -1,4 +1,4 @@
-//! `faxsim new`: creates a starter scenario, a crate for a custom protocol, or a web page that runs
+//! `faxsim new`: creates a starter scenario, a project for a custom protocol, or a web page that runs
 //! the simulator (the playground).
 
 mod example;
@@ -31,6 +31,7 @@ const EXAMPLES: &str = "  faxsim new
   faxsim new site.toml --from-log /var/spool/hylafax/etc/xferfaxlog*
   faxsim new site.toml --from-log Master.csv --fax-numbers 5550100
   faxsim new my-protocol --protocol mine
+  faxsim new my-protocol --protocol mine --language python
   faxsim new playground.html --playground";
 
 /// The options that conflict with `--example`.
@@ -49,8 +50,8 @@ const EXAMPLE_CONFLICTS: [&str; 9] = [
 /// Write a scenario to start from
 ///
 /// Given your site's figures, it describes that site on a business day, and marks the figures that it had to assume.
-/// Without options it writes a commented template. --example writes one of the shipped scenarios. --protocol writes a Rust
-/// crate: a faxsim in which every command accepts your own protocol.
+/// Without options it writes a commented template. --example writes one of the shipped scenarios. --protocol writes a
+/// project for a protocol of your own, in Rust or Python.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct New {
@@ -86,7 +87,7 @@ impl New {
             let page = what_if::playground().map_err(|reason| Failure::new(Exit::Usage, reason))?;
             return write_new(file, &page);
         }
-        if let Some(next_steps) = self.protocol.create_crate(self.file.as_deref())? {
+        if let Some(next_steps) = self.protocol.create_project(self.file.as_deref())? {
             return screen::print(&next_steps);
         }
         if let Some(fitted) = self.from_log.fit()? {

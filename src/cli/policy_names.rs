@@ -9,6 +9,7 @@ use clap::{Arg, Command, Error};
 use super::exit::{Exit, Failure};
 use crate::report::format;
 use crate::scenario::{self, Scenario, hint, quoted_list};
+use crate::systems;
 
 /// Returns the canonical name of the policy `name`, which the user gave for the command-line
 /// `option`. Fails if `scenario` has no such policy.
@@ -32,12 +33,27 @@ pub(super) fn resolve(
             Some(("seed" | "hardened", _)) => define_hint.to_owned(),
             _ => format!("choose from {}", quoted_list(&display_names)),
         };
-        let message = format_args!(
+        let message = format!(
             "{option} {name}: there is no such policy; {}",
             hint(name, &display_names, fallback_hint)
         );
-        Failure::new(Exit::Usage, message)
+        Failure::new(Exit::Usage, scenario::with_node_hint(message, name))
     })
+}
+
+/// Checks that `name` can be given to a new policy.
+pub(super) fn check_new_name(name: &str) -> Result<(), Failure> {
+    let problem = if !scenario::is_protocol_name(name) {
+        "not a valid protocol name; use lower-case letters, digits and hyphens, such as my-ring"
+    } else if name == "patent" || systems::BUILT_IN_POLICIES.iter().any(|it| it.name == name) {
+        "the name of a built-in policy; choose another name"
+    } else if name == "choose" || systems::entries().any(|entry| entry.name() == name) {
+        // `[settings.choose]` configures the selection strategies.
+        "already in use; choose another name"
+    } else {
+        return Ok(());
+    };
+    Err(Failure::new(Exit::Usage, format_args!("`{name}` is {problem}")))
 }
 
 /// A clap parser that accepts any policy name. Help and shell completion list the registered

@@ -11,6 +11,7 @@ use std::fmt::Debug;
 use std::hash::Hash;
 
 use super::interface::{Input, Outbox};
+use super::invariant::Invariant;
 use super::load_sharing::LoadSharing;
 use super::message::{HandoverId, Message, Term};
 use super::options::WaitsAt;
@@ -47,6 +48,12 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// Returns the protocol's assumptions about its environment.
     fn assumptions(_: &Self::Settings) -> Assumptions {
         Assumptions::default()
+    }
+
+    /// Returns the protocol's own invariants. The exhaustive search, the fuzzer and replays check
+    /// them after every event, together with the built-in ones.
+    fn invariants(_: &Self::Settings) -> Vec<Invariant<Self>> {
+        Vec::new()
     }
 
     /// Returns the number of faxes waiting for one of this node's lines, or `None` if servers have

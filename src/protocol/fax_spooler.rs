@@ -42,6 +42,57 @@ struct Delegator(Option<ServerId>);
 
 impl SharingState for Delegator {}
 
+/// A fax in a [`FaxSpooler`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FaxSummary {
+    /// The fax's job.
+    pub job: JobId,
+    /// What the spooler is doing with it.
+    pub status: FaxStatus,
+    /// Its rank in the queue for a line. Lower values go first.
+    pub priority: u8,
+    /// The server that handed it over to this one, if any.
+    pub delegator: Option<ServerId>,
+}
+
+/// What a [`FaxSpooler`] is doing with a fax.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FaxStatus {
+    /// The outbound fax is being rendered, or waits until rendering works again.
+    Rendering,
+    /// It waits for its send time or for a retry.
+    Scheduled,
+    /// It is in the queue for a line. Only such a fax can be handed over.
+    WaitingForLine,
+    /// It is being sent, or waits for the server's other calls to its number or for its send window.
+    Calling,
+    /// It is being handed over.
+    HandingOver,
+    /// It has a result, which the client has yet to acknowledge.
+    Reporting,
+    /// The inbound fax's call is in progress.
+    Receiving,
+    /// It is complete, and its client has yet to fetch it.
+    Received,
+}
+
+impl FaxStatus {
+    const fn of(fax: &SpooledFax<Delegator>) -> Self {
+        match fax.phase {
+            FaxPhase::Receiving { .. } => Self::Receiving,
+            _ if fax.destination.is_none() => Self::Received,
+            FaxPhase::WaitingToDial => Self::Scheduled,
+            FaxPhase::WaitingForLine => Self::WaitingForLine,
+            FaxPhase::Calling => Self::Calling,
+            FaxPhase::Delegated => Self::HandingOver,
+            FaxPhase::Ended(_) => Self::Reporting,
+            _ => Self::Rendering,
+        }
+    }
+}
+
 impl FaxSpooler {
     /// Creates an empty spooler that retries failed calls according to `retries`, usually
     /// [`ServerSetup::retries`](super::ServerSetup::retries).
@@ -121,6 +172,16 @@ impl FaxSpooler {
         if self.is_in_phase(job, FaxPhase::Delegated) {
             self.step_context(out).send_locally(job);
         }
+    }
+
+    /// Returns the faxes that the spooler holds, in order of their jobs.
+    pub fn faxes(&self) -> impl Iterator<Item = FaxSummary> {
+        self.spooler.faxes.iter().map(|fax| FaxSummary {
+            job: fax.id,
+            status: FaxStatus::of(fax),
+            priority: fax.options.priority,
+            delegator: fax.sharing.0,
+        })
     }
 
     /// Returns the number of jobs, and the number waiting for a line.

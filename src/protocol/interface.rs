@@ -185,9 +185,13 @@ pub enum Timer {
     /// The job's expiry time.
     Expiry(JobId),
     /// Expiry of an offer made to a peer, which ends the reservation of the offered resources.
+    ///
+    /// [Custom timers](Self::custom) are also stored in this variant, with a requester that does
+    /// not exist.
     Lease {
         /// The requester, which received the offer.
         #[doc(alias = "requester")]
+        #[serde(with = "super::custom::timer_handle")]
         asker: ServerId,
         /// The requester's job.
         job: JobId,
@@ -204,6 +208,7 @@ impl Timer {
     /// Returns the job that the timer belongs to, if any.
     pub const fn job(self) -> Option<JobId> {
         match self {
+            Self::Lease { job: JobId(0), .. } if self.is_custom() => None,
             Self::Answers(job)
             | Self::LineUse(job)
             | Self::Redial(job)

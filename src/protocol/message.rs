@@ -429,7 +429,8 @@ pub enum Message {
     /// Capital letters denote client services that the patent describes (\[0007\]) but gives no
     /// letter.
     Read(JobId),
-    /// A server-to-server message defined by a custom protocol.
+    /// A server-to-server message defined by a custom protocol. [`Message::custom`] creates one that
+    /// carries a value of any type, and has a name.
     #[doc(alias = "custom")]
     Own {
         /// The letter that identifies the message in traces and logs.
@@ -437,6 +438,7 @@ pub enum Message {
         /// The job that the message concerns.
         job: JobId,
         /// The payload.
+        #[serde(with = "super::custom::message_handle")]
         value: u64,
     },
 }
@@ -522,13 +524,17 @@ impl Message {
             Self::QueueRuns => 'o',
             Self::Read(_) => 'R',
             Self::Search(_) => 'S',
-            Self::Own { letter, .. } => *letter,
+            Self::Own { letter, .. } => match self.custom_letter() {
+                Some(initial) => initial,
+                None => *letter,
+            },
         }
     }
 
     /// Returns the job that the message concerns, if any.
     pub const fn job(&self) -> Option<JobId> {
         match *self {
+            Self::Own { job: JobId(0), .. } if self.is_custom() => None,
             Self::Heartbeat { .. }
             | Self::State(_)
             | Self::WorkWanted { .. }
@@ -672,7 +678,7 @@ impl fmt::Display for Message {
             Self::QueueRuns => "queue runs",
             Self::Read(_) => "read",
             Self::Search(_) => "search",
-            Self::Own { .. } => "own message",
+            Self::Own { .. } => self.custom_label().unwrap_or("own message"),
         })
     }
 }

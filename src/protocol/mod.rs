@@ -23,12 +23,14 @@
 //! are the one-letter codes of the [`Message`] types.
 
 mod contract;
+mod custom;
 mod custom_policy;
 mod expression;
 mod fax_spooler;
 pub(crate) mod hardened;
 pub(crate) mod ideal_pool;
 mod interface;
+mod invariant;
 mod job_table;
 mod line_queue;
 mod load_sharing;
@@ -45,10 +47,12 @@ mod spooler;
 mod truncation;
 
 pub use contract::{Assumptions, ClusterLayout, Guarantees, NodeView, Protocol};
+pub use custom::{CustomValue, Decoded};
 pub use expression::Expression;
 pub(crate) use expression::ExpressionError;
-pub use fax_spooler::FaxSpooler;
+pub use fax_spooler::{FaxSpooler, FaxStatus, FaxSummary};
 pub use hardened::{HardenedSettings, Mutant};
+pub use invariant::{Invariant, NodeState};
 pub(crate) use load_sharing::QueueOffers;
 pub use load_sharing::{LoadSharing, Negotiation, PeersTried, RenderedBy};
 pub(crate) use selection::Polling;
@@ -184,6 +188,10 @@ impl Protocol for Server {
 
     fn assumptions(rules: &Rules) -> Assumptions {
         rules.assumptions()
+    }
+
+    fn invariants(_: &Rules) -> Vec<Invariant<Self>> {
+        Vec::new()
     }
 
     fn waiting_for_line(&self) -> Option<usize> {

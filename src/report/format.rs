@@ -47,6 +47,24 @@ pub(crate) fn set_program_name(name: String) {
     let _ = PROGRAM_NAME.set(name);
 }
 
+/// The `--node` options of the running command, as separate arguments.
+static NODE_OPTIONS: OnceLock<Vec<String>> = OnceLock::new();
+
+pub(crate) fn node_options() -> &'static [String] {
+    NODE_OPTIONS.get().map_or(&[], Vec::as_slice)
+}
+
+/// Sets the `--node` options that other commands need too. Only the first call has an effect.
+pub(crate) fn set_node_options(words: Vec<String>) {
+    let _ = NODE_OPTIONS.set(words);
+}
+
+/// Returns the start of a command line that runs `subcommand` with the current policies.
+pub(crate) fn command(subcommand: &str) -> String {
+    let options = node_options().iter().flat_map(|word| [" ".to_owned(), shell_quote(word)]);
+    format!("{} {subcommand}{}", program_name(), options.collect::<String>())
+}
+
 /// Whether reports call the patent's policy `patent` in text for people. That policy's other name
 /// is `seed`, which is unrelated to the random seed. Data files always use `seed`.
 static USE_PATENT_NAME: AtomicBool = AtomicBool::new(false);

@@ -99,6 +99,19 @@ pub(crate) fn format_verdict(identifier: &str, description: &str) -> String {
     format!("Violated: {}.", format_violation(identifier, description))
 }
 
+/// Returns the title of a counterexample's chart. The violation's description is too long for it.
+pub(crate) fn chart_title(identifier: &str) -> String {
+    format!("Violated: {}", display_name(identifier))
+}
+
+/// Returns a line that names a protocol's own invariants, or nothing if it has none.
+pub(crate) fn format_own_invariants(names: &[&str]) -> String {
+    match names {
+        [] => String::new(),
+        _ => format!("The protocol's own invariants were checked too: {}.\n", names.join("; ")),
+    }
+}
+
 /// Returns "an invariant is violated" or, for example, "2 invariants are violated".
 pub(crate) fn format_violation_count(count: usize) -> String {
     match count {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::format::{program_name, shell_quote};
+use super::format::{node_options, program_name, shell_quote};
 use crate::record::Record;
 use crate::record::revision::REVISION;
 
@@ -57,7 +57,11 @@ impl Command {
     /// command's input, if it has any.
     pub fn new(args: impl IntoIterator<Item = String>, blake3: Option<String>) -> Self {
         let version = env!("CARGO_PKG_VERSION").to_owned();
-        Self { version, words: args.into_iter().collect(), blake3 }
+        Self {
+            version,
+            words: args.into_iter().chain(node_options().iter().cloned()).collect(),
+            blake3,
+        }
     }
 
     /// Returns the command line, quoted for a shell.

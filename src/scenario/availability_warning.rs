@@ -11,7 +11,8 @@ impl Scenario {
             return Some(format!(
                 "The protocol `{name}` does not declare which peers its servers try, so availability, \
                  downtime and single points of failure assume that every working peer helps, and \
-                 may be too optimistic. Set `load_sharing` in its `Protocol::assumptions`."
+                 may be too optimistic. Set `load_sharing` in its `Protocol::assumptions`, or in its \
+                 reply to `hello`."
             ));
         }
         matches!(assumptions.heartbeat, Some((_, 1))).then(|| {

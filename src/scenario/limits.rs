@@ -32,6 +32,11 @@ pub(crate) const PAGES_ALIVE: Limit = Limit {
     maximum: 200_000_000,
     remedy: "reduce the traffic or the `count` of its documents",
 };
+pub(crate) const MESSAGES_IN_TRANSIT: Limit = Limit {
+    subject: "messages of a custom protocol in transit at once",
+    maximum: 1_000_000,
+    remedy: "send fewer messages, above all to peers that cannot be reached",
+};
 const LINES: Limit = Limit {
     subject: "lines and trunk channels in total",
     maximum: 20_000_000,
@@ -76,6 +81,7 @@ pub fn all() -> Vec<Limit> {
     vec![
         FAXES_ALIVE,
         PAGES_ALIVE,
+        MESSAGES_IN_TRANSIT,
         LINES,
         LANS,
         PEERS,

@@ -138,7 +138,9 @@ pub(crate) use peers::PeerTopology;
 pub(crate) use phone_numbers::dialled_number_index;
 pub use phone_numbers::{HuntGroupSpec, PhoneNumber};
 pub use policy_names::{SelectionSettings, rule_names};
-pub(crate) use policy_names::{canonical_policy_name, display_policy_name};
+pub(crate) use policy_names::{
+    canonical_policy_name, display_policy_name, is_protocol_name, with_node_hint,
+};
 pub use queues::QueueSpec;
 pub use root::Scenario;
 pub(crate) use server_behaviour::ServerBehaviour;

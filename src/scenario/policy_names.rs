@@ -72,6 +72,25 @@ pub(crate) fn display_policy_name(name: &str) -> Cow<'_, str> {
     }
 }
 
+/// Returns whether a protocol can have this name.
+pub(crate) fn is_protocol_name(name: &str) -> bool {
+    name.starts_with(|char: char| char.is_ascii_lowercase())
+        && name
+            .chars()
+            .all(|char| char.is_ascii_lowercase() || char.is_ascii_digit() || char == '-')
+}
+
+/// Continues a `message` about the unknown policy `name` with how to add that policy.
+pub(crate) fn with_node_hint(message: String, name: &str) -> String {
+    if !is_protocol_name(name) {
+        return message;
+    }
+    let full_stop = if message.ends_with('?') { "" } else { "." };
+    format!(
+        "{message}{full_stop} If your own program implements `{name}`, add --node \"{name}=COMMAND\""
+    )
+}
+
 /// Renames `settings.patent` to `settings.seed`. Fails if the file has both.
 pub(super) fn rename_patent_settings_to_seed(
     root: &mut Table,
@@ -195,6 +214,9 @@ impl ValueParser for PolicyNameParser {
         let accepted_spellings: Vec<_> =
             display_names.chain(names.iter().map(|&name| name.into())).collect();
         let hint = hint(text, &accepted_spellings, || format!("expected {}", self.expected()));
-        Err(reader.error_at(&node.location, format!("unknown policy `{text}`; {hint}")))
+        Err(reader.error_at(
+            &node.location,
+            with_node_hint(format!("unknown policy `{text}`; {hint}"), text),
+        ))
     }
 }

@@ -9,6 +9,7 @@ use super::kind::EntityKind;
 use super::parsers::ValueParser;
 use super::reader::ScenarioReader;
 use super::tree::{Node, Value};
+use crate::systems;
 
 /// The lower-case letters of messages that do not concern a particular fax: a server's capacity
 /// report to the shared queue (`l`), that queue's restart (`o`), server state (`s`) and heartbeat
@@ -58,9 +59,12 @@ impl ValueParser for MessageParser {
             }
         };
         // Of the capital letters, only `R` (a client has read a fax) concerns one fax. `S` (a
-        // client polls for new faxes) does not.
+        // client polls for new faxes) does not. A custom message can have any capital.
+        let has_custom_protocols = systems::generic_entries().next().is_some();
         let is_about_fax = letter.len() == 1
-            && (letter == "R" || letter.starts_with(|it: char| it.is_ascii_lowercase()))
+            && (letter == "R"
+                || letter.starts_with(|it: char| it.is_ascii_lowercase())
+                || has_custom_protocols && letter.starts_with(|it: char| it.is_ascii_uppercase()))
             && !NON_FAX_LETTERS.contains(&letter);
         if !is_about_fax {
             return Err(to_error(format!(

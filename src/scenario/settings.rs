@@ -2,16 +2,18 @@
 //! `seed` is the older name of the policy `patent`, not the random seed.
 
 use std::ops::{Deref, DerefMut};
+use std::sync::LazyLock;
 
 use super::error::ScenarioError;
 use super::extensions::Extensions;
+use super::hints::{hint, quoted_list};
 use super::parsers::table;
-use super::policy_names::{PATENT, SelectionSettings};
+use super::policy_names::{PATENT, SelectionSettings, with_node_hint};
 use super::protocol_settings;
 use super::reader::ScenarioReader;
 use super::root::Scenario;
 use super::section::{Section, SectionDescription, section};
-use super::tree::Table;
+use super::tree::{Table, Value};
 pub use crate::protocol::PatentSettings as SeedSection;
 pub use crate::protocol::hardened::Section as HardenedSection;
 use crate::protocol::{self, RankedSettings, SelectionStrategy, hardened};
@@ -45,6 +47,10 @@ impl DerefMut for Settings {
     }
 }
 
+/// The keys of `[settings]`, including those of custom policies.
+static KEYS: LazyLock<Vec<String>> =
+    LazyLock::new(|| Settings::description().keys.into_iter().map(|key| key.name).collect());
+
 impl Section for Settings {
     type Output = Self;
 
@@ -56,13 +62,18 @@ impl Section for Settings {
 
     fn read(table: &Table, reader: &ScenarioReader) -> Result<Self, ScenarioError> {
         let custom = protocol_settings::read_custom_protocols(table, reader)?;
-        if custom.is_empty() {
-            return Ok(Self::new(SettingsKeys::read(table, reader)?, custom));
-        }
         // `SettingsKeys` would reject the keys of custom policies. Check for unknown keys here,
         // then pass it only the built-in ones.
-        let keys: Vec<_> = Self::description().keys.into_iter().map(|key| key.name).collect();
-        reader.reject_unknown_keys(table, &keys)?;
+        for entry in &table.entries {
+            if !KEYS.contains(&entry.key) {
+                let (key, list) = (&entry.key, || format!("valid keys are {}", quoted_list(&KEYS)));
+                let mut message = format!("unknown key `{key}`; {}", hint(key, &KEYS, list));
+                if matches!(entry.node.value, Value::Table(_)) {
+                    message = with_node_hint(message, key);
+                }
+                return Err(reader.error_at(&entry.location, message));
+            }
+        }
         let mut builtin_table = table.clone();
         builtin_table.entries.retain(|entry| custom.iter().all(|(name, _)| *name != entry.key));
         Ok(Self::new(SettingsKeys::read(&builtin_table, reader)?, custom))

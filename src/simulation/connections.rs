@@ -45,6 +45,10 @@ impl<T: Connection> ConnectionTable<T> {
         }
     }
 
+    pub(super) const fn len(&self) -> usize {
+        self.slots.len() - self.free_ids.len()
+    }
+
     /// Returns the ID that the next added connection will get.
     pub(super) fn next_id(&self) -> u32 {
         self.free_ids.last().copied().unwrap_or(self.slots.len() as u32)

@@ -5,7 +5,7 @@ use std::cell::Cell;
 
 use super::{Observer, Simulation};
 use crate::ids::JobId;
-use crate::scenario::limits::{FAXES_ALIVE, Limit, PAGES_ALIVE};
+use crate::scenario::limits::{FAXES_ALIVE, Limit, MESSAGES_IN_TRANSIT, PAGES_ALIVE};
 use crate::scenario::{Route, ScenarioError, Traffic};
 use crate::units::Time;
 
@@ -86,6 +86,13 @@ impl<O: Observer> Simulation<'_, O> {
         let alive = count.saturating_mul(recipients).saturating_add(self.faxes.alive_count());
         if alive > FAXES_ALIVE.maximum {
             self.stop_at(FAXES_ALIVE);
+        }
+    }
+
+    /// Stops the run if a protocol sends messages faster than the LANs can ever carry them.
+    pub(super) fn check_room_for_message(&mut self) {
+        if self.lans.sessions().transfer_count() as u64 >= MESSAGES_IN_TRANSIT.maximum {
+            self.stop_at(MESSAGES_IN_TRANSIT);
         }
     }
 

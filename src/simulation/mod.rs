@@ -341,7 +341,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             queue: EventQueue::new(),
             follow_ups: VecDeque::new(),
             peers,
-            step_state: StepState::new(scenario, &streams, observer.follows_steps()),
+            step_state: StepState::new(scenario, &rules, &streams, observer.follows_steps()),
             diagnoses: Slab::new(),
             pool_bounds: servers::ideal_pool::PoolSpaceBounds::default(),
             pool_queue: servers::pool_queue::PoolQueue::default(),

@@ -304,6 +304,11 @@ pub(crate) trait Environment {
         false
     }
 
+    /// Returns whether the environment still keeps a record of the job.
+    fn has_job(&self, _: JobId) -> bool {
+        true
+    }
+
     /// Returns whether the document's send window is open.
     fn is_in_send_window(&self, _: JobId) -> bool {
         true

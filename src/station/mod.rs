@@ -8,6 +8,7 @@
 //!
 //! | Module | Responsibility |
 //! |---|---|
+//! | `addressing` | Checking the servers, jobs, clients and numbers that a custom protocol names |
 //! | `documents` | Adding documents from terminals and peers to the [storage](Storage), and deleting them |
 //! | `page` | Storing or relaying each [page](PageState) of an inbound call, and confirming it |
 //! | `diagnosis` | Checking the [status](ResourceStatus) of parts, and [reserving](Reservations) them for peers |
@@ -21,6 +22,7 @@
 //! environment's single queue and comes back as an event. This preserves the order of events within
 //! an instant.
 
+mod addressing;
 mod destinations;
 mod diagnosis;
 mod dialling;
@@ -39,6 +41,7 @@ mod volatile;
 use std::ops::Deref;
 
 pub use crate::storage::{IncomingKey, SpaceLevel, Storage};
+pub(crate) use addressing::{JobAddresses, find_wrong_address};
 pub use destinations::DestinationQueues;
 pub use diagnosis::ResourceStatus;
 pub use encoding::PendingEncodings;
@@ -249,17 +252,15 @@ impl<K, H> Station<K, H> {
         let ServerState { storage, volatile, destinations, .. } = &mut self.state;
         *storage = storage.renamed(map_id);
         volatile.promises = volatile.promises.renamed(map_id);
-        let map_timer = |timer| match timer {
-            Timer::Lease { asker: requester, job } => {
-                Timer::Lease { asker: map_id(requester), job }
-            }
-            Timer::Silence(peer) => Timer::Silence(map_id(peer)),
-            timer => timer,
-        };
-        let timers = std::mem::take(&mut volatile.timers).into_iter();
-        volatile.timers =
-            timers.map(|(timer, armed)| (map_timer(timer), armed)).collect_by_insertion();
         destinations.waiters_mut().for_each(|(server, _)| *server = map_id(*server));
+        self.map_timers(|timer| timer.with_servers_mapped(map_id));
+    }
+
+    /// Replaces every armed timer according to `map_timer`.
+    pub(crate) fn map_timers(&mut self, mut map_timer: impl FnMut(Timer) -> Timer) {
+        let timers = std::mem::take(&mut self.state.volatile.timers).into_iter();
+        self.state.volatile.timers =
+            timers.map(|(timer, armed)| (map_timer(timer), armed)).collect_by_insertion();
     }
 }
 
@@ -337,7 +338,9 @@ impl<W: Environment> EventContext<'_, W> {
         if self.state.volatile.should_drop_timer(timer) {
             return self.emit(StationEffect::CancelTimer(key));
         }
-        let handle = timer.job().map(|job| self.env.job_handle(job));
+        // A custom timer may name a job that the environment has long finished with.
+        let job = timer.job().filter(|&job| !timer.is_custom() || self.env.has_job(job));
+        let handle = job.map(|job| self.env.job_handle(job));
         if let Some((previous_key, _)) = self.state.volatile.timers.insert(timer, (key, handle)) {
             self.emit(StationEffect::CancelTimer(previous_key));
         }

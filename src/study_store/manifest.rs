@@ -23,6 +23,7 @@ use crate::report::origin::Command;
 use crate::report::page::study::StudyProvenance;
 use crate::scenario::equivalence::are_equivalent;
 use crate::scenario::{LoadedScenario, Overrides, load};
+use crate::systems;
 
 /// The name prefix of temporary files, which are renamed once they are complete.
 pub(crate) const TEMP_PREFIX: &str = ".faxsim-";
@@ -72,6 +73,27 @@ pub(crate) struct StudyManifest {
     /// Present if the study is a failure analysis, whose variations are its cases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) failover: Option<FailoverEntry>,
+    /// The policies that other programs implement.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    nodes: Vec<NodeEntry>,
+}
+
+/// A program that was given with `--node`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+struct NodeEntry {
+    name: String,
+    /// Only for messages. It is never run.
+    command: String,
+    fingerprint: String,
+}
+
+impl NodeEntry {
+    /// Returns the entry for the policy `name`, if a program currently implements it.
+    fn current(name: &str) -> Option<Self> {
+        let program = systems::entries().find(|it| it.name() == name)?.default_rules().program()?;
+        let (command, fingerprint) = (program.command.clone(), program.fingerprint.clone());
+        Some(Self { name: name.to_owned(), command, fingerprint })
+    }
 }
 
 /// The options of `faxsim failover`, with which `faxsim merge` finishes the analysis.
@@ -134,6 +156,7 @@ impl StudyManifest {
             headerless_metrics: None,
             command: Some(command.line()),
             failover: None,
+            nodes: plan.rules.iter().filter_map(|name| NodeEntry::current(name)).collect(),
         }
     }
 
@@ -279,10 +302,24 @@ impl StudyManifest {
         let differences = [
             ("different failures, targets or options", own_failover != other_failover),
             ("different policies", self.rules != other.rules),
+            (
+                "a different program for --node",
+                !self.node_fingerprints().eq(other.node_fingerprints()),
+            ),
             ("different variations", self.variations != other.variations),
             ("a different number of batches", self.batches != other.batches),
         ];
         differences.into_iter().find(|(_, is_different)| *is_different).map(|(reason, _)| reason)
+    }
+
+    fn node_fingerprints(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.nodes.iter().map(|node| (&*node.name, &*node.fingerprint))
+    }
+
+    /// Returns the value of a `--node` that the study was made with, and that is now missing.
+    pub(crate) fn missing_node(&self) -> Option<String> {
+        let missing = self.nodes.iter().find(|node| NodeEntry::current(&node.name).is_none())?;
+        Some(format!("{}={}", missing.name, missing.command))
     }
 
     /// Reconstructs the study's plan; `None` if the manifest has an unknown unit or baseline.

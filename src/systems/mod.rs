@@ -18,8 +18,9 @@ pub use crate::protocol::DispatcherAction;
 pub use crate::protocol::shared_queue::SharedQueueSettings;
 pub use node::DynNode;
 pub use registered::RegisteredProtocol;
-pub(crate) use registry::generic_entries;
+pub(crate) use registered::{BrokenInvariant, ProgramIdentity};
 pub use registry::{Entry, added, entries, register};
+pub(crate) use registry::{generic_entries, register_programs};
 
 use crate::ids::ServerId;
 use crate::protocol::{
@@ -137,6 +138,22 @@ impl Rules {
             Self::SharedQueue(_) => shared_queue::ASSUMPTIONS,
             Self::IdealPool => ideal_pool::ASSUMPTIONS,
             Self::Registered(protocol) => protocol.assumptions(),
+        }
+    }
+
+    /// Returns the names of the invariants that the protocol adds to the built-in ones.
+    pub(crate) fn own_invariants(&self) -> &'static [&'static str] {
+        match self {
+            Self::Registered(protocol) => protocol.invariant_names(),
+            _ => &[],
+        }
+    }
+
+    /// Returns the program that implements the protocol, unless it is written in Rust.
+    pub(crate) const fn program(&self) -> Option<&'static ProgramIdentity> {
+        match self {
+            Self::Registered(protocol) => protocol.program(),
+            _ => None,
         }
     }
 

@@ -233,6 +233,11 @@ impl DynNode {
     fn as_any(&self) -> &dyn Any {
         &*self.0
     }
+
+    /// Returns the node if it belongs to protocol `P`.
+    pub(super) fn downcast<P: Protocol>(&self) -> Option<&P> {
+        self.as_any().downcast_ref::<ConfiguredNode<P>>().map(|configured| &configured.node)
+    }
 }
 
 impl Deref for DynNode {

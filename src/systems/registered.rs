@@ -11,7 +11,7 @@ use serde::Serialize;
 use serde_json::Value as Json;
 
 use super::node::DynNode;
-use crate::protocol::{Assumptions, ClusterLayout, Protocol};
+use crate::protocol::{Assumptions, ClusterLayout, Invariant, NodeState, Protocol};
 
 /// A [registered](super::Entry) protocol with its settings. Values are interned for the lifetime of
 /// the process.
@@ -22,7 +22,25 @@ struct InternedProtocol {
     key: InternKey,
     settings: Json,
     assumptions: Assumptions,
+    invariant_names: Vec<&'static str>,
+    /// The program that implements the protocol, unless it is written in Rust.
+    program: Option<&'static ProgramIdentity>,
     protocol: Box<dyn AnyProtocol>,
+}
+
+/// Identifies a program that implements a protocol.
+#[derive(Debug)]
+pub(crate) struct ProgramIdentity {
+    /// The command that starts the program.
+    pub(crate) command: String,
+    /// A hash of the program's arguments, files and declarations.
+    pub(crate) fingerprint: String,
+}
+
+/// A violation of one of a protocol's own invariants.
+pub(crate) struct BrokenInvariant {
+    pub(crate) name: &'static str,
+    pub(crate) description: String,
 }
 
 /// The protocol's name, its settings as JSON text, and the type of its nodes.
@@ -37,16 +55,32 @@ impl RegisteredProtocol {
     where
         P::Settings: Default + Serialize,
     {
+        Self::with_defaults::<P>(name, settings, &P::Settings::default(), None)
+    }
+
+    /// Like [`Self::new`], for a protocol whose default settings are known only at run time.
+    pub(crate) fn with_defaults<P: Protocol<Settings: Serialize>>(
+        name: &'static str,
+        settings: P::Settings,
+        defaults: &P::Settings,
+        program: Option<&'static ProgramIdentity>,
+    ) -> Self {
         let json = serde_json::to_value(&settings).expect("settings serialize to JSON");
         let key = (name, json.to_string(), TypeId::of::<P>());
         let mut interned = INTERNED.lock().expect("the mutex is not poisoned");
         *interned.entry(key).or_insert_with_key(|key| {
             let assumptions = P::assumptions(&settings);
-            let protocol = Box::new(ConfiguredProtocol::<P> { name, settings });
+            let invariants = P::invariants(&settings);
+            let invariant_names = invariants.iter().map(Invariant::name).collect();
+            let defaults = defaults.clone();
+            let protocol =
+                Box::new(ConfiguredProtocol::<P> { name, settings, defaults, invariants, program });
             Self(Box::leak(Box::new(InternedProtocol {
                 key: key.clone(),
                 settings: json,
                 assumptions,
+                invariant_names,
+                program,
                 protocol,
             })))
         })
@@ -64,6 +98,25 @@ impl RegisteredProtocol {
 
     pub(super) const fn assumptions(self) -> Assumptions {
         self.0.assumptions
+    }
+
+    pub(super) fn invariant_names(self) -> &'static [&'static str] {
+        &self.0.invariant_names
+    }
+
+    pub(super) const fn program(self) -> Option<&'static ProgramIdentity> {
+        self.0.program
+    }
+
+    /// Checks the protocol's own invariants on all its `nodes`.
+    pub(crate) fn check_invariants<'n>(
+        self,
+        mut nodes: impl Iterator<Item = NodeState<'n, DynNode>>,
+    ) -> Result<(), BrokenInvariant> {
+        if self.0.invariant_names.is_empty() {
+            return Ok(());
+        }
+        self.0.protocol.check_invariants(&mut nodes)
     }
 
     /// Returns the protocol with all durations in its settings made equal, for the model checker,
@@ -84,7 +137,9 @@ impl RegisteredProtocol {
 
 impl fmt::Debug for RegisteredProtocol {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.name(), self.settings())
+        write!(f, "{} {}", self.name(), self.settings())?;
+        // The keys of stored runs are hashes of this text.
+        self.program().map_or(Ok(()), |program| write!(f, " {}", program.fingerprint))
     }
 }
 
@@ -121,17 +176,27 @@ trait AnyProtocol: Send + Sync {
     /// Returns the protocol with all durations in its settings made equal.
     fn without_timing(&self) -> RegisteredProtocol;
     fn with_default_settings(&self) -> RegisteredProtocol;
+    fn check_invariants(
+        &self,
+        nodes: &mut dyn Iterator<Item = NodeState<'_, DynNode>>,
+    ) -> Result<(), BrokenInvariant>;
 }
 
 struct ConfiguredProtocol<P: Protocol> {
     name: &'static str,
     settings: P::Settings,
+    defaults: P::Settings,
+    invariants: Vec<Invariant<P>>,
+    program: Option<&'static ProgramIdentity>,
 }
 
-impl<P: Protocol> AnyProtocol for ConfiguredProtocol<P>
-where
-    P::Settings: Default + Serialize,
-{
+impl<P: Protocol<Settings: Serialize>> ConfiguredProtocol<P> {
+    fn with_settings(&self, settings: P::Settings) -> RegisteredProtocol {
+        RegisteredProtocol::with_defaults::<P>(self.name, settings, &self.defaults, self.program)
+    }
+}
+
+impl<P: Protocol<Settings: Serialize>> AnyProtocol for ConfiguredProtocol<P> {
     fn nodes(&'static self, layout: &ClusterLayout<'_>) -> Vec<DynNode> {
         let nodes = DynNode::create_all::<P>(&self.settings, layout);
         let Assumptions { has_queue, one_dispatcher, .. } = P::assumptions(&self.settings);
@@ -144,10 +209,28 @@ where
     }
 
     fn without_timing(&self) -> RegisteredProtocol {
-        RegisteredProtocol::new::<P>(self.name, P::timeless(self.settings.clone()))
+        self.with_settings(P::timeless(self.settings.clone()))
     }
 
     fn with_default_settings(&self) -> RegisteredProtocol {
-        RegisteredProtocol::new::<P>(self.name, P::Settings::default())
+        self.with_settings(self.defaults.clone())
+    }
+
+    fn check_invariants(
+        &self,
+        nodes: &mut dyn Iterator<Item = NodeState<'_, DynNode>>,
+    ) -> Result<(), BrokenInvariant> {
+        let mut states = Vec::new();
+        for NodeState { id, node, is_up } in nodes {
+            let node = node.downcast().expect("the nodes belong to this protocol");
+            states.push(NodeState::new(id, node, is_up));
+        }
+        for invariant in &self.invariants {
+            let name = invariant.name();
+            invariant
+                .check(&states)
+                .map_err(|description| BrokenInvariant { name, description })?;
+        }
+        Ok(())
     }
 }

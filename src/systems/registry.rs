@@ -30,33 +30,36 @@ pub struct Entry {
 /// The built-in protocols. Each closure builds the policy from its JSON settings. To add a
 /// protocol, append `Entry::new::<NodeType>(name, description)`, as downstream code would.
 static BUILT_IN: &[Entry] = &[
-    Entry::built_in(BUILT_IN_POLICIES[0], |_, it| {
+    Entry::with_builder(BUILT_IN_POLICIES[0], |_, it| {
         require_no_settings(it, ServerRules::Conventional)
     }),
-    Entry::built_in(BUILT_IN_POLICIES[1], |_, it| {
+    Entry::with_builder(BUILT_IN_POLICIES[1], |_, it| {
         // `Seed` is the patent's protocol.
         Ok(ServerRules::Seed(from_json::<PatentSettings>(it)?).into())
     }),
-    Entry::built_in(BUILT_IN_POLICIES[2], |_, it| {
+    Entry::with_builder(BUILT_IN_POLICIES[2], |_, it| {
         Ok(ServerRules::from(from_json::<hardened::Settings>(it)?).into())
     }),
-    Entry::built_in(BUILT_IN_POLICIES[3], |_, it| {
+    Entry::with_builder(BUILT_IN_POLICIES[3], |_, it| {
         require_no_settings(it, ServerRules::StaticProxy)
     }),
-    Entry::built_in(BUILT_IN_POLICIES[4], |_, it| {
+    Entry::with_builder(BUILT_IN_POLICIES[4], |_, it| {
         require_no_settings(it, ServerRules::OrderedList)
     }),
-    Entry::built_in(BUILT_IN_POLICIES[5], |_, it| {
+    Entry::with_builder(BUILT_IN_POLICIES[5], |_, it| {
         Ok(ServerRules::Ranked(from_json::<RankedSettings>(it)?).into())
     }),
-    Entry::built_in(BUILT_IN_POLICIES[6], |_, it| {
+    Entry::with_builder(BUILT_IN_POLICIES[6], |_, it| {
         Ok(Rules::SharedQueue(from_json::<SharedQueueSettings>(it)?))
     }),
-    Entry::built_in(BUILT_IN_POLICIES[7], |_, it| require_no_settings(it, Rules::IdealPool)),
+    Entry::with_builder(BUILT_IN_POLICIES[7], |_, it| require_no_settings(it, Rules::IdealPool)),
 ];
 
 /// The protocols registered by downstream code.
 static REGISTERED: OnceLock<Vec<Entry>> = OnceLock::new();
+
+/// The protocols that other programs implement.
+static PROGRAMS: OnceLock<Vec<Entry>> = OnceLock::new();
 
 fn from_json<S: DeserializeOwned>(settings: &Json) -> Result<S, String> {
     S::deserialize(settings).map_err(|error| error.to_string())
@@ -93,7 +96,8 @@ impl Entry {
         Self { key_descriptions: keys, ..self }
     }
 
-    const fn built_in(
+    /// Creates an entry whose policy `build` makes from its name and settings.
+    pub(crate) const fn with_builder(
         info: PolicyInfo,
         build: fn(&'static str, &Json) -> Result<Rules, String>,
     ) -> Self {
@@ -132,7 +136,7 @@ impl Entry {
 
 /// Returns all protocols: the built-in ones, then those registered by downstream code.
 pub fn entries() -> impl Iterator<Item = &'static Entry> {
-    BUILT_IN.iter().chain(added())
+    BUILT_IN.iter().chain(added()).chain(PROGRAMS.get().into_iter().flatten())
 }
 
 /// Returns the entries that have no variant of [`Rules`] to themselves, and so build a
@@ -166,6 +170,12 @@ pub fn register(entries: &[Entry]) {
     REGISTERED
         .set(entries.to_vec())
         .expect("protocols are registered before the registry is first used");
+}
+
+/// Adds the protocols that other programs implement. Only the first call has an effect, and it must
+/// come before a scenario is read.
+pub(crate) fn register_programs(entries: Vec<Entry>) {
+    let _ = PROGRAMS.set(entries);
 }
 
 impl Rules {

@@ -3,8 +3,8 @@
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{
-    Assumptions, ClusterLayout, HandoverId, Input, Message, NodeView, Outbox, Part, Protocol, Term,
-    ideal_pool, shared_queue,
+    Assumptions, ClusterLayout, HandoverId, Input, Invariant, Message, NodeView, Outbox, Part,
+    Protocol, Term, ideal_pool, shared_queue,
 };
 
 use super::{RegisteredProtocol, Rules};
@@ -41,6 +41,13 @@ impl<P: Protocol> Protocol for DelegatingNode<P> {
 
     fn assumptions(settings: &P::Settings) -> Assumptions {
         P::assumptions(settings)
+    }
+
+    fn invariants(settings: &P::Settings) -> Vec<Invariant<Self>> {
+        P::invariants(settings)
+            .into_iter()
+            .map(|it| it.for_wrapper(|node: &Self| &node.0))
+            .collect()
     }
 
     fn waiting_for_line(&self) -> Option<usize> {

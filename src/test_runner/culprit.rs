@@ -5,6 +5,7 @@ use super::cases::TestSuite;
 use super::evaluate::run_arguments;
 use super::{Host, TestError};
 use crate::ids::JobId;
+use crate::report::format;
 use crate::scenario::{Comparison, MetricClaim, Scenario};
 use crate::trace::{ScenarioRun, chart_image, story};
 use crate::units::Time;
@@ -67,19 +68,14 @@ impl FailedRun<'_> {
         let set_options = self.suite.options(self.variant);
         let arguments = run_arguments(&self.suite.file, self.seed, &set_options);
         let mut output = vec![format!(
-            "fax       job {}, from faxsim trace {arguments} --job {} --format story",
-            job.0, job.0
+            "fax       job {}, from {} {arguments} --job {} --format story",
+            job.0,
+            format::command("trace"),
+            job.0
         )];
-        let (head_len, tail_len) = HEAD_AND_TAIL_LINES;
-        let omitted = lines.len().saturating_sub(head_len + tail_len);
-        for (index, line) in lines.iter().enumerate() {
-            if omitted > 0 && index == head_len {
-                output.push(format!("    ... {omitted} more ..."));
-            }
-            if index < head_len || index >= head_len + omitted {
-                output.push(format!("  {line}"));
-            }
-        }
+        output.extend(
+            story::without_middle(lines, HEAD_AND_TAIL_LINES).iter().map(|it| format!("  {it}")),
+        );
         Ok(output.join("\n") + "\n")
     }
 }

@@ -331,7 +331,7 @@ fn format_value(claim: &MetricClaim, value: f64) -> String {
 
 /// Returns the command that repeats a run.
 fn replay_command(file: &str, seed: Option<u64>, options: &[String]) -> String {
-    format!("faxsim run {}", run_arguments(file, seed, options))
+    format!("{} {}", format::command("run"), run_arguments(file, seed, options))
 }
 
 /// Formats the command-line arguments that identify a run: file, seed and `--set` options.

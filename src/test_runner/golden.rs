@@ -17,6 +17,7 @@ use super::{Host, TestError};
 use crate::record::revision::REVISION;
 use crate::record::verdict::CheckVerdict;
 use crate::report::format;
+use crate::report::story::in_earlier_wording;
 use crate::trace::{self, ScenarioRun};
 use crate::units::Time;
 use crate::verify::golden::{Divergence, RecordedRun, StoredRecord, Transcript};
@@ -155,13 +156,15 @@ pub(super) fn check_story(
         }
     };
     let expected: Vec<_> = expected.lines().map(str::to_owned).collect();
+    adopt_stored_wording(&mut actual, &expected);
     if expected != actual {
         // The file may have been saved from `faxsim trace`, whose format differs: it shows times of
         // day, and reports a call of fixed duration when it begins instead of when it ends. Use
         // whichever format matches more leading lines of the file.
         let scenario = suite.scenario(None);
-        let trace_lines =
+        let mut trace_lines =
             trace::story::lines(&ScenarioRun::new(scenario, host), None, scenario.known_start())?;
+        adopt_stored_wording(&mut trace_lines, &expected);
         let common_prefix_len = |lines: &[String]| {
             lines
                 .iter()
@@ -177,6 +180,16 @@ pub(super) fn check_story(
         None => CaseResult::passed(format!("{} sentences", actual.len())),
         Some(result) => CaseResult { report: result.report + &format_commands(suite), ..result },
     })
+}
+
+/// Puts `lines` into the wording of earlier versions, if the `stored` story uses it.
+fn adopt_stored_wording(lines: &mut [String], stored: &[String]) {
+    let first_difference = lines.iter().zip(stored).find(|(line, stored)| line != stored);
+    if first_difference.is_some_and(|(line, stored)| in_earlier_wording(line) == *stored) {
+        for line in lines {
+            *line = in_earlier_wording(line);
+        }
+    }
 }
 
 /// Compares a run's messages with the `.letters` file, or writes the file if `bless` is set. A file
@@ -223,8 +236,9 @@ pub(super) fn check_letters(
         bless_command(suite)
     };
     let report = format!(
-        "{}replay    faxsim trace {file} --format letters\nto accept {how_to_accept}\n",
-        result.report
+        "{}replay    {} {file} --format letters\nto accept {how_to_accept}\n",
+        result.report,
+        format::command("trace")
     );
     Ok(CaseResult { report, ..result })
 }
@@ -301,13 +315,14 @@ fn format_divergence(difference: Divergence, story: &[(Time, String)]) -> String
 }
 
 fn bless_command(suite: &TestSuite) -> String {
-    format!("faxsim test {} --bless", format::path_argument(&suite.file))
+    format!("{} {} --bless", format::command("test"), format::path_argument(&suite.file))
 }
 
 /// Formats the commands that replay the run and accept its result.
 fn format_commands(suite: &TestSuite) -> String {
     format!(
-        "replay    faxsim trace {} --format story\nto accept {}\n",
+        "replay    {} {} --format story\nto accept {}\n",
+        format::command("trace"),
         format::path_argument(&suite.file),
         bless_command(suite)
     )

@@ -9,7 +9,7 @@ use super::{Host, TestError};
 use crate::ordering::CollectByInsertion as _;
 use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
 use crate::report::format::Timestamp;
-use crate::report::story::{self, Sentence};
+use crate::report::story::{self, StoryLine};
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, Progress, TraceEvent};
 use crate::trace::listener::TraceObserver;
@@ -181,8 +181,8 @@ fn execute_run(
 ) -> Option<RunOutput> {
     let start = Instant::now();
     let mut lines = Vec::new();
-    let on_sentence = |at, sentence: &Sentence<'_>| {
-        lines.push((at, story::line(Timestamp::Instant(at), sentence)));
+    let on_sentence = |at, sentence: &StoryLine<'_>| {
+        lines.push((at, story::line_with_clock(None, Timestamp::Instant(at), sentence)));
     };
     let story_observer =
         required.story.then(|| TraceObserver::new(scenario, Narrator::new(None, on_sentence)));

@@ -14,7 +14,7 @@ use crate::report::animation::{
     self, Caption, CaptionKind, MapServer, Recording, ServerSnapshot, Topology, Transfer,
 };
 use crate::report::page;
-use crate::report::story::{JobEnd, JobEvent, MessageKind, NetworkEvent, Sentence};
+use crate::report::story::{JobEnd, JobEvent, MessageKind, NetworkEvent, Sentence, StoryLine};
 use crate::scenario::{self, Scenario};
 use crate::simulation::{CallParties, Departure, Observer, ServerLoad, Simulation, TraceEvent};
 use crate::units::Time;
@@ -75,7 +75,7 @@ fn record<'s>(
         return Ok(None);
     }
     let recorder = RefCell::new(AnimationRecorder::new(scenario, job));
-    let narrator = Narrator::new(job, |at, sentence: &Sentence<'_>| {
+    let narrator = Narrator::new(job, |at, sentence: &StoryLine<'_>| {
         recorder.borrow_mut().add_caption(at, sentence);
     });
     let mut observer = TraceObserver::new(scenario, (narrator, &recorder));
@@ -183,10 +183,10 @@ impl<'s> AnimationRecorder<'s> {
         }
     }
 
-    /// Adds `sentence` as a caption, without the one-letter codes of messages.
-    fn add_caption(&mut self, at: Time, sentence: &Sentence<'_>) {
-        let text =
-            sentence.to_plain_text(self.congestion_reason(ceil_millis(at), sentence).as_deref());
+    /// Adds `line` as a caption, without the one-letter codes of messages.
+    fn add_caption(&mut self, at: Time, line: &StoryLine<'_>) {
+        let sentence = &line.sentence;
+        let text = line.to_plain_text(self.congestion_reason(ceil_millis(at), sentence).as_deref());
         self.recording.captions.push(Caption {
             at: ceil_millis(at),
             text,

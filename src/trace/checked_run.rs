@@ -10,7 +10,7 @@ use super::{TraceError, TraceSource, WriteErrorSlot};
 use crate::ids::JobId;
 use crate::report::format::Timestamp;
 use crate::report::invariants;
-use crate::report::story::{NetworkEvent, Sentence};
+use crate::report::story::{NetworkEvent, Sentence, StoryLine};
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Simulation};
 use crate::units::Time;
@@ -73,13 +73,13 @@ impl TraceSource for CheckedRun<'_> {
 
     fn narrate<'t>(
         &'t self,
-        narrator: &mut Narrator<'t, impl FnMut(Time, &Sentence<'t>)>,
+        narrator: &mut Narrator<'t, impl FnMut(Time, &StoryLine<'t>)>,
         write_error: &WriteErrorSlot,
     ) -> Result<(), TraceError> {
         let mut observer = TraceObserver::new(self.scenario, &mut *narrator);
         self.run(&mut observer, &|| write_error.borrow().is_none());
         if let Some(description) = &self.violation {
-            narrator.push(self.end, Sentence::Network(NetworkEvent::LawBroken(description)));
+            narrator.push(self.end, Sentence::Network(NetworkEvent::LawBroken(description)).into());
         }
         Ok(())
     }

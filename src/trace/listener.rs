@@ -8,7 +8,7 @@ use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::events::{Annotation, AnnotationKind};
-use crate::report::story::{Sentence, StoryContext, sentence_for_event};
+use crate::report::story::{StoryContext, StoryLine, line_for_event};
 use crate::scenario::Scenario;
 use crate::simulation::{Departure, Observer, Settlement, TraceEvent};
 use crate::units::Time;
@@ -19,7 +19,7 @@ pub(crate) struct TraceNotification<'s> {
     pub(crate) at: Time,
     pub(crate) event: TraceEvent,
     /// The story sentence for the event, if it has one.
-    pub(crate) sentence: Option<Sentence<'s>>,
+    pub(crate) sentence: Option<StoryLine<'s>>,
 }
 
 /// A consumer of trace events.
@@ -59,6 +59,7 @@ pub(crate) struct TraceObserver<'s, L> {
     /// The jobs whose fax was reported when its call began. The simulation reports that fax again
     /// later, and the repeat gets no sentence. `None` if early reporting is off.
     reported_early: Option<HashSet<JobId>>,
+    duplicated_job: Option<JobId>,
     pub(crate) listener: L,
 }
 
@@ -66,7 +67,12 @@ impl<'s, L> TraceObserver<'s, L> {
     /// Creates an observer that reports each message when the simulation does. Golden `.story`
     /// files use this form.
     pub(crate) fn new(scenario: &'s Scenario, listener: L) -> Self {
-        Self { story_context: StoryContext::new(scenario), reported_early: None, listener }
+        Self {
+            story_context: StoryContext::new(scenario),
+            reported_early: None,
+            duplicated_job: None,
+            listener,
+        }
     }
 
     /// Like `new`, but reports the fax of a fixed-duration call when the call begins. The
@@ -79,6 +85,11 @@ impl<'s, L> TraceObserver<'s, L> {
 impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
     fn see(&mut self, at: Time, event: &TraceEvent) {
         self.story_context.observe(event);
+        if let TraceEvent::Doubled(job) = *event {
+            // The annotation that follows says what was duplicated.
+            self.duplicated_job = Some(job);
+            return;
+        }
         let already_reported =
             self.reported_early.as_mut().is_some_and(|reported_early| match *event {
                 TraceEvent::Departure(Departure { from, to, message, .. }) => {
@@ -92,15 +103,22 @@ impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
                 }
                 _ => false,
             });
-        let sentence = if already_reported {
-            None
-        } else {
-            sentence_for_event(&self.story_context, at, event)
-        };
+        let sentence =
+            if already_reported { None } else { line_for_event(&self.story_context, at, event) };
         self.listener.on_event(&TraceNotification { at, event: *event, sentence });
     }
 
     fn annotate(&mut self, at: Time, annotation: &Annotation) {
+        if let AnnotationKind::Duplicate { is_result_only, .. } = annotation.0
+            && let Some(job) = self.duplicated_job.take()
+        {
+            let sentence = Some(StoryLine::duplicate(job.0, is_result_only));
+            self.listener.on_event(&TraceNotification {
+                at,
+                event: TraceEvent::Doubled(job),
+                sentence,
+            });
+        }
         if let (AnnotationKind::TimedCall(departure), Some(reported_early)) =
             (annotation.0, &mut self.reported_early)
         {
@@ -109,7 +127,7 @@ impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
             self.listener.on_event(&TraceNotification {
                 at,
                 event,
-                sentence: sentence_for_event(&self.story_context, at, &event),
+                sentence: line_for_event(&self.story_context, at, &event),
             });
         }
     }

@@ -25,7 +25,7 @@ use std::io;
 use crate::ids::JobId;
 use crate::protocol::Medium;
 use crate::report::format::Timestamp;
-use crate::report::story::Sentence;
+use crate::report::story::StoryLine;
 use crate::scenario::Scenario;
 use crate::simulation::Departure;
 use crate::units::{Span, Time};
@@ -85,7 +85,7 @@ pub(crate) trait TraceSource {
     /// Feeds all events to `narrator`. Stops early if `write_error` is set.
     fn narrate<'s>(
         &'s self,
-        narrator: &mut Narrator<'s, impl FnMut(Time, &Sentence<'s>)>,
+        narrator: &mut Narrator<'s, impl FnMut(Time, &StoryLine<'s>)>,
         write_error: &WriteErrorSlot,
     ) -> Result<(), TraceError>;
 }

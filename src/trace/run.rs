@@ -7,7 +7,7 @@ use super::story::Narrator;
 use super::{TraceError, TraceSource, WriteErrorSlot};
 use crate::ids::JobId;
 use crate::report::format::Timestamp;
-use crate::report::story::Sentence;
+use crate::report::story::StoryLine;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Progress, Settlement, Simulation, TraceEvent};
 use crate::units::{Span, Time};
@@ -134,7 +134,7 @@ impl TraceSource for ScenarioRun<'_> {
 
     fn narrate<'s>(
         &'s self,
-        narrator: &mut Narrator<'s, impl FnMut(Time, &Sentence<'s>)>,
+        narrator: &mut Narrator<'s, impl FnMut(Time, &StoryLine<'s>)>,
         write_error: &WriteErrorSlot,
     ) -> Result<(), TraceError> {
         self.observe(

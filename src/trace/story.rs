@@ -8,7 +8,7 @@ use super::listener::{TraceListener, TraceNotification};
 use super::{TraceError, TraceSource, WriteErrorSlot};
 use crate::ids::JobId;
 use crate::record::causes::{FailureReason, LatencyBreakdown};
-use crate::report::story::{self, JobEvent, Sentence};
+use crate::report::story::{self, JobEvent, Sentence, StoryLine};
 use crate::simulation::TraceEvent;
 use crate::units::{Span, Time};
 
@@ -25,7 +25,7 @@ pub(crate) fn write<P: TraceSource>(
     out: &mut dyn Write,
 ) -> Result<u64, TraceError> {
     let write_error = WriteErrorSlot::default();
-    let write_line = |at, sentence: &Sentence<'_>| {
+    let write_line = |at, sentence: &StoryLine<'_>| {
         if let Err(error) = writeln!(
             out,
             "{}",
@@ -49,7 +49,7 @@ pub(crate) fn lines<P: TraceSource>(
     start: Option<Span>,
 ) -> Result<Vec<String>, TraceError> {
     let mut lines = Vec::new();
-    let on_sentence = |at, sentence: &Sentence<'_>| {
+    let on_sentence = |at, sentence: &StoryLine<'_>| {
         lines.push(story::line_with_clock(start, P::position(at), sentence));
     };
     let mut narrator = Narrator::new(job, on_sentence);
@@ -58,25 +58,37 @@ pub(crate) fn lines<P: TraceSource>(
     Ok(lines)
 }
 
+/// Returns the first `head_len` and last `tail_len` of `lines`, with a note if any lie between.
+pub(crate) fn without_middle(
+    mut lines: Vec<String>,
+    (head_len, tail_len): (usize, usize),
+) -> Vec<String> {
+    let omitted = lines.len().saturating_sub(head_len + tail_len);
+    if omitted > 0 {
+        lines.splice(head_len..head_len + omitted, [format!("  ... {omitted} more ...")]);
+    }
+    lines
+}
+
 /// Filters and merges the sentences of a run, and passes them to a callback in chronological order.
 pub(crate) struct Narrator<'r, F> {
     /// The selected job, or `None` to report all jobs.
     job: Option<u32>,
     /// Sentences that may still be merged or cancelled, with their times.
-    recent: VecDeque<(Time, Sentence<'r>)>,
+    recent: VecDeque<(Time, StoryLine<'r>)>,
     /// The time at which the selected job was submitted.
     submitted_at: Option<Time>,
     /// Network events, such as failures, that are emitted only if a sentence about the selected job
     /// follows. An event from before the job's submission is dropped once the condition that it
     /// reports has ended.
-    deferred: Vec<(Time, Sentence<'r>)>,
+    deferred: Vec<(Time, StoryLine<'r>)>,
     /// The number of sentences emitted, excluding network events that are only context for the
     /// selected job.
     sentence_count: u64,
     on_sentence: F,
 }
 
-impl<'r, F: FnMut(Time, &Sentence<'r>)> TraceListener<'r> for Narrator<'r, F> {
+impl<'r, F: FnMut(Time, &StoryLine<'r>)> TraceListener<'r> for Narrator<'r, F> {
     fn on_event(&mut self, notification: &TraceNotification<'r>) {
         if matches!(notification.event, TraceEvent::Offered { job, .. } if Some(job.0) == self.job)
         {
@@ -97,22 +109,25 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> TraceListener<'r> for Narrator<'r, F> {
                 .map(|(cause, span)| (cause.story_words(), span.as_secs_f64()))
                 .collect();
             let end_reason = breakdown.end.map(FailureReason::story_words);
-            self.push(at, Sentence::Job(job.0, JobEvent::Reckoned(durations_by_cause, end_reason)));
+            self.push(
+                at,
+                Sentence::Job(job.0, JobEvent::Reckoned(durations_by_cause, end_reason)).into(),
+            );
         }
     }
 }
 
-impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
-    /// Adds `sentence` to the story if it is relevant to the selected job.
-    pub(crate) fn push(&mut self, now: Time, sentence: Sentence<'r>) {
+impl<'r, F: FnMut(Time, &StoryLine<'r>)> Narrator<'r, F> {
+    /// Adds `line` to the story if it is relevant to the selected job.
+    pub(crate) fn push(&mut self, now: Time, line: StoryLine<'r>) {
         self.flush(Some(now));
-        let sentence_job = sentence.job();
+        let sentence_job = line.sentence.job();
         // A sentence without a job is context for the selected job, unless it applies to all jobs
         // alike and would only add clutter.
-        let is_relevant =
-            sentence_job == self.job || sentence_job.is_none() && !sentence.concerns_all_jobs();
+        let is_relevant = sentence_job == self.job
+            || sentence_job.is_none() && !line.sentence.concerns_all_jobs();
         if self.job.is_none() || is_relevant {
-            self.buffer(now, sentence);
+            self.buffer(now, line);
         }
     }
 
@@ -135,18 +150,20 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
         self.sentence_count
     }
 
-    /// Buffers `sentence`. If it cancels a recent sentence, both are dropped, and if it can be
+    /// Buffers `line`. If it cancels a recent sentence, both are dropped, and if it can be
     /// merged into one, it is. Otherwise it is inserted, ahead of any simultaneous sentence that
     /// reports one of its consequences.
-    fn buffer(&mut self, now: Time, sentence: Sentence<'r>) {
-        let recent = &mut self.recent;
-        if let Some(index) = recent.iter().position(|(_, earlier)| sentence.undoes(earlier)) {
+    fn buffer(&mut self, now: Time, line: StoryLine<'r>) {
+        let (recent, sentence) = (&mut self.recent, &line.sentence);
+        if let Some(index) =
+            recent.iter().position(|(_, earlier)| sentence.undoes(&earlier.sentence))
+        {
             recent.remove(index);
-        } else if !recent.iter_mut().any(|(at, earlier)| earlier.try_merge(&sentence, *at == now)) {
+        } else if !recent.iter_mut().any(|(at, earlier)| earlier.try_merge(&line, *at == now)) {
             let is_consequence =
-                |(at, other): &(Time, Sentence)| *at == now && sentence.leads_to(other);
+                |(at, other): &(Time, StoryLine)| *at == now && sentence.leads_to(&other.sentence);
             let index = recent.iter().position(is_consequence).unwrap_or(recent.len());
-            recent.insert(index, (now, sentence));
+            recent.insert(index, (now, line));
         }
     }
 
@@ -154,14 +171,15 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
     /// `None`.
     fn flush(&mut self, now: Option<Time>) {
         let is_final = |at: Time| now.is_none_or(|now| now.since(at) >= DEBOUNCE);
-        while let Some((at, sentence)) = self.recent.pop_front_if(|(at, _)| is_final(*at)) {
+        while let Some((at, line)) = self.recent.pop_front_if(|(at, _)| is_final(*at)) {
+            let sentence = &line.sentence;
             // With a selected job, sentences about no job are only context.
             let is_main_sentence = self.job.is_none() || sentence.job().is_some();
             if !is_main_sentence && self.submitted_at.is_none_or(|submitted_at| at < submitted_at) {
                 // The job has not been submitted yet, so keep only the conditions that still hold.
-                self.deferred.retain(|(_, earlier)| !sentence.outdates(earlier));
+                self.deferred.retain(|(_, earlier)| !sentence.outdates(&earlier.sentence));
                 if sentence.lasts() {
-                    self.deferred.push((at, sentence));
+                    self.deferred.push((at, line));
                 }
                 continue;
             }
@@ -169,7 +187,7 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
             // A closing sentence, such as an invariant violation, is emitted unless the story is
             // empty.
             let ends_story = self.sentence_count > 0 && sentence.is_end();
-            self.deferred.push((at, sentence));
+            self.deferred.push((at, line));
             if is_main_sentence || ends_story {
                 self.sentence_count += 1;
                 for (at, sentence) in self.deferred.drain(..) {

@@ -236,7 +236,7 @@ impl Replayer {
 
     /// Runs the world to quiescence and appends the actions to `actions`. `observer` sees them only
     /// if a safety invariant is violated along the way.
-    fn run_to_quiescence(
+    pub(super) fn run_to_quiescence(
         &mut self,
         actions: &mut Vec<Action>,
         observer: &mut impl ReplayObserver,
@@ -279,6 +279,8 @@ pub fn replay(
     };
     let verdict = (|| {
         let in_tail = |violation| (ViolationPoint::Tail, violation);
+        // A protocol's own invariant may fail before anything has happened.
+        replayer.check_invariants().map_err(|violation| (ViolationPoint::Rest, violation))?;
         for (index, line) in lines.iter().enumerate() {
             let Some(found) = replayer.find(line) else {
                 let (applied_count, suggestion) =

@@ -425,7 +425,8 @@ fn invalid_options_produce_a_single_error() {
         ),
         (
             "--policy patnt",
-            "error: --policy patnt: there is no such policy; did you mean `patent`?\n",
+            "error: --policy patnt: there is no such policy; did you mean `patent`? If your own \
+             program implements `patnt`, add --node \"patnt=COMMAND\"\n",
         ),
         ("--rules seed,seed", "error: the policy `seed` is listed twice\n"),
         (

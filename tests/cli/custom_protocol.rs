@@ -11,7 +11,7 @@ use crate::examples;
 impl TestDir {
     /// Runs the `own-protocol` example to completion, splitting `command_line` into arguments at
     /// whitespace.
-    fn run_example(&self, command_line: &str) -> CommandOutput {
+    pub(super) fn run_example(&self, command_line: &str) -> CommandOutput {
         CommandOutput::from(
             self.command_for(examples::path("own-protocol"), command_line.split_whitespace())
                 .output()
@@ -42,12 +42,32 @@ fn custom_policy_works_alongside_built_in_ones() {
     let message_trace =
         dir.run_example("trace office.toml --set rules=ring --format letters").expect_success();
     // Each line is the sender, the receiver, the one-character code of the message, and the medium.
-    let forwarding = "server14 server15 ? lan\nserver15 server14 ! lan\nserver14 server15 k lan\n";
+    let forwarding = "server14 server15 R lan\nserver15 server14 O lan\nserver14 server15 k lan\n";
     assert!(message_trace.contains(forwarding), "{message_trace}");
     // The story is the event log in sentences.
     let story =
         dir.run_example("trace office.toml --set rules=ring --format story").expect_success();
-    assert!(story.contains("server14 has a word with server15 about job 2 (?)."), "{story}");
+    assert!(story.contains("server14 sends Request to server15 about job 2 (R)."), "{story}");
+    assert!(story.contains("The AskAgain timer for job 2 fires at server14."), "{story}");
+    let chart = dir.run_example("trace office.toml --set rules=ring --format svg").expect_success();
+    assert!(chart.contains("Request") && chart.contains("AskAgain"), "{chart}");
+}
+
+/// A restarted server is a new process, which knows the values only from its journal.
+#[test]
+fn own_messages_and_timers_survive_live_restarts() {
+    let dir = TestDir::new(&format!("rules = \"ring\"\n{OFFICE}"));
+    let stops = "--stop server14:26 --stop server15:3";
+    let stdout =
+        dir.run_example(&format!("live office.toml {stops} --keep lived")).expect_success();
+    assert!(stdout.contains("All servers matched the simulation"), "{stdout}");
+    let journal = fs::read_to_string(dir.path("lived/servers/server14/journal")).unwrap();
+    let before_last_start = journal.rsplit_once("Restarted").unwrap().0;
+    assert!(
+        before_last_start.contains("Offer") && before_last_start.contains("AskAgain"),
+        "{journal}"
+    );
+    assert!(dir.run_example("replay lived").expect_success().contains("match the simulation"));
 }
 
 #[test]
@@ -133,7 +153,7 @@ fn expired_fax_is_not_redialled() {
     let story = TestDir::new(&expiring)
         .run_example("trace office.toml --set rules=ring --format story")
         .expect_success();
-    let expected = "server14 tells pc52 that job 1 has not been sent: its time is over (m).";
+    let expected = "server14 tells pc52 that job 1 has not been sent: it has expired (m).";
     assert!(story.contains(expected), "{story}");
 }
 
@@ -174,16 +194,16 @@ fn generated_crate_builds_and_passes_after_the_documented_fix() {
     assert_eq!(cargo_run("check --rules my-ring").code, 1);
     let main_path = dir.path("mine/src/main.rs");
     let text = fs::read_to_string(&main_path).unwrap();
-    fs::write(&main_path, apply_documented_fix(&text)).unwrap();
+    fs::write(&main_path, apply_documented_fix(&text, "writing-protocols.md")).unwrap();
     assert_eq!(cargo_run("check --rules my-ring").code, 0);
     assert_eq!(cargo_run("check --rules my-ring --faults 2 --losses 0").code, 0);
     let fuzzed = cargo_run("fuzz office.toml --set rules=my-ring --runs 200");
     assert!(fuzzed.stdout.contains("; 0 failed"), "{fuzzed:?}");
 }
 
-/// Applies the diff in `docs/writing-protocols.md` to the source code `source`.
-fn apply_documented_fix(source: &str) -> String {
-    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/writing-protocols.md");
+/// Applies the diff in the file `guide` in `docs` to the source code `source`.
+pub(super) fn apply_documented_fix(source: &str, guide: &str) -> String {
+    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs").join(guide);
     let docs = fs::read_to_string(docs).unwrap();
     let diff = docs.split("```diff\n").nth(1).unwrap().split("```").next().unwrap();
     // Returns the text before the change for `-`, and the text after it for `+`.
@@ -203,7 +223,10 @@ fn new_crate_is_complete_and_invalid_requests_are_rejected() {
         stdout.contains("cargo run -- compare office.toml --policy mail-order,hardened"),
         "{stdout}"
     );
-    assert_eq!(super::file_names(&dir.path("mine")), ["Cargo.toml", "office.toml", "src"]);
+    assert_eq!(
+        super::file_names(&dir.path("mine")),
+        [".github", ".gitignore", "Cargo.toml", "README.md", "office.toml", "src"]
+    );
     let manifest: toml::Table =
         fs::read_to_string(dir.path("mine/Cargo.toml")).unwrap().parse().unwrap();
     let faxsim_path = manifest["dependencies"]["faxsim"]["path"].as_str().unwrap();

@@ -326,7 +326,7 @@ fn story_shows_time_of_day_and_call_start() {
         fixture_dir("standby").faxsim("trace office.toml --job 97 --format story").expect_success();
     assert_contains_all(
         story.lines().next().unwrap(),
-        &["Mon 09:54:39", "6879.9", "begins to send"],
+        &["Mon 09:54:39", "6879.9", "starts sending"],
     );
 }
 
@@ -340,7 +340,7 @@ fn expected_story_passes_in_both_trace_and_blessed_formats() {
     dir.faxsim("test office.toml --bless").expect_success();
     assert!(!fs::read_to_string(dir.path("office.story")).unwrap().contains("Mon "));
     dir.faxsim("test office.toml").expect_success();
-    fs::write(dir.path("office.story"), printed.replace("primary stops", "spare stops")).unwrap();
+    fs::write(dir.path("office.story"), printed.replace("primary goes", "spare goes")).unwrap();
     assert_eq!(dir.faxsim("test office.toml").code, 1);
 }
 

@@ -112,7 +112,10 @@ fn kept_server_files_can_be_replayed() {
     let stdout = dir.faxsim("replay lived").expect_success();
     assert!(stdout.ends_with("and match the simulation. No invariant is violated.\n"), "{stdout}");
     let story = dir.faxsim("replay lived --format story").expect_success();
-    assert!(story.contains("server14 stops.") && story.contains("server14 runs again."), "{story}");
+    assert!(
+        story.contains("server14 goes down.") && story.contains("server14 is up again."),
+        "{story}"
+    );
     let animation = dir.faxsim("replay lived --format animation").expect_success();
     assert!(animation.starts_with("<svg"), "{animation}");
     let overwrite_error = dir.faxsim("live office.toml --keep lived").expect_error(2);

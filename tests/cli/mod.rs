@@ -28,6 +28,7 @@ mod log_replay;
 mod metrics;
 mod mutants;
 mod new;
+mod nodes;
 mod output_folders;
 mod page_images;
 mod peaks;

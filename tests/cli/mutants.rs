@@ -3,13 +3,13 @@
 
 use super::{OFFICE, TestDir};
 
-/// The start of the expected output; the rest varies, because it includes the elapsed time. `t0` is
-/// a terminal, `s0` is a server, and `die` is a permanent crash.
+/// The start of the expected output; the rest varies, because it includes the elapsed time.
 const COUNTEREXAMPLE: &str = "\
 job 1: 1 page from t0
-  submit job 1 to s0
-  arrive job 1
-  die s0
+      step 1  t0 submits job 1 to s0, a fax for f0 (a).
+      step 2  s0 gives s1 a second copy of job 1 via the LAN (a).
+      step 2  s0 accepts job 1.
+      step 3  s0 fails permanently, and its disk is lost.
 Violated: no fax is lost. Job 1 was accepted, but no server has it (copies lost to faults: 1).
 Shortest counterexample: 3 steps.
 

@@ -192,7 +192,8 @@ fn malformed_log_is_rejected_with_its_location() {
         (
             "rules = \"seed\"",
             "rules = \"sed\"",
-            "1:9: unknown policy `sed`; did you mean `seed`?\n\
+            "1:9: unknown policy `sed`; did you mean `seed`? If your own program implements `sed`, \
+             add --node \"sed=COMMAND\"\n\
              1 | rules = \"sed\"\n  |         ^^^^^\n",
         ),
         (
@@ -226,17 +227,17 @@ fn replay_supports_the_trace_formats() {
     let chart = "              t0      s0      f0
       step 1   |---a-->|       |  job 1  image data
       step 4   |       |===k==>|  job 1  coded data
-      step 5   |       *       |  Page 1 of job 1 is confirmed in the call of s0.
+      step 5   |       *       |  Page 1 of job 1 is confirmed at s0.
       step 6   | x-m---|       |  job 1  result: sent, lost in step 7
-      step 7   |       *       |  The message of s0 to t0 about job 1 is lost (m).
+      step 7   |       *       |  The message from s0 to t0 about job 1 (m) is lost.
 Violated: every job completes. Job 1 has no result at its client.
 ";
     assert_eq!(replay_as("text"), chart);
-    let story = "      step 1  t0 gives s0 job 1, a document for f0 (a).
-      step 4  s0 begins to send f0 job 1 (k).
-      step 5  Page 1 of job 1 is confirmed in the call of s0.
+    let story = "      step 1  t0 submits job 1 to s0, a fax for f0 (a).
+      step 4  s0 starts sending job 1 to f0 (k).
+      step 5  Page 1 of job 1 is confirmed at s0.
       step 6  s0 tells t0 that job 1 has been sent (m).
-      step 7  The message of s0 to t0 about job 1 is lost (m).
+      step 7  The message from s0 to t0 about job 1 (m) is lost.
       step 7  Violated: every job completes. Job 1 has no result at its client.
 ";
     assert_eq!(replay_as("story"), story);

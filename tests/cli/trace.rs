@@ -72,8 +72,8 @@ fn single_job_story_omits_other_jobs() {
     let dir = TestDir::new(OFFICE);
     let story = dir.faxsim("trace office.toml --format story --job 2").expect_success();
     assert!(story.lines().all(|line| line.to_lowercase().contains(" job 2")), "{story}");
-    assert!(story.contains("  Page 1 of job 2 is confirmed in the call of server15.\n"), "{story}");
-    assert!(story.contains("  server15 begins to send fax57 job 2 (k).\n"), "{story}");
+    assert!(story.contains("  Page 1 of job 2 is confirmed at server15.\n"), "{story}");
+    assert!(story.contains("  server15 starts sending job 2 to fax57 (k).\n"), "{story}");
 }
 
 /// A fault is omitted if it ends before the job starts, or starts after the job ends. Job 3 starts
@@ -93,10 +93,9 @@ fn single_job_story_covers_only_the_job_lifetime() {
     for format in formats {
         let text =
             dir.faxsim(&format!("trace office.toml --job 3 --format {format}")).expect_success();
-        // Without its first letter, the sentence matches both "The" and "the".
-        assert_eq!(text.matches("he image processing of server14 fails.").count(), 1, "{text}");
-        assert!(text.contains(" is out of use."), "{text}");
-        assert!(!text.contains("server14 stops."), "{text}");
+        assert_eq!(text.matches("Rendering on server14 fails.").count(), 1, "{text}");
+        assert!(text.contains(" is unavailable."), "{text}");
+        assert!(!text.contains("server14 goes down."), "{text}");
     }
 }
 
@@ -111,7 +110,7 @@ fn ongoing_imaging_slowdown_is_reported() {
         + &fault(200, "repair-after = \"10 s\"");
     let dir = TestDir::new(&format!("{OFFICE}{faults}"));
     let story = dir.faxsim("trace office.toml --job 3 --format story").expect_success();
-    assert!(story.contains("The image processing of server14 goes slow."), "{story}");
+    assert!(story.contains("Rendering on server14 slows down."), "{story}");
     assert!(!story.contains("fails"), "{story}");
     let chrome = dir.faxsim("trace office.toml --format chrome").expect_success();
     // In the Chrome trace format, phase `b` begins a span and `e` ends it.
@@ -143,15 +142,15 @@ fn drain_is_reported_only_while_it_lasts() {
         dir.faxsim(&format!("trace office.toml --job {job} --format story")).expect_success()
     };
     let first = story_of(1);
-    let start_line = "     2.000 s  server14 is to be taken out of use and gets no new jobs.\n";
-    let end_line = "     4.000 s  server14 is no longer to be taken out of use.\n";
+    let start_line = "     2.000 s  server14 starts draining and gets no new jobs.\n";
+    let end_line = "     4.000 s  server14 stops draining and returns to service.\n";
     assert!(first.contains(&format!("{start_line}{end_line}")), "{first}");
-    // Both sentences about the drain end in "out of use". Job 3 starts long after the drain.
-    assert!(!story_of(3).contains("use"), "{}", story_of(3));
+    // Job 3 starts long after the drain.
+    assert!(!story_of(3).contains("drain"), "{}", story_of(3));
     // In this scenario, server 14 has drained, stopped and restarted before job 5 arrives.
     let drained = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/hardened/drain.toml");
     let later = dir.faxsim(&format!("trace {drained} --job 5 --format story")).expect_success();
-    assert!(!later.contains("server14 stops"), "{later}");
+    assert!(!later.contains("server14 goes down") && !later.contains("drain"), "{later}");
 }
 
 #[test]
@@ -160,11 +159,8 @@ fn single_job_story_includes_faults_elsewhere_in_the_network() {
     let dir = TestDir::new(&format!("{OFFICE}{fault}"));
     let story = dir.faxsim("trace office.toml --format story --job 1").expect_success();
     let lines: Vec<_> = story.lines().collect();
-    assert!(lines.contains(&"     5.000 s  The image processing of server15 fails."), "{story}");
-    assert!(
-        lines.contains(&"     6.000 s  The image processing of server15 works again."),
-        "{story}"
-    );
+    assert!(lines.contains(&"     5.000 s  Rendering on server15 fails."), "{story}");
+    assert!(lines.contains(&"     6.000 s  Rendering on server15 works again."), "{story}");
     dir.faxsim("trace office.toml --format story --job 4").expect_error(4);
 }
 
@@ -226,9 +222,9 @@ fn a_trace_without_a_message_is_vacuous() {
     );
     let story = TestDir::new(&dead_modem)
         .faxsim("trace office.toml --format story --job 3 --set in.redials=0");
-    let expected = "     0.000 s  The FAX unit of server14 fails.
-   600.000 s  server14 does not answer the call that brings job 3.
-   600.000 s  Job 3 is refused: no server has taken it.\n";
+    let expected = "     0.000 s  The fax modem of server14 fails.
+   600.000 s  server14 does not answer the call for job 3.
+   600.000 s  Job 3 is rejected: no server has accepted it.\n";
     assert_eq!(story.expect_success(), expected);
     let no_traffic = OFFICE.replace("at = [", "rate = \"0 /d\" # [");
     let stderr = TestDir::new(&no_traffic).faxsim("trace office.toml").expect_error(4);
@@ -333,7 +329,7 @@ fn chart_shows_events_besides_messages() {
     let event_rows: Vec<_> = text.lines().filter(|line| line.contains('*')).collect();
     assert_eq!(event_rows.len(), 2, "{text}");
     assert!(event_rows[0].starts_with("00:00:00.000    |           *             |"), "{text}");
-    assert!(event_rows[1].ends_with("  Line 1 of server16 is out of use."), "{text}");
+    assert!(event_rows[1].ends_with("  Line 1 of server16 is unavailable."), "{text}");
     let letters = dir
         .faxsim(&format!("trace {PATENT_SCENARIOS}embodiment-2.toml --format letters"))
         .expect_success();
@@ -351,14 +347,14 @@ fn chart_shows_job_timers_and_story_does_not() {
     let trace_as = |format: &str| {
         dir.faxsim(&format!("trace office.toml {options} --format {format}")).expect_success()
     };
-    let timer_text = "The timer of server14 for the next dial of job 1 runs out.";
+    let timer_text = "The dial timer for job 1 fires at server14.";
     let chart = trace_as("text");
     let line = chart.lines().find(|line| line.ends_with(timer_text)).expect("a timer");
     // An `o` marks a timer in the text chart.
     assert!(line.contains(" o "), "{chart}");
     let svg = trace_as("svg");
     assert!(svg.contains("class=\"timer\"") && svg.contains(timer_text), "{svg}");
-    assert!(!trace_as("story").contains("The timer of"));
+    assert!(!trace_as("story").contains(" timer "));
 }
 
 /// In a call hold, a server keeps a remote fax machine waiting with the T.30 signal RNR (receive
@@ -371,7 +367,7 @@ fn chart_omits_a_call_hold_that_ends_at_once() {
         dir.faxsim(&format!("trace {folder}server-gone.toml --job 1")).expect_success();
     assert!(!instant_hold.contains("waiting"), "{instant_hold}");
     let long_hold = dir.faxsim(&format!("trace {folder}nobody-has-room.toml")).expect_success();
-    assert!(long_hold.contains("keeps the facsimile of job 2 waiting (RNR)"), "{long_hold}");
+    assert!(long_hold.contains("keeps the caller of job 2 waiting (RNR)"), "{long_hold}");
 }
 
 #[test]
@@ -384,14 +380,13 @@ fn single_job_chart_shows_concurrent_faults_of_its_participants() {
         );
     let dir = TestDir::new(&format!("{OFFICE}{}", faults.concat()));
     let text = dir.faxsim("trace office.toml --job 1").expect_success();
-    for expected in ["The image processing of server14 fails.", "lan1 fails.", "lan1 works again."]
-    {
+    for expected in ["Rendering on server14 fails.", "lan1 fails.", "lan1 works again."] {
         assert!(text.contains(expected), "{expected}: {text}");
     }
     assert!(!text.contains("server15"), "server15 is not involved: {text}");
-    assert!(!text.contains("The FAX unit of server14"), "the job is over: {text}");
+    assert!(!text.contains("The fax modem of server14"), "the job is over: {text}");
     let all_jobs = dir.faxsim("trace office.toml").expect_success();
-    assert!(all_jobs.contains("The FAX unit of server15 fails."), "{all_jobs}");
+    assert!(all_jobs.contains("The fax modem of server15 fails."), "{all_jobs}");
 }
 
 #[test]

@@ -163,10 +163,11 @@ impl Failover {
             let own: Vec<_> = own.map(|(_, run)| run).collect();
             store.run_missing("failures", &own)?;
             return screen::print(&format!(
-                "shard {} of {} is done ({} runs); combine the shards with `faxsim merge {}`\n",
+                "shard {} of {} is done ({} runs); combine the shards with `{} {}`\n",
                 shard.number,
                 shard.count,
                 own.len(),
+                format::command("merge"),
                 format::path_argument(dir.path()),
             ));
         }

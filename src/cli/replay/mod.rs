@@ -16,7 +16,7 @@ use super::trace;
 use super::{help_footer, screen};
 use crate::ids::JobId;
 use crate::report::invariants;
-use crate::scenario::{ActionLog, LogLine, ScenarioError};
+use crate::scenario::{ActionLog, LogLine, Scenario, ScenarioError};
 use crate::trace::replay::recorder::ReplayRecorder;
 use crate::trace::replay::source::{self, RecordedReplay};
 use crate::trace::{TraceSource, chart_image, story};
@@ -123,10 +123,13 @@ impl Replay {
                 return Err(Failure::new(Exit::Usage, message));
             }
             Some(ReplayFormat::Trace(format)) => {
-                let violation_text =
-                    outcome.broken.as_ref().map(|(_, violation)| describe_violation(violation));
-                let recording =
-                    RecordedReplay::new(&scenario, recorder.into_entries(), violation_text);
+                let violation = outcome.broken.as_ref().map(|(_, violation)| violation);
+                let titled = titled_by(violation, &scenario);
+                let recording = RecordedReplay::new(
+                    &titled,
+                    recorder.into_entries(),
+                    violation.map(describe_violation),
+                );
                 self.print_trace(&recording, format)?;
             }
         }
@@ -190,19 +193,45 @@ pub(super) fn chart_and_story(
     name: &str,
     text: &str,
 ) -> Result<(Option<String>, Vec<String>), Failure> {
+    with_recording(name, text, |recording| {
+        let chart = chart_image::draw_svg(&recording, None)?.into_complete_text();
+        Ok((chart, story::lines(&recording, None, None)?))
+    })
+}
+
+/// Replays the log `text`, and returns its story without the closing violation.
+pub(super) fn events(text: &str) -> Result<Vec<String>, Failure> {
+    with_recording("counterexample", text, |recording| {
+        Ok(story::lines(&recording.without_violation(), None, None)?)
+    })
+}
+
+fn with_recording<T>(
+    name: &str,
+    text: &str,
+    present: impl FnOnce(RecordedReplay<'_>) -> Result<T, Failure>,
+) -> Result<T, Failure> {
     let log = ActionLog::parse(name, text)?;
     let (start, lines) = parse_log(&log)?;
     let title = name.strip_suffix(".log").unwrap_or(name);
     let scenario = source::naming_scenario(title, &start.setting);
     let mut recorder = ReplayRecorder::new(&scenario);
     let outcome = replay(&start, &lines, None, &mut recorder);
-    let violation_text =
-        outcome.broken.as_ref().map(|(_, violation)| describe_violation(violation));
-    let recording = RecordedReplay::new(&scenario, recorder.into_entries(), violation_text);
-    Ok((
-        chart_image::draw_svg(&recording, None)?.into_complete_text(),
-        story::lines(&recording, None, None)?,
+    let violation = outcome.broken.as_ref().map(|(_, violation)| violation);
+    let titled = titled_by(violation, &scenario);
+    present(RecordedReplay::new(
+        &titled,
+        recorder.into_entries(),
+        violation.map(describe_violation),
     ))
+}
+
+/// Returns `scenario` with the violated invariant, if any, as its title. The name of a log would be
+/// a second name for that invariant.
+fn titled_by(violation: Option<&Violation>, scenario: &Scenario) -> Scenario {
+    let title =
+        violation.map_or_else(|| scenario.title.clone(), |it| invariants::chart_title(it.law));
+    Scenario { title, ..scenario.clone() }
 }
 
 /// Parses a log into its initial state and its actions.

@@ -61,6 +61,7 @@ pub(super) fn replay(
     }
     let loaded = network.apply_plan(&plan)?;
     let checked_run = trial::run_scenario(&loaded);
+    let loaded = super::titled_by(checked_run.broken.as_ref(), &loaded);
     match replay.format {
         None => screen::print(&format_summary(&plan, log_action_count, &skipped, &checked_run))?,
         Some(ReplayFormat::Log) => {

@@ -178,7 +178,24 @@ impl<K: Copy> FluidNetwork<K> {
         octets: Octets,
         sink: &mut impl LanEventSink<Key = K>,
     ) {
-        if octets <= MAX_SEGMENT_SIZE || self.lan_rates[from.index()].ideal {
+        if octets <= MAX_SEGMENT_SIZE {
+            self.start_batch(now, token, [from, to], octets, 1, sink);
+        } else {
+            self.start_shared(now, token, [from, to], octets, sink);
+        }
+    }
+
+    /// Like [`Self::start`], but shares the bandwidth however short the message is. This is for
+    /// messages that may be frequent enough to fill a LAN.
+    pub(crate) fn start_shared(
+        &mut self,
+        now: Time,
+        token: u32,
+        [from, to]: [LanId; 2],
+        octets: Octets,
+        sink: &mut impl LanEventSink<Key = K>,
+    ) {
+        if self.lan_rates[from.index()].ideal {
             self.start_batch(now, token, [from, to], octets, 1, sink);
         } else {
             let path = self.paths.index_of(from, to);

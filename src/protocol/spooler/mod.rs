@@ -319,6 +319,11 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
             Input::Elapsed(Timer::Redial(job)) => self.on_redial_timer(job),
             Input::Elapsed(Timer::Expiry(job)) => self.on_expired(job),
             Input::Elapsed(Timer::Retry(job)) => self.on_notification_timeout(job),
+            // The client may have missed the acceptance, and submitted the fax again.
+            Input::Unheard(job) if self.config.tolerates_lost_replies => {
+                self.fax(job)?.destination?;
+                self.out.put(Output::InDoubt(job));
+            }
             Input::StorageFailed => self.for_each_fax(Self::on_document_lost),
             Input::Restarted => {
                 self.spooler.waiting_for_line.clear();
@@ -359,12 +364,18 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// Admits a complete fax that arrived in a message.
     pub(super) fn admit(&mut self, fax: SpooledFax<H>) {
         let SpooledFax { id, destination, requester, options, encoded, .. } = fax;
-        if !self.insert(fax) {
+        // Starting again would make a second call or transfer beside the one in progress.
+        let is_under_way = self.config.tolerates_lost_replies
+            && [FaxPhase::Calling, FaxPhase::Delegated].iter().any(|&it| self.is_in_phase(id, it));
+        if !is_under_way && !self.insert(fax) {
             return;
         }
         // A terminal submits unencoded documents.
         if requester.is_none() && !encoded && self.config.sends_accept {
             self.out.put(Output::Accept(id));
+        }
+        if is_under_way {
+            return;
         }
         if options.expires && self.config.expiry == ExpiryPolicy::ArmOnce {
             self.out.put(Output::Await(Timer::Expiry(id)));

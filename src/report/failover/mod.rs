@@ -231,6 +231,6 @@ pub(super) fn set_options(set: &[String]) -> String {
 
 /// Returns the command that repeats the first run of `failure` in the scenario `file`.
 pub(super) fn replay_command(file: &str, failure: &FailureFinding) -> String {
-    let (program, file) = (format::program_name(), format::path_argument(file));
-    format!("{program} run {file} --seed 1 {}", set_options(&failure.replay))
+    let (command, file) = (format::command("run"), format::path_argument(file));
+    format!("{command} {file} --seed 1 {}", set_options(&failure.replay))
 }

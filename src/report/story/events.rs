@@ -4,16 +4,38 @@
 use super::context::{StoryContext, handover_key};
 use super::{
     BlockedCallOutcome, CallFailure, CancelReason, JobEnd, JobEvent, MessageKind, NetworkComponent,
-    NetworkEvent, Reachability, Sentence, StoryMessage,
+    NetworkEvent, Reachability, Sentence, StoryLine, StoryMessage,
 };
-use crate::ids::ServerId;
-use crate::protocol::{CallEnd, HandoverSide, Medium, Message, Node, Part, Parts, Request, Timer};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::{CallEnd, HandoverSide, Medium, Message, Node, Part, Parts, Request};
 use crate::record::events::{Departure, Outcome, Settlement, TraceEvent};
 use crate::scenario::{self, Scenario};
 use crate::units::Time;
 
-/// Returns the sentence for `event`, or `None` if the story omits it.
-pub(crate) fn sentence_for_event<'s>(
+/// Returns the line for `event`, or `None` if the story omits it.
+pub(crate) fn line_for_event<'s>(
+    context: &StoryContext<'s>,
+    now: Time,
+    event: &TraceEvent,
+) -> Option<StoryLine<'s>> {
+    match *event {
+        TraceEvent::Departure(Departure { message, .. })
+        | TraceEvent::Disturbed { message, .. } => {
+            Some(StoryLine::about_message(sentence_for_event(context, now, event)?, &message))
+        }
+        TraceEvent::Elapsed { server, timer } if timer.is_custom() => {
+            Some(StoryLine::timer(context.scenario.name_of(Node::Server(server)), timer))
+        }
+        _ => sentence_for_event(context, now, event).map(StoryLine::from),
+    }
+}
+
+/// Returns the number of the job that `message` concerns, or 0 for a custom message without one.
+fn job_number(message: &Message) -> Option<u32> {
+    message.job().map(|job| job.0).or(message.is_custom().then_some(0))
+}
+
+fn sentence_for_event<'s>(
     context: &StoryContext<'s>,
     now: Time,
     event: &TraceEvent,
@@ -75,7 +97,7 @@ pub(crate) fn sentence_for_event<'s>(
         }
         TraceEvent::Disturbed { from, to, message, effect } => {
             let (from, to) = (scenario.name_of(from), scenario.name_of(to));
-            (message.job()?, JobEvent::Disturbed(from, to, message.letter(), effect))
+            (JobId(job_number(&message)?), JobEvent::Disturbed(from, to, message.letter(), effect))
         }
         TraceEvent::Confirmed { server: id, job, page } => {
             (job, JobEvent::PageConfirmed(name(id), page))
@@ -118,21 +140,6 @@ pub(crate) fn sentence_for_event<'s>(
         | TraceEvent::Heartbeat { way: Medium::Lan, .. } => return None,
     };
     Some(Sentence::Job(job.0, job_event))
-}
-
-/// Returns the phrase that identifies `timer` in a sentence: "the timer ... for the next dial".
-pub(crate) const fn timer_description(timer: Timer) -> &'static str {
-    match timer {
-        Timer::Answers(_) => "the answers",
-        Timer::LineUse(_) => "the answer about a line",
-        Timer::Redial(_) => "the next dial",
-        Timer::Retry(_) => "the next try",
-        Timer::Expiry(_) => "the end",
-        Timer::Lease { .. } => "the lease",
-        Timer::Heartbeat => "the next heartbeat",
-        Timer::State => "its state",
-        Timer::Silence(_) => "a sign of life",
-    }
 }
 
 /// Returns the event for a job's final outcome, which it reaches at `now`.
@@ -230,7 +237,7 @@ fn sentence_for_message<'s>(
     let kind = message_kind(context, *from, *to, message)?;
     let message = StoryMessage {
         from: sender,
-        job: message.job()?.0,
+        job: job_number(message)?,
         what: kind,
         letter: message.letter(),
         round: displayed_round(message),

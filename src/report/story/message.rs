@@ -118,7 +118,7 @@ pub enum MessageKind<'a> {
 pub struct StoryMessage<'a> {
     /// The sender's name.
     pub from: &'a str,
-    /// The number of the job that the message concerns.
+    /// The number of the job that the message concerns, or 0 if a custom message concerns none.
     pub job: u32,
     /// The kind of message.
     #[doc(alias = "kind")]
@@ -143,8 +143,9 @@ impl StoryMessage<'_> {
     }
 
     /// Returns the full sentence. `to` is the formatted list of receivers.
-    pub(super) fn sentence(&self, to: &str) -> String {
-        let pstn_note = if self.public_line { " by the public line" } else { "" };
+    /// `label` stands for the value of a custom message.
+    pub(super) fn sentence(&self, to: &str, label: Option<&str>) -> String {
+        let pstn_note = if self.public_line { " via the PSTN" } else { "" };
         let medium_note = match self.what {
             // For these kinds the medium is implied, or the clause already names it.
             MessageKind::HandOver(_)
@@ -155,13 +156,16 @@ impl StoryMessage<'_> {
             _ => pstn_note,
         };
         let round = self.round.map_or_else(String::new, |round| format!(", round {round}"));
-        format!("{} ({}{medium_note}{round}).", self.clause(to), self.letter)
+        format!("{} ({}{medium_note}{round}).", self.clause(to, label), self.letter)
     }
 
     /// Returns the sentence without the letter, medium, round and full stop.
-    pub(super) fn clause(&self, to: &str) -> String {
+    pub(super) fn clause(&self, to: &str, label: Option<&str>) -> String {
+        if let Some(label) = label {
+            return format!("{} sends {label} to {to}{}", self.from, about_job(self.job));
+        }
         let header_note =
-            if self.header_only { ": the header, since the image is there" } else { "" };
+            if self.header_only { ": only the header, as the pages are already there" } else { "" };
         format!("{} {}{header_note}", self.from, self.predicate(to))
     }
 
@@ -170,26 +174,26 @@ impl StoryMessage<'_> {
         let job = self.job;
         match self.what {
             MessageKind::Submission(recipient) => {
-                format!("gives {to} job {job}, a document for {recipient}")
+                format!("submits job {job} to {to}, a fax for {recipient}")
             }
             MessageKind::HandOver(purpose) => {
-                let medium = if self.public_line { "the public line" } else { "the LAN" };
+                let medium = if self.public_line { "the PSTN" } else { "the LAN" };
                 match purpose {
-                    HandoverPurpose::Help => format!("hands job {job} over to {to} by {medium}"),
+                    HandoverPurpose::Help => format!("hands job {job} over to {to} via {medium}"),
                     HandoverPurpose::Mirror => {
-                        format!("gives {to} a second copy of job {job} by {medium}")
+                        format!("gives {to} a second copy of job {job} via {medium}")
                     }
                     HandoverPurpose::Adopt => {
-                        format!("leaves job {job} to {to} for good, by {medium}")
+                        format!("transfers job {job} to {to} permanently, via {medium}")
                     }
                 }
             }
             MessageKind::IntoQueue => format!("passes job {job} on to {to}"),
             MessageKind::FromQueue => format!("gives {to} job {job} to send"),
             MessageKind::Reception(terminal) => {
-                format!("begins to send {to} job {job}, a document for {terminal}")
+                format!("starts sending job {job} to {to}, a fax for {terminal}")
             }
-            MessageKind::Sending => format!("begins to send {to} job {job}"),
+            MessageKind::Sending => format!("starts sending job {job} to {to}"),
             MessageKind::Image(None) => format!("sends {to} the image of job {job}"),
             MessageKind::Image(Some(resolution)) => {
                 format!("sends {to} the image of job {job}, scaled to {resolution}")
@@ -205,11 +209,11 @@ impl StoryMessage<'_> {
                 )
             }
             MessageKind::Leaving => {
-                format!("looks for a server that takes job {job} and asks {to}")
+                format!("looks for a server to take job {job} and asks {to}")
             }
             MessageKind::Refusal => format!("can't help {to} with job {job}"),
             MessageKind::LineWanted => {
-                format!("asks {to} for its line, to hand job {job} over by it")
+                format!("asks {to} for a line, to hand job {job} over in a call")
             }
             MessageKind::LineGranted => format!("lets {to} use its line for job {job}"),
             MessageKind::LineRefused => format!("can't let {to} use its line for job {job}"),
@@ -217,64 +221,73 @@ impl StoryMessage<'_> {
                 format!("confirms to {to} that it has the second copy of job {job} on disk")
             }
             MessageKind::Stored(_) => format!("confirms to {to} that it has job {job} on disk"),
-            MessageKind::HasCome => format!("tells {to} that job {job} has come"),
+            MessageKind::HasCome => format!("notifies {to} that job {job} has been received"),
             MessageKind::Request => format!("asks {to} for the image of job {job}"),
             MessageKind::PassedOn(terminal) => {
-                format!("passes on to {to} that {terminal} asks for the image of job {job}")
+                format!("forwards {terminal}'s request for the image of job {job} to {to}")
             }
             MessageKind::Shown => {
-                format!("tells {to} that the terminal has the image of job {job}")
+                format!("tells {to} that the client has the image of job {job}")
             }
             MessageKind::Report(result) => {
                 format!("tells {to} that {}", describe_call_result(result, job))
             }
-            MessageKind::Acknowledgement => format!("acknowledges what {to} told it of job {job}"),
-            MessageKind::StatusRequest => format!("asks {to} how job {job} stands"),
+            MessageKind::Acknowledgement => format!("acknowledges {to}'s message about job {job}"),
+            MessageKind::StatusRequest => format!("asks {to} for the status of job {job}"),
             MessageKind::Wanted(reason) => reason.predicate(to, job),
             MessageKind::Void(reason) => reason.predicate(to, job),
             MessageKind::Assignment(HandoverPurpose::Help) => {
-                format!("has {to} do the work of job {job}")
+                format!("tells {to} to process job {job}")
             }
             MessageKind::Assignment(HandoverPurpose::Mirror) => {
-                format!("has {to} keep job {job} as a second copy only")
+                format!("tells {to} to keep job {job} as a second copy only")
             }
             MessageKind::Assignment(HandoverPurpose::Adopt) => {
-                format!("leaves job {job} to {to} for good")
+                format!("transfers job {job} to {to} permanently")
             }
             MessageKind::Claim(dead_server) => {
-                format!("asks {to} who works on job {job}, which was {dead_server}'s")
+                format!("asks {to} who is working on job {job}, which was {dead_server}'s")
             }
-            MessageKind::Read => format!("tells {to} that job {job} has been there"),
-            MessageKind::Own => format!("has a word with {to} about job {job}"),
-            MessageKind::Adopted => format!("tells {to} that it has taken job {job} over for good"),
+            MessageKind::Read => {
+                format!("tells {to} that circulated job {job} has been read or sent")
+            }
+            MessageKind::Own => format!("sends {to} a custom message about job {job}"),
+            MessageKind::Adopted => {
+                format!("tells {to} that it has taken job {job} over permanently")
+            }
         }
     }
+}
+
+/// Returns the phrase that names the job of a message, or nothing for job 0.
+pub(super) fn about_job(job: u32) -> String {
+    if job == 0 { String::new() } else { format!(" about job {job}") }
 }
 
 /// Returns the phrase for a server that lacks `part`.
 const fn describe_shortage(part: Part) -> &'static str {
     match part {
-        Part::Storage => "needs room",
+        Part::Storage => "needs disk space",
         Part::Line => "finds no idle line",
-        Part::Unit => "needs a FAX unit",
-        Part::Imaging => "needs image processing",
+        Part::Unit => "needs a fax modem",
+        Part::Imaging => "needs rendering",
     }
 }
 
 /// Returns the phrase for `part` when it is offered to another server.
 pub(super) const fn describe_offered_part(part: Part) -> &'static str {
     match part {
-        Part::Storage => "room",
+        Part::Storage => "disk space",
         Part::Line => "a line",
-        Part::Unit => "its FAX unit",
-        Part::Imaging => "its image processing",
+        Part::Unit => "its fax modem",
+        Part::Imaging => "its rendering",
     }
 }
 
 /// Describes the spare capacity that an offering server reports, if any.
 fn describe_spare_capacity(part: Part, free_space: Octets, lines: u32) -> String {
     match (part, lines) {
-        (Part::Storage, _) => format!("has {} left and ", format::octets(free_space.get() as f64)),
+        (Part::Storage, _) => format!("has {} free and ", format::octets(free_space.get() as f64)),
         (_, 0) => String::new(),
         (_, 1) => "has an idle line and ".to_owned(),
         (_, lines) => format!("has {lines} idle lines and "),
@@ -285,9 +298,9 @@ impl ContinueReason {
     /// Returns the part of the sentence that follows the sender's name.
     fn predicate(self, to: &str, job: u32) -> String {
         match self {
-            Self::Work => format!("tells {to} to go on with job {job}"),
-            Self::Copy => format!("tells {to} that its second copy of job {job} is still wanted"),
-            Self::OnItsWay => format!("tells {to} that it still waits for job {job}"),
+            Self::Work => format!("tells {to} to continue with job {job}"),
+            Self::Copy => format!("tells {to} that its second copy of job {job} is still needed"),
+            Self::OnItsWay => format!("tells {to} that it is still waiting for job {job}"),
         }
     }
 }
@@ -297,17 +310,17 @@ impl CancelReason {
     fn predicate(self, to: &str, job: u32) -> String {
         match self {
             Self::CopyNotNeeded => {
-                format!("tells {to} that its second copy of job {job} is needed no longer")
+                format!("tells {to} that its second copy of job {job} is no longer needed")
             }
             Self::TakenBack => format!("takes job {job} back from {to}"),
             Self::NotNeeded => {
-                format!("tells {to} that it needs nothing of it for job {job} any more")
+                format!("tells {to} that its help with job {job} is no longer needed")
             }
             Self::Refused => format!("refuses to take job {job} from {to}"),
             Self::NotHere => format!("tells {to} that it does not have job {job}"),
             Self::GivenBack => format!("gives job {job} back to {to}"),
             Self::NoCopy => format!("tells {to} that it keeps no second copy of job {job}"),
-            Self::NotAtWork => format!("tells {to} that it does not work on job {job}"),
+            Self::NotAtWork => format!("tells {to} that it is not working on job {job}"),
         }
     }
 }
@@ -316,13 +329,13 @@ impl CancelReason {
 fn describe_call_result(result: CallResult, job: u32) -> String {
     let reason = match result {
         CallResult::Sent => return format!("job {job} has been sent"),
-        CallResult::Unknown => return format!("nobody knows whether job {job} has been sent"),
-        CallResult::Busy => "the facsimile was busy",
-        CallResult::NoAnswer => "nobody answered",
-        CallResult::TimedOut => "its time is over",
-        CallResult::Broken => "the call broke",
-        CallResult::NoLine => "no line was idle, and no more documents may wait",
-        CallResult::StorageFailed => "the storage lost it",
+        CallResult::Unknown => return format!("the outcome of job {job} is unknown"),
+        CallResult::Busy => "the number was busy",
+        CallResult::NoAnswer => "there was no answer",
+        CallResult::TimedOut => "it has expired",
+        CallResult::Broken => "the call dropped",
+        CallResult::NoLine => "no line was idle, and the queue was full",
+        CallResult::StorageFailed => "it was lost in a disk failure",
     };
     format!("job {job} has not been sent: {reason}")
 }
@@ -330,6 +343,7 @@ fn describe_call_result(result: CallResult, job: u32) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::report::story::in_earlier_wording;
 
     /// Returns a message from server14 about job 7. Its letter is arbitrary.
     fn message(kind: MessageKind<'_>) -> StoryMessage<'_> {
@@ -346,8 +360,9 @@ mod tests {
         }
     }
 
+    /// Returns the sentence as stored stories have it. The golden stories show the current wording.
     fn sentence_for(kind: MessageKind<'_>) -> String {
-        message(kind).sentence("server15")
+        in_earlier_wording(&message(kind).sentence("server15", None))
     }
 
     #[test]
@@ -371,23 +386,22 @@ mod tests {
     #[test]
     fn pstn_is_mentioned_at_most_once() {
         let via_pstn =
-            |kind| StoryMessage { public_line: true, ..message(kind) }.sentence("server15");
+            |kind| StoryMessage { public_line: true, ..message(kind) }.sentence("server15", None);
         let sentences = [
             via_pstn(MessageKind::HandOver(HandoverPurpose::Mirror)),
             via_pstn(MessageKind::Sending),
             via_pstn(MessageKind::Report(CallResult::Unknown)),
         ];
         let expected = [
-            "server14 gives server15 a second copy of job 7 by the public line (y).",
-            "server14 begins to send server15 job 7 (y).",
-            "server14 tells server15 that nobody knows whether job 7 has been sent \
-             (y by the public line).",
+            "server14 gives server15 a second copy of job 7 via the PSTN (y).",
+            "server14 starts sending job 7 to server15 (y).",
+            "server14 tells server15 that the outcome of job 7 is unknown (y via the PSTN).",
         ];
         assert_eq!(sentences, expected);
     }
 
     #[test]
-    fn server_messages_have_the_expected_wording() {
+    fn server_messages_match_stored_stories() {
         let sentences = [
             MessageKind::HandOver(HandoverPurpose::Help),
             MessageKind::HandOver(HandoverPurpose::Adopt),

@@ -6,15 +6,21 @@
 //! - `message`: sentences for messages between servers, terminals (client PCs) and facsimiles
 //!   (remote fax machines).
 //! - `news`: sentences for job and network events other than messages.
+//! - `line`: a sentence with the details that its public type cannot hold.
+//! - `earlier_wording`: the sentences of earlier versions, for stored stories.
 
 mod context;
+mod earlier_wording;
 mod events;
+mod line;
 mod message;
 mod news;
 
 use std::fmt;
 
-pub(crate) use events::{sentence_for_event, timer_description};
+pub(crate) use earlier_wording::in_earlier_wording;
+pub(crate) use events::line_for_event;
+pub(crate) use line::StoryLine;
 pub use message::{CancelReason, ContinueReason, HandoverPurpose, MessageKind, Part, StoryMessage};
 pub use news::{
     BlockedCallOutcome, CallFailure, JobEnd, JobEvent, NetworkComponent, NetworkEvent, Reachability,
@@ -38,7 +44,8 @@ const TIMESTAMP_WIDTH: usize = 12;
 pub enum Sentence<'a> {
     /// A message is sent to the named receivers.
     Message(StoryMessage<'a>, Vec<&'a str>),
-    /// An event concerning the job with this number.
+    /// An event concerning the job with this number. The number is 0 for a message or timer that
+    /// concerns no job.
     Job(u32, JobEvent<'a>),
     /// An event concerning the network.
     Network(NetworkEvent<'a>),
@@ -48,20 +55,23 @@ impl<'a> Sentence<'a> {
     /// Returns the number of the job that the sentence concerns, if any.
     pub const fn job(&self) -> Option<u32> {
         match self {
+            Self::Message(StoryMessage { job: 0, .. }, _) | Self::Job(0, _) | Self::Network(_) => {
+                None
+            }
             Self::Message(StoryMessage { job, .. }, _) | Self::Job(job, _) => Some(*job),
-            Self::Network(_) => None,
         }
     }
 
     /// Returns whether the sentence is a routine message about jobs in general: a server's capacity
-    /// for the shared queue, or a terminal's poll for received faxes. Such sentences would clutter
+    /// for the shared queue, a terminal's poll for received faxes, or a custom message without a job. Such sentences would clutter
     /// the story of a single job.
     pub const fn concerns_all_jobs(&self) -> bool {
         matches!(
             self,
             Self::Network(
                 NetworkEvent::CanTake(..) | NetworkEvent::AsksWhat(..) | NetworkEvent::Searches(..)
-            )
+            ) | Self::Message(StoryMessage { job: 0, .. }, _)
+                | Self::Job(0, _)
         )
     }
 
@@ -87,15 +97,12 @@ impl<'a> Sentence<'a> {
 }
 
 impl Sentence<'_> {
-    /// Returns the sentence without the parenthetical note that gives a message's type letter,
-    /// medium and round number. `reason`, if given, is appended to the sentence of a message, and
-    /// ignored otherwise.
-    pub(crate) fn to_plain_text(&self, reason: Option<&str>) -> String {
+    /// Returns the text. `label` stands for the value of a custom message.
+    fn text(&self, label: Option<&str>) -> String {
         match self {
-            Self::Message(message, to) => {
-                format!("{}{}.", message.clause(&join_names(to)), reason.unwrap_or_default())
-            }
-            _ => self.to_string(),
+            Self::Message(message, to) => message.sentence(&join_names(to), label),
+            Self::Job(job, event) => event.sentence(*job, label),
+            Self::Network(event) => event.to_string(),
         }
     }
 
@@ -147,11 +154,7 @@ impl Sentence<'_> {
 
 impl fmt::Display for Sentence<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Message(message, to) => f.write_str(&message.sentence(&join_names(to))),
-            Self::Job(job, event) => f.write_str(&event.sentence(*job)),
-            Self::Network(event) => event.fmt(f),
-        }
+        f.write_str(&self.text(None))
     }
 }
 
@@ -160,11 +163,11 @@ impl fmt::Display for Sentence<'_> {
 pub(crate) fn line_with_clock(
     start: Option<Span>,
     at: Timestamp,
-    sentence: &Sentence<'_>,
+    sentence: &StoryLine<'_>,
 ) -> String {
     /// Width of a weekday and time of day, plus a space.
     const CLOCK_WIDTH: usize = 13;
-    let line = line(at, sentence);
+    let line = with_timestamp(at, sentence);
     match (start, at) {
         (Some(start), Timestamp::Instant(now)) => {
             let seconds = now.since(Time::ZERO).as_secs_f64();
@@ -176,6 +179,10 @@ pub(crate) fn line_with_clock(
 
 /// Formats one line of the story: the timestamp and the sentence.
 pub fn line(at: Timestamp, sentence: &Sentence<'_>) -> String {
+    with_timestamp(at, sentence)
+}
+
+fn with_timestamp(at: Timestamp, sentence: &dyn fmt::Display) -> String {
     let at = match at {
         Timestamp::Instant(at) => {
             let millis = at.as_nanos() / 1_000_000;
@@ -255,7 +262,7 @@ mod tests {
             !first_request.try_merge(&second_request, false)
                 && first_request.try_merge(&second_request, true)
         );
-        let expected = "server14 needs image processing for job 7 and asks server15, server16 and \
+        let expected = "server14 needs rendering for job 7 and asks server15, server16 and \
                      server58 (n, round 3).";
         assert_eq!(merged.to_string(), expected);
     }

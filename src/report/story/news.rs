@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use super::message::{Part, describe_offered_part};
+use super::message::{Part, about_job, describe_offered_part};
 use crate::record::events::MessageFault;
 use crate::report::format;
 
@@ -53,9 +53,9 @@ pub enum BlockedCallOutcome {
 impl fmt::Display for MessageFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Lost => "gets lost on its way",
-            Self::Doubled => "comes, and comes once more later",
-            Self::Late => "is late on its way",
+            Self::Lost => "is lost",
+            Self::Doubled => "is duplicated",
+            Self::Late => "is delayed",
         })
     }
 }
@@ -66,8 +66,9 @@ fn describe_time_breakdown(job: u32, times: &[(&str, f64)], reason: Option<&str>
     let format_cause =
         |&(cause, seconds): &(_, f64)| format!("{cause} ({})", format::span(seconds));
     let times: Vec<_> = times.iter().take(MAX_CAUSES).map(format_cause).collect();
-    let reason = reason.map_or_else(String::new, |reason| format!(" It did not arrive: {reason}."));
-    format!("The time of job {job} went to {}.{reason}", times.join(", "))
+    let reason =
+        reason.map_or_else(String::new, |reason| format!(" It was not delivered: {reason}."));
+    format!("Time spent by job {job}, by cause: {}.{reason}", times.join(", "))
 }
 
 /// Maximum number of causes to name in a job's time breakdown.
@@ -138,23 +139,24 @@ pub enum JobEvent<'a> {
 }
 
 impl JobEvent<'_> {
-    /// Returns the full sentence for the job with number `job`.
-    pub(super) fn sentence(&self, job: u32) -> String {
+    /// Returns the full sentence for the job with number `job`. `label` stands for the value of a
+    /// custom message.
+    pub(super) fn sentence(&self, job: u32, label: Option<&str>) -> String {
         match self {
             Self::NotAnswered(server) => {
-                format!("{server} does not answer the call that brings job {job}.")
+                format!("{server} does not answer the call for job {job}.")
             }
             Self::TurnedAway(server, trunk, is_down, outcome) => {
                 let reason = if *is_down { "is out of service" } else { "has no idle channel" };
                 match outcome {
                     BlockedCallOutcome::HearsBusy => {
                         format!(
-                            "The trunk {trunk} {reason}: the facsimile of job {job} hears busy."
+                            "The trunk {trunk} {reason}: the caller of job {job} gets a busy signal."
                         )
                     }
                     BlockedCallOutcome::Rejected => {
                         format!(
-                            "The trunk {trunk} {reason}: the call of {server} for job {job} is rejected."
+                            "The trunk {trunk} {reason}: the call for job {job} at {server} is rejected."
                         )
                     }
                     BlockedCallOutcome::Waits => {
@@ -163,70 +165,73 @@ impl JobEvent<'_> {
                 }
             }
             Self::Accepted(server) => format!("{server} accepts job {job}."),
-            Self::Unhelped(server) => format!("Nobody can help {server} with job {job} now."),
+            Self::Unhelped(server) => format!("No peer can help {server} with job {job} now."),
             Self::SetAside(server, parts, requester) => {
                 let parts: Vec<_> = parts.iter().map(|&part| describe_offered_part(part)).collect();
                 format!(
-                    "{server} sets {} aside for job {job} of {requester}.",
+                    "{server} reserves {} for {requester}'s job {job}.",
                     super::join_names(&parts)
                 )
             }
             Self::FreeAgain(server, requester) => {
                 format!(
-                    "What {server} set aside for job {job} of {requester} and did not use is free again."
+                    "The unused reservation at {server} for {requester}'s job {job} is released."
                 )
             }
             Self::TransferBroken(from, to) => {
-                format!("The transfer of job {job} from {from} to {to} breaks off.")
+                format!("The transfer of job {job} from {from} to {to} is interrupted.")
             }
             Self::Disturbed(from, to, letter, fault) => {
-                format!("What {from} tells {to} of job {job} ({letter}) {fault}.")
+                describe_message_fault([from, to], job, (*letter, label), *fault)
             }
-            Self::Moved(from, to) => format!("Job {job} moves from {from} to {to} at once."),
+            Self::Moved(from, to) => format!("Job {job} moves from {from} to {to} instantly."),
             Self::PageConfirmed(server, page) => {
-                format!("Page {page} of job {job} is confirmed in the call of {server}.")
+                format!("Page {page} of job {job} is confirmed at {server}.")
             }
             Self::Held(server, signals_rnr) => {
                 let rnr_note = if *signals_rnr { " (RNR)" } else { "" };
-                format!("{server} keeps the facsimile of job {job} waiting{rnr_note}.")
+                format!("{server} keeps the caller of job {job} waiting{rnr_note}.")
             }
             Self::HeldNoMore(server) => {
-                format!("{server} keeps the facsimile of job {job} waiting no longer.")
+                format!("{server} stops keeping the caller of job {job} waiting.")
             }
             Self::CallFailed(server, failure) => describe_call_failure(server, job, *failure),
             Self::InDoubt(server) => {
-                format!("{server} can't tell whether the facsimile has job {job}.")
+                format!("{server} can't tell whether job {job} was delivered.")
             }
             Self::Expired(server) => {
-                format!("{server} deletes job {job}: its time is over.")
+                format!("{server} deletes job {job}: it has expired.")
             }
-            Self::TakenOver(server) => format!("{server} takes job {job} over for good."),
+            Self::TakenOver(server) => format!("{server} takes job {job} over permanently."),
             Self::MessageLost(from, to, letter) => {
-                format!("The message of {from} to {to} about job {job} is lost ({letter}).")
+                describe_message_fault([from, to], job, (*letter, label), MessageFault::Lost)
             }
             Self::MessageTwice(from, to, letter) => {
-                format!("The message of {from} to {to} about job {job} comes twice ({letter}).")
+                describe_message_fault([from, to], job, (*letter, label), MessageFault::Doubled)
             }
             Self::TakenUnheard(from, to) => {
-                format!("{from} does not hear that {to} has taken what it told of job {job}.")
+                format!("{from} misses {to}'s acknowledgement for job {job}.")
             }
             Self::GivenUpCalling => {
-                format!("The facsimile does not call with job {job} any more.")
+                format!("The caller of job {job} stops redialling.")
+            }
+            Self::TimerOver(server, timer) if job == 0 => {
+                NetworkEvent::TimerOver(server, timer).to_string()
             }
             Self::TimerOver(server, timer) => {
-                format!("The timer of {server} for {timer} of job {job} runs out.")
+                format!("The {timer} timer for job {job} fires at {server}.")
             }
-            Self::Doubled => format!("Job {job} is delivered or reported once more."),
+            Self::Doubled => format!("Job {job} is delivered again, as a duplicate."),
             Self::Reckoned(times, reason) => describe_time_breakdown(job, times, *reason),
             Self::Settled(outcome, elapsed) => {
                 let elapsed = format::span(*elapsed);
                 match outcome {
                     JobEnd::Delivered => {
-                        format!("Job {job} is delivered, {elapsed} after it came.")
+                        format!("Job {job} is delivered after {elapsed}.")
                     }
-                    JobEnd::Refused => format!("Job {job} is refused: no server has taken it."),
-                    JobEnd::Abandoned => format!("Job {job} is given up, {elapsed} after it came."),
-                    JobEnd::Lost => format!("Job {job} is lost: it exists nowhere any more."),
+                    JobEnd::Refused => format!("Job {job} is rejected: no server has accepted it."),
+                    JobEnd::Abandoned => format!("Job {job} fails after {elapsed}."),
+                    JobEnd::Lost => format!("Job {job} is lost: no copy of it remains."),
                     JobEnd::InFlight => format!("Job {job} is still in flight when the run ends."),
                 }
             }
@@ -234,15 +239,25 @@ impl JobEvent<'_> {
     }
 }
 
+fn describe_message_fault(
+    [from, to]: [&str; 2],
+    job: u32,
+    (letter, label): (char, Option<&str>),
+    fault: MessageFault,
+) -> String {
+    let label = label.map_or_else(String::new, |label| format!(" {label}"));
+    format!("The message{label} from {from} to {to}{} ({letter}) {fault}.", about_job(job))
+}
+
 fn describe_call_failure(server: &str, job: u32, failure: CallFailure) -> String {
     match failure {
-        CallFailure::Busy => format!("{server} finds the facsimile of job {job} busy."),
+        CallFailure::Busy => format!("{server} gets a busy signal for job {job}."),
         CallFailure::NoAnswer => {
-            format!("Nobody answers the call of {server} for job {job}.")
+            format!("The call for job {job} at {server} is not answered.")
         }
-        CallFailure::Broken => format!("The call of {server} for job {job} breaks off."),
+        CallFailure::Broken => format!("The call for job {job} at {server} drops."),
         CallFailure::UnitFailed => {
-            format!("The call of {server} for job {job} breaks off: its FAX unit has failed.")
+            format!("The call for job {job} at {server} drops: its fax modem has failed.")
         }
         CallFailure::NotDialled => format!("{server} can't dial for job {job} now."),
     }
@@ -281,9 +296,9 @@ impl fmt::Display for NetworkComponent<'_> {
             Self::Line(server, line) | Self::Hook(server, line) => {
                 write!(f, "Line {line} of {server}")
             }
-            Self::Unit(server) => write!(f, "The FAX unit of {server}"),
-            Self::Storage(server) => write!(f, "The storage of {server}"),
-            Self::Imaging(server) => write!(f, "The image processing of {server}"),
+            Self::Unit(server) => write!(f, "The fax modem of {server}"),
+            Self::Storage(server) => write!(f, "The disk of {server}"),
+            Self::Imaging(server) => write!(f, "Rendering on {server}"),
         }
     }
 }
@@ -391,12 +406,12 @@ impl fmt::Display for NetworkEvent<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Fails(component) => match component {
-                NetworkComponent::Server(_) => write!(f, "{component} stops."),
+                NetworkComponent::Server(_) => write!(f, "{component} goes down."),
                 NetworkComponent::Line(server, 0) => write!(f, "{server} pauses."),
-                NetworkComponent::Line(..) => write!(f, "{component} is out of use."),
+                NetworkComponent::Line(..) => write!(f, "{component} is unavailable."),
                 NetworkComponent::Hook(..) => write!(f, "{component} stays busy after its call."),
                 NetworkComponent::Storage(_) => {
-                    write!(f, "{component} fails and loses everything.")
+                    write!(f, "{component} fails, and its contents are lost.")
                 }
                 NetworkComponent::Trunk(_) => write!(f, "{component} is out of service."),
                 NetworkComponent::Facsimile(_) => write!(f, "{component} is switched off."),
@@ -404,61 +419,68 @@ impl fmt::Display for NetworkEvent<'_> {
             },
             Self::Works(component) => match component {
                 NetworkComponent::Facsimile(_) => write!(f, "{component} is switched on."),
-                NetworkComponent::Server(_) => write!(f, "{component} runs again."),
+                NetworkComponent::Server(_) => write!(f, "{component} is up again."),
                 NetworkComponent::Line(server, 0) => {
                     write!(f, "{server} continues after its pause.")
                 }
                 NetworkComponent::Line(..) => write!(f, "{component} can be used again."),
-                NetworkComponent::Hook(..) => write!(f, "{component} is idle at last."),
+                NetworkComponent::Hook(..) => write!(f, "{component} is idle again."),
                 _ => write!(f, "{component} works again."),
             },
-            Self::GoesSlow(server) => write!(f, "{} goes slow.", NetworkComponent::Imaging(server)),
+            Self::GoesSlow(server) => {
+                write!(f, "{} slows down.", NetworkComponent::Imaging(server))
+            }
             Self::SlowNoMore(server) => {
-                write!(f, "{} has its own pace again.", NetworkComponent::Imaging(server))
+                write!(f, "{} is back to normal speed.", NetworkComponent::Imaging(server))
             }
             Self::DrainBegins(server) => {
-                write!(f, "{server} is to be taken out of use and gets no new jobs.")
+                write!(f, "{server} starts draining and gets no new jobs.")
             }
-            Self::Drained(server) => write!(f, "{server} has nothing left to do."),
-            Self::Calls(server, peer) => write!(
-                f,
-                "{server} calls {peer}, of which it hears nothing by the LAN (t by the public line)."
-            ),
+            Self::Drained(server) => write!(f, "{server} has finished draining."),
+            Self::Calls(server, peer) => {
+                write!(f, "{server} calls {peer}, which is silent on the LAN (t via the PSTN).")
+            }
             Self::CanTake(server, queue, documents) => match documents {
-                0 => write!(f, "{server} can take no document from {queue} now (l)."),
-                1 => write!(f, "{server} can take a document from {queue} (l)."),
-                _ => write!(f, "{server} can take {documents} documents from {queue} (l)."),
+                0 => write!(f, "{server} can take no fax from {queue} now (l)."),
+                1 => write!(f, "{server} can take a fax from {queue} (l)."),
+                _ => write!(f, "{server} can take {documents} faxes from {queue} (l)."),
             },
             Self::AsksWhat(queue, server) => {
-                write!(f, "{queue} asks {server} how many documents it can take (o).")
+                write!(f, "{queue} asks {server} how many faxes it can take (o).")
             }
             Self::Searches(from, to, terminal) => {
                 let recipient = if from == terminal { "it" } else { terminal };
-                write!(f, "{from} asks {to} what has come for {recipient} (S).")
+                write!(f, "{from} asks {to} which faxes have been received for {recipient} (S).")
             }
             Self::Reach(server, peer, reachability) => match reachability {
-                Reachability::Lan => write!(f, "{server} reaches {peer} by the LAN again."),
+                Reachability::Lan => write!(f, "{server} reaches {peer} via the LAN again."),
                 Reachability::PublicLine => {
-                    write!(f, "{server} reaches {peer} by the public line only.")
+                    write!(f, "{server} reaches {peer} via the PSTN only.")
                 }
-                Reachability::Dead => write!(f, "{server} takes {peer} for dead."),
+                Reachability::Dead => write!(f, "{server} declares {peer} dead."),
             },
             Self::StopsForGood(server) => {
-                write!(f, "{server} stops for good, and what it has stored is gone.")
+                write!(f, "{server} fails permanently, and its disk is lost.")
             }
             Self::Congestion(server, true) => write!(f, "{server} finds its LAN congested."),
             Self::Congestion(server, false) => {
-                write!(f, "{server} finds its LAN congested no longer.")
+                write!(f, "{server} finds its LAN no longer congested.")
             }
-            Self::DrainEnds(server) => write!(f, "{server} is no longer to be taken out of use."),
-            Self::MessageLost(from, to, letter) => {
-                write!(f, "A message of {from} to {to} is lost ({letter}).")
-            }
-            Self::MessageTwice(from, to, letter) => {
-                write!(f, "A message of {from} to {to} comes twice ({letter}).")
-            }
+            Self::DrainEnds(server) => write!(f, "{server} stops draining and returns to service."),
+            Self::MessageLost(from, to, letter) => f.write_str(&describe_message_fault(
+                [from, to],
+                0,
+                (*letter, None),
+                MessageFault::Lost,
+            )),
+            Self::MessageTwice(from, to, letter) => f.write_str(&describe_message_fault(
+                [from, to],
+                0,
+                (*letter, None),
+                MessageFault::Doubled,
+            )),
             Self::TimerOver(server, timer) => {
-                write!(f, "The timer of {server} for {timer} runs out.")
+                write!(f, "The {timer} timer fires at {server}.")
             }
             Self::Silence(server, peer) => {
                 write!(f, "{server} has heard nothing from {peer} for too long.")

@@ -499,6 +499,13 @@ impl JobTable {
         self.references.acquire(self.slot(id).expect("a referenced job is alive"))
     }
 
+    /// Returns the job that `message` keeps alive while it travels. A custom message may name a job
+    /// that has already been removed.
+    #[inline]
+    pub(crate) fn job_of(&self, message: &Message) -> Option<JobId> {
+        message.job().filter(|&job| !message.is_custom() || self.is_alive(job))
+    }
+
     /// Returns whether any job may have lost its last reference.
     pub(crate) fn has_unreferenced(&self) -> bool {
         self.references.has_unreferenced()

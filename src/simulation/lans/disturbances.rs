@@ -72,7 +72,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     fn schedule_delayed_message(&mut self, delayed: DelayedMessage, delay: Span) {
-        let job_ref = delayed.message.job().map(|job_ref| self.faxes.reference(job_ref));
+        let job_ref = self.faxes.job_of(&delayed.message).map(|job| self.faxes.reference(job));
         let key = self.lans.delayed_messages.insert((delayed, job_ref)) as u32;
         self.queue.push(self.now + delay, SimEvent::DelayedMessage { message: key });
     }

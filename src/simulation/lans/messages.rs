@@ -46,7 +46,7 @@ impl<O: Observer> Simulation<'_, O> {
         payload: Payload,
         header_only: bool,
     ) {
-        let job_ref = payload.as_message().job().map(|job_ref| self.faxes.reference(job_ref));
+        let job_ref = self.faxes.job_of(payload.as_message()).map(|job| self.faxes.reference(job));
         let token = self.lans.sessions.add(from, to, octets, (payload, job_ref), header_only);
         self.admit_or_queue(token);
     }
@@ -248,6 +248,7 @@ impl<O: Observer> Simulation<'_, O> {
     fn transmit(&mut self, token: u32) {
         let &Transfer { from, to, octets, ref payload, header_only, .. } =
             self.lans.sessions.get(token);
+        let is_custom = payload.as_message().is_custom();
         if !matches!(payload, Payload::Pages { first: false, .. }) {
             self.record_departure(Departure {
                 from,
@@ -259,7 +260,11 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let (from_lan, to_lan) = (self.lan_of(from), self.lan_of(to));
         self.with_lan_model(|lans, now, sink| {
-            lans.start(now, token, from_lan, to_lan, octets, sink);
+            if is_custom {
+                lans.start_shared(now, token, [from_lan, to_lan], octets, sink);
+            } else {
+                lans.start(now, token, from_lan, to_lan, octets, sink);
+            }
         });
     }
 

@@ -336,6 +336,10 @@ impl Sessions {
         }
     }
 
+    pub(crate) fn transfer_count(&self) -> usize {
+        self.transfers.len()
+    }
+
     /// Returns whether an identical message is queued or in transit from `from` to `to`.
     pub(crate) fn contains_message(&self, from: Node, to: Node, message: Message) -> bool {
         let session_id = self.session_for(from, to, &message);

@@ -3,13 +3,14 @@
 
 use crate::engine::Digest;
 use crate::ids::{JobId, LanId, ServerId};
-use crate::protocol::{CallResult, Message, Node, NodeView, Timer};
+use crate::protocol::{CallResult, Message, Node, NodeState, NodeView, Timer};
 use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs;
 use crate::simulation::faxes::jobs::{Circulation, Outcome, SubmissionState};
 use crate::simulation::observer::Observer;
 use crate::simulation::servers::site::Site;
 use crate::simulation::telephony::calls::CallKind;
+use crate::systems::DynNode;
 use crate::units::{Octets, Time};
 
 /// The true state of a job, independent of what the servers believe.
@@ -145,6 +146,15 @@ impl<O: Observer> Simulation<'_, O> {
                 stored: site.station.storage.used(),
                 sets_aside: !site.station.volatile.promises.is_empty(),
             }
+        })
+    }
+
+    /// Returns the protocol's nodes in order. A central dispatcher is a single node that never fails.
+    pub(crate) fn node_states(&self) -> impl Iterator<Item = NodeState<'_, DynNode>> {
+        let has_dispatcher = self.assumptions.one_dispatcher;
+        let count = if has_dispatcher { 1 } else { self.sites.len() };
+        (0..count).map(ServerId::from).map(move |id| {
+            NodeState::new(id, self.node(id), has_dispatcher || self.sites[id.index()].is_up())
         })
     }
 

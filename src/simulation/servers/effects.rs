@@ -5,6 +5,7 @@ use crate::ids::{self, JobId, ServerId};
 use crate::protocol::{Input, Medium, Message, Node, Output, Part, Request};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::SubmissionState;
+use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::Payload;
 use crate::simulation::observer::{Observer, TraceEvent};
 use crate::simulation::{FollowUp, SimEvent, Simulation, Site};
@@ -126,6 +127,12 @@ impl<O: Observer> Simulation<'_, O> {
             Output::Expired(job) => self.on_server_expiry(server, job),
             // The node is forwarding the job to a peer without asking for help first.
             Output::Gives { job, trouble: shortage } => {
+                // To a node that has only tried to dial, a failed modem looks like a lack of lines.
+                let can_call = self.sites[server.index()].can_call();
+                let shortage = match shortage {
+                    Some(Part::Line) if !can_call => Some(Part::Unit),
+                    other => other,
+                };
                 self.faxes.get_mut(job).help_request = Some((self.now, shortage));
             }
             Output::Unhelped(job) => {
@@ -245,17 +252,26 @@ impl<O: Observer> Simulation<'_, O> {
             (Medium::Pstn, Node::Server(to)) => self.start_control_call(from, to, message),
             _ => false,
         };
+        let (from, payload) = (Node::Server(from), Payload::Control(message));
+        if was_sent_by_call {
+            return;
+        }
+        if message.is_custom() {
+            // Two equal custom messages need not be a retry, so both are sent.
+            self.check_room_for_message();
+            return self.send_over_lan(
+                from,
+                to,
+                CONTROL_MESSAGE_SIZE + message.custom_size(),
+                payload,
+            );
+        }
         // With session feedback (the protocol is told how transfers end), drop a retry if the same
         // message is still waiting in the session.
-        let is_duplicate = self.reports_how_transfers_end()
-            && self.lans.sessions().contains_message(Node::Server(from), to, message);
-        if !was_sent_by_call && !is_duplicate {
-            self.send_over_lan(
-                Node::Server(from),
-                to,
-                crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE,
-                Payload::Control(message),
-            );
+        if !(self.reports_how_transfers_end()
+            && self.lans.sessions().contains_message(from, to, message))
+        {
+            self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, payload);
         }
     }
 

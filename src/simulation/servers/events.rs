@@ -19,8 +19,11 @@ use crate::simulation::observer::Observer;
 use crate::simulation::telephony::Telephony;
 use crate::simulation::telephony::channel_waits::{DialPreparations, TurnaroundAdmission};
 use crate::simulation::telephony::schedules::next_window_opening;
-use crate::station::{DiagnosisRequest, DocumentInfo, Environment, Event, StationEffect};
-use crate::systems::DynNode;
+use crate::station::{
+    DiagnosisRequest, DocumentInfo, Environment, Event, JobAddresses, StationEffect,
+    find_wrong_address,
+};
+use crate::systems::{DynNode, Rules};
 use crate::units::{Octets, Span, Time};
 
 /// Output buffers and random streams for stepping the stations.
@@ -30,6 +33,8 @@ pub(crate) struct StepState {
     choice_streams: Vec<RandomStream>,
     /// The random choices of the last step, or `None` if the observer does not follow steps.
     recorded_choices: Option<Vec<u32>>,
+    /// Whether the protocol is a custom one, whose outputs may have wrong addresses.
+    checks_addresses: bool,
     /// The actions being executed. Like `effects`, they form a stack.
     actions: Vec<DispatcherAction>,
     /// The effects being applied. They form a stack, because applying one effect can trigger a
@@ -42,7 +47,12 @@ pub(crate) struct StepState {
 }
 
 impl StepState {
-    pub(crate) fn new(scenario: &Scenario, streams: &RandomStreams, record_choices: bool) -> Self {
+    pub(crate) fn new(
+        scenario: &Scenario,
+        rules: &Rules,
+        streams: &RandomStreams,
+        record_choices: bool,
+    ) -> Self {
         let choice_stream = |name: &str| streams.stream(&format!("choices {name}"));
         let choice_streams =
             scenario.sites().iter().map(|spec| choice_stream(&spec.name)).collect();
@@ -50,6 +60,7 @@ impl StepState {
         Self {
             choice_streams,
             recorded_choices: record_choices.then(Vec::new),
+            checks_addresses: matches!(rules, Rules::Registered(_)),
             actions,
             effects,
             dispatcher_host: ServerId(0),
@@ -179,6 +190,9 @@ impl<O: Observer> Simulation<'_, O> {
         let first_action = self.step_state.actions.len();
         let mut outbox = StepOutbox { server, step_state: &mut self.step_state };
         self.sites[server.index()].station.node_mut().step_for(server, *input, &mut outbox);
+        if self.step_state.checks_addresses {
+            self.check_addresses(first_action);
+        }
         if self.step_state.recorded_choices.is_some() || self.faults.has_crash_points() {
             self.execute_watched_step(server, input, first_action);
         } else {
@@ -210,6 +224,29 @@ impl<O: Observer> Simulation<'_, O> {
         // node is withholding the confirmation.
         if let Some(job) = diagnosed_job {
             self.report_if_page_held(server, job);
+        }
+    }
+
+    /// Panics if one of the actions from index `first` upwards has a wrong address.
+    #[inline(never)]
+    fn check_addresses(&self, first: usize) {
+        let addresses_of = |id: JobId| {
+            if self.faxes.is_alive(id) {
+                let job = self.faxes.get(id);
+                let is_outgoing = job.direction == Direction::Outgoing;
+                JobAddresses::Known(job.terminal, is_outgoing.then_some(job.facsimile))
+            } else if (JobId(1)..=self.faxes.newest_id()).contains(&id) {
+                JobAddresses::Forgotten
+            } else {
+                JobAddresses::NeverExisted
+            }
+        };
+        for action in &self.step_state.actions[first..] {
+            if let DispatcherAction::At(_, output) = action
+                && let Some(fault) = find_wrong_address(output, self.sites.len(), addresses_of)
+            {
+                panic!("{fault}");
+            }
         }
     }
 
@@ -271,8 +308,8 @@ impl<O: Observer> Simulation<'_, O> {
     #[inline(always)]
     fn route_output(&mut self, server: ServerId, output: &Output) {
         // After a restart, a server may refer to a job that has long since been removed from
-        // memory. Ignore such an output.
-        if output.job().is_some_and(|job| !self.faxes.is_alive(job)) {
+        // memory. Ignore such an output, unless the job is only the label of a custom value.
+        if output.job().is_some_and(|job| !self.faxes.is_alive(job)) && !output.is_custom() {
             return;
         }
         match *output {
@@ -378,6 +415,11 @@ impl Environment for SimEnvironment<'_> {
 
     fn server(&self) -> ServerId {
         self.server
+    }
+
+    #[inline]
+    fn has_job(&self, job: JobId) -> bool {
+        self.faxes.is_alive(job)
     }
 
     #[inline]

@@ -45,6 +45,7 @@ impl<O: Observer> Simulation<'_, O> {
             Timer::Silence(peer) if self.is_covered_by_group_timeout(server, peer, at) => {
                 return self.execute_output(server, Output::Disarm(timer));
             }
+            Timer::Lease { .. } if timer.is_custom() => {}
             // Both timers depend on the peer's heartbeats. A lease is the time limit on resources
             // reserved for the peer, and its heartbeats say when it no longer needs them.
             Timer::Silence(peer) | Timer::Lease { asker: peer, .. } => {
@@ -88,8 +89,13 @@ impl<O: Observer> Simulation<'_, O> {
         if let Timer::Silence(peer) = timer {
             self.record_failure_detection(server, peer);
         }
-        if let Some(job) = timer.job() {
-            self.emit_for_job(job, TraceEvent::Elapsed { server, timer });
+        let event = TraceEvent::Elapsed { server, timer };
+        match timer.job() {
+            Some(job) if !timer.is_custom() || self.faxes.is_alive(job) => {
+                self.emit_for_job(job, event);
+            }
+            _ if timer.is_custom() => self.observer.see(self.now, &event),
+            _ => {}
         }
         if let Timer::Redial(job) = timer {
             self.on_retry_due(server, job);

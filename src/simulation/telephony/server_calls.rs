@@ -56,7 +56,8 @@ impl<O: Observer> Simulation<'_, O> {
     ) -> bool {
         let Some((near, far)) = self.seize_lines_at_both_ends(from, to, None) else { return false };
         let capabilities = self.capabilities_between(from, to);
-        self.start_call(CallKind::Control(message), message.job(), capabilities, near, far);
+        let job = self.faxes.job_of(&message);
+        self.start_call(CallKind::Control(message), job, capabilities, near, far);
         self.record_message_sent(Node::Server(from), Node::Server(to), Medium::Pstn, message);
         true
     }

@@ -4,6 +4,7 @@
 mod batches;
 mod clients;
 mod custom_protocols;
+mod custom_values;
 mod destination_queues;
 mod disturbances;
 mod handovers;

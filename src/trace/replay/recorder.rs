@@ -13,7 +13,8 @@ use crate::protocol::{
     CallEnd, HandoverSide, Header, Input, Medium, Message, Node, Output, Part, Parts, Request,
     Timer,
 };
-use crate::report::story::{JobEvent, NetworkEvent, Sentence, timer_description};
+use crate::record::events::MessageFault;
+use crate::report::story::{JobEvent, NetworkEvent, Sentence, StoryLine};
 use crate::scenario::{self, Scenario};
 use crate::simulation::{Departure, TraceEvent};
 use crate::trace::participants::node_name;
@@ -49,22 +50,31 @@ pub(crate) struct ReplayRecorder<'s> {
 /// the world before and after an action.
 #[derive(Default)]
 struct WorldSnapshot {
-    /// For each job, two counters. The first is the number of confirmed pages of an incoming job.
-    /// The second, for an outgoing job, is the number of deliveries plus the number of results
-    /// reported to the client. The counter that does not apply is 0.
-    jobs: Vec<(u32, usize)>,
+    jobs: Vec<JobCounts>,
     /// For each reservation of disk space or lines: the server that made it, the peer that
     /// requested it, and the job.
     reservations: BTreeSet<(ServerId, ServerId, JobId)>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct JobCounts {
+    /// The confirmed pages of an incoming job.
+    confirmed: u32,
+    /// The deliveries of an outgoing job.
+    deliveries: u32,
+    /// The results reported to its client.
+    reports: u32,
 }
 
 impl WorldSnapshot {
     fn from_world(world: &World) -> Self {
         let jobs = world.jobs().iter().map(|job| match &job.journey {
             JobProgress::Outgoing { deliveries, reports, .. } => {
-                (0, *deliveries as usize + reports.len())
+                JobCounts { confirmed: 0, deliveries: *deliveries, reports: reports.len() as u32 }
             }
-            JobProgress::Incoming { confirmed, .. } => (*confirmed, 0),
+            JobProgress::Incoming { confirmed, .. } => {
+                JobCounts { confirmed: *confirmed, ..JobCounts::default() }
+            }
         });
         let sites = world.sites().iter().enumerate();
         let reservations = sites.flat_map(|(id, site)| {
@@ -117,11 +127,11 @@ impl<'s> ReplayRecorder<'s> {
     }
 
     fn add_job_event(&mut self, node: Node, job: JobId, event: JobEvent<'s>) {
-        self.add(EntryKind::ModelEvent(node, Sentence::Job(job.0, event)));
+        self.add(EntryKind::ModelEvent(node, Sentence::Job(job.0, event).into()));
     }
 
     fn add_network_event(&mut self, node: Node, event: NetworkEvent<'s>) {
-        self.add(EntryKind::ModelEvent(node, Sentence::Network(event)));
+        self.add(EntryKind::ModelEvent(node, Sentence::Network(event).into()));
     }
 
     fn add_message(&mut self, from: Node, to: Node, medium: Medium, message: Message) {
@@ -156,18 +166,17 @@ impl<'s> ReplayRecorder<'s> {
                     Message::ImageRequest(job),
                 );
             }
-            Action::Deliver(envelope) => self.fates.on_delivery(&envelope),
+            Action::Deliver(envelope) => {
+                self.fates.on_delivery(&envelope);
+                self.add_custom_arrival(world, &envelope);
+            }
             Action::Lose(envelope) => {
                 self.fates.on_loss(&envelope);
-                self.add_message_fault(&envelope, JobEvent::MessageLost, NetworkEvent::MessageLost);
+                self.add_message_fault(&envelope, MessageFault::Lost);
             }
             Action::Double(envelope) => {
                 self.fates.on_duplicate(&envelope);
-                self.add_message_fault(
-                    &envelope,
-                    JobEvent::MessageTwice,
-                    NetworkEvent::MessageTwice,
-                );
+                self.add_message_fault(&envelope, MessageFault::Doubled);
             }
             Action::Confirm(id, job) => {
                 self.fates.on_document_end(server_node(id), FACSIMILE, job, true);
@@ -242,28 +251,28 @@ impl<'s> ReplayRecorder<'s> {
         self.add_message(Node::Terminal(job.terminal), Node::Server(to), Medium::Lan, message);
     }
 
-    /// Records the loss or duplication of `envelope`. The event is built with `job_event` if the
-    /// message concerns a job, and with `network_event` otherwise. Both constructors take the
-    /// sender, the receiver and the message's one-letter code.
-    fn add_message_fault(
-        &mut self,
-        envelope: &Envelope,
-        job_event: fn(&'s str, &'s str, char) -> JobEvent<'s>,
-        network_event: fn(&'s str, &'s str, char) -> NetworkEvent<'s>,
-    ) {
+    fn add_custom_arrival(&mut self, world: &World, envelope: &Envelope) {
+        let (from, to) = (self.node_name(envelope.from), self.node_name(envelope.to));
+        if let (Node::Server(receiver), Payload::Message(message)) = (envelope.to, envelope.parcel)
+            && world.sites()[receiver.index()].is_up()
+            && let Some(line) = StoryLine::custom_arrival(from, to, &message)
+        {
+            self.add(EntryKind::ModelEvent(envelope.to, line));
+        }
+    }
+
+    /// Records the loss or duplication of `envelope`.
+    fn add_message_fault(&mut self, envelope: &Envelope, fault: MessageFault) {
         let (from, to) = (self.node_name(envelope.from), self.node_name(envelope.to));
         match envelope.parcel {
-            Payload::Message(message) => match message.job() {
-                Some(job) => {
-                    self.add_job_event(envelope.from, job, job_event(from, to, message.letter()));
-                }
-                None => {
-                    self.add_network_event(
-                        envelope.from,
-                        network_event(from, to, message.letter()),
-                    );
-                }
-            },
+            Payload::Message(message) => {
+                let event = JobEvent::Disturbed(from, to, message.letter(), fault);
+                let sentence = Sentence::Job(message.job().map_or(0, |job| job.0), event);
+                let line = StoryLine::about_message(sentence, &message);
+                self.add(EntryKind::ModelEvent(envelope.from, line));
+            }
+            // A second acknowledgement has no effect worth telling.
+            Payload::Told(_) | Payload::Shown(_) if fault == MessageFault::Doubled => {}
             // These payloads are a terminal's acknowledgement of a server's message. The event
             // describes that original message, so `from` and `to` are swapped.
             Payload::Told(job) | Payload::Shown(job) => {
@@ -274,19 +283,11 @@ impl<'s> ReplayRecorder<'s> {
 
     fn add_timeout(&mut self, id: ServerId, timer: Timer) {
         let (server, node) = (self.server_name(id), Node::Server(id));
-        match (timer.job(), timer) {
-            (Some(job), _) => {
-                self.add_job_event(
-                    node,
-                    job,
-                    JobEvent::TimerOver(server, timer_description(timer)),
-                );
-            }
-            (None, Timer::Silence(peer)) => {
+        match timer {
+            Timer::Silence(peer) => {
                 self.add_network_event(node, NetworkEvent::Silence(server, self.server_name(peer)));
             }
-            (None, _) => self
-                .add_network_event(node, NetworkEvent::TimerOver(server, timer_description(timer))),
+            _ => self.add(EntryKind::ModelEvent(node, StoryLine::timer(server, timer))),
         }
     }
 
@@ -347,10 +348,9 @@ impl<'s> ReplayRecorder<'s> {
     fn record_changes(&mut self, world: &World) {
         let before = std::mem::take(&mut self.before);
         for (index, job) in world.jobs().iter().enumerate() {
-            let (id, (confirmed_before, deliveries_and_reports_before)) =
-                (JobId::from(index + 1), before.jobs[index]);
+            let (id, before) = (JobId::from(index + 1), before.jobs[index]);
             match &job.journey {
-                JobProgress::Incoming { confirmed, call, .. } if *confirmed > confirmed_before => {
+                JobProgress::Incoming { confirmed, call, .. } if *confirmed > before.confirmed => {
                     let server = call.map_or_else(|| job.home(), |call: IncomingCall| call.server);
                     self.add_event(
                         server,
@@ -358,14 +358,14 @@ impl<'s> ReplayRecorder<'s> {
                     );
                 }
                 JobProgress::Outgoing { deliveries, reports, .. } => {
-                    let deliveries_and_reports = *deliveries as usize + reports.len();
-                    // Report a duplicate if this action delivered the fax or reported its result,
-                    // and either has now happened more than once.
-                    if deliveries_and_reports > deliveries_and_reports_before
-                        && (*deliveries > 1 || reports.len() > 1)
+                    let counts =
+                        [(*deliveries, before.deliveries), (reports.len() as u32, before.reports)];
+                    for ((count, count_before), is_result) in counts.into_iter().zip([false, true])
                     {
-                        let terminal = Node::Terminal(job.terminal);
-                        self.add_job_event(terminal, id, JobEvent::Doubled);
+                        if count > count_before.max(1) {
+                            let line = StoryLine::duplicate(id.0, is_result);
+                            self.add(EntryKind::ModelEvent(Node::Terminal(job.terminal), line));
+                        }
                     }
                 }
                 JobProgress::Incoming { .. } => {}

@@ -184,6 +184,7 @@ const fn timer_kind_index(timer: Timer) -> Option<u8> {
         Timer::LineUse(_) => 30,
         Timer::Redial(_) => 31,
         Timer::Retry(_) => 32,
+        Timer::Lease { .. } if timer.is_custom() => return None,
         Timer::Lease { .. } => 33,
         Timer::Heartbeat => 34,
         Timer::Silence(_) => 35,

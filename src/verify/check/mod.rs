@@ -6,6 +6,8 @@
 //! states, and `coverage` records which kinds of messages, timers and faults occurred.
 
 mod coverage;
+#[cfg(test)]
+mod custom_value_tests;
 mod graph;
 mod search;
 mod system;
@@ -20,6 +22,7 @@ pub use system::{ExtraFaults, Reductions, State, Step, System, timeless};
 
 use super::invariants::{EVERY_JOB_COMPLETES, Violation};
 use super::log::{self, LogStart};
+use super::replay::{Replayer, ViolationPoint};
 use super::world::Setting;
 use crate::ordering::StableSort as _;
 
@@ -76,9 +79,25 @@ impl CounterexampleTrace {
     /// Formats the counterexample as a log that can be replayed. Replaying it violates the same
     /// invariant, provided that the search used all [`Reductions`].
     pub fn log(&self) -> String {
-        let start = LogStart { setting: self.setting.clone(), tidied: true };
-        let text = log::format_log(&start, self.steps.iter().flat_map(Step::actions));
+        let text = log::format_log(&self.start(), self.steps.iter().flat_map(Step::actions));
         text + &log::format_violation_comment(&self.violation)
+    }
+
+    fn start(&self) -> LogStart {
+        LogStart { setting: self.setting.clone(), tidied: true }
+    }
+
+    /// Returns what a replay finds unfinished once all faults are repaired. The search itself knows
+    /// only that no final state can be reached, not whether a job is stuck or something is left over.
+    fn violation_at_rest(&self) -> Option<Violation> {
+        let mut replayer = Replayer::new(&self.start());
+        for action in self.steps.iter().flat_map(Step::actions) {
+            replayer.take(&action, &mut ());
+        }
+        match replayer.run_to_quiescence(&mut Vec::new(), &mut ()) {
+            Err((ViolationPoint::Rest, violation)) => Some(violation),
+            _ => None,
+        }
     }
 }
 
@@ -202,12 +221,15 @@ fn search(
         } else {
             state + 1
         };
-        CounterexampleTrace {
-            setting: settings[root].clone(),
-            steps,
-            violation: violation.clone(),
-            states,
+        let setting = settings[root].clone();
+        let mut trace =
+            CounterexampleTrace { setting, steps, violation: violation.clone(), states };
+        if violation.law == EVERY_JOB_COMPLETES
+            && let Some(cause) = trace.violation_at_rest()
+        {
+            trace.violation = cause;
         }
+        trace
     };
     let mut counterexamples: Vec<CounterexampleTrace> =
         search.explored.violations.iter().map(build_trace).collect();

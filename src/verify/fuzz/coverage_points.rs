@@ -196,7 +196,11 @@ impl CoverageTracker {
             TraceEvent::Unhelped { .. } => CoveragePoint::Unhelped,
             TraceEvent::TransferBroken { .. } => CoveragePoint::TransferBroken,
             TraceEvent::Released { .. } => CoveragePoint::Released,
-            TraceEvent::Elapsed { timer: Timer::Lease { .. }, .. } => CoveragePoint::LeaseOver,
+            TraceEvent::Elapsed { timer: timer @ Timer::Lease { .. }, .. }
+                if !timer.is_custom() =>
+            {
+                CoveragePoint::LeaseOver
+            }
             TraceEvent::Mirrored { .. } => CoveragePoint::Mirrored,
             // `way` is the medium by which the peer can be reached; `None` if it is presumed dead.
             TraceEvent::Reach { way: None, .. } => CoveragePoint::PeerDead,

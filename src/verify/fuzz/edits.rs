@@ -31,14 +31,15 @@ pub(super) fn redundancy_actions(scenario: &Scenario) -> Vec<PlanAction> {
 }
 
 /// Returns an action that changes a protocol setting. Returns `None` unless the protocol both has
-/// that setting and tolerates message loss.
+/// that setting and tolerates message loss. The settings of another program may mean anything,
+/// so they are left alone.
 pub(super) fn protocol_setting(
     scenario: &Scenario,
     key: &str,
     value: impl Into<Value>,
 ) -> Option<PlanAction> {
     let rules = scenario.rules_of(scenario.rules)?;
-    (rules.assumptions().expects_losses && rules.has_setting(key))
+    (rules.assumptions().expects_losses && rules.has_setting(key) && rules.program().is_none())
         .then(|| PlanAction::set(&["settings", rules.name(), key], value))
 }
 

@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::coverage_points::{CoverageCounts, CoverageTracker, Situation};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{Delivery, Guarantees, Node};
+use crate::protocol::{Guarantees, Node};
 use crate::record::events::{Annotation, AnnotationKind};
 use crate::scenario::{FaultSchedule, Part, Scenario};
 use crate::simulation::{Direction, Observer, Outcome, Simulation, TraceEvent};
-use crate::systems::Rules;
+use crate::systems::{RegisteredProtocol, Rules};
 use crate::units::{Span, Time};
 
 /// A simulation observed for invariant checking.
@@ -67,6 +67,8 @@ pub struct InvariantObserver {
     pub(super) has_queue: bool,
     /// The time between heartbeats, or zero if there are none.
     pub(super) heartbeat_interval: Span,
+    /// The protocol, if it is not built in and so may have invariants of its own.
+    pub(super) custom_protocol: Option<RegisteredProtocol>,
 }
 
 /// An outage longer than this counts as long.
@@ -84,7 +86,7 @@ impl InvariantObserver {
         Self {
             copies: assumptions.copies,
             storages_failed: 0,
-            may_doubt: settings.is_none_or(|it| it.delivery == Delivery::AtLeastOnce),
+            may_doubt: !assumptions.at_most_once,
             in_doubt: BTreeSet::new(),
             never_told: false,
             lost: None,
@@ -107,6 +109,10 @@ impl InvariantObserver {
             is_pool: assumptions.one_dispatcher,
             has_queue: assumptions.has_queue,
             heartbeat_interval: assumptions.heartbeat.map_or(Span::ZERO, |(interval, _)| interval),
+            custom_protocol: match rules {
+                Some(Rules::Registered(protocol)) => Some(protocol),
+                _ => None,
+            },
         }
     }
 

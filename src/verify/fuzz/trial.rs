@@ -120,7 +120,7 @@ fn advance(
         let events_before = run.events();
         if !run.advance(end.min(monitor.next_sample_at)) {
             if run.is_past_limit() {
-                let what = "too many faxes or pages are alive at once".to_owned();
+                let what = "too many faxes, pages or messages exist at once".to_owned();
                 return Err(Violation { law: "the run stays within the limits", what });
             }
             if monitor.next_sample_at > end {

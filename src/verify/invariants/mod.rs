@@ -14,6 +14,8 @@ mod waits;
 use std::fmt;
 
 use super::world::World;
+use crate::protocol::NodeState;
+use crate::systems::{BrokenInvariant, Rules};
 
 #[doc(hidden)]
 #[deprecated]
@@ -33,6 +35,13 @@ pub struct Violation {
 impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.law, self.what)
+    }
+}
+
+impl Violation {
+    /// Converts the violation of one of a protocol's own invariants.
+    pub(super) fn of_protocol(BrokenInvariant { name, description }: BrokenInvariant) -> Self {
+        Self { law: name, what: description }
     }
 }
 
@@ -84,9 +93,13 @@ fn check_all(invariants: &[Invariant], world: &World) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Checks the invariants that hold after every action.
+/// Checks the invariants that hold after every action, including the protocol's own.
 pub fn check_safety(world: &World) -> Result<(), Violation> {
-    check_all(&SAFETY_INVARIANTS, world)
+    check_all(&SAFETY_INVARIANTS, world)?;
+    let Rules::Registered(protocol) = world.rules() else { return Ok(()) };
+    let sites = world.sites().iter().enumerate();
+    let nodes = sites.map(|(id, site)| NodeState::new(id.into(), site.logic(), site.is_up()));
+    protocol.check_invariants(nodes).map_err(Violation::of_protocol)
 }
 
 /// Checks that draining servers have no jobs of their own. Call this once everything else is idle.

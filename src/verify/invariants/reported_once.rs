@@ -17,10 +17,12 @@ pub(super) fn find_violation(world: &World) -> Option<String> {
             reports.iter().map(|&(_, result)| result).collect_by_insertion();
         let allows_second_reporter = job.in_doubt || job.taken_over;
         if results.len() > 1 && !job.in_doubt || reports.len() > 1 && !allows_second_reporter {
-            return Some(format!(
-                "the client of job {} received several results: {reports:?}",
-                id.0
-            ));
+            let reports: Vec<_> = reports
+                .iter()
+                .map(|(server, result)| format!("{result:?} from s{}", server.0))
+                .collect();
+            let reports = reports.join(", ");
+            return Some(format!("the client of job {} received several results: {reports}", id.0));
         }
         let is_false_success = results.contains(&CallResult::Sent) && *deliveries == 0;
         is_false_success.then(|| format!("job {} was reported as sent, but never delivered", id.0))

@@ -99,6 +99,7 @@ impl Token {
                     "heartbeat",
                     "state",
                     "silence",
+                    "timer",
                 ],
                 "a timer, such as `redial of job 1`",
             ),

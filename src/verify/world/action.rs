@@ -226,6 +226,11 @@ fn label(id: ServerId) -> NodeLabel {
     id.into()
 }
 
+/// Keeps a custom value from being read as a comment, or as the suffix of a log line.
+fn escape_for_log(label: &str) -> String {
+    label.trim().replace('#', "\\u0023").replace(" (", " \\u0028")
+}
+
 impl fmt::Display for Envelope {
     /// Formats the sender, the receiver, the message's one-letter type code and name, the job, and
     /// the round of requests for help to which the message belongs.
@@ -233,7 +238,10 @@ impl fmt::Display for Envelope {
         write!(f, "{} > {} ", NodeLabel(self.from), NodeLabel(self.to))?;
         match self.parcel {
             Payload::Message(message) => {
-                write!(f, "{} ({message})", message.letter())?;
+                match message.custom_label() {
+                    Some(label) => write!(f, "{} ({})", message.letter(), escape_for_log(label))?,
+                    None => write!(f, "{} ({message})", message.letter())?,
+                }
                 if let Some(job) = message.job() {
                     write!(f, " of job {}", job.0)?;
                 }
@@ -260,7 +268,9 @@ impl fmt::Display for Envelope {
                     | Message::StatusRequest { round, .. }
                     | Message::Wanted { round, .. }
                     | Message::Void { round, .. } => write!(f, " round {round}"),
-                    Message::Own { value: value @ 1.., .. } => write!(f, " value {value}"),
+                    Message::Own { value: value @ 1.., .. } if !message.is_custom() => {
+                        write!(f, " value {value}")
+                    }
                     _ => Ok(()),
                 }
             }
@@ -300,6 +310,10 @@ pub struct TimerName(pub Timer);
 
 impl fmt::Display for TimerName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(label) = self.0.custom_label() {
+            write!(f, "timer {}", escape_for_log(label))?;
+            return self.0.job().map_or(Ok(()), |job| write!(f, " of job {}", job.0));
+        }
         match self.0 {
             Timer::Answers(job) => write!(f, "answers of job {}", job.0),
             Timer::LineUse(job) => write!(f, "line use of job {}", job.0),

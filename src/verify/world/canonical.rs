@@ -12,14 +12,17 @@ use crate::protocol::{Node, Timer};
 
 impl World {
     /// Sorts each server's pending diagnoses (checks of its resources), whose order is irrelevant.
-    /// Also merges identical messages in flight, which are treated as arriving together.
+    /// Also merges identical messages in flight, which are treated as arriving together. Custom
+    /// messages are not merged, because each of them may count.
     pub fn sort_and_dedup(&mut self) {
         for site in &mut self.sites {
             if !site.diagnoses.is_sorted() {
                 Arc::make_mut(site).diagnoses.sort_unstable();
             }
         }
-        self.in_flight.dedup();
+        self.in_flight.dedup_by(|later, earlier| {
+            later == earlier && !matches!(later.parcel, Payload::Message(it) if it.is_custom())
+        });
     }
 
     /// Drops the instant heartbeats that are in flight. An instant heartbeat arrives immediately or

@@ -12,7 +12,7 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::{
     CallEnd, HandoverId, HandoverPurpose, Input, Medium, Message, Node, Output, Request, Timer,
 };
-use crate::station::{self, Event, StationEffect};
+use crate::station::{self, Event, JobAddresses, StationEffect, find_wrong_address};
 
 /// Returns the job, round and purpose of the handover if `message` carries a document.
 const fn handover_of(message: &Message) -> Option<(JobId, HandoverId, HandoverPurpose)> {
@@ -25,6 +25,23 @@ const fn handover_of(message: &Message) -> Option<(JobId, HandoverId, HandoverPu
 }
 
 impl World {
+    /// Records the first output with a wrong address as an invalid request, and drops it and the rest.
+    pub(super) fn drop_misaddressed(&mut self, outputs: &mut SmallVec<[Output; 8]>) {
+        let addresses_of = |id: JobId| match self.jobs.get(id.index().wrapping_sub(1)) {
+            Some(job) => {
+                let is_outgoing = matches!(job.journey, JobProgress::Outgoing { .. });
+                JobAddresses::Known(job.terminal, is_outgoing.then_some(DESTINATION))
+            }
+            None => JobAddresses::NeverExisted,
+        };
+        for (index, output) in outputs.iter().enumerate() {
+            if let Some(fault) = find_wrong_address(output, self.sites.len(), addresses_of) {
+                self.invalid_request = Some(fault);
+                return outputs.truncate(index);
+            }
+        }
+    }
+
     /// Passes an `output` of the server's protocol node to its station for execution.
     pub(super) fn execute_output(&mut self, server: ServerId, mut output: Output) {
         self.on_output_journaled(&output);

@@ -339,6 +339,9 @@ impl World {
                 return;
             };
             self.dispatch_event_with(server, Event::Input(&input), &mut outputs, choose);
+            if matches!(self.rules, Rules::Registered(_)) {
+                self.drop_misaddressed(&mut outputs);
+            }
             let crashes = self.truncate_outputs_for_crash(server, &mut outputs);
             observer(server, &input, &outputs);
             for output in outputs.drain(..) {

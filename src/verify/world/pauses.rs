@@ -10,7 +10,7 @@ use super::{Action, ClientState, Envelope, PAUSE, World};
 use crate::ids::ServerId;
 use crate::protocol::Node;
 
-/// A server's job timers are suspended while this many of its messages are queued at paused
+/// A server's job timers and custom timers are suspended while this many of its messages are queued at paused
 /// servers. Otherwise its retries would accumulate there without bound.
 const MAX_BACKLOG: usize = 2;
 
@@ -80,7 +80,8 @@ impl World {
             _ if self.paused.is_empty() => return false,
             Action::Repair(_, PAUSE) => return false,
             Action::Elapse(id, timer)
-                if timer.job().is_some() && self.backlog(id) >= MAX_BACKLOG =>
+                if (timer.job().is_some() || timer.is_custom())
+                    && self.backlog(id) >= MAX_BACKLOG =>
             {
                 return true;
             }

@@ -58,6 +58,10 @@ impl World {
                 }
             }
             site.diagnoses.sort_unstable();
+            if site.station.volatile.timers.keys().any(|timer| timer.is_custom()) {
+                site.station
+                    .map_timers(|timer| timer.with_rounds_visited(id.into(), &mut renumber));
+            }
         }
         for envelope in &mut self.in_flight {
             if let Payload::Message(message) = &mut envelope.parcel {
@@ -76,6 +80,9 @@ impl World {
     fn visit_rounds(&self, mut visit: impl FnMut(ServerId, HandoverId)) {
         for (id, site) in self.sites.iter().enumerate() {
             site.logic().rounds(id.into(), &mut |server, &round| visit(server, round));
+            for timer in site.station.volatile.timers.keys().filter(|timer| timer.is_custom()) {
+                timer.with_rounds_visited(id.into(), &mut |server, round| visit(server, *round));
+            }
             for diagnosis in &site.diagnoses {
                 if let DiagnosisReason::Peer { asker: requester, round, .. } = diagnosis.subject {
                     visit(requester, round);
@@ -108,6 +115,9 @@ fn visit_message_rounds(
     to: Node,
     visit: &mut impl FnMut(ServerId, &mut HandoverId),
 ) {
+    if let (Node::Server(sender), Node::Server(receiver), true) = (from, to, message.is_custom()) {
+        return message.visit_custom_rounds(sender, receiver, visit);
+    }
     let (sender_rounds, receiver_round) = message.rounds_mut();
     if let Node::Server(server) = from {
         sender_rounds.into_iter().flatten().for_each(|round| visit(server, round));

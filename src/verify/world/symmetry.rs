@@ -107,7 +107,21 @@ impl World {
             site.calls.len(),
             site.probes.len(),
         ];
-        (site.state, parts_working, site.congested, site.draining, counts)
+        let messages = self.custom_message_counts(id);
+        (site.state, parts_working, site.congested, site.draining, counts, messages)
+    }
+
+    /// Counts the custom messages in flight from and to a server. They may be all that tells two
+    /// servers apart, because a node's view says nothing of its own protocol's work.
+    fn custom_message_counts(&self, id: ServerId) -> (usize, usize) {
+        let (mut sent, mut due) = (0, 0);
+        for envelope in &self.in_flight {
+            if matches!(envelope.parcel, Payload::Message(message) if message.is_custom()) {
+                sent += usize::from(envelope.from == Node::Server(id));
+                due += usize::from(envelope.to == Node::Server(id));
+            }
+        }
+        (sent, due)
     }
 
     fn swap_servers(&mut self, first: ServerId, second: ServerId) {
@@ -164,6 +178,7 @@ fn remap_message(message: &mut Message, map_id: &impl Fn(ServerId) -> ServerId) 
     for id in message.servers_mut().into_iter().flatten() {
         *id = map_id(*id);
     }
+    message.visit_custom_servers(&mut |id| *id = map_id(*id));
 }
 
 impl Site {

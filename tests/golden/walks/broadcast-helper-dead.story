@@ -1,62 +1,62 @@
-    10.000 s  pc52 gives server14 job 1, a document for fax57 (a).
-    10.000 s  pc52 gives server16 job 5, a document for ws55 (a).
-    10.893 s  pc52 gives server14 job 2, a document for fax58: the header, since the image is there (a).
+    10.000 s  pc52 submits job 1 to server14, a fax for fax57 (a).
+    10.000 s  pc52 submits job 5 to server16, a fax for ws55 (a).
+    10.893 s  pc52 submits job 2 to server14, a fax for fax58: only the header, as the pages are already there (a).
     10.893 s  server14 accepts job 1.
-    10.894 s  pc52 gives server14 job 3, a document for fax59: the header, since the image is there (a).
+    10.894 s  pc52 submits job 3 to server14, a fax for fax59: only the header, as the pages are already there (a).
     10.894 s  server14 accepts job 2.
     10.895 s  server16 accepts job 5.
-    10.895 s  server16 tells ws55 that job 5 has come (e).
-    10.895 s  pc52 gives server14 job 4, a document for pc53: the header, since the image is there (a).
+    10.895 s  server16 notifies ws55 that job 5 has been received (e).
+    10.895 s  pc52 submits job 4 to server14, a fax for pc53: only the header, as the pages are already there (a).
     10.895 s  server14 accepts job 3.
     10.896 s  server14 accepts job 4.
-    10.896 s  server14 tells pc53 that job 4 has come (e).
+    10.896 s  server14 notifies pc53 that job 4 has been received (e).
     12.948 s  server14 finds no idle line for job 2 and asks server15 and server16 (i, round 1).
     12.949 s  server14 finds no idle line for job 3 and asks server15 and server16 (i, round 2).
-    12.950 s  server15 sets room and a line aside for job 2 of server14.
+    12.950 s  server15 reserves disk space and a line for server14's job 2.
     12.950 s  server15 has an idle line and offers server14 a line for job 2 (j).
     12.951 s  server15 can't help server14 with job 3 (i).
-    12.952 s  server16 sets room and a line aside for job 2 of server14.
+    12.952 s  server16 reserves disk space and a line for server14's job 2.
     12.952 s  server16 has an idle line and offers server14 a line for job 2 (j).
-    12.956 s  server14 hands job 2 over to server16 by the LAN (k).
+    12.956 s  server14 hands job 2 over to server16 via the LAN (k).
     12.956 s  server16 can't help server14 with job 3 (i).
-    12.959 s  Nobody can help server14 with job 3 now.
+    12.959 s  No peer can help server14 with job 3 now.
     13.022 s  server16 confirms to server14 that it has job 2 on disk (d).
-    15.001 s  What server15 set aside for job 2 of server14 and did not use is free again.
-    26.715 s  server14 begins to send fax57 job 1 (k).
-    26.790 s  server16 begins to send fax58 job 2 (k).
-    30.000 s  server16 stops.
-    30.000 s  The call of server16 for job 2 breaks off.
-    40.003 s  server15 calls server16, of which it hears nothing by the LAN (t by the public line).
-    43.859 s  Page 1 of job 1 is confirmed in the call of server14.
-    44.003 s  server15 takes server16 for dead.
+    15.001 s  The unused reservation at server15 for server14's job 2 is released.
+    26.715 s  server14 starts sending job 1 to fax57 (k).
+    26.790 s  server16 starts sending job 2 to fax58 (k).
+    30.000 s  server16 goes down.
+    30.000 s  The call for job 2 at server16 drops.
+    40.003 s  server15 calls server16, which is silent on the LAN (t via the PSTN).
+    43.859 s  Page 1 of job 1 is confirmed at server14.
+    44.003 s  server15 declares server16 dead.
     72.960 s  server14 finds no idle line for job 3 and asks server15 and server16 (i, round 3).
-    72.962 s  server15 sets room and a line aside for job 3 of server14.
+    72.962 s  server15 reserves disk space and a line for server14's job 3.
     72.962 s  server15 has an idle line and offers server14 a line for job 3 (j).
-    91.568 s  Page 2 of job 1 is confirmed in the call of server14.
-    91.568 s  Job 1 is delivered, 1 min 22 s after it came.
+    91.568 s  Page 2 of job 1 is confirmed at server14.
+    91.568 s  Job 1 is delivered after 1 min 22 s.
     93.896 s  server14 tells pc52 that job 1 has been sent (m).
-   100.003 s  server14 calls server16, of which it hears nothing by the LAN (t by the public line).
-   102.960 s  server14 hands job 3 over to server15 by the LAN (k).
+   100.003 s  server14 calls server16, which is silent on the LAN (t via the PSTN).
+   102.960 s  server14 hands job 3 over to server15 via the LAN (k).
    103.024 s  server15 confirms to server14 that it has job 3 on disk (d).
-   104.003 s  server14 takes server16 for dead.
-   104.003 s  server14 can't tell whether the facsimile has job 2.
-   116.792 s  server15 begins to send fax59 job 3 (k).
-   117.772 s  server14 begins to send fax58 job 2 (k).
+   104.003 s  server14 declares server16 dead.
+   104.003 s  server14 can't tell whether job 2 was delivered.
+   116.792 s  server15 starts sending job 3 to fax59 (k).
+   117.772 s  server14 starts sending job 2 to fax58 (k).
    130.897 s  pc53 asks server14 for the image of job 4 (f).
    132.951 s  server14 sends pc53 the image of job 4 (a).
-   133.399 s  Job 4 is delivered, 2 min 03 s after it came.
-   133.936 s  Page 1 of job 3 is confirmed in the call of server15.
-   134.916 s  Page 1 of job 2 is confirmed in the call of server14.
-   181.645 s  Page 2 of job 3 is confirmed in the call of server15.
-   181.645 s  Job 3 is delivered, 2 min 52 s after it came.
-   182.624 s  Page 2 of job 2 is confirmed in the call of server14.
-   182.624 s  Job 2 is delivered, 2 min 53 s after it came.
+   133.399 s  Job 4 is delivered after 2 min 03 s.
+   133.936 s  Page 1 of job 3 is confirmed at server15.
+   134.916 s  Page 1 of job 2 is confirmed at server14.
+   181.645 s  Page 2 of job 3 is confirmed at server15.
+   181.645 s  Job 3 is delivered after 2 min 52 s.
+   182.624 s  Page 2 of job 2 is confirmed at server14.
+   182.624 s  Job 2 is delivered after 2 min 53 s.
    183.973 s  server15 tells server14 that job 3 has been sent (m).
-   183.974 s  server14 acknowledges what server15 told it of job 3 (y).
+   183.974 s  server14 acknowledges server15's message about job 3 (y).
    183.974 s  server14 tells pc52 that job 3 has been sent (m).
    184.952 s  server14 tells pc52 that job 2 has been sent (m).
    190.896 s  ws55 asks server16 for the image of job 5 (f).
-   644.003 s  server15 calls server16, of which it hears nothing by the LAN (t by the public line).
-   704.003 s  server14 calls server16, of which it hears nothing by the LAN (t by the public line).
+   644.003 s  server15 calls server16, which is silent on the LAN (t via the PSTN).
+   704.003 s  server14 calls server16, which is silent on the LAN (t via the PSTN).
    790.896 s  ws55 asks server16 for the image of job 5 (f).
-   900.000 s  Job 5 is lost: it exists nowhere any more.
+   900.000 s  Job 5 is lost: no copy of it remains.

@@ -1,25 +1,25 @@
-     0.001 s  server14 can take a document from queue (l).
-     0.001 s  server15 can take a document from queue (l).
-     0.001 s  server16 can take a document from queue (l).
-    10.000 s  pc52 gives server14 job 1, a document for fax57 (a).
+     0.001 s  server14 can take a fax from queue (l).
+     0.001 s  server15 can take a fax from queue (l).
+     0.001 s  server16 can take a fax from queue (l).
+    10.000 s  pc52 submits job 1 to server14, a fax for fax57 (a).
     10.893 s  server14 passes job 1 on to queue (a).
     11.789 s  queue confirms to server14 that it has job 1 on disk (d).
     11.789 s  server14 accepts job 1.
     11.792 s  queue gives server14 job 1 to send (a).
-    30.561 s  server14 begins to send fax57 job 1 (k).
-    47.705 s  Page 1 of job 1 is confirmed in the call of server14.
-    50.000 s  The FAX unit of server14 fails.
-    50.000 s  The call of server14 for job 1 breaks off: its FAX unit has failed.
+    30.561 s  server14 starts sending job 1 to fax57 (k).
+    47.705 s  Page 1 of job 1 is confirmed at server14.
+    50.000 s  The fax modem of server14 fails.
+    50.000 s  The call for job 1 at server14 drops: its fax modem has failed.
     50.000 s  server14 gives job 1 back to queue (x, round 1).
-    50.003 s  queue acknowledges what server14 told it of job 1 (y).
+    50.003 s  queue acknowledges server14's message about job 1 (y).
     50.003 s  queue gives server15 job 1 to send (a).
-    68.772 s  server15 begins to send fax57 job 1 (k).
-    85.916 s  Page 1 of job 1 is confirmed in the call of server15.
-   104.210 s  Page 2 of job 1 is confirmed in the call of server15.
-   122.504 s  Page 3 of job 1 is confirmed in the call of server15.
-   140.797 s  Page 4 of job 1 is confirmed in the call of server15.
-   140.797 s  Job 1 is delivered, 2 min 11 s after it came.
+    68.772 s  server15 starts sending job 1 to fax57 (k).
+    85.916 s  Page 1 of job 1 is confirmed at server15.
+   104.210 s  Page 2 of job 1 is confirmed at server15.
+   122.504 s  Page 3 of job 1 is confirmed at server15.
+   140.797 s  Page 4 of job 1 is confirmed at server15.
+   140.797 s  Job 1 is delivered after 2 min 11 s.
    143.125 s  server15 tells queue that job 1 has been sent (m).
-   143.129 s  server15 can take a document from queue (l).
-   143.129 s  queue acknowledges what server15 told it of job 1 (y).
+   143.129 s  server15 can take a fax from queue (l).
+   143.129 s  queue acknowledges server15's message about job 1 (y).
    143.129 s  queue tells pc52 that job 1 has been sent (m).

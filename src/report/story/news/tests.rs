@@ -1,10 +1,14 @@
 //! Tests the wording of job and network events. A job is one fax, and a facsimile is a remote fax
 //! machine. A character such as `'d'` is the one-letter code of a message type, which the sentence
 //! shows in parentheses.
+//!
+//! Sentences that `.story` files can contain are compared in their earlier wording. The golden stories
+//! show the current one.
 use super::*;
+use crate::report::story::in_earlier_wording;
 
 #[test]
-fn job_events_have_the_expected_wording() {
+fn job_events_match_stored_stories() {
     let sentences = [
         JobEvent::NotAnswered("server14"),
         JobEvent::Unhelped("server14"),
@@ -25,7 +29,7 @@ fn job_events_have_the_expected_wording() {
         JobEvent::Settled(JobEnd::Delivered, 92.0),
         JobEvent::Settled(JobEnd::Lost, 92.0),
     ]
-    .map(|event| event.sentence(7));
+    .map(|event| in_earlier_wording(&event.sentence(7, None)));
     let expected = [
         "server14 does not answer the call that brings job 7.",
         "Nobody can help server14 with job 7 now.",
@@ -55,15 +59,15 @@ fn model_checker_events_have_the_expected_wording() {
         JobEvent::MessageTwice("s0", "s1", 'b'),
         JobEvent::TakenUnheard("s0", "t0"),
         JobEvent::GivenUpCalling,
-        JobEvent::TimerOver("s0", "the answers"),
+        JobEvent::TimerOver("s0", "answer"),
     ]
-    .map(|event| event.sentence(7));
+    .map(|event| event.sentence(7, None));
     let expected = [
-        "The message of s0 to t0 about job 7 is lost (e).",
-        "The message of s0 to s1 about job 7 comes twice (b).",
-        "s0 does not hear that t0 has taken what it told of job 7.",
-        "The facsimile does not call with job 7 any more.",
-        "The timer of s0 for the answers of job 7 runs out.",
+        "The message from s0 to t0 about job 7 (e) is lost.",
+        "The message from s0 to s1 about job 7 (b) is duplicated.",
+        "s0 misses t0's acknowledgement for job 7.",
+        "The caller of job 7 stops redialling.",
+        "The answer timer for job 7 fires at s0.",
     ];
     assert_eq!(job_sentences, expected);
     let network_sentences = [
@@ -73,19 +77,19 @@ fn model_checker_events_have_the_expected_wording() {
         NetworkEvent::DrainEnds("s0"),
         NetworkEvent::MessageLost("s0", "s1", 't'),
         NetworkEvent::MessageTwice("s0", "s1", 't'),
-        NetworkEvent::TimerOver("s0", "the next heartbeat"),
+        NetworkEvent::TimerOver("s0", "heartbeat"),
         NetworkEvent::Silence("s0", "s1"),
         NetworkEvent::LawBroken("no job is lost: job 1 is"),
     ]
     .map(|event| event.to_string());
     let expected = [
-        "s0 stops for good, and what it has stored is gone.",
+        "s0 fails permanently, and its disk is lost.",
         "s0 finds its LAN congested.",
-        "s0 finds its LAN congested no longer.",
-        "s0 is no longer to be taken out of use.",
-        "A message of s0 to s1 is lost (t).",
-        "A message of s0 to s1 comes twice (t).",
-        "The timer of s0 for the next heartbeat runs out.",
+        "s0 finds its LAN no longer congested.",
+        "s0 stops draining and returns to service.",
+        "The message from s0 to s1 (t) is lost.",
+        "The message from s0 to s1 (t) is duplicated.",
+        "The heartbeat timer fires at s0.",
         "s0 has heard nothing from s1 for too long.",
         "Violated: no job is lost: job 1 is.",
     ];
@@ -93,7 +97,7 @@ fn model_checker_events_have_the_expected_wording() {
 }
 
 #[test]
-fn network_events_have_the_expected_wording() {
+fn network_events_match_stored_stories() {
     let sentences = [
         NetworkEvent::Fails(NetworkComponent::Server("server14")),
         NetworkEvent::Works(NetworkComponent::Server("server14")),
@@ -116,7 +120,7 @@ fn network_events_have_the_expected_wording() {
         NetworkEvent::Searches("pc52", "server14", "pc52"),
         NetworkEvent::Searches("server14", "queue", "pc52"),
     ]
-    .map(|event| event.to_string());
+    .map(|event| in_earlier_wording(&event.to_string()));
     let expected = [
         "server14 stops.",
         "server14 runs again.",

@@ -52,7 +52,7 @@ const RUN_CHECKS: [(&str, RunCheck); 5] = [
     (waste::NO_STRANDED_CLIENT, waste::find_stranded_client),
 ];
 
-/// Checks the invariants that must hold after every event.
+/// Checks the invariants that must hold after every event, including the protocol's own.
 pub fn check_safety(run: &ObservedRun<'_>) -> Result<(), Violation> {
     for (invariant, check) in RUN_CHECKS {
         if let Some(description) = check(run) {
@@ -66,7 +66,8 @@ pub fn check_safety(run: &ObservedRun<'_>) -> Result<(), Violation> {
             }
         }
     }
-    Ok(())
+    let Some(protocol) = run.observer().custom_protocol else { return Ok(()) };
+    protocol.check_invariants(run.node_states()).map_err(Violation::of_protocol)
 }
 
 /// Checks the invariants that must hold at the end of a run. A violation describes the pending work

@@ -1,0 +1,16 @@
+      # faxsim is built once per version and cached. Check the address of its repository below.
+      - name: Restore faxsim from the cache
+        id: program
+        uses: actions/cache/restore@v5
+        with:
+          path: ~/.cargo/bin/faxsim
+          key: faxsim-${{ runner.os }}-${{ runner.arch }}-{version}
+      - name: Build faxsim
+        if: steps.program.outputs.cache-hit != 'true'
+        run: cargo install --locked --git {repository} --tag v{version} faxsim
+      - name: Cache faxsim
+        if: steps.program.outputs.cache-hit != 'true'
+        uses: actions/cache/save@v5
+        with:
+          path: ~/.cargo/bin/faxsim
+          key: ${{ steps.program.outputs.cache-primary-key }}

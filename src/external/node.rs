@@ -1,0 +1,233 @@
+//! The node of a protocol that another program implements. It holds that program's state for one
+//! server, and the server's spooler if the program leaves ordinary fax handling to faxsim.
+
+use std::cell::Cell;
+use std::sync::Arc;
+
+use serde::{Serialize, Serializer};
+use serde_json::{Map, Value as Json};
+
+use super::error::Problem;
+use super::program::{Exchange, Program};
+use super::supervision::fail;
+use super::wire::{
+    Action, FaxInfo, Holdings, InvalidReply, JsonText, NodeInfo, NodeInput, Reply, Request,
+    ServerInfo, StepReply,
+};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::{
+    Assumptions, CallEnd, ClusterLayout, FaxSpooler, Input, Invariant, NodeState, NodeView, Outbox,
+    Protocol, ServerSetup,
+};
+use crate::units::Span;
+
+/// The most random choices in one step.
+const MAX_CHOICES: usize = 1_000;
+/// The most consecutive steps that follow a failed dial or a diagnosis. These take no time, so a
+/// node that always answers them with another would stop the clock.
+const MAX_IMMEDIATE_STEPS: u32 = 100_000;
+
+thread_local! {
+    static IMMEDIATE_STEPS: Cell<u32> = const { Cell::new(0) };
+}
+
+/// A program with the values of its settings.
+#[derive(Clone)]
+pub(super) struct Settings {
+    program: &'static Program,
+    values: JsonText,
+}
+
+impl Serialize for Settings {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.values.serialize(serializer)
+    }
+}
+
+impl Settings {
+    pub(super) fn defaults(program: &'static Program) -> Self {
+        Self { program, values: JsonText::new(&program.declaration().settings) }
+    }
+
+    /// Replaces defaults by the values in `given`, which must be of the same kind.
+    pub(super) fn with_values(&self, given: &Json) -> Result<Self, String> {
+        let mut values: Map<_, _> = self.program.declaration().settings.clone();
+        for (key, value) in given.as_object().into_iter().flatten() {
+            let default = values.get_mut(key).ok_or_else(|| format!("unknown key `{key}`"))?;
+            check_kind(value, default)?;
+            default.clone_from(value);
+        }
+        Ok(Self { values: JsonText::new(&values), ..*self })
+    }
+}
+
+fn check_kind(value: &Json, default: &Json) -> Result<(), String> {
+    let is_duration = |json: &Json| json.as_str().is_some_and(|text| text.parse::<Span>().is_ok());
+    let (is_valid, kind) = match default {
+        Json::Null => return Ok(()),
+        Json::Bool(_) => (value.is_boolean(), "true or false"),
+        Json::Number(number) if number.is_f64() => (value.is_number(), "a number"),
+        Json::Number(_) => (value.is_number() && !value.is_f64(), "a whole number"),
+        Json::String(_) if is_duration(default) => (is_duration(value), "a duration"),
+        Json::String(_) => (value.is_string(), "text"),
+        Json::Array(_) => (value.is_array(), "a list"),
+        Json::Object(_) => (value.is_object(), "a table"),
+    };
+    if is_valid {
+        Ok(())
+    } else {
+        Err(format!("expected {kind} like the default, {default}, not {value}"))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct ExternalNode {
+    /// The server's fixed setup.
+    server: JsonText,
+    server_count: usize,
+    state: JsonText,
+    spooler: Option<FaxSpooler>,
+    /// What a program without a spooler has last reported of its faxes.
+    holdings: Holdings,
+}
+
+impl Protocol for ExternalNode {
+    type Settings = Settings;
+
+    fn nodes(settings: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
+        let declaration = settings.program.declaration();
+        let node = |setup: &ServerSetup| Self {
+            server: JsonText::new(&ServerInfo::from(setup)),
+            server_count: layout.servers.len(),
+            state: JsonText::new(&declaration.state),
+            spooler: declaration.spooler.then(|| FaxSpooler::new(setup.retries)),
+            holdings: Holdings::default(),
+        };
+        layout.servers.iter().map(node).collect()
+    }
+
+    fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
+        let is_immediate = matches!(
+            input,
+            Input::Diagnosed { .. } | Input::CallEnded { end: CallEnd::NotDialled, .. }
+        );
+        IMMEDIATE_STEPS.set(if is_immediate { IMMEDIATE_STEPS.get() + 1 } else { 0 });
+        let blocked_job = self.spooler.as_mut().and_then(|spooler| spooler.step(input, out));
+        if let Some(input) = NodeInput::from_input(input, self.spooler.is_some()) {
+            self.step_program(settings, &input, out);
+        }
+        if let Some(JobId(job)) = blocked_job {
+            self.step_program(settings, &NodeInput::FaxBlocked { job }, out);
+        }
+    }
+
+    fn view(&self) -> NodeView {
+        match &self.spooler {
+            Some(spooler) => spooler.view(),
+            None => self.holdings.view(),
+        }
+    }
+
+    fn assumptions(settings: &Settings) -> Assumptions {
+        settings.program.declaration().assumptions()
+    }
+
+    fn invariants(settings: &Settings) -> Vec<Invariant<Self>> {
+        let mut invariants = Vec::new();
+        for name in &settings.program.declaration().invariants {
+            let settings = settings.clone();
+            invariants
+                .push(Invariant::new(name, move |nodes| check_invariant(&settings, name, nodes)));
+        }
+        invariants
+    }
+
+    fn next_for_line(&self) -> Option<(u8, JobId)> {
+        self.spooler.as_ref()?.next_for_line()
+    }
+
+    fn waits_for_line(&self, job: JobId) -> bool {
+        self.spooler.as_ref().is_some_and(|spooler| spooler.waits_for_line(job))
+    }
+
+    fn counts_on(&self, job: JobId) -> Option<ServerId> {
+        self.holdings.replica_holder(job)
+    }
+
+    fn owns(&self, job: JobId) -> bool {
+        self.holdings.owns(job)
+    }
+}
+
+impl ExternalNode {
+    /// Gives `input` to the program if it has asked for that type, and emits the outputs.
+    fn step_program(&mut self, settings: &Settings, input: &NodeInput, out: &mut impl Outbox) {
+        let input = JsonText::new(input);
+        let input_type = input.type_name();
+        if !settings.program.declaration().wants(input_type) {
+            return;
+        }
+        let (faxes, mut choices) = (self.faxes(), Vec::new());
+        loop {
+            let request = Request::Step {
+                server: &self.server,
+                settings: &settings.values,
+                state: &self.state,
+                faxes: faxes.as_deref(),
+                input: &input,
+                choices: &choices,
+            };
+            let exchange = settings.program.ask(&request, input_type);
+            match &exchange.reply {
+                Reply::Step(reply) => return self.apply(reply, &exchange, out),
+                Reply::Choose(count) if choices.len() < MAX_CHOICES => {
+                    choices.push(out.choose(*count));
+                }
+                _ => fail(exchange.error(InvalidReply::TooManyChoices(MAX_CHOICES).into())),
+            }
+        }
+    }
+
+    fn apply(&mut self, reply: &StepReply, exchange: &Arc<Exchange>, out: &mut impl Outbox) {
+        if let Some(server) = reply.highest_server.filter(|id| id.index() >= self.server_count) {
+            fail(exchange.error(InvalidReply::UnknownServer(server.0, self.server_count).into()));
+        }
+        if IMMEDIATE_STEPS.get() > MAX_IMMEDIATE_STEPS {
+            fail(exchange.error(Problem::Loop(MAX_IMMEDIATE_STEPS)));
+        }
+        self.state = reply.state.clone();
+        self.holdings = reply.holdings.clone();
+        if !reply.actions.is_empty() {
+            exchange.mark_as_executed();
+        }
+        for &action in &reply.actions {
+            match (action, &mut self.spooler) {
+                (Action::Output(output), _) => out.put(output),
+                (Action::HandOver(job, to), Some(spooler)) => spooler.hand_over(job, to, out),
+                (Action::FinishHandover(job), Some(spooler)) => spooler.let_go(job, out),
+                (Action::CancelHandover(job), Some(spooler)) => spooler.take_back(job, out),
+                (_, None) => unreachable!("a reply is checked against the declaration"),
+            }
+        }
+    }
+
+    fn faxes(&self) -> Option<Vec<FaxInfo>> {
+        Some(self.spooler.as_ref()?.faxes().map(FaxInfo::from).collect())
+    }
+}
+
+fn check_invariant(
+    settings: &Settings,
+    name: &str,
+    nodes: &[NodeState<'_, ExternalNode>],
+) -> Result<(), String> {
+    let mut described = Vec::with_capacity(nodes.len());
+    for &NodeState { id, node, is_up } in nodes {
+        described.push(NodeInfo { id: id.0, up: is_up, state: &node.state, faxes: node.faxes() });
+    }
+    let request = Request::Invariant { name, settings: &settings.values, nodes: &described };
+    match &settings.program.ask(&request, name).reply {
+        Reply::Violations(violations) if !violations.is_empty() => Err(violations.join("; ")),
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,147 @@
+//! The reply to `hello`, in which a program describes its protocol.
+
+use serde::Deserialize;
+use serde_json::{Map, Value as Json};
+
+use super::inputs::INPUT_TYPES;
+use super::outputs::is_valid_name;
+use super::replies::check_numbers;
+use super::{InvalidReply, VERSION};
+use crate::protocol::{self, Assumptions, PeersTried, RenderedBy};
+
+/// Describes the protocol.
+#[derive(PartialEq, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(in crate::external) struct Declaration {
+    /// The version of the format that the node uses.
+    version: u32,
+    /// One line about the protocol.
+    #[serde(default)]
+    pub(in crate::external) description: String,
+    /// Any text that changes with the node's behaviour. A study does not resume after a change.
+    #[serde(default)]
+    revision: String,
+    /// Whether faxsim does the ordinary fax handling, so that the node has only to cooperate with
+    /// its peers.
+    #[serde(default)]
+    pub(in crate::external) spooler: bool,
+    /// The types of input that the node gets. The default is all. Each one left out saves requests.
+    inputs: Option<Vec<String>>,
+    /// The state of each server before its first step.
+    #[serde(default)]
+    pub(in crate::external) state: Json,
+    /// The keys that a scenario can set in the table "settings.NAME", with their defaults.
+    #[serde(default)]
+    pub(in crate::external) settings: Map<String, Json>,
+    /// The names of the node's own invariants.
+    #[serde(default)]
+    pub(in crate::external) invariants: Vec<String>,
+    /// How servers share work, from which availability is computed.
+    load_sharing: Option<LoadSharing>,
+    /// Whether the protocol is meant to survive lost, duplicated and late messages, and servers that
+    /// fail permanently. The fuzzer injects these faults only if so.
+    #[serde(default)]
+    tolerates_message_loss: bool,
+    /// Whether no fax is ever delivered twice, not even one that is in doubt.
+    #[serde(default)]
+    at_most_once: bool,
+    /// The number of disks that hold a fax before it is accepted: 1, which is the default, or 2.
+    copies: Option<u32>,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+struct LoadSharing {
+    peers: Peers,
+    #[serde(default)]
+    rendered_by: Renderer,
+    /// Whether a peer stores the inbound faxes of a server whose disk has failed.
+    #[serde(default)]
+    shares_disks: bool,
+}
+
+/// The peers that a server tries for a fax that it cannot send.
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+enum Peers {
+    None,
+    /// All of them, until one can send the fax.
+    All,
+    /// Only its proxy, whatever state that is in.
+    Proxy,
+    /// The first in its list that is up.
+    FirstUp,
+}
+
+/// The server that renders a fax which is handed over. With the spooler, it is the owner.
+#[derive(Clone, Copy, Default, PartialEq, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+enum Renderer {
+    #[default]
+    Owner,
+    Peer,
+    Either,
+}
+
+impl From<LoadSharing> for protocol::LoadSharing {
+    fn from(LoadSharing { peers, rendered_by, shares_disks }: LoadSharing) -> Self {
+        let peers = match peers {
+            Peers::None => PeersTried::None,
+            Peers::All => PeersTried::All,
+            Peers::Proxy => PeersTried::Proxy,
+            Peers::FirstUp => PeersTried::FirstUp,
+        };
+        let rendered_by = match rendered_by {
+            Renderer::Owner => RenderedBy::Owner,
+            Renderer::Peer => RenderedBy::Peer,
+            Renderer::Either => RenderedBy::Either,
+        };
+        Self { peers, rendered_by, shares_disks }
+    }
+}
+
+impl Declaration {
+    pub(in crate::external) fn parse(json: &Json) -> Result<Self, InvalidReply> {
+        // Another version may have other keys, so this comes first.
+        if let Some(version) = json.get("version").filter(|version| **version != VERSION) {
+            return Err(InvalidReply::Version(version.clone()));
+        }
+        check_numbers(json)?;
+        let declaration = Self::deserialize(json)?;
+        let Self { inputs, settings, invariants, spooler, copies, .. } = &declaration;
+        if let Some(name) =
+            inputs.iter().flatten().find(|name| !INPUT_TYPES.contains(&name.as_str()))
+        {
+            return Err(InvalidReply::UnknownInput(name.clone()));
+        }
+        if let Some(key) = settings.keys().find(|key| !is_valid_name(key)) {
+            return Err(InvalidReply::SettingName(key.clone()));
+        }
+        if invariants.iter().any(|name| name.trim().is_empty() || name.contains(char::is_control)) {
+            return Err(InvalidReply::InvariantName);
+        }
+        match (copies, spooler) {
+            (None | Some(1), _) | (Some(2), false) => Ok(declaration),
+            _ => Err(InvalidReply::Copies),
+        }
+    }
+
+    /// Returns whether the node gets inputs of this type.
+    pub(in crate::external) fn wants(&self, input_type: &str) -> bool {
+        self.inputs.as_ref().is_none_or(|types| types.iter().any(|it| it == input_type))
+    }
+
+    pub(in crate::external) fn assumptions(&self) -> Assumptions {
+        Assumptions {
+            load_sharing: self.load_sharing.map(Into::into),
+            expects_losses: self.tolerates_message_loss,
+            at_most_once: self.at_most_once,
+            copies: self.copies.unwrap_or(1),
+            ..Assumptions::DEFAULT
+        }
+    }
+}
