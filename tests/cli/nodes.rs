@@ -132,9 +132,8 @@ fn javascript_behaves_like_python() {
 fn node_without_the_spooler_can_do_all_that_the_spooler_does() {
     let Some(dir) = with_node(&script(r#""inputs": []"#, "pass")) else { return };
     let standalone = format!("ring=python3 {}", fixture("standalone.py"));
-    for option in ["--services", "--stop-within-steps"] {
-        dir.run(arguments(&format!("check --policy ring {option}"), &standalone)).expect_success();
-    }
+    let check = "check --policy ring --services --stop-within-steps";
+    dir.run(arguments(check, &standalone)).expect_success();
     // Only the spooler lets faxsim take faxes from its queue out of turn, as these features do.
     let needs_queue = |text: &String| {
         ["[trunks.", "faxes-per-call", "retry-changes-priority", "profile"]
@@ -171,7 +170,7 @@ fn check_finds_the_same_bug_as_in_rust_and_passes_after_the_fix() {
             .expect_success()
             .starts_with("No invariant is violated.")
     );
-    dir.run_node("check --policy ring --stop-within-steps").expect_success();
+    dir.run_node("check --policy ring --services --stop-within-steps").expect_success();
     dir.run_node("fuzz office.toml --runs 20").expect_success();
 }
 

@@ -455,7 +455,10 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
                 );
             }
             (FaxPhase::Received, _) => self.notify_received(id),
-            (FaxPhase::Delivering, _) => self.out.put(Output::deliver_image(terminal, id)),
+            (FaxPhase::Delivering, _) => {
+                self.out.put(Output::deliver_image(terminal, id));
+                self.arm_resend_timer(id);
+            }
             _ => {}
         }
     }
@@ -474,21 +477,29 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         self.out.put(Output::Send { to, message, way: Medium::Lan });
     }
 
-    /// Sends a notification to a client, and arms the resend timer if the notify policy requires an
-    /// acknowledgement.
+    /// Sends a notification to a client, and arms the resend timer.
     fn notify_client(&mut self, to: Node, message: Message) {
         self.send(to, message);
-        if let (NotifyPolicy::UntilAcknowledged, Some(job)) = (self.config.notify, message.job()) {
-            self.out.put(Output::Arm { timer: Timer::Retry(job), span: RENOTIFY_INTERVAL });
+        if let Some(job) = message.job() {
+            self.arm_resend_timer(job);
         }
     }
 
-    /// Resends an unacknowledged notification, by entering the fax's current phase again.
+    /// Starts the wait for a client's acknowledgement, if the notify policy requires one.
+    fn arm_resend_timer(&mut self, id: JobId) {
+        if self.config.notify == NotifyPolicy::UntilAcknowledged {
+            self.out.put(Output::Arm { timer: Timer::Retry(id), span: RENOTIFY_INTERVAL });
+        }
+    }
+
+    /// Notifies a client that has not acknowledged a notification or an image.
     fn on_notification_timeout(&mut self, id: JobId) {
-        if let Some(phase @ (FaxPhase::Ended(_) | FaxPhase::Received)) =
-            self.fax(id).map(|fax| fax.phase)
-        {
-            self.enter_phase(id, phase);
+        match self.fax(id).map(|fax| fax.phase) {
+            Some(phase @ (FaxPhase::Ended(_) | FaxPhase::Received)) => self.enter_phase(id, phase),
+            // A client that has the image from another server does not ask again for a lost one. It
+            // answers a notification by acknowledging the image.
+            Some(FaxPhase::Delivering) => self.notify_received(id),
+            _ => {}
         }
     }
 

@@ -4,7 +4,7 @@
 
 use super::{FaxLocation, FaxPhase, NotifyPolicy, SharingState, SpooledFax, SpoolerStep};
 use crate::ids::{JobId, TerminalId};
-use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output};
+use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output, Timer};
 use crate::protocol::message::{Header, Message};
 use crate::protocol::parts::Part;
 
@@ -154,6 +154,9 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         if fax.phase == FaxPhase::Delivering || accepts_late_confirmation && !fax.is_receiving() {
             let (client, requester) = (fax.client(), fax.requester);
             self.remove(id);
+            if self.config.notify == NotifyPolicy::UntilAcknowledged {
+                self.out.put(Output::Disarm(Timer::Retry(id)));
+            }
             if requester.is_some() {
                 // `round` identifies a handover. Rounds count from 1, so 0 means none.
                 self.send(client, Message::TransferComplete { job: id, round: 0 });
