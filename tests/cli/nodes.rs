@@ -442,8 +442,7 @@ fn stored_runs_are_used_only_with_the_same_node() {
     let Some(dir) = with_node(&source) else { return };
     fs::write(dir.path("limits.py"), "QUEUE = 0\n").unwrap();
     let compare = "compare office.toml --policy conventional,ring --replications 2 --out study";
-    let failover =
-        "failover office.toml --part server14 --at 0s --replications 2 --shard 0/1 --out failures";
+    let failover = "failover office.toml --part server14 --at 0s --for 5min --replications 2 --shard 0/1 --out failures";
     let plan = "plan office.toml --target lost<1 --choose server14.lines=1..2 --choose server15.lines=1..2 --out plan";
     let stored_runs =
         || fs::read_to_string(dir.path("plan/plan-runs.jsonl")).unwrap().lines().count();
