@@ -117,7 +117,7 @@ const PHRASES: &[(&str, &str)] = &[
     ("starts draining and gets", "is to be taken out of use and gets"),
     ("has finished draining.", "has nothing left to do."),
     ("stops draining and returns to service.", "is no longer to be taken out of use."),
-    ("which is silent on the LAN", "of which it hears nothing by the LAN"),
+    (" to see whether it is up", ", of which it hears nothing by the LAN"),
     ("can take no fax from", "can take no document from"),
     ("can take a fax from", "can take a document from"),
     (" faxes from", " documents from"),

@@ -438,7 +438,7 @@ impl fmt::Display for NetworkEvent<'_> {
             }
             Self::Drained(server) => write!(f, "{server} has finished draining."),
             Self::Calls(server, peer) => {
-                write!(f, "{server} calls {peer}, which is silent on the LAN (t via the PSTN).")
+                write!(f, "{server} calls {peer} to see whether it is up (t via the PSTN).")
             }
             Self::CanTake(server, queue, documents) => match documents {
                 0 => write!(f, "{server} can take no fax from {queue} now (l)."),

@@ -26,8 +26,8 @@
     10.458 s  server15 confirms to server14 that it has job 2 on disk (d).
     10.459 s  server15 confirms to server14 that it has job 3 on disk (d).
     60.000 s  server15 goes down.
-    70.001 s  server14 calls server15, which is silent on the LAN (t via the PSTN).
-    70.003 s  server16 calls server15, which is silent on the LAN (t via the PSTN).
+    70.001 s  server14 calls server15 to see whether it is up (t via the PSTN).
+    70.003 s  server16 calls server15 to see whether it is up (t via the PSTN).
     74.001 s  server14 declares server15 dead.
     74.003 s  server16 declares server15 dead.
    130.225 s  pc53 asks server14 for the image of job 1 (f).
@@ -47,5 +47,5 @@
    610.460 s  Job 2 is lost: no copy of it remains.
    610.460 s  server14 takes job 1 back from server15 (x, round 1).
    610.461 s  server14 takes job 2 back from server15 (x, round 2).
-   674.001 s  server14 calls server15, which is silent on the LAN (t via the PSTN).
-   674.003 s  server16 calls server15, which is silent on the LAN (t via the PSTN).
+   674.001 s  server14 calls server15 to see whether it is up (t via the PSTN).
+   674.003 s  server16 calls server15 to see whether it is up (t via the PSTN).

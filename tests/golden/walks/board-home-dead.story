@@ -14,8 +14,8 @@
     10.451 s  server14 accepts job 3.
     10.451 s  server14 notifies ws55 that job 3 has been received (e).
     60.000 s  server14 goes down.
-    70.001 s  server15 calls server14, which is silent on the LAN (t via the PSTN).
-    70.003 s  server16 calls server14, which is silent on the LAN (t via the PSTN).
+    70.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
+    70.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
     74.001 s  server15 declares server14 dead.
     74.001 s  server15 takes job 1 over permanently.
     74.001 s  server15 gives server16 a second copy of job 1 via the LAN (a).
@@ -48,5 +48,5 @@
    610.003 s  server15 deletes job 3: it has expired.
    610.003 s  Job 3 fails after 10 min 00 s.
    610.003 s  server15 tells server16 that its second copy of job 3 is no longer needed (x, round 5).
-   674.001 s  server15 calls server14, which is silent on the LAN (t via the PSTN).
-   674.003 s  server16 calls server14, which is silent on the LAN (t via the PSTN).
+   674.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
+   674.003 s  server16 calls server14 to see whether it is up (t via the PSTN).

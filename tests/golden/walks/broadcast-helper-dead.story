@@ -26,7 +26,7 @@
     26.790 s  server16 starts sending job 2 to fax58 (k).
     30.000 s  server16 goes down.
     30.000 s  The call for job 2 at server16 drops.
-    40.003 s  server15 calls server16, which is silent on the LAN (t via the PSTN).
+    40.003 s  server15 calls server16 to see whether it is up (t via the PSTN).
     43.859 s  Page 1 of job 1 is confirmed at server14.
     44.003 s  server15 declares server16 dead.
     72.960 s  server14 finds no idle line for job 3 and asks server15 and server16 (i, round 3).
@@ -35,7 +35,7 @@
     91.568 s  Page 2 of job 1 is confirmed at server14.
     91.568 s  Job 1 is delivered after 1 min 22 s.
     93.896 s  server14 tells pc52 that job 1 has been sent (m).
-   100.003 s  server14 calls server16, which is silent on the LAN (t via the PSTN).
+   100.003 s  server14 calls server16 to see whether it is up (t via the PSTN).
    102.960 s  server14 hands job 3 over to server15 via the LAN (k).
    103.024 s  server15 confirms to server14 that it has job 3 on disk (d).
    104.003 s  server14 declares server16 dead.
@@ -56,7 +56,7 @@
    183.974 s  server14 tells pc52 that job 3 has been sent (m).
    184.952 s  server14 tells pc52 that job 2 has been sent (m).
    190.896 s  ws55 asks server16 for the image of job 5 (f).
-   644.003 s  server15 calls server16, which is silent on the LAN (t via the PSTN).
-   704.003 s  server14 calls server16, which is silent on the LAN (t via the PSTN).
+   644.003 s  server15 calls server16 to see whether it is up (t via the PSTN).
+   704.003 s  server14 calls server16 to see whether it is up (t via the PSTN).
    790.896 s  ws55 asks server16 for the image of job 5 (f).
    900.000 s  Job 5 is lost: no copy of it remains.

@@ -35,7 +35,7 @@
     20.000 s  server14 goes down.
     20.000 s  The call for job 1 at server14 drops.
     27.238 s  server16 starts sending job 2 to fax58 (k).
-    30.001 s  server15 calls server14, which is silent on the LAN (t via the PSTN).
+    30.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
     34.001 s  server15 declares server14 dead.
     34.001 s  server15 takes job 1 over permanently.
     34.001 s  server15 gives server16 a second copy of job 1 via the LAN: only the header, as the pages are already there (a).
@@ -98,11 +98,11 @@
    177.040 s  server15 tells server16 that job 3 has been sent (m).
    177.044 s  server15 tells server16 that its second copy of job 3 is no longer needed (x, round 5).
    177.044 s  server16 acknowledges server15's message about job 3 (y).
-   180.003 s  server16 calls server14, which is silent on the LAN (t via the PSTN).
+   180.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
    184.003 s  server16 declares server14 dead.
    190.903 s  ws55 asks server16 for the image of job 5 (f).
    192.957 s  server16 sends ws55 the image of job 5 (a).
    193.404 s  Job 5 is delivered after 3 min 03 s.
    193.404 s  server16 tells server14 that its second copy of job 5 is no longer needed (x, round 1).
-   634.001 s  server15 calls server14, which is silent on the LAN (t via the PSTN).
-   784.003 s  server16 calls server14, which is silent on the LAN (t via the PSTN).
+   634.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
+   784.003 s  server16 calls server14 to see whether it is up (t via the PSTN).

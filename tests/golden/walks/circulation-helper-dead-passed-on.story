@@ -8,8 +8,8 @@
     10.455 s  server15 hands job 1 over to server16 via the LAN (a).
     10.905 s  server16 confirms to server15 that it has job 1 on disk (d).
     60.000 s  server16 goes down.
-    70.003 s  server14 calls server16, which is silent on the LAN (t via the PSTN).
-    70.003 s  server15 calls server16, which is silent on the LAN (t via the PSTN).
+    70.003 s  server14 calls server16 to see whether it is up (t via the PSTN).
+    70.003 s  server15 calls server16 to see whether it is up (t via the PSTN).
     74.003 s  server14 declares server16 dead.
     74.003 s  server15 declares server16 dead.
    130.448 s  pc53 asks server15 for the image of job 1 (f).

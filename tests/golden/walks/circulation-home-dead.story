@@ -4,8 +4,8 @@
     10.899 s  server15 accepts job 1.
     10.899 s  server15 notifies pc53 that job 1 has been received (e).
     60.000 s  server15 goes down.
-    70.001 s  server14 calls server15, which is silent on the LAN (t via the PSTN).
-    70.003 s  server16 calls server15, which is silent on the LAN (t via the PSTN).
+    70.001 s  server14 calls server15 to see whether it is up (t via the PSTN).
+    70.003 s  server16 calls server15 to see whether it is up (t via the PSTN).
     74.001 s  server14 declares server15 dead.
     74.003 s  server16 declares server15 dead.
     74.003 s  server16 takes job 1 over permanently.
@@ -41,5 +41,5 @@
    382.800 s  Job 3 is delivered after 3 min 03 s.
    382.800 s  ws55 tells pc52 that circulated job 3 has been read or sent (R).
    382.800 s  server16 tells server14 that its second copy of job 3 is no longer needed (x, round 3).
-   674.001 s  server14 calls server15, which is silent on the LAN (t via the PSTN).
-   674.003 s  server16 calls server15, which is silent on the LAN (t via the PSTN).
+   674.001 s  server14 calls server15 to see whether it is up (t via the PSTN).
+   674.003 s  server16 calls server15 to see whether it is up (t via the PSTN).

@@ -3,8 +3,8 @@ Mon 20:00:10     10.224 s  server14 gives server15 a second copy of job 1 via th
 Mon 20:00:10     10.448 s  server15 confirms to server14 that it has the second copy of job 1 on disk (d).
 Mon 20:00:10     10.449 s  server14 accepts job 1.
 Mon 20:03       180.000 s  server14 goes down.
-Mon 20:03:10    190.001 s  server15 calls server14, which is silent on the LAN (t via the PSTN).
-Mon 20:03:10    190.003 s  server16 calls server14, which is silent on the LAN (t via the PSTN).
+Mon 20:03:10    190.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
+Mon 20:03:10    190.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
 Mon 20:03:14    194.001 s  server15 declares server14 dead.
 Mon 20:03:14    194.001 s  server15 takes job 1 over permanently.
 Mon 20:03:14    194.001 s  server15 gives server16 a second copy of job 1 via the LAN (a).
@@ -19,5 +19,5 @@ Mon 20:05:31    331.939 s  Job 1 is delivered after 5 min 22 s.
 Mon 20:05:34    334.267 s  server15 tells server16 and pc52 that job 1 has been sent (m).
 Mon 20:05:34    334.270 s  server15 tells server16 that its second copy of job 1 is no longer needed (x, round 1).
 Mon 20:05:34    334.270 s  server16 acknowledges server15's message about job 1 (y).
-Mon 20:13:14    794.001 s  server15 calls server14, which is silent on the LAN (t via the PSTN).
-Mon 20:13:14    794.003 s  server16 calls server14, which is silent on the LAN (t via the PSTN).
+Mon 20:13:14    794.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
+Mon 20:13:14    794.003 s  server16 calls server14 to see whether it is up (t via the PSTN).

@@ -8,8 +8,8 @@
     10.457 s  server16 hands job 1 over to server15 via the LAN (a).
     10.907 s  server15 confirms to server16 that it has job 1 on disk (d).
     60.000 s  server15 goes down.
-    70.001 s  server14 calls server15, which is silent on the LAN (t via the PSTN).
-    70.003 s  server16 calls server15, which is silent on the LAN (t via the PSTN).
+    70.001 s  server14 calls server15 to see whether it is up (t via the PSTN).
+    70.003 s  server16 calls server15 to see whether it is up (t via the PSTN).
     74.001 s  server14 declares server15 dead.
     74.003 s  server16 declares server15 dead.
    130.450 s  ws55 asks server16 for the image of job 1 (f).

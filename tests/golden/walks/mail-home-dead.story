@@ -4,8 +4,8 @@
     10.901 s  server16 accepts job 1.
     10.901 s  server16 notifies ws55 that job 1 has been received (e).
     60.000 s  server16 goes down.
-    70.003 s  server14 calls server16, which is silent on the LAN (t via the PSTN).
-    70.003 s  server15 calls server16, which is silent on the LAN (t via the PSTN).
+    70.003 s  server14 calls server16 to see whether it is up (t via the PSTN).
+    70.003 s  server15 calls server16 to see whether it is up (t via the PSTN).
     74.003 s  server14 declares server16 dead.
     74.003 s  server14 takes job 1 over permanently.
     74.003 s  server14 gives server15 a second copy of job 1 via the LAN (a).

@@ -16,7 +16,7 @@
     70.000 s  server14 is up again.
     70.000 s  server14 asks server15 for the status of job 1 (r, round 1).
     70.001 s  server15 confirms to server14 that it has job 1 on disk (d).
-    70.003 s  server16 calls server14, which is silent on the LAN (t via the PSTN).
+    70.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
     83.839 s  Page 3 of job 1 is confirmed at server15.
    102.133 s  Page 4 of job 1 is confirmed at server15.
    120.427 s  Page 5 of job 1 is confirmed at server15.

@@ -7,8 +7,8 @@
     59.215 s  server14 hands job 1 over to server16 via the LAN (a).
     70.000 s  bridge13 fails.
     77.502 s  Page 3 of job 1 is confirmed at server14.
-    80.003 s  server16 calls server14, which is silent on the LAN (t via the PSTN).
-    80.003 s  server14 calls server16, which is silent on the LAN (t via the PSTN).
+    80.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
+    80.003 s  server14 calls server16 to see whether it is up (t via the PSTN).
     93.049 s  server16 reaches server14 via the PSTN only.
     93.049 s  server14 reaches server16 via the PSTN only.
     93.049 s  The transfer of job 1 from server14 to server16 is interrupted.

@@ -18,8 +18,8 @@
    120.427 s  Page 5 of job 1 is confirmed at server15.
    120.427 s  Job 1 is delivered after 1 min 50 s.
    122.000 s  server15 goes down.
-   135.001 s  server14 calls server15, which is silent on the LAN (t via the PSTN).
-   135.003 s  server16 calls server15, which is silent on the LAN (t via the PSTN).
+   135.001 s  server14 calls server15 to see whether it is up (t via the PSTN).
+   135.003 s  server16 calls server15 to see whether it is up (t via the PSTN).
    139.001 s  server14 declares server15 dead.
    139.001 s  server14 can't tell whether job 1 was delivered.
    139.003 s  server16 declares server15 dead.

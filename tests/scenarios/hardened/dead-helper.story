@@ -13,8 +13,8 @@
     48.286 s  Page 1 of job 1 is confirmed at server15.
     60.000 s  server15 goes down.
     60.000 s  The call for job 1 at server15 drops.
-    70.001 s  server14 calls server15, which is silent on the LAN (t via the PSTN).
-    70.003 s  server16 calls server15, which is silent on the LAN (t via the PSTN).
+    70.001 s  server14 calls server15 to see whether it is up (t via the PSTN).
+    70.003 s  server16 calls server15 to see whether it is up (t via the PSTN).
     74.001 s  server14 declares server15 dead.
     74.001 s  server14 can't tell whether job 1 was delivered.
     74.002 s  server14 needs rendering for job 1 and asks server16 (n, round 2).

@@ -44,7 +44,7 @@
    175.000 s  server14 has finished draining.
    175.000 s  server14 goes down.
    180.955 s  Page 1 of job 2 is confirmed at server16.
-   185.001 s  server15 calls server14, which is silent on the LAN (t via the PSTN).
+   185.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
    189.001 s  server15 declares server14 dead.
    189.001 s  server15 takes job 1 over permanently.
    189.001 s  server15 gives server16 a second copy of job 1 via the LAN (a).
@@ -56,7 +56,7 @@
    199.248 s  Job 2 is delivered after 2 min 19 s.
    201.576 s  server16 tells server14 and pc52 that job 2 has been sent (m).
    201.580 s  server16 tells server14 that its second copy of job 2 is no longer needed (x, round 1).
-   215.003 s  server16 calls server14, which is silent on the LAN (t via the PSTN).
+   215.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
    219.003 s  server16 declares server14 dead.
    300.000 s  pc52 submits job 4 to server15, a fax for fax58 (a).
    300.447 s  server15 gives server16 a second copy of job 4 via the LAN (a).

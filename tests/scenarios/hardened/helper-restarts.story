@@ -17,7 +17,7 @@
     70.000 s  server15 asks server14 for the status of job 1 (r, round 1).
     70.001 s  server14 tells server15 to continue with job 1 (w, round 1).
     70.002 s  server15 can't tell whether job 1 was delivered.
-    70.003 s  server16 calls server15, which is silent on the LAN (t via the PSTN).
+    70.003 s  server16 calls server15 to see whether it is up (t via the PSTN).
     83.771 s  server15 starts sending job 1 to fax57 (k).
    100.915 s  Page 2 of job 1 is confirmed at server15.
    119.208 s  Page 3 of job 1 is confirmed at server15.

@@ -14,8 +14,8 @@
    114.175 s  server14 accepts job 1.
    116.503 s  server14 notifies pc52 that job 1 has been received (e).
    180.000 s  server14 goes down.
-   190.001 s  server15 calls server14, which is silent on the LAN (t via the PSTN).
-   190.003 s  server16 calls server14, which is silent on the LAN (t via the PSTN).
+   190.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
+   190.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
    194.001 s  server15 declares server14 dead.
    194.001 s  server15 takes job 1 over permanently.
    194.001 s  server15 gives server16 a second copy of job 1 via the LAN (a).
@@ -44,7 +44,7 @@
    421.638 s  server15 sends pc52 the image of job 1 (a).
    422.754 s  Job 1 is delivered after 6 min 53 s.
    422.754 s  server15 tells server16 that its second copy of job 1 is no longer needed (x, round 1).
-   794.001 s  server15 calls server14, which is silent on the LAN (t via the PSTN).
-   794.003 s  server16 calls server14, which is silent on the LAN (t via the PSTN).
-  1398.001 s  server15 calls server14, which is silent on the LAN (t via the PSTN).
-  1398.003 s  server16 calls server14, which is silent on the LAN (t via the PSTN).
+   794.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
+   794.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
+  1398.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
+  1398.003 s  server16 calls server14 to see whether it is up (t via the PSTN).

@@ -15,8 +15,8 @@
    116.512 s  server14 hands job 1 over to server16 via the LAN (a).
    116.596 s  server16 confirms to server14 that it has job 1 on disk (d).
    150.000 s  server16 goes down.
-   160.003 s  server14 calls server16, which is silent on the LAN (t via the PSTN).
-   160.003 s  server15 calls server16, which is silent on the LAN (t via the PSTN).
+   160.003 s  server14 calls server16 to see whether it is up (t via the PSTN).
+   160.003 s  server15 calls server16 to see whether it is up (t via the PSTN).
    164.003 s  server14 declares server16 dead.
    164.003 s  server14 tells server15 to process job 1 (v, round 3).
    164.003 s  server15 declares server16 dead.

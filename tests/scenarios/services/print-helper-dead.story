@@ -17,8 +17,8 @@
    254.436 s  ws54 asks server14 for the image of job 1 (f).
    254.437 s  server14 forwards ws54's request for the image of job 1 to server16 (g).
    270.000 s  server16 goes down.
-   280.003 s  server14 calls server16, which is silent on the LAN (t via the PSTN).
-   280.003 s  server15 calls server16, which is silent on the LAN (t via the PSTN).
+   280.003 s  server14 calls server16 to see whether it is up (t via the PSTN).
+   280.003 s  server15 calls server16 to see whether it is up (t via the PSTN).
    284.003 s  server14 declares server16 dead.
    284.003 s  server14 tells server15 to process job 1 (v, round 3).
    284.003 s  server15 declares server16 dead.
