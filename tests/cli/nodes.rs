@@ -197,6 +197,35 @@ fn handovers_are_counted_by_what_the_server_lacked() {
 }
 
 #[test]
+fn handover_to_a_failed_disk_can_be_aborted() {
+    let give_up = r#"
+ring_step = step
+def step(request):
+    event = request["input"]
+    if event.get("name") == "GiveUp":
+        return [{"type": "abort-transfer", "job": event["job"], "to": 1}]
+    outputs = ring_step(request)
+    if event.get("name") == "Offer":
+        outputs.append({"type": "set-timer", "name": "GiveUp", "job": event["job"], "delay": 300})
+    return outputs
+def violations("#;
+    let Some(dir) = with_node(&fixed_ring().replace("def violations(", give_up)) else { return };
+    let site = r#"
+        rules = "ring"
+        length = "2 h"
+        servers.s = { count = 2, lines = 1 }
+        terminals.pc.server = "s1"
+        facsimiles.far.lines = 2
+        documents.letter.pages = ["itu1"]
+        traffic = [{ from = "pc", to = "far", documents = "letter", at = ["1 s", "2 s"] }]
+        faults = [{ part = "s2.storage", at = "0 s", repair-after = "1 h" }]
+        expect = [{ that = ["delivered == 2", "doubled == 0", "delivery_time.max < 10 min"] }]
+    "#;
+    fs::write(dir.path("office.toml"), site).unwrap();
+    dir.run_node("test office.toml").expect_success();
+}
+
+#[test]
 fn wrong_client_number_or_job_is_never_a_delivery() {
     let source = include_str!("../fixtures/nodes/standalone.py");
     let cases = [

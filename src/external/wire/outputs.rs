@@ -124,7 +124,7 @@ pub(super) enum NodeOutput {
         #[serde(default)]
         via: Network,
     },
-    /// Without a spooler: interrupts a transfer.
+    /// Interrupts a transfer or a handover.
     AbortTransfer { job: Job, to: u32 },
     /// Without a spooler: like "diagnose", but keeps a line or disk space for a peer's fax.
     Reserve {
@@ -283,6 +283,7 @@ impl NodeOutput {
                 let message = Message::Heartbeat { open_from: 0 };
                 Output::Send { to: Node::Server(ServerId(peer)), message, way: Medium::Pstn }
             }
+            Self::AbortTransfer { job, to } => Output::Abort { job: job.id(), to: ServerId(to) },
             Self::RecordReachability { peer, via } => {
                 Output::Reach { peer: ServerId(peer), way: via.map(Medium::from) }
             }
@@ -343,7 +344,6 @@ impl NodeOutput {
                 let message = fax.to_message(job.id(), rendered, transfer, purpose);
                 Output::Send { to: Node::Server(ServerId(to)), message, way: via.into() }
             }
-            Self::AbortTransfer { job, to } => Output::Abort { job: job.id(), to: ServerId(to) },
             Self::Reserve { job, peer, ref parts, bytes } => {
                 let (parts, line) = (Part::set(parts), protocol::Part::Line);
                 let about = RequestTopic::Trouble(if parts.has(line) {
