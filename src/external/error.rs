@@ -45,7 +45,8 @@ pub(super) enum Problem {
     #[error("was changed while it was in use; run the command again")]
     Changed,
     #[error(
-        "is in a loop: it has repeated a dial or diagnosis {0} times without waiting for anything"
+        "is in a loop: it has repeated a dial, probe, transfer or diagnosis {0} times without \
+         waiting for anything"
     )]
     Loop(u32),
     #[error("asked for something impossible, in this reply or an earlier one: {0}")]

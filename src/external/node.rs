@@ -23,8 +23,8 @@ use crate::units::Span;
 
 /// The most random choices in one step.
 const MAX_CHOICES: usize = 1_000;
-/// The most consecutive steps that follow a failed dial or a diagnosis. These take no time, so a
-/// node that always answers them with another would stop the clock.
+/// The most consecutive steps that follow a diagnosis, or a failed dial, probe or transfer. These
+/// may take no time, so a node that always answers them with another would stop the clock.
 const MAX_IMMEDIATE_STEPS: u32 = 100_000;
 
 thread_local! {
@@ -109,7 +109,10 @@ impl Protocol for ExternalNode {
     fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
         let is_immediate = matches!(
             input,
-            Input::Diagnosed { .. } | Input::CallEnded { end: CallEnd::NotDialled, .. }
+            Input::Diagnosed { .. }
+                | Input::CallEnded { end: CallEnd::NotDialled, .. }
+                | Input::PeerCalled { end: CallEnd::NotDialled, .. }
+                | Input::TransferEnded { whole: false, .. }
         );
         IMMEDIATE_STEPS.set(if is_immediate { IMMEDIATE_STEPS.get() + 1 } else { 0 });
         let blocked_job = self.spooler.as_mut().and_then(|spooler| spooler.step(input, out));

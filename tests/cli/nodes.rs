@@ -226,6 +226,17 @@ def violations("#;
 }
 
 #[test]
+fn endless_handovers_to_a_stopped_peer_are_an_error() {
+    let hand_over = r#"{"type": "hand-over", "job": job, "to": next_server}"#;
+    let request = r#"{"type": "send", "to": next_server, "name": "Request", "job": job}"#;
+    let Some(dir) = with_node(&fixed_ring().replace(request, hand_over)) else { return };
+    let faults = r#"faults=[{part="server15",at="0s"}]"#;
+    let output =
+        dir.run_node(&format!("run office.toml --set servers.server14.lines=1 --set {faults}"));
+    assert!(output.expect_error(2).contains("is in a loop"));
+}
+
+#[test]
 fn wrong_client_number_or_job_is_never_a_delivery() {
     let source = include_str!("../fixtures/nodes/standalone.py");
     let cases = [
