@@ -61,12 +61,17 @@ fn interrupted_search_reports_counterexamples_found_so_far() {
         "--out",
         "found",
     ];
-    let mut command = dir.command(["check"].iter().chain(&options));
-    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    std::thread::sleep(Duration::from_secs(4));
-    let output = interrupt(child);
-    assert_eq!(output.code, 130);
-    assert!(output.stdout.contains("\nfaxsim replay found/"), "{output:?}");
+    let interrupt_after = |seconds| {
+        let mut command = dir.command(["check"].iter().chain(&options));
+        let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        std::thread::sleep(Duration::from_secs(seconds));
+        let output = interrupt(child);
+        assert_eq!(output.code, 130);
+        output.stdout
+    };
+    // A slow or busy machine needs longer to reach the first violation.
+    let stdout = [4, 16, 64].into_iter().map(interrupt_after).find(|it| !it.is_empty()).unwrap();
+    assert!(stdout.contains("\nfaxsim replay found/"), "{stdout}");
     assert!(!super::file_names(&dir.path("found")).is_empty());
 }
 
