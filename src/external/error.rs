@@ -11,7 +11,7 @@ const MAX_QUOTED_CHARS: usize = 2_000;
 /// The number of lines of standard error that an error quotes.
 const MAX_STDERR_LINES: usize = 20;
 
-/// What a program did wrong. The text continues "the node ...".
+/// A program's failure. The text continues "the node ...".
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Problem {
     #[error("cannot be started: {0}")]
@@ -39,7 +39,7 @@ pub(super) enum Problem {
          use no clock, random numbers or order of sets"
     )]
     HiddenState {
-        /// What the second process replied, or how it failed.
+        /// The second process's reply or error.
         second_reply: String,
     },
     #[error("was changed while it was in use; run the command again")]

@@ -87,7 +87,7 @@ pub(super) struct ExternalNode {
     server_count: usize,
     state: JsonText,
     spooler: Option<FaxSpooler>,
-    /// What a program without a spooler has last reported of its faxes.
+    /// The latest fax counts and ownership from a program without a spooler.
     holdings: Holdings,
 }
 

@@ -27,7 +27,7 @@ pub(super) struct Process {
     request_count: u64,
 }
 
-/// What other threads need to know of a process.
+/// The status of a process, shared with other threads.
 pub(super) struct ProcessStatus {
     /// The name of the policy, and the command of its program.
     node: String,

@@ -48,7 +48,7 @@ impl SharingState for Delegator {}
 pub struct FaxSummary {
     /// The fax's job.
     pub job: JobId,
-    /// What the spooler is doing with it.
+    /// Its status in the spooler.
     pub status: FaxStatus,
     /// Its rank in the queue for a line. Lower values go first.
     pub priority: u8,
@@ -56,25 +56,25 @@ pub struct FaxSummary {
     pub delegator: Option<ServerId>,
 }
 
-/// What a [`FaxSpooler`] is doing with a fax.
+/// The status of a fax in a [`FaxSpooler`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum FaxStatus {
     /// The outbound fax is being rendered, or waits until rendering works again.
     Rendering,
-    /// It waits for its send time or for a retry.
+    /// The fax waits for its send time or for a retry.
     Scheduled,
-    /// It is in the queue for a line. Only such a fax can be handed over.
+    /// The fax is queued for a line. Only such a fax can be handed over.
     WaitingForLine,
-    /// It is being sent, or waits for the server's other calls to its number or for its send window.
+    /// The fax is being sent, or waits for other calls to its number or for its send window.
     Calling,
-    /// It is being handed over.
+    /// The fax is being handed over.
     HandingOver,
-    /// It has a result, which the client has yet to acknowledge.
+    /// The fax has a result, which the client has yet to acknowledge.
     Reporting,
     /// The inbound fax's call is in progress.
     Receiving,
-    /// It is complete, and its client has yet to fetch it.
+    /// The inbound fax is complete, and its client has yet to fetch it.
     Received,
 }
 

@@ -5,7 +5,7 @@
 use crate::ids::{FacsimileId, JobId, TerminalId};
 use crate::protocol::{DiagnosisReason, Node, Output, Timer};
 
-/// What a driver knows of a job.
+/// A job's addresses, as far as the driver knows them.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum JobAddresses {
     NeverExisted,

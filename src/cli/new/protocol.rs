@@ -55,7 +55,7 @@ enum Language {
     Python,
 }
 
-/// What differs between the projects of the languages.
+/// The language-specific parts of a new project.
 struct Project {
     /// The path and text of the protocol's source, and of any other files.
     files: Vec<(&'static str, String)>,

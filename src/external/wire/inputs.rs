@@ -102,8 +102,8 @@ pub(in crate::external) enum NodeInput {
         free_bytes: u64,
         idle_lines: u32,
     },
-    /// The result of "probe": "complete" if the peer is up, "dropped" if it is down or its modem
-    /// has failed. Any other outcome says nothing about the peer.
+    /// The result of "probe": "complete" if the peer is up, "dropped" if it is down or cannot
+    /// take calls. Any other outcome says nothing about the peer.
     ProbeEnded { peer: u32, outcome: CallOutcome },
     /// A line has become idle, a part has been repaired, or space has been freed for a page.
     Available { part: Part },

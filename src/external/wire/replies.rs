@@ -76,7 +76,7 @@ pub(in crate::external) struct StepReply {
     pub(in crate::external) highest_server: Option<ServerId>,
 }
 
-/// What a program without a spooler reports of a server's faxes.
+/// A server's fax counts and ownership, as reported by a program without a spooler.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(in crate::external) struct Holdings {
     jobs: usize,

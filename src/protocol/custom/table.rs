@@ -29,7 +29,7 @@ struct Table {
     bytes: usize,
 }
 
-/// What a value is used in, which decides the range of its handle.
+/// The use of a value, which determines the range of its handle.
 #[derive(Clone, Copy)]
 pub(super) enum Usage {
     Message,
