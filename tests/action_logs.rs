@@ -179,21 +179,11 @@ fn fax_with_lost_acceptance_completes_exactly_once() {
         deliver s0 > s1 p (FAX communication control usable) of job 1 round 1\n\
         begin s1 > s0 job 1 round 1 to Help\ncarry s1 > s0 job 1 round 1 to Help\n\
         deliver s0 > s1 u (claim) of job 1 round 1, once s0's\n";
-    // The disk of `s0` fails while its claim is in flight to the mirror `s1`, the peer with the
-    // second copy. By the time the claim arrives, the mirror has started working on the fax.
-    let disk_failure = "submit job 1 to s0\narrive job 1\nbegin s0 > s1 job 1 round 1 to Mirror\n\
-        carry s0 > s1 job 1 round 1 to Mirror\nstop s0 before output 4\n\
-        deliver s1 > s0 d (image data reception complete) of job 1 round 1\nrestart s0\n\
-        deliver s0 > s1 r (status request) of job 1 round 1\n\
-        deliver s1 > s0 d (image data reception complete) of job 1 round 1\nfail s0 Storage\n\
-        deliver s0 > s1 v (assigned) of job 1 round 3 to Help\ndeliver s0 > s1 u (claim) of job 1 round 2, once s0's\n";
     let failover_with_duplicate = format!("{failover}{duplicate_claim}");
-    for (copies, actions) in [(1, failover), (1, &*failover_with_duplicate), (2, disk_failure)] {
-        let header = format!(
-            "rules = \"hardened\"\nsettings.hardened.copies = {copies}\nservers = 2\nroom = 2\ndials = 2\n\
-             jobs = [\"1 page from t0\"]\ntidied = true\n---\n"
-        );
-        let result = replay_log(&(header + actions));
+    for actions in [failover, &*failover_with_duplicate] {
+        let header = "rules = \"hardened\"\nservers = 2\nroom = 2\ndials = 2\n\
+             jobs = [\"1 page from t0\"]\ntidied = true\n---\n";
+        let result = replay_log(&format!("{header}{actions}"));
         assert_eq!((result.skipped, result.broken), (Vec::new(), None), "{actions}");
     }
 }

@@ -234,6 +234,19 @@ fn live_journals_are_replayed() {
     }
 }
 
+/// The servers of this run keep two copies by a protocol that has since been replaced.
+#[test]
+fn journals_that_cannot_be_reproduced_are_listed_in_full() {
+    let files = ReleaseFiles::new("a4aa317");
+    let replayed = files.faxsim("replay live", 0);
+    assert!(replayed.contains("An earlier model revision wrote it"), "{replayed}");
+    for server in ["server14", "server15", "server16"] {
+        let journal = files.read(&format!("live/servers/{server}/journal"));
+        let listed = replayed.lines().filter(|line| line.contains(&format!("  {server}  {{")));
+        assert_eq!(listed.count(), journal.lines().count(), "{server}");
+    }
+}
+
 #[test]
 fn program_written_for_bd33768_prints_the_same_output() {
     let printed =

@@ -230,6 +230,19 @@ fn replica_in_transit_is_accepted_after_query_about_later_one() {
     assert_eq!(find_violation(985_549, 11, &lines), None);
 }
 
+#[test]
+fn networks_with_a_standby_are_fuzzed_with_two_copies() {
+    let text = "rules = \"hardened\"\nlans.lan = {}\nservers.s.count = 3\n\
+        servers.spare = { standby-for = \"s1\", switchover-time = \"10 s\" }\n\
+        terminals.pc.server = \"s1\"\nfacsimiles.far = {}\n\
+        documents.letter.pages = [\"itu1\"]\n";
+    let loaded = scenario::parse("standby.toml", text, &Overrides::default()).expect(text);
+    let network = BaseNetwork::new("standby.toml", &loaded);
+    let has_two_copies =
+        |seed| generator::plan(&network, seed).log("", &[]).contains("hardened.copies = 2");
+    assert!((1..=40).any(has_two_copies));
+}
+
 /// `ideal-pool`, in which an omniscient dispatcher assigns all faxes, survives failures of servers,
 /// disks and LANs.
 #[test]

@@ -150,7 +150,7 @@ fn hardened_violates_no_invariant_in_small_systems() {
             (System { room: 1, ..hardened_system(2, 1, 0) }, 3_500),
             (System { services: true, ..hardened_system(2, 1, 0) }, 3_000),
             (System { faxes: 2, room: 3, ..hardened_system(2, 0, 1) }, 40_000),
-            (System { room: 1, ..system(two_copies, 2, 1, 0) }, 3_500),
+            (System { room: 1, ..system(two_copies, 2, 1, 0) }, 35_000),
         ],
     );
     // A few kinds of message, timer and fault occur only with larger fault budgets; `searches.rs`
@@ -177,7 +177,7 @@ fn mid_step_crashes_violate_no_invariant() {
         (hardened_system(3, 1, 0), 4_000),
         (System { room: 1, ..hardened_system(2, 1, 0) }, 4_000),
         (System { services: true, ..hardened_system(2, 1, 0) }, 4_000),
-        (system(two_copies, 2, 1, 0), 4_000),
+        (system(two_copies, 2, 1, 0), 37_000),
     ];
     let reports = assert_safe(search_with_mid_step_crashes, &cases);
     assert!(reports[0].states > search(&cases[0].0, 2).states, "mid-step crashes add states");

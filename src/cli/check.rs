@@ -17,7 +17,8 @@ use super::reporting::{ReportArguments, ReportWriter};
 use super::{
     counterexample_files, file_name, help_footer, mutants, option_args, replay, runner, screen,
 };
-use crate::protocol::{Delivery, Mutant};
+use crate::protocol::Delivery;
+use crate::protocol::hardened::AnyMutant;
 use crate::report::headline::pluralise;
 use crate::report::origin::Command;
 use crate::report::page::search as page;
@@ -97,7 +98,7 @@ pub(super) struct Check {
     /// Inject this bug into `hardened`, and stop at the first violation. Other options default to a system that
     /// exposes the bug. `faxsim mutants` lists the names
     #[arg(long, value_name = "NAME", value_parser = mutants::name_parser(), hide_possible_values = true)]
-    mutant: Option<Mutant>,
+    mutant: Option<AnyMutant>,
     /// Stop after this many states
     #[arg(long, value_name = "N", default_value_t = 20_000_000, value_parser = value_parser!(u32).range(1..=4_000_000_000))]
     max_states: u32,
@@ -140,7 +141,7 @@ impl Check {
     /// Returns the system parameters that apply unless an option overrides them. With a mutant (an
     /// injected bug), they describe a system that exposes it.
     fn default_setup(&self) -> MutantSetup {
-        self.mutant.map_or(MutantSetup::DEFAULT, MutantSetup::for_mutant)
+        self.mutant.map_or(MutantSetup::DEFAULT, MutantSetup::for_any)
     }
 
     /// Returns the number of faxes: the value of `--faxes`, or else the default.
@@ -278,7 +279,7 @@ impl Check {
             .chain(option_args("--losses", self.losses))
             .chain(option_args("--copies", self.copies))
             .chain(option_args("--delivery", delivery))
-            .chain(option_args("--mutant", self.mutant.map(Mutant::name)))
+            .chain(option_args("--mutant", self.mutant.map(AnyMutant::name)))
             .chain(option_args("--max-states", Some(self.max_states)));
         Command::new(words, None)
     }

@@ -14,7 +14,7 @@ use super::reporting::{ReportArguments, ReportWriter};
 use super::{counterexample_files, file_name, help_footer, option_args, runner, screen};
 use crate::cli::load;
 use crate::ids::JobId;
-use crate::protocol::Mutant;
+use crate::protocol::hardened::AnyMutant;
 use crate::report::format::{self, shell_quote};
 use crate::report::headline::pluralise;
 use crate::report::invariants;
@@ -79,7 +79,7 @@ pub(super) struct Fuzz {
     require_marks: bool,
     /// Inject this bug into `hardened`, and stop when it is found; `faxsim mutants` lists the names
     #[arg(long, value_name = "NAME", value_parser = super::mutants::name_parser(), hide_possible_values = true)]
-    mutant: Option<Mutant>,
+    mutant: Option<AnyMutant>,
     /// Override a scenario value, such as `rules=hardened`; can be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<String>,
@@ -172,7 +172,7 @@ impl Fuzz {
         let words = words
             .chain(option_args("--seed", Some(self.seed)))
             .chain(marks_flag)
-            .chain(option_args("--mutant", self.mutant.map(Mutant::name)))
+            .chain(option_args("--mutant", self.mutant.map(AnyMutant::name)))
             .chain(option_args("--set", &self.set));
         Command::new(words, Some(fingerprint(loaded, "")))
     }
@@ -180,7 +180,7 @@ impl Fuzz {
     /// Returns the scenario overrides: those that the mutant (an injected bug) needs, followed by
     /// `--set`.
     fn overrides_with_mutant(&self) -> Vec<String> {
-        let mutant_overrides = self.mutant.map(mutants::scenario_overrides);
+        let mutant_overrides = self.mutant.map(mutants::overrides_for);
         mutant_overrides.into_iter().flatten().chain(self.set.clone()).collect()
     }
 

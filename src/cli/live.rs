@@ -22,6 +22,7 @@ use crate::live::{
     self, InjectedBug, LiveStats, PageImages, ServerError, Supervisor, SupervisorOptions,
 };
 use crate::ordering::CollectByInsertion as _;
+use crate::record::revision::REVISION;
 use crate::report::headline::{format_thousands, pluralise};
 use crate::report::{format, invariants};
 use crate::scenario::{self, LoadedScenario, Overrides, Scenario, quoted_list};
@@ -37,6 +38,9 @@ const EXAMPLES: &str = "  faxsim live scenarios/seed/embodiment-1.toml
 
 /// The name of the scenario file in a live run's folder.
 pub(super) const SCENARIO_FILE: &str = "scenario.toml";
+
+/// The file in a live run's folder that holds the number of the model revision.
+pub(super) const REVISION_FILE: &str = "revision";
 
 /// The subfolder in which a live run keeps delivered faxes.
 const DELIVERED_DIR: &str = "arrived";
@@ -172,6 +176,9 @@ impl Live {
         page_images: &PageImages,
         folder: &Path,
     ) -> Result<LiveOutcome, Failure> {
+        let path = folder.join(REVISION_FILE);
+        fs::write(&path, format!("{REVISION}\n"))
+            .map_err(|error| Failure::writing(&path, error))?;
         let path = folder.join(SCENARIO_FILE);
         fs::write(&path, text).map_err(|error| Failure::writing(&path, error))?;
         let scenario = scenario::parse(SCENARIO_FILE, text, &Overrides::default())?.scenario;

@@ -11,7 +11,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use super::exit::{Exit, Failure};
 use super::reporting::ReportArguments;
 use super::{help_footer, option_args, runner, screen};
-use crate::protocol::Mutant;
+use crate::protocol::hardened::AnyMutant;
 use crate::report::origin::Command;
 use crate::report::page::mutants::{self as page, MutantResult};
 use crate::report::{invariants, tables};
@@ -37,17 +37,17 @@ pub(super) struct Mutants {
 }
 
 /// Returns the parser for a mutant's name on the command line.
-pub(super) fn name_parser() -> impl TypedValueParser<Value = Mutant> {
-    let by_name = |name: String| Mutant::ALL.iter().copied().find(|mutant| mutant.name() == name);
-    PossibleValuesParser::new(Mutant::ALL.iter().map(|mutant| mutant.name()))
+pub(super) fn name_parser() -> impl TypedValueParser<Value = AnyMutant> {
+    let by_name = |name: String| AnyMutant::all().find(|mutant| mutant.name() == name);
+    PossibleValuesParser::new(AnyMutant::all().map(AnyMutant::name))
         .map(move |name| by_name(name).expect("the parser accepts only mutant names"))
 }
 
 impl Mutants {
     pub(super) fn run(&self) -> Result<(), Failure> {
         let filter = self.filter.as_deref().unwrap_or_default();
-        let selected = Mutant::ALL.iter().filter(|mutant| mutant.name().contains(filter));
-        let selected: Vec<Mutant> = selected.copied().collect();
+        let selected = AnyMutant::all().filter(|mutant| mutant.name().contains(filter));
+        let selected: Vec<AnyMutant> = selected.collect();
         if selected.is_empty() {
             let message = format_args!("no mutant has `{filter}` in its name");
             return Err(Failure::new(Exit::Vacuous, message));
@@ -96,13 +96,17 @@ impl Mutants {
 /// Tries to detect a mutant (an injected bug) with the model checker and with the fuzzer. Returns
 /// the result and the elapsed time, or `None` if interrupted.
 fn test_mutant(
-    mutant: Mutant,
+    mutant: AnyMutant,
     mut should_continue: impl FnMut() -> bool,
 ) -> Option<(MutantResult, Duration)> {
     let started = Instant::now();
-    let check_report = mutants::find(mutant, &mut should_continue);
-    let fuzz_outcome =
-        mutants::find_by_fuzzing(mutant, runner::thread_count(None), should_continue);
+    let check_report = mutants::search_for(mutant, &mut should_continue);
+    let fuzz_outcome = mutants::fuzz_for(
+        mutant,
+        1..=mutants::MAX_RUNS,
+        runner::thread_count(None),
+        should_continue,
+    );
     if runner::is_interrupted() {
         return None;
     }

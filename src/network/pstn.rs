@@ -317,6 +317,11 @@ impl TrunkGroup {
         (0..self.lines.len() as u32).find(is_in_service)
     }
 
+    /// Returns whether a line is in service and not stuck, so that one becomes idle in time.
+    pub(crate) const fn has_working_line(&self) -> bool {
+        self.in_service > self.stuck_count
+    }
+
     /// Returns the number of idle lines.
     pub const fn idle(&self) -> u32 {
         // A ringing hung line is not counted in `in_service`, yet is subtracted as busy. Adding

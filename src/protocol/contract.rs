@@ -274,13 +274,23 @@ pub struct ClusterLayout<'a> {
     /// Always [`WaitsAt::Home`].
     #[deprecated(note = "this setting applies only to the `hardened` policy")]
     pub waits_at: WaitsAt,
+    /// The servers whose disks are in each failure domain, sorted.
+    pub(crate) domains: &'a [Vec<ServerId>],
 }
 
 impl<'a> ClusterLayout<'a> {
     /// Creates a layout from the server configurations and each terminal's home server.
     #[expect(deprecated, reason = "the fields are kept for downstream code")]
     pub const fn new(servers: &'a [ServerSetup], homes: &'a [ServerId]) -> Self {
-        Self { servers, homes, ask_in_turn: false, waits_at: WaitsAt::Home }
+        Self { servers, homes, ask_in_turn: false, waits_at: WaitsAt::Home, domains: &[] }
+    }
+
+    /// Returns the number of failure domains whose loss takes the disks of both servers with it.
+    pub fn shared_domains(&self, first: ServerId, second: ServerId) -> u8 {
+        let has_both = |domain: &&Vec<ServerId>| {
+            [first, second].iter().all(|it| domain.binary_search(it).is_ok())
+        };
+        self.domains.iter().filter(has_both).count().try_into().unwrap_or(u8::MAX)
     }
 }
 
@@ -359,6 +369,12 @@ pub struct Assumptions {
     /// a crash, this input precedes [`Input::Restarted`]. Without this flag, the interrupted dial
     /// ends like a dropped call.
     pub takes_back_dials: bool,
+    /// The node confirms each call just before it is made. Once the driver has a line and a trunk
+    /// channel for a dial, it holds them and sends `Elapsed(Timer::LineUse)`. The node answers with
+    /// [`Output::Confirm`](super::Output::Confirm) to call, or with
+    /// [`Output::HangUp`](super::Output::HangUp) to release them. If a fault takes them first, the
+    /// dial ends as [`CallEnd::NotDialled`](super::CallEnd::NotDialled).
+    pub confirms_dials: bool,
     /// A server without disk space for a client's fax redirects the client to a peer that has
     /// space, as advertised in heartbeats.
     pub refers_clients: bool,
@@ -397,6 +413,13 @@ pub struct Guarantees {
     pub restores_copies: bool,
     /// No fax starves for a line, a trunk or disk space that a reachable peer has to spare.
     pub shares_resources: bool,
+    /// A fax that may have arrived is reported as sent or unknown, never as failed.
+    pub reports_doubt: bool,
+    /// A fax is in doubt or sent again only after an unconfirmed call, or after a fault of the
+    /// server that had a line for it. Such a fault affects at most one fax per line.
+    pub bounds_doubt: bool,
+    /// The copies of a fax are in different failure domains, if a peer allows that.
+    pub spans_domains: bool,
 }
 
 impl Guarantees {
@@ -412,6 +435,9 @@ impl Guarantees {
             drains_end: is_declared,
             restores_copies: is_declared,
             shares_resources: is_declared,
+            reports_doubt: is_declared,
+            bounds_doubt: is_declared,
+            spans_domains: is_declared,
         }
     }
 }
@@ -438,6 +464,7 @@ impl Assumptions {
         names_matter: true,
         dials_by_priority: false,
         takes_back_dials: false,
+        confirms_dials: false,
         refers_clients: false,
         result_ends_upload: false,
         accepts_one_copy: false,

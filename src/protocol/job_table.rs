@@ -53,6 +53,10 @@ impl<J: Hash> Hash for JobTable<J> {
 }
 
 impl<J> JobTable<J> {
+    pub(super) const fn len(&self) -> usize {
+        self.slots.len() - self.tombstones
+    }
+
     pub(super) fn iter(&self) -> impl Iterator<Item = &J> {
         self.slots.iter().filter_map(|(_, job)| job.as_ref())
     }

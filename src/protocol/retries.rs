@@ -35,8 +35,21 @@ impl Default for RetryPolicy {
     }
 }
 
+impl RetryPolicy {
+    /// Returns the retry interval after a call that failed with `result`.
+    pub(crate) const fn delay_after(&self, result: CallResult) -> Span {
+        match result {
+            CallResult::Busy => self.after_busy,
+            CallResult::NoAnswer => self.after_no_answer,
+            _ => self.after_broken,
+        }
+    }
+}
+
 /// Counts the failed calls of one job.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
 pub(crate) struct FailedAttempts {
     /// All failed attempts.
     #[serde(rename = "dials")]
@@ -47,14 +60,12 @@ pub(crate) struct FailedAttempts {
 }
 
 impl FailedAttempts {
+    pub(crate) const NONE: Self = Self { total: 0, connected: 0 };
+
     /// Records a failed call. Returns the delay until the next attempt, or `None` if a limit has
     /// been reached.
     pub(crate) fn record(&mut self, result: CallResult, policy: &RetryPolicy) -> Option<Span> {
-        let delay = match result {
-            CallResult::Busy => policy.after_busy,
-            CallResult::NoAnswer => policy.after_no_answer,
-            _ => policy.after_broken,
-        };
+        let delay = policy.delay_after(result);
         self.total += 1;
         self.connected += u32::from(!matches!(result, CallResult::Busy | CallResult::NoAnswer));
         (self.total < policy.dials && self.connected < policy.tries).then_some(delay)

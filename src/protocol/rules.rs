@@ -159,12 +159,18 @@ impl Rules {
             names_matter: server_ids_matter,
             dials_by_priority: true,
             takes_back_dials: is_hardened,
+            confirms_dials: copies > 1,
+            clients_mark_resubmissions: copies > 1,
             refers_clients: is_hardened,
             result_ends_upload: is_hardened,
             accepts_one_copy: matches!(self, Self::HardenedWith(settings) if settings.complete.accept_one_copy),
             load_sharing: Some(load_sharing),
             server_order_matters: copies > 1 || follows_list(load_sharing.peers),
-            guarantees: if is_hardened { Guarantees::ALL } else { Guarantees::NONE },
+            guarantees: Guarantees {
+                bounds_doubt: copies > 1,
+                spans_domains: copies > 1,
+                ..if is_hardened { Guarantees::ALL } else { Guarantees::NONE }
+            },
             ..Assumptions::DEFAULT
         }
     }

@@ -410,6 +410,8 @@ pub(crate) enum AnnotationKind {
         /// Whether the line stays connected for another fax.
         is_continued: bool,
     },
+    /// Something has happened to a fax that the ledger of calls records.
+    Call(JobId, CallFact),
     /// A fax is accepted without its second copy.
     OneCopy,
     /// A client is referred to a peer that has space for its fax.
@@ -426,6 +428,19 @@ pub(crate) enum AnnotationKind {
         /// A part that was down while the fax was in flight.
         failed_part: Option<FailingPart>,
     },
+}
+
+/// A fact about the calls for a fax.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CallFact {
+    /// A server has asked its driver to dial.
+    DialRequested,
+    /// This server holds a line for the fax.
+    LineHeld(ServerId),
+    /// The recipient has every page.
+    Delivered,
+    /// The client has got this result for the first time.
+    Reported(crate::protocol::CallResult),
 }
 
 /// The beginning or the end of a turnaround, in which a line is busy before or after a call.

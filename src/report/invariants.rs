@@ -4,7 +4,7 @@
 //! so their wording may differ from the display names.
 
 /// The identifier of each invariant, and its display name.
-const INVARIANT_NAMES: [(&str, &str); 21] = [
+const INVARIANT_NAMES: [(&str, &str); 23] = [
     ("no job is lost", "no fax is lost"),
     ("nobody is told twice", "at most one result per fax"),
     ("no document is doubled without a doubt", "no undetected duplicates"),
@@ -18,6 +18,8 @@ const INVARIANT_NAMES: [(&str, &str); 21] = [
     ("no call is made outside the send window", "no call is made outside the send window"),
     ("no server exceeds the dial limit", "no server exceeds the attempt limit"),
     ("no fax is in doubt without a call", "no fax is in doubt without a call"),
+    ("no result is false", "no result is false"),
+    ("no failure domain holds every copy", "no failure domain holds every copy"),
     ("every drain comes to an end", "every drain completes"),
     ("lost copies are restored", "lost copies are restored"),
     ("no fax starves beside an idle peer", "no fax starves while a peer is idle"),
@@ -133,6 +135,7 @@ mod tests {
             include_str!("../verify/fuzz/invariants/mod.rs"),
             include_str!("../verify/fuzz/invariants/waste.rs"),
             include_str!("../verify/fuzz/monitor.rs"),
+            include_str!("../verify/ledger.rs"),
             include_str!("../verify/fuzz/campaign.rs"),
             include_str!("../verify/fuzz/trial.rs"),
         ];

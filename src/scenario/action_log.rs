@@ -23,6 +23,7 @@ use super::section::{Section, section};
 use super::settings::Settings;
 use super::tree::{self, Node, Table, Value};
 use crate::protocol::{OfferRanking, SelectionStrategy};
+use crate::record::revision::REVISION;
 use crate::systems;
 use crate::units::Span;
 
@@ -31,12 +32,17 @@ const SEPARATOR: &str = "---";
 
 const COMMENT_CHAR: char = '#';
 
+/// The header key, in logs of either model, that names the model revision that wrote the log.
+const REVISION_KEY: &str = "revision";
+
 /// An action log, split into its header and its action lines.
 #[derive(Clone, Debug)]
 pub struct ActionLog {
     /// The full text of the log.
     source: ScenarioSource,
     header: Table,
+    /// The model revision that wrote the log. Early and hand-written logs name none.
+    revision: Option<u32>,
     lines: Vec<LogLine>,
 }
 
@@ -163,6 +169,23 @@ fn resolve_header(
     Ok(LogHeader { rules, servers, lines, room, dials, jobs, tidied, budget })
 }
 
+/// Removes the model revision from `header` and returns it.
+fn take_revision(
+    header: &mut Table,
+    source: &ScenarioSource,
+) -> Result<Option<u32>, ScenarioError> {
+    let Some(node) = header.get(REVISION_KEY) else { return Ok(None) };
+    let revision = match node.value {
+        Value::Integer(number) => u32::try_from(number).ok(),
+        _ => None,
+    };
+    if revision.is_none() {
+        return Err(source.error_at(&node.location, "`revision` must be a whole number, such as 5"));
+    }
+    header.entries.retain(|entry| entry.key != REVISION_KEY);
+    Ok(revision)
+}
+
 impl ActionLog {
     /// Reads the log at `path`. The header is parsed as TOML, but neither its keys nor the actions
     /// are interpreted.
@@ -202,8 +225,15 @@ impl ActionLog {
             (!text.is_empty()).then_some(LogLine { number, text, offset })
         });
         let lines = lines.collect();
-        let header = tree::parse(&source_for(&text[..header_end]))?;
-        Ok(Self { source: source_for(text), header, lines })
+        let mut header = tree::parse(&source_for(&text[..header_end]))?;
+        let source = source_for(text);
+        let revision = take_revision(&mut header, &source)?;
+        Ok(Self { source, header, revision, lines })
+    }
+
+    /// Returns the model revision that wrote the log, if it names one.
+    pub(crate) const fn revision(&self) -> Option<u32> {
+        self.revision
     }
 
     /// Returns the name that identifies the log in error messages.
@@ -278,7 +308,8 @@ impl fmt::Display for NetworkHeader {
         if !set.is_empty() {
             writeln!(f, "set = {}", toml::Value::from(set.clone()))?;
         }
-        writeln!(f, "seed = {seed}\nlength = \"{length}\"\n{SEPARATOR}")
+        writeln!(f, "seed = {seed}\nlength = \"{length}\"")?;
+        writeln!(f, "{REVISION_KEY} = {REVISION}\n{SEPARATOR}")
     }
 }
 
@@ -315,7 +346,7 @@ impl fmt::Display for LogHeader {
         if !entries.is_empty() {
             writeln!(f, "budget = {{ {} }}", entries.join(", "))?;
         }
-        writeln!(f, "{SEPARATOR}")
+        writeln!(f, "{REVISION_KEY} = {REVISION}\n{SEPARATOR}")
     }
 }
 
@@ -466,8 +497,8 @@ call job 1   # the first
         };
         // `seed` is the name of the patent's policy.
         let expected = "rules = \"seed\"\nservers = 3\nlines = 1\nroom = 4\ndials = 1\n\
-                        jobs = [\"1 page from t0\"]\n---\n";
-        assert_eq!(header.to_string(), expected);
+                        jobs = [\"1 page from t0\"]\n";
+        assert_eq!(header.to_string(), format!("{expected}revision = {REVISION}\n---\n"));
     }
 
     #[test]

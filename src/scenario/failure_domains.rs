@@ -39,6 +39,20 @@ impl Scenario {
         &self.settings.extensions.failure_domains
     }
 
+    /// Returns, for each failure domain, the servers whose disks are lost with it, sorted.
+    pub(crate) fn disks_by_domain(&self) -> Vec<Vec<crate::ids::ServerId>> {
+        let mut domains = Vec::new();
+        for domain in self.failure_domains() {
+            let disks =
+                domain.parts.iter().filter(|it| matches!(it, Part::Server(_) | Part::Storage(_)));
+            let mut servers: Vec<_> = disks.filter_map(|it| it.server()).collect();
+            servers.sort_unstable();
+            servers.dedup();
+            domains.push(servers);
+        }
+        domains
+    }
+
     /// Returns the indices of the faults that make up one fault together with the one at `index`.
     /// Unless parts fail together, as those of a failure domain do, the range holds only `index`.
     pub(crate) fn joint_faults(&self, index: usize) -> Range<usize> {

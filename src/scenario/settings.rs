@@ -27,6 +27,8 @@ pub struct Settings {
     /// Whether a server under the `hardened` policy accepts a fax without a second copy when all
     /// its peers are down. Stored here because [`HardenedSection`] has no field for it.
     accept_one_copy: bool,
+    /// The bug injected into `hardened`. [`HardenedSection`] can name only the public ones.
+    mutant: Option<hardened::AnyMutant>,
     /// The policies registered by downstream code, by name, each with its settings.
     custom: Vec<(&'static str, Rules)>,
     /// Stored here because [`Scenario`] has no field for them.
@@ -133,7 +135,8 @@ impl Settings {
     fn new(keys: SettingsKeys, custom: Vec<(&'static str, Rules)>) -> Self {
         let SettingsKeys { conventional, seed, choose, hardened, ranked, shared_queue, ideal_pool } =
             keys;
-        let (accept_one_copy, hardened) = (hardened.accept_one_copy, hardened.into());
+        let hardened::Settings { accept_one_copy, mutant, .. } = hardened;
+        let hardened = hardened.into();
         let builtin = BuiltinSettings {
             conventional,
             seed,
@@ -143,7 +146,7 @@ impl Settings {
             shared_queue,
             ideal_pool,
         };
-        Self { builtin, accept_one_copy, custom, extensions: Extensions::default() }
+        Self { builtin, accept_one_copy, mutant, custom, extensions: Extensions::default() }
     }
 
     /// Returns the policy called `name`, configured with these settings, or `None` if the name is
@@ -175,8 +178,9 @@ impl Settings {
             "hardened" => {
                 let choose = strategy.unwrap_or(self.hardened.choose);
                 let accept_one_copy = self.accept_one_copy;
-                let settings =
-                    hardened::Settings { accept_one_copy, choose, ..self.hardened.into() };
+                let section = hardened::Settings::from(self.hardened);
+                let mutant = section.mutant.or(self.mutant.filter(|it| it.public().is_none()));
+                let settings = hardened::Settings { accept_one_copy, mutant, choose, ..section };
                 Some(protocol::Rules::from(settings).into())
             }
             "static-proxy" => Some(protocol::Rules::StaticProxy.into()),

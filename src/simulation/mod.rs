@@ -677,5 +677,6 @@ pub(crate) fn negotiated_encoding(
 fn build_nodes(scenario: &Scenario, rules: &Rules, setups: &[ServerSetup]) -> Vec<DynNode> {
     let home_servers: Vec<_> =
         scenario.terminals.iter().map(|terminal| terminal.servers[0]).collect();
-    rules.nodes(&ClusterLayout::new(setups, &home_servers))
+    let domains = scenario.disks_by_domain();
+    rules.nodes(&ClusterLayout { domains: &domains, ..ClusterLayout::new(setups, &home_servers) })
 }

@@ -628,7 +628,7 @@ impl NetworkState<'_, '_> {
                 && scenario.facsimiles.iter().any(|remote| remote.ecm)
         };
         if assumptions.copies > 1 {
-            return self.store_with_copy(server, longest_hold(has_ecm()));
+            return self.store_with_copy(server);
         }
         if self.can_store(server) {
             1.0

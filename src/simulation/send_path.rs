@@ -22,7 +22,7 @@ use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, negotiate};
 use crate::protocol::{CallEnd, CallResult, Header, Input, Medium, Message, Node, Output, Request};
 use crate::record::causes::{Cause, FailureReason};
-use crate::record::events::AnnotationKind;
+use crate::record::events::{AnnotationKind, CallFact};
 use crate::station;
 use crate::units::{Span, Time};
 
@@ -123,13 +123,10 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Whether a peer of `server` holds a second copy. A peer that is down counts only if it is the
-    /// job's mirror (the peer chosen to hold that copy). On any other stopped peer, the copy is an
-    /// unaccepted upload, which that peer discards on restart.
+    /// Whether the peer that `server` relies on holds a second copy. Any other peer's document is an
+    /// unaccepted upload or a withdrawn copy, which that peer may discard.
     fn has_second_copy(&self, server: ServerId, id: JobId) -> bool {
-        let mirror = self.node(server).counts_on(id);
-        let mut peers = self.faxes.get(id).holders.iter().filter(|&&holder| holder != server);
-        peers.any(|&peer| Some(peer) == mirror || self.sites[peer.index()].is_up())
+        self.node(server).counts_on(id).is_some_and(|it| self.faxes.get(id).holders.contains(&it))
     }
 
     /// Records that the servers have taken responsibility for job `id`.
@@ -285,7 +282,7 @@ impl<O: Observer> Simulation<'_, O> {
             .lines
             .seize_lowest(now, call_id)
             .expect("the station dials only when a line is idle");
-        self.dial_facsimile((server, line), job, batch);
+        self.dial_or_hold((server, line), job, batch);
     }
 
     /// Records that `server` starts an attempt to send `job`.
@@ -358,6 +355,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.start_negotiation(call_id);
             }
             CallKind::Handover(_) => self.start_negotiation(call_id),
+            CallKind::Held => unreachable!("a held line has no scheduled step"),
             CallKind::Control(_) | CallKind::Heartbeat => {
                 let setup_time = CallTimes::setup_only();
                 call.stage = CallStage::Closing { confirmed_at: Time::MAX };
@@ -396,7 +394,7 @@ impl<O: Observer> Simulation<'_, O> {
                     self.on_handover_arriving(call.server, to, job);
                 }
             }
-            CallKind::Control(_) | CallKind::Heartbeat => {}
+            CallKind::Control(_) | CallKind::Heartbeat | CallKind::Held => {}
         }
         self.start_page_if_available(call_id, Span::ZERO);
     }
@@ -469,7 +467,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.await_confirmation(call_id);
                 self.try_store_handover_page(call_id);
             }
-            CallKind::Control(_) | CallKind::Heartbeat => {
+            CallKind::Control(_) | CallKind::Heartbeat | CallKind::Held => {
                 unreachable!("control and heartbeat calls have no pages")
             }
         }
@@ -495,7 +493,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.emit_for_job(job, TraceEvent::Confirmed { server, job, page: page_number });
             }
             CallKind::Handover(_) => self.on_handover_page_confirmed(server, job, page_number),
-            CallKind::Control(_) | CallKind::Heartbeat => {}
+            CallKind::Control(_) | CallKind::Heartbeat | CallKind::Held => {}
         }
         if !is_last {
             return self.start_page_if_available(call_id, confirmation_time);
@@ -519,6 +517,7 @@ impl<O: Observer> Simulation<'_, O> {
         job.deliveries += 1;
         let (counted, direction, is_duplicate) = (job.counted, job.direction, job.deliveries > 1);
         let latency = now.since(job.arrived);
+        self.annotate(id, AnnotationKind::Call(id, CallFact::Delivered));
         if is_duplicate {
             // `false` means that the fax is duplicated, not just its result.
             self.record_duplicate(id, false);
@@ -577,6 +576,10 @@ impl<O: Observer> Simulation<'_, O> {
             {
                 self.deliver_message(Node::Server(server), Node::Server(to), message);
             }
+            (CallKind::Held, Some(job), _) => {
+                self.record_line_wait(server, job);
+                self.enqueue_input(server, Input::CallEnded { job, end: CallEnd::NotDialled });
+            }
             (CallKind::Heartbeat, _, RemoteEnd::Server(to, _)) => {
                 self.on_heartbeat_call_ended(server, to, end);
             }
@@ -600,6 +603,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
         job.reports.push(result);
         let (counted, is_duplicate) = (job.counted, job.reports.len() > 1);
+        self.annotate(id, AnnotationKind::Call(id, CallFact::Reported(result)));
         if is_duplicate {
             // `true` means that only the result is duplicated.
             self.record_duplicate(id, true);

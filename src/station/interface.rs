@@ -189,6 +189,8 @@ pub(crate) enum StationEffect<K = ()> {
 
     /// Seizes an idle line and places a call. [`Event::OutboundCallEnded`] follows.
     PlaceCall(JobId, FacsimileId),
+    /// Make the call for which a line is being held, if there is one.
+    ConfirmDial(JobId),
     /// No call was made: the document has expired (`is_overdue`), or no line, trunk channel or fax
     /// modem is available.
     NotDialled {
@@ -301,6 +303,11 @@ pub(crate) trait Environment {
     /// the server can no longer call. See
     /// [`Assumptions::takes_back_dials`](crate::protocol::Assumptions::takes_back_dials).
     fn takes_back_dials(&self) -> bool {
+        false
+    }
+
+    /// Returns whether the node [confirms](crate::protocol::Assumptions::confirms_dials) each call.
+    fn confirms_dials(&self) -> bool {
         false
     }
 

@@ -182,6 +182,8 @@ impl<W: Environment> EventContext<'_, W> {
     pub(super) fn confirm_page(&mut self, job: JobId) {
         if let Some(pending) = self.state.pages.remove(job) {
             self.emit(StationEffect::Confirm { job, is_safe: pending.state.is_safe() });
+        } else if self.env.confirms_dials() {
+            self.emit(StationEffect::ConfirmDial(job));
         }
     }
 }

@@ -19,6 +19,7 @@ pub mod expect;
 pub mod fuzz;
 pub mod golden;
 pub mod invariants;
+pub(crate) mod ledger;
 pub mod letters;
 pub mod log;
 pub mod mutants;

@@ -9,7 +9,8 @@ use std::ops::RangeInclusive;
 use super::check::{self, Limits, Reductions, Report, System};
 use super::fuzz::campaign::{self, CampaignConfig, CampaignResult};
 use super::fuzz::plan::BaseNetwork;
-use crate::protocol::{Delivery, HardenedSettings, Mutant, Rules};
+use crate::protocol::hardened::{self, AnyMutant, RecordMutant};
+use crate::protocol::{Delivery, Mutant, Rules};
 use crate::scenario::{self, Overrides};
 
 #[doc(hidden)]
@@ -109,12 +110,31 @@ impl MutantSetup {
         }
     }
 
+    /// Like [`Self::for_mutant`], for any mutant.
+    pub(crate) const fn for_any(mutant: AnyMutant) -> Self {
+        match mutant {
+            AnyMutant::Public(mutant) => Self::for_mutant(mutant),
+            AnyMutant::Record(RecordMutant::DialBeforeCommit) => {
+                Self::new(2, 1, 1).with_two_copies()
+            }
+            AnyMutant::Record(
+                RecordMutant::OlderTermAccepted | RecordMutant::TombstoneDroppedEarly,
+            ) => Self::new(2, 1, 0).with_two_copies(),
+            AnyMutant::Record(RecordMutant::DomainsIgnored) => Self::new(3, 0, 0).with_two_copies(),
+        }
+    }
+
     /// Returns the system to model-check with this setup. Without a `mutant`, it runs the correct
     /// protocol.
     pub fn system(self, mutant: Option<Mutant>) -> System {
+        self.system_with(mutant.map(AnyMutant::Public))
+    }
+
+    fn system_with(self, mutant: Option<AnyMutant>) -> System {
         let Self { servers, faxes, faults, losses, copies, delivery } = self;
-        let settings = HardenedSettings { copies, delivery, mutant, ..HardenedSettings::default() };
-        let rules = check::timeless(Rules::Hardened(settings).into());
+        let settings =
+            hardened::Settings { copies, delivery, mutant, ..hardened::Settings::default() };
+        let rules = check::timeless(Rules::from(settings).into());
         let (disk_pages, services, reductions) = (self.disk_pages(), false, Reductions::ALL);
         System { rules, servers, faxes, services, room: disk_pages, faults, losses, reductions }
     }
@@ -148,7 +168,11 @@ impl fmt::Display for MutantSetup {
 
 /// Returns the `--set` options that a scenario needs for fuzzing to detect `mutant`.
 pub fn scenario_overrides(mutant: Mutant) -> Vec<String> {
-    let setup = MutantSetup::for_mutant(mutant);
+    overrides_for(AnyMutant::Public(mutant))
+}
+
+pub(crate) fn overrides_for(mutant: AnyMutant) -> Vec<String> {
+    let setup = MutantSetup::for_any(mutant);
     let mut overrides = vec!["rules=hardened".to_owned()];
     overrides.push(format!("settings.hardened.mutant={}", mutant.name()));
     if setup.copies > 1 {
@@ -165,8 +189,12 @@ const MAX_STATES: u32 = 300_000;
 
 /// Model-checks the mutant's system until an invariant is violated, the state space or the state
 /// limit is exhausted, or `should_continue` returns false.
-pub fn find(mutant: Mutant, mut should_continue: impl FnMut() -> bool) -> Report {
-    let system = MutantSetup::for_mutant(mutant).system(Some(mutant));
+pub fn find(mutant: Mutant, should_continue: impl FnMut() -> bool) -> Report {
+    search_for(AnyMutant::Public(mutant), should_continue)
+}
+
+pub(crate) fn search_for(mutant: AnyMutant, mut should_continue: impl FnMut() -> bool) -> Report {
+    let system = MutantSetup::for_any(mutant).system_with(Some(mutant));
     let limits = Limits { states: MAX_STATES, threads: NonZeroUsize::MIN };
     // Stop at the first violation.
     check::check(&system, &limits, |progress| progress.broken == 0 && should_continue())
@@ -176,7 +204,7 @@ pub fn find(mutant: Mutant, mut should_continue: impl FnMut() -> bool) -> Report
 const SCENARIO_TEXT: &str = include_str!("../../scenarios/office-1993.toml");
 
 /// The number of runs within which fuzzing must detect a mutant.
-const MAX_RUNS: u64 = 20_000;
+pub(crate) const MAX_RUNS: u64 = 20_000;
 
 /// Fuzzes `mutant` on `threads` threads until an invariant is violated, the run limit is reached,
 /// or `should_continue` returns false.
@@ -193,9 +221,18 @@ pub fn find_in_runs(
     mutant: Mutant,
     seeds: RangeInclusive<u64>,
     threads: NonZeroUsize,
+    should_continue: impl FnMut() -> bool,
+) -> CampaignResult {
+    fuzz_for(AnyMutant::Public(mutant), seeds, threads, should_continue)
+}
+
+pub(crate) fn fuzz_for(
+    mutant: AnyMutant,
+    seeds: RangeInclusive<u64>,
+    threads: NonZeroUsize,
     mut should_continue: impl FnMut() -> bool,
 ) -> CampaignResult {
-    let (name, overrides) = ("scenarios/office-1993.toml", scenario_overrides(mutant));
+    let (name, overrides) = ("scenarios/office-1993.toml", overrides_for(mutant));
     let loaded = scenario::parse(name, SCENARIO_TEXT, &Overrides { seed: None, set: overrides });
     let network = BaseNetwork::new(name, &loaded.expect("the built-in scenario is valid"));
     let (seed, runs) = (*seeds.start(), seeds.count() as u64);

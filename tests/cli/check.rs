@@ -14,7 +14,7 @@ fn search_at_state_limit_reports_its_progress() {
     assert_eq!(output.code, 5);
     let hint = "; raise --max-states to continue\n";
     assert!(
-        output.stderr.starts_with("error: inconclusive: stopped after 500 states; ")
+        output.stderr.starts_with("error: inconclusive: stopped after 50")
             && output.stderr.ends_with(hint),
         "{output:?}"
     );

@@ -68,6 +68,22 @@ fn former_counterexamples_break_no_invariant() {
 }
 
 #[test]
+fn second_copies_survive_the_loss_of_either_data_centre() {
+    let east = edit_fixture("mirror-in-same-domain", &[]);
+    assert_meets(&east, &["delivered == 20"]);
+    let both_domains = "[failure-domains.dc-west]\nparts = [\"w1\", \"w2\"]\n[terminals.pc]";
+    for (home, lost) in [("e1", "dc-west"), ("w1", "dc-west"), ("w1", "dc-east")] {
+        let (server, part) = (format!("server = {home:?}"), format!("part = {lost:?}"));
+        let changes = [
+            ("[terminals.pc]", both_domains),
+            ("server = \"e1\"", server.as_str()),
+            ("part = \"dc-east\"", part.as_str()),
+        ];
+        assert_meets(&edit_fixture("mirror-in-same-domain", &changes), &["delivered == 20"]);
+    }
+}
+
+#[test]
 fn every_policy_that_shares_lines_sends_around_a_dead_trunk() {
     let with_policy = |policy: &str| {
         edit_fixture("site-loses-trunk", &[("\"hardened\"", &format!("{policy:?}"))])
@@ -265,15 +281,10 @@ fn a_counterexample_with_a_pause_can_be_replayed() {
             .to_owned();
         line.split(' ').next().unwrap().parse::<u32>().unwrap()
     };
-    assert!(count_states("--copies 2 --pauses") > count_states("--copies 2"));
-    // The server `s0` pauses after accepting the fax. With the mutant (an injected bug), the mirror
-    // `s1` then sends the fax without first asking whether another server is working on it. When
-    // `s0` resumes, it sends the fax again.
-    let log = "rules = \"hardened\"\nsettings.hardened.copies = 2\nsettings.hardened.mutant = \"claim-not-made\"\n\
-        servers = 2\nlines = 1\nroom = 2\ndials = 2\njobs = [\"1 page from t0\"]\ntidied = true\n---\n\
-        submit job 1 to s0\narrive job 1\nbegin s0 > s1 job 1 round 1 to Mirror\ncarry s0 > s1 job 1 round 1 to Mirror\n\
-        deliver s1 > s0 d (image data reception complete) of job 1 round 1\npause s0\nelapse s1 silence of s0\nprobe s1 of s0\n\
-        code s1 job 1\nconfirm s1 job 1\nresume s0\n";
+    assert!(count_states("--pauses") > count_states(""));
+    // The server `s0` pauses after accepting the fax, and its mirror `s1` takes over and sends it.
+    // With the mutant (an injected bug), `s0` resumes and dials without a commit.
+    let log = fs::read_to_string(format!("{FIXTURES}/../paused-owner-dials-again.log")).unwrap();
     fs::write(dir.path("paused.log"), log).unwrap();
     let output = dir.faxsim("replay paused.log");
     assert!(

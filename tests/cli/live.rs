@@ -107,7 +107,7 @@ fn injected_server_bugs_are_detected() {
 fn kept_server_files_can_be_replayed() {
     let dir = hardened_dir();
     dir.faxsim("live office.toml --stop server14:9 --keep lived").expect_success();
-    assert_eq!(file_names(&dir.path("lived")), ["arrived", "scenario.toml", "servers"]);
+    assert_eq!(file_names(&dir.path("lived")), ["arrived", "revision", "scenario.toml", "servers"]);
     assert_eq!(file_names(&dir.path("lived/arrived")), ["job-1.tif", "job-2.tif", "job-3.tif"]);
     let stdout = dir.faxsim("replay lived").expect_success();
     assert!(stdout.ends_with("and match the simulation. No invariant is violated.\n"), "{stdout}");

@@ -7,8 +7,8 @@ use super::{OFFICE, TestDir};
 const COUNTEREXAMPLE: &str = "\
 job 1: 1 page from t0
       step 1  t0 submits job 1 to s0, a fax for f0 (a).
-      step 2  s0 gives s1 a second copy of job 1 via the LAN (a).
       step 2  s0 accepts job 1.
+      step 2  s0 asks s1 to store a second copy of job 1 (S).
       step 3  s0 fails permanently, and its disk is lost.
 Violated: no fax is lost. Job 1 was accepted, but no server has it (copies lost to faults: 1).
 Shortest counterexample: 3 steps.

@@ -120,7 +120,7 @@ fn summary_reports_actions_and_the_violation() {
     let (text, stderr) = dir.faxsim(&format!("replay {log}")).expect_exit(1);
     assert_eq!(text, "9 actions replayed, none skipped\n");
     let violation = "no undetected duplicates. Job 1 was delivered twice";
-    let location = "at line 18, `confirm s0 job 1`";
+    let location = "at line 19, `confirm s0 job 1`";
     assert_eq!(stderr, format!("error: an invariant is violated {location}: {violation}\n"));
 }
 
@@ -134,19 +134,19 @@ fn impossible_actions_are_skipped_and_reported() {
     });
     let (text, stderr) = dir.faxsim("replay edited.log").expect_exit(4);
     let expected = "\
-edited.log:13: skipped `call job 1`: not possible here
-edited.log:19: skipped `lose s0 > t0 m (result: busy) of job 1 round 0`: not possible here; the closest possible action is \
+edited.log:14: skipped `call job 1`: not possible here
+edited.log:20: skipped `lose s0 > t0 m (result: busy) of job 1 round 0`: not possible here; the closest possible action is \
          `lose s0 > t0 m (result: sent) of job 1 round 0`
 error: no invariant is violated, but part of the log was skipped; correct those lines
 ";
     assert_eq!(stderr, expected);
     let expected = "7 actions replayed, 2 skipped:
-  line 13, `call job 1`
-  line 19, `lose s0 > t0 m (result: busy) of job 1 round 0`
+  line 14, `call job 1`
+  line 20, `lose s0 > t0 m (result: busy) of job 1 round 0`
 ";
     assert!(text.starts_with(expected), "{text}");
     let (log, _) = dir.faxsim("replay edited.log --format log").expect_exit(4);
-    assert!(log.contains("\n# Skipped: line 13, `call job 1`: not possible here\ncode s0 job 1\n"));
+    assert!(log.contains("\n# Skipped: line 14, `call job 1`: not possible here\ncode s0 job 1\n"));
 }
 
 #[test]
@@ -168,26 +168,26 @@ fn malformed_log_is_rejected_with_its_location() {
         (
             "arrive job 1",
             "arive job 1",
-            "11:1: `arive` is not an action; did you mean `arrive`?\n\
-             11 | arive job 1\n   | ^^^^^\n",
+            "12:1: `arive` is not an action; did you mean `arrive`?\n\
+             12 | arive job 1\n   | ^^^^^\n",
         ),
         (
             "code s0",
             "code s2",
-            "13:6: `s2` is not valid here: expected a server; the servers are s0 to s1\n\
-             13 | code s2 job 1\n   |      ^^\n",
+            "14:6: `s2` is not valid here: expected a server; the servers are s0 to s1\n\
+             14 | code s2 job 1\n   |      ^^\n",
         ),
         (
             "arrive job 1",
             "arrive job 1 (by chance: [a])",
-            "11:14: write random choices at the end of the line, as in `(by chance: [0, 2])`\n\
-             11 | arrive job 1 (by chance: [a])\n   |              ^^^^^^^^^^^^^^^^\n",
+            "12:14: write random choices at the end of the line, as in `(by chance: [0, 2])`\n\
+             12 | arrive job 1 (by chance: [a])\n   |              ^^^^^^^^^^^^^^^^\n",
         ),
         (
             "arrive job 1",
             "arrive job 1 (3 of 2)",
-            "11:14: say which of the identical actions is meant, as in `(1 of 2)`\n\
-             11 | arrive job 1 (3 of 2)\n   |              ^^^^^^^^\n",
+            "12:14: say which of the identical actions is meant, as in `(1 of 2)`\n\
+             12 | arrive job 1 (3 of 2)\n   |              ^^^^^^^^\n",
         ),
         (
             "rules = \"seed\"",
@@ -203,7 +203,7 @@ fn malformed_log_is_rejected_with_its_location() {
              6 | jobs = [\"1 page from t2\"]\n  |         ^^^^^^^^^^^^^^^^\n",
         ),
         ("servers = 2", "scenario = \"office.toml\"", "1:1: unknown key `rules`"),
-        ("---", "--", "18:1: the `---` line between the header and the actions is missing\n"),
+        ("---", "--", "19:1: the `---` line between the header and the actions is missing\n"),
     ];
     for (from, to, message) in cases {
         let stderr = error_after_edit(from, to);

@@ -2,17 +2,21 @@
 //! journal lists the inputs that one live server handled, with their times and random draws.
 
 use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::io::{self, Write as _};
 use std::path::Path;
 
 use super::super::exit::{Exit, Failure};
-use super::super::live::{SCENARIO_FILE, end_time};
+use super::super::live::{REVISION_FILE, SCENARIO_FILE, end_time};
 use super::super::runner::{self, ConsoleDriver};
-use super::super::{screen, trace};
+use super::super::screen;
+use super::super::trace::{self, TraceFormat};
 use super::{Replay, ReplayFormat};
 use crate::cli::load;
 use crate::ids::{JobId, ServerId};
 use crate::live::{JOURNAL_FILE, JournalEntry, SERVERS_FOLDER, read_journal};
 use crate::protocol::{Input, Message, Node};
+use crate::record::revision::REVISION;
 use crate::report::format;
 use crate::report::headline::pluralise;
 use crate::scenario::{Overrides, Scenario};
@@ -50,7 +54,21 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     while simulation.advance(end) {}
     drop(simulation);
     let steps_compared = journals.steps_compared;
-    let divergence = journals.into_divergence(&scenario);
+    let mut divergence = journals.into_divergence(&scenario);
+    let revision = read_revision(folder)?;
+    if let Some((at, description)) = &mut divergence
+        && revision != Some(REVISION)
+    {
+        let (elapsed, origin) = (format::instant(*at), super::describe_other_revision(revision));
+        *description = format!("the run cannot be reproduced beyond {elapsed}. {origin}");
+        if let None | Some(ReplayFormat::Trace(TraceFormat::Text | TraceFormat::Story)) =
+            replay.format
+        {
+            let _ = writeln!(io::stderr(), "{description}. No invariant was checked.");
+            return screen::print(&list_entries(&scenario, folder)?);
+        }
+        description.push_str(". Without --format, every recorded step is listed");
+    }
     // Nothing is known about the live run after a divergence, so end the result there and discard
     // any invariant violation (`broken`) that the simulation found.
     let checked_run = match &divergence {
@@ -92,6 +110,48 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     }
 }
 
+/// Reads the model revision that wrote `folder`. Early folders name none.
+fn read_revision(folder: &Path) -> Result<Option<u32>, Failure> {
+    let path = folder.join(REVISION_FILE);
+    let failure = |reason: &dyn std::fmt::Display| {
+        Failure::new(Exit::Usage, format_args!("{}: {reason}", path.display()))
+    };
+    match std::fs::read_to_string(&path) {
+        Ok(text) => text.trim().parse().map(Some).map_err(|_| failure(&"expected a whole number")),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(failure(&error)),
+    }
+}
+
+/// Reads the journal of `server`.
+fn read_entries(
+    scenario: &Scenario,
+    folder: &Path,
+    server: ServerId,
+) -> Result<Vec<JournalEntry>, Failure> {
+    let path = folder.join(SERVERS_FOLDER).join(scenario.server_name(server)).join(JOURNAL_FILE);
+    read_journal(&path)
+        .map_err(|reason| Failure::new(Exit::Usage, format_args!("{}: {reason}", path.display())))
+}
+
+/// Lists the entries of all journals in time order, one per line, as they are recorded.
+fn list_entries(scenario: &Scenario, folder: &Path) -> Result<String, Failure> {
+    let mut entries = Vec::new();
+    for server in (0..scenario.sites().len()).map(ServerId::from) {
+        entries.extend(read_entries(scenario, folder, server)?.into_iter().map(|it| (server, it)));
+    }
+    entries.sort_by_key(|(_, entry)| entry.at);
+    let mut text =
+        format!("The journals have {}:\n", pluralise(entries.len() as u64, "step", "steps"));
+    for (server, entry) in entries {
+        let (elapsed, name) =
+            (format::instant(Time::from_nanos(entry.at)), scenario.server_name(server));
+        let recorded = serde_json::to_string(&entry).unwrap_or_default();
+        let _ = writeln!(text, "{elapsed}  {name}  {recorded}");
+    }
+    Ok(text)
+}
+
 /// An observer that compares each simulated step with the next entry in that server's journal.
 struct JournalChecker {
     /// The entries of each server that have not been compared yet.
@@ -106,12 +166,7 @@ impl JournalChecker {
     fn read(scenario: &Scenario, folder: &Path) -> Result<Self, Failure> {
         let mut remaining = BTreeMap::new();
         for server in (0..scenario.sites().len()).map(ServerId::from) {
-            let path =
-                folder.join(SERVERS_FOLDER).join(scenario.server_name(server)).join(JOURNAL_FILE);
-            let entries = read_journal(&path).map_err(|reason| {
-                Failure::new(Exit::Usage, format_args!("{}: {reason}", path.display()))
-            })?;
-            remaining.insert(server, entries.into_iter());
+            remaining.insert(server, read_entries(scenario, folder, server)?.into_iter());
         }
         Ok(Self { remaining, steps_compared: 0, first_mismatch: None })
     }

@@ -15,6 +15,7 @@ use super::exit::{Exit, Failure};
 use super::trace;
 use super::{help_footer, screen};
 use crate::ids::JobId;
+use crate::record::revision::REVISION;
 use crate::report::invariants;
 use crate::scenario::{ActionLog, LogLine, Scenario, ScenarioError};
 use crate::trace::replay::recorder::ReplayRecorder;
@@ -137,7 +138,7 @@ impl Replay {
         // all faults and runs until the system is idle: `WayToRest` is that recovery, and `Rest`
         // its final state.
         match &outcome.broken {
-            None => check_nothing_skipped(outcome.skipped.is_empty()),
+            None => check_nothing_skipped(&log, outcome.skipped.is_empty()),
             Some((point, violation)) => {
                 let location = match point {
                     ViolationPoint::Line(line) => format!("at {}", describe_line(&log, *line)),
@@ -182,9 +183,31 @@ fn describe_violation(violation: &Violation) -> String {
 
 /// Fails with the exit status `Vacuous` if any action was skipped, because the absence of
 /// violations then proves little.
-fn check_nothing_skipped(nothing_skipped: bool) -> Result<(), Failure> {
-    let message = "no invariant is violated, but part of the log was skipped; correct those lines";
-    if nothing_skipped { Ok(()) } else { Err(Failure::new(Exit::Vacuous, message)) }
+fn check_nothing_skipped(log: &ActionLog, nothing_skipped: bool) -> Result<(), Failure> {
+    if nothing_skipped {
+        return Ok(());
+    }
+    let origin = match log.revision() {
+        Some(REVISION) => String::new(),
+        Some(revision) => format!(". {}", describe_other_revision(Some(revision))),
+        None => ". The log names no model revision: unless you wrote it, an earlier revision did, \
+                 whose protocols may have taken other steps"
+            .to_owned(),
+    };
+    let message = format_args!(
+        "no invariant is violated, but part of the log was skipped; correct those lines{origin}"
+    );
+    Err(Failure::new(Exit::Vacuous, message))
+}
+
+/// Says which other model revision wrote a recording. `None` is one from before recordings named it.
+fn describe_other_revision(revision: Option<u32>) -> String {
+    let writer = match revision {
+        Some(revision) if revision > REVISION => format!("A later model revision ({revision})"),
+        Some(revision) => format!("An earlier model revision ({revision})"),
+        None => "An earlier model revision".to_owned(),
+    };
+    format!("{writer} wrote it; revision {REVISION} takes other steps")
 }
 
 /// Replays the log `text`. Returns its sequence chart (`None` if too large) and the lines of its

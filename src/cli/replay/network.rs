@@ -78,7 +78,7 @@ pub(super) fn replay(
     }
     // `broken` is the first invariant violation, if any.
     match &checked_run.broken {
-        None => super::check_nothing_skipped(skipped.is_empty()),
+        None => super::check_nothing_skipped(log, skipped.is_empty()),
         Some(violation) => {
             let elapsed = format::span(checked_run.end.as_secs_f64());
             let message = format_args!(

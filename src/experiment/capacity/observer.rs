@@ -392,6 +392,7 @@ impl Observer for CapacityObserver {
             AnnotationKind::Duplicate { .. }
             | AnnotationKind::Turnaround(_)
             | AnnotationKind::TimedCall(_)
+            | AnnotationKind::Call(..)
             | AnnotationKind::V34Call(_)
             | AnnotationKind::CallSummary { .. }
             | AnnotationKind::OneCopy

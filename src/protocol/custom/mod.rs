@@ -54,6 +54,12 @@ pub trait CustomValue: Debug + Serialize + DeserializeOwned + 'static {
         Octets::new(serde_json::to_string(self).map_or(0, |text| text.len() as u64))
     }
 
+    /// Whether two equal messages have the same effect as one, as a retry has. The network may then
+    /// merge them, which also gives the exhaustive search fewer states.
+    fn is_idempotent(&self) -> bool {
+        false
+    }
+
     /// Visits every server ID in the value. Needed only for symmetry reduction, that is, if
     /// [`Assumptions::names_matter`](super::Assumptions::names_matter) is `false`.
     fn servers_mut(&mut self, _visit: &mut dyn FnMut(&mut ServerId)) {}
@@ -178,6 +184,11 @@ impl Message {
     /// Returns the text that stands for a custom message in charts and logs.
     pub(crate) fn custom_label(&self) -> Option<&'static str> {
         self.stored().map(StoredValue::label)
+    }
+
+    /// Whether an equal message in transit makes this one redundant.
+    pub(crate) fn is_idempotent(&self) -> bool {
+        self.stored().is_none_or(StoredValue::is_idempotent)
     }
 
     /// Returns the size of a custom message's value.

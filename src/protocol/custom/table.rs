@@ -88,6 +88,8 @@ struct Content {
     json: Box<str>,
     label: Box<str>,
     bytes: u64,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_idempotent: bool,
 }
 
 impl Table {
@@ -140,6 +142,7 @@ impl StoredValue {
                 json: json.into(),
                 label: label_for(&format!("{value:?}")).into(),
                 bytes: value.size().get(),
+                is_idempotent: value.is_idempotent(),
             };
             Table::insert(usage, content)
         });
@@ -161,6 +164,10 @@ impl StoredValue {
 
     pub(super) const fn size(&self) -> Octets {
         Octets::new(self.content.bytes)
+    }
+
+    pub(super) const fn is_idempotent(&self) -> bool {
+        self.content.is_idempotent
     }
 
     /// Returns the first letter of the label as an ASCII capital, or `X` if it has none.

@@ -11,12 +11,23 @@ use crate::units::Span;
 /// late. A larger value causes more messages and barely shortens the waits.
 const EFFECTIVE_REQUESTERS: u32 = 10;
 
+/// A backlog causes about as many routine checks of records as this number of faxes would.
+const RECORDS_PER_CHECK: u64 = 100;
+
 impl<O: Outbox> StepContext<'_, O> {
     /// Returns how many `ask-again-after` intervals a fax skips between inquiries if it joins the
     /// queue now.
     pub(super) fn intervals_to_skip(&self) -> u32 {
         let queue_length = self.server.waiting_for_line.len() as u32;
         if self.settings.ask_in_turn { queue_length / EFFECTIVE_REQUESTERS } else { 0 }
+    }
+
+    /// Lengthens the `interval` of a routine check of each record, so that the number of checks
+    /// does not grow with the backlog either.
+    pub(super) fn stretched(&self, interval: Span) -> Span {
+        let records = if self.settings.ask_in_turn { self.server.replicas.len() as u64 } else { 0 };
+        // Powers of two keep a timer from being restarted whenever the backlog changes.
+        interval * (records / RECORDS_PER_CHECK + 1).next_power_of_two()
     }
 
     /// Makes the first queued fax ask the peers at once, by setting its retry timer to zero. Called

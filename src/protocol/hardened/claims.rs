@@ -1,16 +1,11 @@
-//! Claims (message **u** in traces). A job's *owner* is the server that deals with its client. When
-//! the owner dies, its *mirror*, the peer that holds the job's second copy, takes the job over. The
-//! mirror then sends a *claim* to all live peers, to ask whether one of them is a *helper* that was
-//! processing the job for the dead owner. Such a helper continues, and reports to the new owner
-//! from then on.
-//!
-//! In a *self-claim*, a restarted server claims a job that it already owns. Its client may have
-//! missed the acceptance and submitted the job to another server.
+//! Claims with one copy (message **u** in traces). A restarted server claims a job whose acceptance
+//! its client may have missed, because the client may have submitted it to a peer. An owner also
+//! claims a job from a rival, so that the *helper* that is processing it reports to the right one.
 //!
 //! A *term* is a job's ownership epoch; the latest term wins.
 
+use super::StepContext;
 use super::job::{HandoverLink, InquiryStage, Job, PeerInquiry, SendPhase, Task};
-use super::{Mutant, StepContext};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, HandoverSide, Message, Term};
@@ -21,9 +16,6 @@ use crate::protocol::selection::Peers;
 impl<O: Outbox> StepContext<'_, O> {
     /// Asks the live peers whether one of them is processing the job, which `former_owner` owned.
     pub(super) fn start_claim(&mut self, id: JobId, former_owner: ServerId) {
-        if self.has_mutant(Mutant::ClaimNotMade) {
-            return self.start_sending(id);
-        }
         let awaited: Peers = self.live_peers().collect();
         let peers = awaited.clone();
         let round = self.next_round();
@@ -69,12 +61,8 @@ impl<O: Outbox> StepContext<'_, O> {
     /// former owner may or may not have sent it.
     pub(super) fn finish_claim_without_helper(&mut self, id: JobId) {
         self.cancel_inquiry(id);
-        if self.job(id).and_then(|job| job.claimed_from.take()) == Some(self.server.setup.id) {
-            // This was a self-claim. `send_copy` postpones the second copy until all peers have
-            // answered such a claim, so send the copy now.
-            self.send_copy(id);
-        }
         let Some(job) = self.job(id) else { return };
+        job.claimed_from = None;
         if job.as_outbound().is_none() {
             return if self.has_document(id) {
                 self.notify_or_deliver(id);
@@ -84,9 +72,6 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         self.mark_in_doubt(id);
         match self.settings.delivery {
-            Delivery::AtMostOnce if self.has_mutant(Mutant::MirrorSendsAgain) => {
-                self.start_sending(id);
-            }
             Delivery::AtLeastOnce => self.start_sending(id),
             Delivery::AtMostOnce => self.end_outbound(id, CallResult::Unknown),
         }
@@ -108,9 +93,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let is_self_claim = former_owner == link.peer;
         // The claimant cannot finish its takeover until every live peer has replied. A repeated
         // claim suggests that the LAN is losing this server's replies, so reply over the PSTN too.
-        let is_repeated =
-            self.peer(link.peer).is_some_and(|peer| peer.last_copy_round >= link.round)
-                || self.server.jobs.get(id).is_some_and(|job| job.delegator == Some(link));
+        let is_repeated = self.job(id).is_some_and(|job| job.delegator == Some(link));
         if is_repeated && !is_self_claim && former_owner != own_id {
             self.pstn_fallback_peer = Some(link.peer);
         }
@@ -137,7 +120,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 && (job.is_transferred_to(former_owner) || is_suspended_with_earlier_term)
         };
         if self.job(id).is_some_and(is_superseded) {
-            // This server's mirror or helper took the job over and then died. The claimant has
+            // This server's helper took the job over and then died. The claimant has
             // taken the job over from that server in turn, so the claimant is now the owner.
             self.relinquish(id, term);
             return self.send_void(id, link, HandoverSide::Taker);
@@ -151,13 +134,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let is_owned = self.job(id).is_some_and(|job| job.is_owner && job.accepted);
         if is_owned || is_former_owner {
-            // If this server remains the owner, it does not tell the claimant so until the
-            // claimant's copy is no longer needed.
             if is_owned && self.try_defend_ownership(id, link, term) {
                 return;
-            }
-            if !is_former_owner && !is_self_claim {
-                return self.on_rival_claim(id, link, term);
             }
             return self.send_void(id, link, HandoverSide::Taker);
         }
@@ -179,27 +157,5 @@ impl<O: Outbox> StepContext<'_, O> {
             }
         }
         self.answer_sender(id, link);
-    }
-
-    /// Handles a claim on a job that both this server and the claimant own, if the claimant cannot
-    /// be sent a takeover notice. The server with the earlier term must end up without the job or
-    /// as the other's mirror.
-    fn on_rival_claim(&mut self, id: JobId, link: HandoverLink, term: Term) {
-        let is_mirroring = self.is_mirroring();
-        let Some(job) = self.job(id) else { return };
-        if is_mirroring && job.has_document() && !job.suspended && !job.is_ended() {
-            if job.term > term {
-                // A negative reply would let the claimant send the fax. Without one, it waits for
-                // this server's second copy or takeover notice.
-                return;
-            }
-            let has_other_mirror = job.copy_link().is_some_and(|copy| copy.peer != link.peer);
-            if has_other_mirror && job.claimed_from.is_none() && job.helper_link().is_none() {
-                // The claimant does not know of this owner. A second copy carries the term, so the
-                // claimant responds with a takeover notice as soon as that is safe.
-                self.move_copy_to(id, link.peer);
-            }
-        }
-        self.send_void(id, link, HandoverSide::Taker);
     }
 }

@@ -6,7 +6,7 @@
 //! message, and its `round` number identifies the handover.
 
 use super::job::HandoverLink;
-use super::{Mutant, StepContext};
+use super::{Mutant, RecordMessage, StepContext};
 use crate::ids::{ServerId, TerminalId};
 use crate::protocol::interface::{Node, Outbox};
 use crate::protocol::message::{HandoverPurpose, HandoverSide, Message};
@@ -82,8 +82,8 @@ impl<O: Outbox> StepContext<'_, O> {
                 HandoverSide::Taker if self.has_mutant(Mutant::RefusalIgnored) => {}
                 HandoverSide::Taker => self.on_void_from_receiver(job, link(round)),
             },
-            Message::Assigned { job, copy: copy_round, round, purpose } => {
-                self.on_assigned(job, link(copy_round), link(round), purpose);
+            Message::Assigned { job, round, purpose, .. } => {
+                self.on_assigned(job, link(round), purpose);
             }
             Message::Claim { job, of: former_owner, round, term } => {
                 self.on_claim(job, former_owner, link(round), term);
@@ -92,6 +92,11 @@ impl<O: Outbox> StepContext<'_, O> {
             Message::Heartbeat { open_from } => {
                 self.on_heartbeat(peer);
                 self.release_offers_before(peer, open_from);
+            }
+            Message::Own { job, .. } => {
+                if let Some(message) = RecordMessage::decode(&message).filter(|_| self.is_replicating()) {
+                    self.on_record_message(peer, job, message);
+                }
             }
             // `Wanted` from the receiver means that the handover is not complete yet, so keep
             // waiting. The next three messages are exchanged only with terminals.
@@ -103,9 +108,8 @@ impl<O: Outbox> StepContext<'_, O> {
             | Message::WorkWanted { .. }
             | Message::CanTake { .. }
             | Message::QueueRuns
-            // `Read` goes between terminals, and `Own` is for custom protocols.
-            | Message::Read(_)
-            | Message::Own { .. } => {}
+            // `Read` goes between terminals.
+            | Message::Read(_) => {}
         }
     }
 }

@@ -11,30 +11,29 @@ use crate::protocol::parts::Part;
 
 impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn set_draining(&mut self, draining: bool) {
-        self.server.draining = draining;
-        if !draining {
+        if std::mem::replace(&mut self.server.draining, draining) != draining {
+            self.announce_drain();
+        }
+        if !draining && !self.is_replicating() {
             return;
         }
         for id in self.job_ids() {
             self.evacuate(id);
         }
-        self.rearm_retry_timers();
+        self.review_all_jobs();
     }
 
-    /// Returns whether a drain requires `job` to move to a peer. If jobs have second copies, an
-    /// inbound fax that this server owns stays, because its mirror (the peer with that copy) takes
-    /// over when the server stops. An outbound fax moves, because after such a takeover the mirror
-    /// could not tell whether the fax had been sent.
-    pub(super) fn should_evacuate(&self, job: &Job) -> bool {
-        let is_left_to_mirror =
-            || self.is_mirroring() && job.is_owner && matches!(job.task, Task::Receive(_));
-        self.server.draining && !is_left_to_mirror()
+    /// Returns whether a drain requires jobs to be offered to peers. With two copies, the mirror
+    /// is appointed instead, which needs no offer.
+    pub(super) fn should_evacuate(&self) -> bool {
+        self.server.draining && !self.is_replicating()
     }
 
-    /// Like [`Self::should_evacuate`], but looks the job up by ID.
-    pub(super) fn should_evacuate_by_id(&self, id: JobId) -> bool {
-        self.server.draining
-            && self.server.jobs.get(id).is_some_and(|job| self.should_evacuate(job))
+    /// Returns whether the job's helper should become its owner, because this server is draining.
+    pub(super) fn needs_adoption(&self, job: &Job) -> bool {
+        self.should_evacuate()
+            && job.is_owner
+            && job.confirmed_helper().is_some_and(|link| !self.is_dead(link.peer))
     }
 
     /// If a drain requires the job to move, asks the peers to adopt it. Does nothing while the job
@@ -42,7 +41,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// holding for a peer until its `send-at` time is offered back to that peer.
     pub(super) fn evacuate(&mut self, id: JobId) {
         let has_discard_bug = self.has_mutant(Mutant::DrainDrops);
-        if !self.should_evacuate_by_id(id) {
+        if !self.should_evacuate() {
             return;
         }
         let deferred_job = self.job(id).filter(|job| job.is_awaiting_send_time() && !job.suspended);

@@ -2,13 +2,13 @@
 //! the helper confirms, refuses or dies, this server keeps the document but does not work on it.
 //!
 //! A job's *owner* deals with the client's PC, the *terminal*. A *helper* is a peer that processes
-//! a job for this server, and a *mirror* is a peer that holds its second copy. If this server is
+//! a job for this server. If this server is
 //! itself a helper, it works for its *delegator*. An *inquiry* is one round of asking the peers for
 //! offers of help. An outbound fax is *in doubt* if it may or may not have been sent. Bold letters
 //! such as **m** name messages.
 
 use super::job::{
-    CopyState, DocumentLocation, Handover, HandoverLink, InboundState, PageState, ReceptionState,
+    DocumentLocation, Handover, HandoverLink, InboundState, PageState, ReceptionState,
     RetrievalState, SendPhase, Task,
 };
 use super::retry_delays::should_await_dead_helper;
@@ -16,15 +16,13 @@ use super::{Mutant, StepContext};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Medium, Node, Outbox, Output};
 use crate::protocol::message::{CallResult, HandoverPurpose, HandoverSide, Message, Term};
-use crate::protocol::options::Delivery;
 
 impl<O: Outbox> StepContext<'_, O> {
     /// Sends the document to `helper`, with a header that says what to do with it.
     pub(super) fn hand_over(&mut self, id: JobId, helper: ServerId, medium: Medium) {
-        // Even on a drain, a job with a second copy is first handed over only for processing, and
-        // the helper adopts it (becomes its owner) later. An adoption has to wait for a new mirror,
-        // which would delay the handover.
-        let should_adopt = self.should_evacuate_by_id(id) && !self.is_mirroring();
+        let (should_adopt, carries_doubt) = (self.should_evacuate(), !self.is_replicating());
+        self.load_progress(id);
+        self.enlist(id, helper);
         self.server.selection_state.record_helper(self.settings.choose, helper);
         // If this server took the job over from `helper`, no takeover notice is needed any more. A
         // peer that has offered to help with the job already knows that it no longer owns the job.
@@ -39,16 +37,9 @@ impl<O: Outbox> StepContext<'_, O> {
         } else {
             HandoverPurpose::Help
         };
-        let handover = Handover {
-            link,
-            purpose,
-            medium,
-            transferred: false,
-            status_queries: 0,
-            reused_copy: None,
-        };
+        let handover = Handover { link, purpose, medium, transferred: false, status_queries: 0 };
         job.set_pending_handover(handover);
-        let message = job.document_message(link.round, purpose);
+        let message = job.document_message(link.round, purpose, carries_doubt);
         let is_outbound = job.as_outbound().is_some();
         self.out.put(Output::Send { to: Node::Server(helper), message, way: medium });
         self.relay_pending_page(id);
@@ -78,10 +69,10 @@ impl<O: Outbox> StepContext<'_, O> {
     ) {
         let has_early_drop_bug = self.has_mutant(Mutant::CopyDroppedEarly);
         let link = HandoverLink { peer, round };
-        let Some(job) = self.job(id) else { return };
-        if job.copy_link() == Some(link) {
-            return self.on_copy_transfer_ended(id, is_complete);
+        if self.on_copy_transfer_ended(id, link, is_complete) {
+            return;
         }
+        let Some(job) = self.job(id) else { return };
         if job.pending_handover().is_none_or(|handover| handover.link != link) {
             return;
         }
@@ -136,46 +127,10 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles a helper's report that it does not have an outbound document that was transferred to
-    /// it. This server's mirror may have taken the job over and told the helper to drop it. This
-    /// function therefore suspends the job and asks the mirror. Returns whether the job is now
-    /// suspended or abandoned.
-    pub(super) fn try_consult_mirror(&mut self, id: JobId, helper_link: HandoverLink) -> bool {
-        let Some(job) = self.job(id).filter(|job| job.is_owner) else { return false };
-        let is_transferred =
-            job.pending_handover().is_some_and(|it| it.transferred && it.link == helper_link);
-        let is_confirmed = job.confirmed_helper() == Some(helper_link);
-        let Task::Send(outbound) = &mut job.task else { return false };
-        if !(is_transferred || is_confirmed) {
-            return false;
-        }
-        if job.has_former_mirror {
-            // The former mirror may have taken the job over, and cannot be asked.
-            self.mark_in_doubt(id);
-            let should_abandon = self.settings.delivery == Delivery::AtMostOnce;
-            if should_abandon {
-                self.end_outbound(id, CallResult::Unknown);
-            }
-            return should_abandon;
-        }
-        let CopyState::StoredAt(mirror_link) = job.copy else { return false };
-        outbound.phase = SendPhase::AskingPeers;
-        job.suspended = true;
-        if self.is_dead(mirror_link.peer) {
-            self.on_mirror_dead(id, mirror_link.peer);
-        } else {
-            self.request_status(id, mirror_link, HandoverSide::Giver);
-        }
-        true
-    }
-
     /// Queries the helper about the handover, or withdraws the handover if its transfer has taken
     /// too long.
     pub(super) fn poll_helper(&mut self, id: JobId) {
         let settings = self.settings;
-        if self.try_swap_helper_and_mirror(id) {
-            return;
-        }
         let handover = self.job(id).and_then(|job| job.pending_handover_mut());
         if let Some(handover) = handover.filter(|handover| !handover.transferred) {
             handover.status_queries += 1;
@@ -202,8 +157,10 @@ impl<O: Outbox> StepContext<'_, O> {
     /// either still stored locally, or stays on the helper's disk until the helper restarts.
     pub(super) fn on_helper_dead(&mut self, id: JobId) {
         let settings = self.settings;
-        if self.try_swap_helper_and_mirror(id) {
-            return;
+        if self.is_replicating() {
+            // The peer has not been appointed, so it has done nothing with the document.
+            self.withdraw_handover(id);
+            return self.on_handover_failed(id);
         }
         let Some(job) = self.job(id) else { return };
         let accepted = job.accepted;
@@ -229,22 +186,44 @@ impl<O: Outbox> StepContext<'_, O> {
             }) => {
                 let handover = *handover;
                 self.on_handover_failed(id);
-                self.count_dead_helper_as_copy(id, handover);
+                if let Some(job) = self.job(id).filter(|_| handover.transferred) {
+                    job.spare_copy = Some(handover.link);
+                }
             }
             Task::Receive(_) => self.on_helper_lost_document(id),
         }
     }
 
-    /// Records the document at the dead helper as the job's second copy, in case the local disk
-    /// fails and the helper restarts. Does nothing if the transfer was incomplete, or with
-    /// mirroring, where the job has a second copy already.
-    fn count_dead_helper_as_copy(&mut self, id: JobId, handover: Handover) {
-        let is_mirroring = self.is_mirroring();
-        if let Some(job) = self.job(id)
-            && handover.transferred
-            && !is_mirroring
-        {
-            job.copy = CopyState::StoredAt(handover.link);
+    /// Tells the peer with the spare copy, if any, to delete it.
+    pub(super) fn drop_spare_copy(&mut self, id: JobId) {
+        if let Some(link) = self.job(id).and_then(|job| job.spare_copy.take()) {
+            self.send_void(id, link, HandoverSide::Giver);
+        }
+    }
+
+    /// Resumes the handover that left a spare copy, because the local document is lost.
+    pub(super) fn hand_over_to_spare(&mut self, id: JobId, link: HandoverLink) {
+        let Some(job) = self.job(id) else { return };
+        let (purpose, medium) = (HandoverPurpose::Help, Medium::Lan);
+        job.spare_copy = None;
+        job.set_pending_handover(Handover {
+            link,
+            purpose,
+            medium,
+            transferred: true,
+            status_queries: 0,
+        });
+        self.query_helper(id);
+    }
+
+    /// Resumes a job that has been waiting, since a restart, for `peer` to confirm a spare copy.
+    pub(super) fn on_spare_holder_dead(&mut self, id: JobId, peer: ServerId) {
+        let is_awaited = |link: HandoverLink| link.peer == peer;
+        if self.job(id).is_some_and(|job| {
+            job.suspended && job.is_owner && job.spare_copy.is_some_and(is_awaited)
+        }) {
+            self.mark_retrieval_unconfirmed(id);
+            self.resume(id);
         }
     }
 
@@ -252,7 +231,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// helper's disk has failed.
     pub(super) fn on_helper_lost_document(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let copy = job.copy;
+        let spare_copy = job.spare_copy;
         match &mut job.task {
             Task::Send(_) => self.on_handover_failed(id),
             Task::Receive(inbound) if inbound.stored => {
@@ -261,80 +240,44 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             Task::Receive(inbound) => {
                 inbound.location = DocumentLocation::Local;
-                match copy {
-                    CopyState::StoredAt(link) => self.assign_to_mirror(id, link),
-                    _ => self.on_inbound_lost(id),
+                match spare_copy {
+                    Some(link) => self.hand_over_to_spare(id, link),
+                    None => self.on_inbound_lost(id),
                 }
             }
         }
-    }
-
-    /// Swaps the roles of a dead helper and a live mirror if they hold the only copies of an
-    /// inbound document. The mirror processes the job, and the helper holds the second copy once it
-    /// restarts. Returns whether the roles were swapped.
-    fn try_swap_helper_and_mirror(&mut self, id: JobId) -> bool {
-        let Some(job) = self.job(id) else { return false };
-        let CopyState::StoredAt(mirror_link) = job.copy else { return false };
-        let helper_link = job.helper_link();
-        let is_remote_only =
-            job.accepted && job.as_inbound().is_some_and(|inbound| !inbound.stored);
-        let Some(helper_link) = helper_link.filter(|_| is_remote_only) else { return false };
-        if !self.is_dead(helper_link.peer) || self.is_dead(mirror_link.peer) {
-            return false;
-        }
-        self.assign_to_mirror(id, mirror_link);
-        if let Some(job) = self.job(id) {
-            job.copy = CopyState::StoredAt(helper_link);
-        }
-        true
     }
 
     /// Handles the result (**m**) of an outbound fax, received from a peer. A report that the fax
     /// was sent counts even if this server has given up on that handover.
     pub(super) fn on_result(&mut self, id: JobId, link: HandoverLink, result: CallResult) {
-        let is_mirroring = self.is_mirroring();
-        let has_live_mirror = self.live_mirror(id).is_some();
-        // With mirroring, the result also needs two copies until the client has it. If the job has
-        // no live mirror, withhold the acknowledgement so that the helper keeps the result.
-        let helper_keeps_result =
-            is_mirroring && !has_live_mirror && self.job(id).is_some_and(|job| job.is_owner);
-        if !helper_keeps_result {
-            self.send(link.peer, Message::Acknowledged { job: id, round: link.round });
-        }
+        self.send(link.peer, Message::Acknowledged { job: id, round: link.round });
         let Some(job) = self.job(id) else { return };
-        // An owner passes a result to its mirror or helper with round 0 instead of the round of
+        // An owner passes a result to its helper with round 0 instead of the round of
         // their link. Such a result is therefore matched by peer only.
         let is_from_owner =
             |owner_link: &HandoverLink| link.round == 0 && owner_link.peer == link.peer;
-        if job.is_only_mirror() && job.replica_of.as_ref().is_some_and(is_from_owner) {
-            if let Some(outbound) = job.as_outbound() {
-                outbound.phase = SendPhase::Ended(result);
-                if result == CallResult::Sent {
-                    self.out.put(Output::Discard(id));
-                }
-            }
-            return;
-        }
         if let Some(owner_link) = job.delegator.filter(is_from_owner) {
             // The job has ended at the delegator.
             return self.on_withdrawn(id, owner_link);
         }
-        if job.is_ended() || job.as_outbound().is_none() || job.is_only_mirror() {
+        if job.is_ended() || job.as_outbound().is_none() {
             return;
         }
         let answers_claim = job.inquiry.as_ref().is_some_and(|inquiry| {
             inquiry.stage == super::job::InquiryStage::Claiming && inquiry.round == link.round
         });
-        let answers_copy = job.copy_link() == Some(link);
-        if job.helper_link() == Some(link) || answers_claim || answers_copy {
+        if result == CallResult::StorageFailed && job.helper_link() == Some(link) {
+            // The helper has lost a fax that was in doubt.
+            self.mark_in_doubt(id);
+            return self.on_handover_failed(id);
+        }
+        if job.helper_link() == Some(link) || answers_claim {
             if job.is_awaiting_acceptance() {
                 // The same terminal had also submitted the job to the peer.
                 job.accepted = true;
                 self.out.put(Output::Accept(id));
             }
-            // This server may be in a call for the job: a former owner that is sent a second copy
-            // can answer with the job's result at any time.
-            self.cancel_call(id);
             self.end_outbound(id, result);
             return self.trigger_next_inquiry();
         }
@@ -363,16 +306,14 @@ impl<O: Outbox> StepContext<'_, O> {
             // The final term (ownership epoch), which no takeover can supersede.
             job.term = Term::over(own_id);
         }
-        let (delegator, is_also_mirror) = (job.delegator, job.replica_of.is_some());
+        let delegator = job.delegator;
         let is_awaiting_acceptance = job.is_awaiting_acceptance();
         let Some(inbound) = job.as_inbound() else { return };
         inbound.retrieval = RetrievalState::Done;
         inbound.reception = ReceptionState::Complete;
         inbound.location = DocumentLocation::Local;
         if let Some(link) = delegator {
-            if !is_also_mirror {
-                self.out.put(Output::Discard(id));
-            }
+            self.out.put(Output::Discard(id));
             return self.send(link.peer, Message::TransferComplete { job: id, round: link.round });
         }
         if is_awaiting_acceptance {

@@ -3,18 +3,18 @@
 //! patent's main control (reference numeral 59).
 //!
 //! A *terminal* is a client PC, and a job's *owner* is the server that deals with it. A *helper* is
-//! a peer that stores or decodes a fax for this server, and a *mirror* is a peer that holds its
-//! second copy. A *diagnosis* is a check of this server's parts, here its disk. An *inquiry* is one
+//! a peer that stores or decodes a fax for this server.
+//! A *diagnosis* is a check of this server's parts, here its disk. An *inquiry* is one
 //! round of asking the peers for help. Bold letters such as **e** name messages.
 
 use super::job::{
-    CopyState, DocumentLocation, InboundState, Job, PageState, PeerInquiry, ReceptionState,
-    RetrievalState, Task,
+    DocumentLocation, InboundState, Job, PageState, PeerInquiry, ReceptionState, RetrievalState,
+    Task,
 };
 use super::{Mutant, StepContext};
 use crate::ids::{JobId, TerminalId};
 use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output};
-use crate::protocol::message::{HandoverSide, JobOptions, Message};
+use crate::protocol::message::{HandoverPurpose, HandoverSide, JobOptions, Message};
 use crate::protocol::parts::Part;
 use crate::protocol::selection::Peers;
 
@@ -25,7 +25,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles an inbound call, which brings a new document or the rest of one whose call dropped.
     pub(super) fn on_ringing(&mut self, id: JobId, terminal: TerminalId) {
-        if self.server.draining {
+        if self.server.draining || self.job(id).is_none() && self.server.stores_copy(id) {
             return self.out.put(Output::HangUp(id));
         }
         let is_resend = self.has_document_of_earlier_call(id);
@@ -76,7 +76,8 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn on_page_received(&mut self, id: JobId, is_last: bool) {
         if self.has_document_of_earlier_call(id) {
             // Like any other fax, a resend is accepted only if it has a second copy.
-            let can_confirm = !is_last || self.has_enough_copies(id) || self.can_accept_one_copy();
+            let can_confirm =
+                !is_last || self.has_enough_copies(id) || self.can_accept_one_copy(id);
             return self.out.put(if can_confirm {
                 Output::Store { job: id, confirm: true }
             } else {
@@ -91,6 +92,29 @@ impl<O: Outbox> StepContext<'_, O> {
         inbound.reception =
             if is_last { ReceptionState::LastPage } else { ReceptionState::InProgress };
         self.diagnose(id);
+    }
+
+    /// Returns whether the job has as many live copies as the settings require.
+    fn has_enough_copies(&self, id: JobId) -> bool {
+        !self.is_replicating() || self.server.mirror(id).is_some_and(|peer| !self.is_dead(peer))
+    }
+
+    /// Returns whether the only copy of an inbound document is at a dead helper.
+    fn is_only_at_dead_peer(&mut self, id: JobId) -> bool {
+        let helper = self.job(id).and_then(|job| job.helper_link());
+        helper.is_some_and(|link| self.is_dead(link.peer))
+            && self.inbound(id).is_some_and(|inbound| !inbound.stored)
+    }
+
+    /// Records that the terminal may or may not have the image of this inbound fax, unless a
+    /// retrieval is already under way or done. Another server may have delivered the image, or the
+    /// terminal may not know which server to ask.
+    pub(super) fn mark_retrieval_unconfirmed(&mut self, id: JobId) {
+        if let Some(inbound) = self.inbound(id)
+            && inbound.retrieval == RetrievalState::NotRequested
+        {
+            inbound.retrieval = RetrievalState::Unconfirmed;
+        }
     }
 
     /// Relays the pending page, if any, to the helper.
@@ -129,7 +153,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let expects_offers = |inquiry: &PeerInquiry| !inquiry.awaited.is_empty() && diagnosis.fits;
         let has_open_inquiry =
             job.is_asking_peers() || job.inquiry.as_deref().is_some_and(expects_offers);
-        let should_ask_peers = is_space_low && !has_open_inquiry && !job.is_only_mirror();
+        let should_ask_peers = is_space_low && !has_open_inquiry;
         let Some(inbound) = job.as_inbound() else { return };
         if inbound.location != DocumentLocation::Local {
             // The document is at a helper or on its way there. A page that fits is stored here, and
@@ -143,16 +167,15 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let has_pending_page = inbound.page == PageState::Pending;
         let is_idle = self.job(id).is_some_and(|job| job.is_idle());
-        let has_live_mirror = self.live_mirror(id).is_some();
         if has_pending_page && !diagnosis.fits && self.has_mutant(Mutant::PageConfirmedUnstored) {
             return self.out.put(Output::Confirm(id));
         }
         if has_pending_page && diagnosis.fits {
             self.store_page(id);
         }
-        // With mirroring, a document moves only once it is complete and has a second copy.
-        let can_move = if self.is_mirroring() {
-            is_idle && has_live_mirror
+        // With two copies, a document moves only once it is complete and has a second copy.
+        let can_move = if self.is_replicating() {
+            is_idle && self.has_enough_copies(id)
         } else {
             has_pending_page || is_idle
         };
@@ -165,23 +188,12 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Makes space for a page that does not fit, by moving the oldest idle document to a peer.
     fn free_up_space(&mut self) {
-        let can_move = |job: &&Job| {
-            let is_in_transition = job.suspended || job.inquiry.is_some();
-            // If this server is a helper and the job has no mirror, the document stays. If it moved
-            // on, the job's owner would not know the peer that then holds it, and so would not
-            // notice if that peer died.
-            let must_stay =
-                self.is_mirroring() && !job.is_owner && !matches!(job.copy, CopyState::StoredAt(_));
-            job.is_idle()
-                && job.accepted
-                && !job.is_only_mirror()
-                && !is_in_transition
-                && !must_stay
-        };
+        let can_move =
+            |job: &&Job| job.is_idle() && job.accepted && !job.suspended && job.inquiry.is_none();
         let oldest = self.server.jobs.iter().find(can_move).map(|job| job.id);
         if let Some(id) = oldest {
             self.request_help(id, Part::Storage);
-            self.rearm_retry_timer(id);
+            self.review_job(id);
         }
     }
 
@@ -194,8 +206,11 @@ impl<O: Outbox> StepContext<'_, O> {
         if inbound.reception == ReceptionState::LastPage {
             inbound.page = PageState::Stored;
             self.out.put(Output::Store { job: id, confirm: false });
-            if !self.start_mirroring(id) {
-                self.accept(id);
+            let document =
+                self.job(id).map(|job| job.document_message(0, HandoverPurpose::Help, false));
+            match document.filter(|_| self.is_replicating()) {
+                Some(document) => self.replicate(id, document, false),
+                None => self.accept(id),
             }
         } else {
             self.out.put(Output::Store { job: id, confirm: true });
@@ -225,7 +240,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if end == CallEnd::Complete || accepted {
             inbound.reception = ReceptionState::Complete;
             self.notify_or_deliver(id);
-            if self.is_mirroring() {
+            if self.is_replicating() {
                 self.diagnose(id);
             }
             return;
@@ -237,7 +252,8 @@ impl<O: Outbox> StepContext<'_, O> {
     /// and all of them are stored locally. Otherwise discards the job.
     pub(super) fn on_reception_dropped(&mut self, id: JobId) {
         self.cancel_inquiry(id);
-        self.drop_copy(id);
+        self.on_sender_gone(id);
+        self.drop_spare_copy(id);
         self.withdraw_handover(id);
         let Some(inbound) = self.inbound(id) else { return };
         inbound.location = DocumentLocation::Local;
@@ -251,7 +267,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Hangs up and discards a document that cannot be received.
     pub(super) fn abort_reception(&mut self, id: JobId) {
         self.out.put(Output::HangUp(id));
-        self.drop_copy(id);
+        self.drop_spare_copy(id);
         self.discard_job(id);
     }
 
@@ -304,12 +320,10 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles a terminal's request for its image (**f**). Also forwards the request to all live
     /// peers (**g**) if another server may own the job now. That is the case if the job is unknown
-    /// here, is suspended, or is held only as a peer's second copy, or if its only copy is at a
-    /// dead peer.
+    /// here, is suspended, or has its only copy at a dead peer.
     pub(super) fn on_terminal_request(&mut self, terminal: TerminalId, id: JobId) {
         self.handle_image_request(id);
-        let may_have_other_owner = |job: &mut Job| job.suspended || job.is_only_mirror();
-        if !self.job(id).is_none_or(may_have_other_owner) && !self.is_only_at_dead_peer(id) {
+        if !self.job(id).is_none_or(|job| job.suspended) && !self.is_only_at_dead_peer(id) {
             return;
         }
         for peer in self.live_peers().collect::<Peers>() {
@@ -320,7 +334,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles a request for an image, from the terminal (**f**) or forwarded by its server
     /// (**g**). The request waits while the document is in transit or its owner is uncertain.
     pub(super) fn handle_image_request(&mut self, id: JobId) {
-        let Some(job) = self.job(id).filter(|job| !job.is_only_mirror()) else { return };
+        let Some(job) = self.job(id) else { return };
         let is_in_transition = job.suspended || job.pending_handover().is_some();
         let Some(inbound) = job.as_inbound().filter(|it| it.reception == ReceptionState::Complete)
         else {
@@ -427,7 +441,10 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles the image's arrival at the terminal, even if it had been presumed lost.
     pub(super) fn on_image_retrieved(&mut self, id: JobId) {
-        if self.inbound(id).is_some_and(|inbound| inbound.retrieval != RetrievalState::Done) {
+        if self.server.stores_copy(id) {
+            self.close_replicated(id);
+        } else if self.inbound(id).is_some_and(|inbound| inbound.retrieval != RetrievalState::Done)
+        {
             self.withdraw_and_complete(id);
         }
     }
@@ -463,16 +480,15 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Ends a job whose image was retrieved or has expired, and tells its helper to drop it.
     fn withdraw_and_complete(&mut self, id: JobId) {
+        if self.is_replicating() {
+            return self.close_replicated(id);
+        }
         self.withdraw_handover(id);
         self.complete_inbound(id);
     }
 
-    /// Handles the loss of all current copies of an inbound document. Drops the job, unless a
-    /// former mirror has the document.
+    /// Handles the loss of all current copies of an inbound document. Drops the job.
     pub(super) fn on_inbound_lost(&mut self, id: JobId) {
-        if self.try_assign_to_former_mirror(id) {
-            return;
-        }
         self.cancel_takeover(id);
         let Some(job) = self.job(id) else { return };
         let delegator = job.delegator;
@@ -480,7 +496,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if let Some(link) = delegator {
             self.send_void(id, link, HandoverSide::Taker);
         }
-        self.drop_copy(id);
+        self.drop_spare_copy(id);
         self.discard_job(id);
     }
 }

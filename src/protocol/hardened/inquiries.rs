@@ -36,6 +36,9 @@ impl<O: Outbox> StepContext<'_, O> {
             // resources that it reserved for its delegator, the peer that handed the job over.
             self.release_reservation(link.peer, id);
         }
+        if self.is_replicating() {
+            self.release_used_reservation(id);
+        }
         let round = self.next_round();
         let Some(job) = self.job(id) else { return };
         if let Task::Send(outbound) = &mut job.task {

@@ -1,6 +1,5 @@
 //! The state of a job (one fax): where its document is and what the job is waiting for. The
-//! transitions are in the sibling modules, and [`Job`] describes the roles of owner, helper and
-//! mirror.
+//! transitions are in the sibling modules, and [`Job`] describes the roles of owner and helper.
 //!
 //! A *terminal* is a client PC. An *inquiry* is one round of asking the peers for help, and a
 //! *diagnosis* is a server's check of its own parts, such as its disk and lines. In a *handover*, a
@@ -37,14 +36,11 @@ pub(super) struct HandoverLink {
 /// |---|---|
 /// | `is_owner` | owner: deals with the client |
 /// | `delegator` | helper: processes the job for a peer |
-/// | `replica_of` | mirror: holds a peer's second copy |
 ///
 /// [`Job::violated_invariant`] checks these invariants after each step:
 ///
-/// - Only the owner can have a pending acceptance, a mirror, or a claim on a dead server's job.
+/// - Only the owner can have a pending acceptance or a claim on a dead server's job.
 /// - A claimed job has an open inquiry about the claim, or is [suspended](Self::suspended).
-/// - A job that is only a second copy is complete and idle. It may also hold the result of an
-///   outbound fax.
 /// - An outbound document is stored locally, unless a helper has it or is receiving it, or a peer
 ///   that may have it is being queried.
 /// - An outbound document is encoded before it is dialled or queued for a line.
@@ -52,7 +48,7 @@ pub(super) struct HandoverLink {
 /// - Only the owner receives a document by a call. After a dropped call, the stored pages wait and
 ///   the job is otherwise inactive.
 /// - A terminal retrieves only complete documents.
-/// - An ended job has no inquiry and gets no new second copy.
+/// - An ended job has no inquiry.
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct Job {
@@ -71,14 +67,12 @@ pub(super) struct Job {
     pub(super) term: Term,
     /// The peer for which this server processes the job.
     pub(super) delegator: Option<HandoverLink>,
-    /// The peer for which this server holds the second copy.
-    pub(super) replica_of: Option<HandoverLink>,
     /// The submitter has been told that the job is accepted.
     pub(super) accepted: bool,
     /// While the job is being claimed: its former owner. This is either a dead server, or this
     /// server itself if a crash interrupted its acceptance of the job.
     pub(super) claimed_from: Option<ServerId>,
-    /// The job is on hold until a peer (its mirror, or the server that sent it here) confirms that
+    /// The job is on hold until a peer (the server that sent it here, or one with a spare copy) confirms that
     /// this server may continue. This happens, for example, after a restart.
     #[serde(rename = "checking")]
     pub(super) suspended: bool,
@@ -87,24 +81,9 @@ pub(super) struct Job {
     pub(super) size: Octets,
     /// The current inquiry and its remaining offers. Boxed because it is large and rare.
     pub(super) inquiry: Option<Box<PeerInquiry>>,
-    /// The state of the second copy that this server keeps at a mirror.
-    pub(super) copy: CopyState,
-    /// A mirror that did not reply was replaced. That mirror may still have its copy and take the
-    /// job over.
+    /// A former helper that died with the whole inbound document, and may restart with it.
     #[serde(default)]
-    pub(super) has_former_mirror: bool,
-    /// The confirmed copy at a replaced mirror, until the replacement is confirmed. A dead mirror
-    /// may restart with that copy.
-    #[serde(default)]
-    pub(super) former_copy: Option<HandoverLink>,
-    /// The number of transfers of the second copy that were aborted for being too slow. A confirmed
-    /// copy resets it.
-    #[serde(default)]
-    pub(super) aborted_copies: u8,
-    /// The number of consecutive polls that the mirror has not answered while another peer could
-    /// have replaced it.
-    #[serde(default)]
-    pub(super) unanswered_polls: u8,
+    pub(super) spare_copy: Option<HandoverLink>,
     /// The delay of the retry timer, while that timer is armed.
     #[serde(rename = "armed")]
     pub(super) armed_retry: Option<Span>,
@@ -129,8 +108,8 @@ pub(super) struct OutboundState {
     pub(super) stored: bool,
     /// Failed calls so far.
     pub(super) failures: FailedAttempts,
-    /// Calls that this server has started. Incremented before dialling, so that a crash cannot hide
-    /// a call.
+    /// With one copy, the calls that this server has started, counted before each dial so that a
+    /// crash cannot hide one. With two, the calls that have ended at any server.
     #[serde(default)]
     pub(super) calls: u32,
     /// The fax may have been delivered, so it must not be reported as not sent.
@@ -147,6 +126,15 @@ pub(super) struct OutboundState {
     #[serde(default)]
     #[serde(rename = "has_waited")]
     pub(super) has_queued: bool,
+    /// With two copies: the job has been handed over into this server's queue.
+    #[serde(default)]
+    pub(super) has_queue_slot: bool,
+    /// With two copies: the record says that the job may be in a call.
+    #[serde(default)]
+    pub(super) has_intent: bool,
+    /// The result of the last call, until the retry interval has passed.
+    #[serde(default)]
+    pub(super) pending_retry: Option<CallResult>,
 }
 
 /// The phase of an outbound job.
@@ -155,16 +143,17 @@ pub(super) enum SendPhase {
     /// Waiting for the second copy, without which the job is not accepted.
     #[serde(rename = "Accepting")]
     AwaitingAcceptance,
-    /// Held as a second copy, with no work to do.
-    #[serde(rename = "Resting")]
-    Standby,
     /// The server's parts are being diagnosed.
     Diagnosing,
     /// The document is being encoded, for a local call or for a helper.
     #[serde(rename = "Coding")]
     Encoding,
-    /// The remote fax machine is being called.
+    /// The driver has been asked to dial. With one copy, the call may be in progress.
     Calling,
+    /// With two copies: the driver could dial, and the intent is being committed.
+    Committing { holds_line: bool },
+    /// With two copies: the call is in progress.
+    InCall,
     /// Waiting for the redial timer: either a retry interval or the job's `send-at`.
     #[serde(rename = "Redialling")]
     AwaitingDial,
@@ -285,10 +274,6 @@ pub(super) struct Handover {
     /// How many times the helper has been queried during the transfer.
     #[serde(rename = "asked")]
     pub(super) status_queries: u32,
-    /// If the helper was the job's mirror: the round of its second copy. That copy is reused, so
-    /// only a control message (**v**) is sent.
-    #[serde(rename = "assigned")]
-    pub(super) reused_copy: Option<HandoverId>,
 }
 
 /// One round of asking the peers for help, from the request to the helper's confirmation (**d**). A
@@ -353,31 +338,9 @@ pub(super) enum InquiryStage {
     Claiming,
 }
 
-/// State of a job's second copy.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) enum CopyState {
-    /// No copy exists or is needed.
-    None,
-    /// A copy is needed. The search for a mirror continues at this position in the ring of peers.
-    #[serde(rename = "Wanted")]
-    Needed(usize),
-    /// The copy is in transit or unconfirmed.
-    Sending {
-        link: HandoverLink,
-        /// The ring position at which to continue the search if this peer refuses.
-        #[serde(rename = "tried")]
-        next_position: usize,
-        /// The transfer is complete, or a restart has ended it.
-        #[serde(rename = "gone")]
-        transferred: bool,
-        /// Retry timeouts without a confirmation.
-        #[serde(default)]
-        timeouts: u32,
-    },
-    /// The copy is on the peer's disk.
-    #[serde(rename = "At")]
-    StoredAt(HandoverLink),
-}
+/// Set in the term number of a document's header if the fax is in doubt. A header has no other
+/// spare field.
+const IN_DOUBT_FLAG: u32 = 1 << 31;
 
 impl PeerInquiry {
     /// Creates an inquiry that collects offers from the `awaited` peers.
@@ -404,18 +367,13 @@ impl Job {
             is_owner: false,
             term: Term::NONE,
             delegator: None,
-            replica_of: None,
             accepted: true,
             claimed_from: None,
             suspended: false,
             task,
             size: Octets::ZERO,
             inquiry: None,
-            copy: CopyState::None,
-            has_former_mirror: false,
-            former_copy: None,
-            aborted_copies: 0,
-            unanswered_polls: 0,
+            spare_copy: None,
             armed_retry: None,
         }
     }
@@ -439,6 +397,9 @@ impl Job {
             phase,
             intervals_to_skip,
             has_queued,
+            has_queue_slot: false,
+            has_intent: false,
+            pending_retry: None,
         };
         Self::new(id, terminal, options, Task::Send(outbound))
     }
@@ -466,13 +427,39 @@ impl Job {
     pub(super) fn from_message(message: Message, phase: SendPhase) -> Option<Self> {
         let (id, request, encoded, header) = message.as_document()?;
         let Header { terminal, handling, term, .. } = header;
-        let job = match request {
+        let mut job = match request {
             Request::Send(to) => Self::outbound(id, terminal, handling, (to, encoded), phase),
             Request::Keep(terminal) => {
                 Self::inbound(id, terminal, handling, ReceptionState::Complete)
             }
         };
-        Some(Self { term, ..job })
+        if let Some(outbound) = job.as_outbound() {
+            outbound.in_doubt = term.number & IN_DOUBT_FLAG != 0;
+        }
+        Some(Self { term: Term { number: term.number & !IN_DOUBT_FLAG, ..term }, ..job })
+    }
+
+    pub(super) const fn outbound_state(&self) -> Option<&OutboundState> {
+        if let Task::Send(outbound) = &self.task { Some(outbound) } else { None }
+    }
+
+    pub(super) fn is_in_doubt(&self) -> bool {
+        self.outbound_state().is_some_and(|it| it.in_doubt)
+    }
+
+    pub(super) fn was_given_queue_slot(&self) -> bool {
+        self.outbound_state().is_some_and(|it| it.has_queue_slot)
+    }
+
+    /// Returns whether the job can be stopped without dropping a call, a transfer or a retrieval.
+    pub(super) const fn is_interruptible(&self) -> bool {
+        let is_busy = match &self.task {
+            Task::Send(outbound) => matches!(outbound.phase, SendPhase::InCall),
+            Task::Receive(it) => {
+                matches!(it.retrieval, RetrievalState::Decoding | RetrievalState::Sent)
+            }
+        };
+        self.is_complete() && !is_busy && self.pending_handover().is_none()
     }
 
     pub(super) fn as_outbound(&mut self) -> Option<&mut OutboundState> {
@@ -541,15 +528,7 @@ impl Job {
     pub(super) fn is_movable(&self) -> bool {
         let sends_for_peer = self.delegator.is_some() && matches!(self.task, Task::Send(_));
         let is_in_transition = self.suspended || self.is_asking_peers() || !self.accepted;
-        !(is_in_transition || sends_for_peer || self.is_only_mirror())
-    }
-
-    /// Records that the document is on the local disk.
-    pub(super) fn mark_stored(&mut self) {
-        match &mut self.task {
-            Task::Send(outbound) => outbound.stored = true,
-            Task::Receive(inbound) => inbound.stored = true,
-        }
+        !(is_in_transition || sends_for_peer)
     }
 
     /// Returns the handover that a helper has not confirmed yet, if any.
@@ -594,12 +573,17 @@ impl Job {
     }
 
     /// Builds the message that carries the document to a peer.
-    pub(super) const fn document_message(
+    pub(super) fn document_message(
         &self,
         round: HandoverId,
         purpose: HandoverPurpose,
+        carries_doubt: bool,
     ) -> Message {
-        let Self { id, terminal, options: handling, term, .. } = *self;
+        let Self { id, terminal, options: handling, mut term, .. } = *self;
+        // With two copies, the record carries the doubt.
+        if carries_doubt && self.is_in_doubt() {
+            term.number |= IN_DOUBT_FLAG;
+        }
         let header = Header { terminal, round, purpose, handling, term };
         match &self.task {
             Task::Send(outbound) => {
@@ -615,13 +599,13 @@ impl Job {
     }
 
     /// Returns the link to the peer that may have made a decision about the job while this server
-    /// was down, and this server's side of that link. For an owner, that peer is its mirror.
+    /// was down, and this server's side of that link. For an owner, that peer has a spare copy.
     /// Otherwise it is the server that sent the job here.
     pub(super) fn recovery_link(&self) -> Option<(HandoverLink, HandoverSide)> {
         if self.is_owner {
-            self.copy_link().map(|link| (link, HandoverSide::Giver))
+            self.spare_copy.map(|link| (link, HandoverSide::Giver))
         } else {
-            self.delegator.or(self.replica_of).map(|link| (link, HandoverSide::Taker))
+            self.delegator.map(|link| (link, HandoverSide::Taker))
         }
     }
 
@@ -631,19 +615,6 @@ impl Job {
         let pending_link =
             self.pending_handover().filter(|it| it.transferred).map(|handover| handover.link);
         pending_link.or(self.confirmed_helper()).is_some_and(|link| link.peer == peer)
-    }
-
-    /// The link to the peer that has, or is being sent, the second copy.
-    pub(super) const fn copy_link(&self) -> Option<HandoverLink> {
-        match self.copy {
-            CopyState::Sending { link, .. } | CopyState::StoredAt(link) => Some(link),
-            CopyState::None | CopyState::Needed(_) => None,
-        }
-    }
-
-    /// Returns whether this server's only role is to hold a peer's second copy.
-    pub(super) const fn is_only_mirror(&self) -> bool {
-        self.replica_of.is_some() && !self.is_owner && self.delegator.is_none()
     }
 
     /// Returns whether the job has ended, so that only its outcome remains to be reported.
@@ -669,11 +640,11 @@ impl Job {
     }
 
     /// Returns whether this is an inbound document that remains available if this server stops.
-    /// Either a helper holds it, or it is idle and a mirror holds it.
+    /// Either a helper holds it, or it is idle and has a spare copy.
     pub(super) fn is_held_by_peer(&self) -> bool {
-        let is_idle_and_mirrored = matches!(self.copy, CopyState::StoredAt(_)) && self.is_idle();
+        let is_idle_and_copied = self.spare_copy.is_some() && self.is_idle();
         matches!(self.task, Task::Receive(_))
-            && (is_idle_and_mirrored || self.confirmed_helper().is_some())
+            && (is_idle_and_copied || self.confirmed_helper().is_some())
     }
 
     /// Returns whether an inquiry is actively looking for a helper. An inquiry that has started a
@@ -704,42 +675,33 @@ impl Job {
 
     /// Returns whether this server can announce the inbound document to its terminal: the job is
     /// owned, accepted and complete, and the document is not about to move. The document may be
-    /// local, at a helper or at the mirror.
+    /// local or at a helper.
     pub(super) fn is_ready_for_retrieval(&self) -> bool {
         let is_complete = matches!(
             self.task,
             Task::Receive(InboundState { reception: ReceptionState::Complete, .. })
         );
-        let is_moving =
-            self.pending_handover().is_some_and(|handover| handover.reused_copy.is_none());
+        let is_moving = self.pending_handover().is_some();
         is_complete && self.is_owner && self.accepted && !self.is_asking_peers() && !is_moving
     }
 
     /// Returns a description of the first violated [invariant](Job), if any.
     pub(super) fn violated_invariant(&self) -> Option<&'static str> {
         let stage = self.inquiry.as_ref().map(|inquiry| inquiry.stage);
-        let has_no_owner_state =
-            self.accepted && self.copy == CopyState::None && self.claimed_from.is_none();
+        let has_no_owner_state = self.accepted && self.claimed_from.is_none();
         let is_claimed = self.claimed_from.is_some();
         let is_claiming = stage == Some(InquiryStage::Claiming);
-        let has_role = self.is_owner || self.delegator.is_some() || self.replica_of.is_some();
-        let needs_copy = matches!(self.copy, CopyState::Needed(_));
+        let has_role = self.is_owner || self.delegator.is_some();
         // Each entry is a condition that must hold, and the description of its violation.
         let common_violation = first_violation(&[
             (has_role, "the server has no role in the job"),
-            (
-                self.is_owner || has_no_owner_state,
-                "a non-owner has a pending acceptance, mirror or claim",
-            ),
+            (self.is_owner || has_no_owner_state, "a non-owner has a pending acceptance or claim"),
             (
                 !is_claimed || is_claiming || self.suspended,
                 "a claimed job has no inquiry and is not suspended",
             ),
             (!is_claiming || is_claimed, "a claim inquiry has no former owner"),
-            (
-                !self.is_ended() || stage.is_none() && !needs_copy,
-                "an ended job has an inquiry or needs a copy",
-            ),
+            (!self.is_ended() || stage.is_none(), "an ended job has an inquiry"),
         ]);
         common_violation.or_else(|| match &self.task {
             Task::Send(outbound) => self.violated_outbound_invariant(outbound, stage),
@@ -753,8 +715,7 @@ impl Job {
         stage: Option<InquiryStage>,
     ) -> Option<&'static str> {
         use SendPhase::{
-            AskingPeers, AtHelper, AwaitingAcceptance, Calling, Encoding, Ended, HandingOver,
-            Standby, WaitingFor,
+            AskingPeers, AtHelper, AwaitingAcceptance, Calling, Encoding, HandingOver, WaitingFor,
         };
         let phase = outbound.phase;
         let may_be_elsewhere = matches!(phase, HandingOver(_) | AtHelper(_))
@@ -770,14 +731,6 @@ impl Job {
             Some(_) => !matches!(phase, AtHelper(_)),
         };
         first_violation(&[
-            (
-                !self.is_only_mirror() || matches!(phase, Standby | Ended(_)),
-                "a mirror is sending its second copy",
-            ),
-            (
-                self.replica_of.is_some() || !self.accepted || phase != Standby,
-                "an accepted job is on standby but is not a second copy",
-            ),
             (
                 !self.accepted || phase != AwaitingAcceptance,
                 "an accepted job is still awaiting acceptance",
@@ -801,19 +754,12 @@ impl Job {
         let is_stored_and_unrequested = location == DocumentLocation::Local
             && stored
             && retrieval == RetrievalState::NotRequested;
-        let is_inactive = is_stored_and_unrequested
-            && page == PageState::None
-            && self.copy == CopyState::None
-            && stage.is_none();
-        let is_owned = self.is_owner && self.delegator.or(self.replica_of).is_none();
+        let is_inactive = is_stored_and_unrequested && page == PageState::None && stage.is_none();
+        let is_owned = self.is_owner && self.delegator.is_none();
         let is_requested =
             !matches!(retrieval, RetrievalState::NotRequested | RetrievalState::Unconfirmed);
         let is_in_transit = matches!(location, DocumentLocation::HandingOver(_));
         first_violation(&[
-            (
-                !self.is_only_mirror() || is_complete && is_stored_and_unrequested,
-                "a mirror is processing its second copy",
-            ),
             (is_complete || is_owned && !self.suspended, "a non-owner is receiving a call"),
             (
                 reception != ReceptionState::Dropped || is_inactive,

@@ -1,10 +1,9 @@
 //! The `hardened` protocol: the patent's protocol with its gaps closed, so that a takeover cannot
 //! lose a fax.
 //!
-//! A *job* is one fax. Its *owner* is the server that deals with its client. A *helper* processes
-//! the job for another server, its *delegator*. A *mirror* holds the job's second copy. A
-//! *diagnosis* is a server's check of its own parts, such as its disk and lines. Bold letters such
-//! as **d** name the [messages](Message).
+//! A *job* is one fax. Its *owner* is the server that deals with its client. A *diagnosis* is a
+//! server's check of its own parts, such as its disk and lines. Bold letters such as **d** name the
+//! [messages](Message).
 //!
 //! - A handover is identified by the sending server, the job and a round number that is never
 //!   reused. A helper accepts a document only against a reservation from that round, and only once,
@@ -18,11 +17,10 @@
 //! - The state after each step is durable (journalled) before the step's outputs are sent. A
 //!   restart loses calls, diagnoses, reservations and timers, and the server queries its peers
 //!   before it resumes a job.
-//! - With two copies, a job is accepted once a mirror has stored it too. If the owner dies, the
-//!   mirror takes the job over, asks which peer is processing it, and notifies the former owner
-//!   when that server returns.
-//! - Takeovers are numbered ([`Term`]). If several servers claim to own a job, the latest term
-//!   wins.
+//! - With one copy, the peer that gets a document is a *helper*: it processes the job for its
+//!   *delegator*, and becomes the owner only if that server dies or drains.
+//! - With two copies, a replicated record decides who owns the job, and a handover passes the
+//!   ownership on. There are no helpers then.
 //!
 //! The modules are:
 //!
@@ -35,15 +33,15 @@
 //! - `reservations`, then `peer_documents`: a peer reserves the resources it offers, and accepts
 //!   the document.
 //! - `handover_status`: status queries and their replies.
-//! - `copies` and `mirror_repair`: making and replacing second copies.
-//! - `takeover` and `claims`: failover of a dead server's jobs.
+//! - `replication`: ownership with two copies.
+//! - `adoption` and `claims`: ownership with one copy.
 //! - `peers`: the failure detector.
 //! - `recovery`: restarts, disk failures and retry timeouts.
 //! - `drain`: taking a server out of service.
 
+mod adoption;
 mod ask_in_turn;
 mod claims;
-mod copies;
 mod dispatch;
 mod drain;
 mod handover;
@@ -51,7 +49,6 @@ mod handover_status;
 mod inbound;
 mod inquiries;
 mod job;
-mod mirror_repair;
 mod mutant;
 mod node;
 mod outbound;
@@ -59,13 +56,13 @@ mod peer_documents;
 mod peers;
 mod recovery;
 mod renumbering;
+mod replication;
 mod reservations;
 mod retry_delays;
 mod settings;
 mod shortest_queue;
 mod state_reduction;
 mod symmetry;
-mod takeover;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -84,6 +81,8 @@ use crate::ids::{JobId, ServerId};
 use job::{Job, Task};
 
 pub use mutant::Mutant;
+pub(crate) use mutant::{AnyMutant, RecordMutant};
+pub(crate) use replication::RecordMessage;
 pub(crate) use settings::{AllSettings, Settings};
 pub use settings::{HardenedSettings, Section};
 
@@ -112,6 +111,13 @@ pub(crate) struct Server {
     selection_state: HelperSelector,
     #[serde(rename = "adopted")]
     takeover_notices: Vec<TakeoverNotice>,
+    #[serde(default)]
+    replicas: JobTable<replication::Replica>,
+    #[serde(default)]
+    intents: replication::Intents,
+    /// Some peer has other peers than this server has, as with the `neighbours` setting.
+    #[serde(default)]
+    has_partial_peers: bool,
 }
 
 /// A pending notice that tells a job's former owner of a takeover. This server either is the new
@@ -141,6 +147,9 @@ impl Server {
             reservations: Vec::new(),
             selection_state: HelperSelector::default(),
             takeover_notices: Vec::new(),
+            replicas: JobTable::default(),
+            intents: replication::Intents::default(),
+            has_partial_peers: false,
         }
     }
 
@@ -169,12 +178,20 @@ struct StepContext<'a, O> {
     /// A peer that may not be receiving this server's LAN traffic. During this step, control
     /// messages to that peer are also sent over the PSTN.
     pstn_fallback_peer: Option<ServerId>,
+    /// The fax whose record timer has fired in this step.
+    repeated_record: Option<JobId>,
+    /// A peer has failed to take a second copy in this step.
+    has_new_setback: bool,
 }
 
 impl<O: Outbox> StepContext<'_, O> {
     /// Returns whether the bug `mutant` is injected.
     fn has_mutant(&self, mutant: Mutant) -> bool {
         self.settings.has_mutant(mutant)
+    }
+
+    fn has_record_mutant(&self, mutant: RecordMutant) -> bool {
+        self.settings.mutant == Some(AnyMutant::Record(mutant))
     }
 
     fn job(&mut self, id: JobId) -> Option<&mut Job> {
@@ -215,20 +232,22 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Job(id) });
     }
 
-    /// Arms or disarms the retry timer to match the job's state. Must be called for every job that
-    /// a step has changed.
-    fn rearm_retry_timer(&mut self, id: JobId) {
+    /// Brings the job's record and retry timer up to date. Must be called for every job that a step
+    /// has changed.
+    fn review_job(&mut self, id: JobId) {
+        if self.settings.copies > 1 {
+            self.reconcile(id);
+        }
         let settings = self.settings;
         let Some(job) = self.server.jobs.get(id) else { return };
         debug_assert_eq!(job.violated_invariant(), None, "{job:?}");
         let peers = &self.server.peers;
-        let stays_in_this_queue =
-            settings.waits_at == WaitsAt::ShortestQueue && job.delegator.is_some();
+        let has_chosen_queue = job.delegator.is_some() || job.was_given_queue_slot();
+        let stays_in_this_queue = settings.waits_at == WaitsAt::ShortestQueue && has_chosen_queue;
         let context = retry_delays::RetryContext {
-            should_evacuate: self.should_evacuate(job),
+            should_evacuate: self.should_evacuate(),
             asks_while_queued: !peers.is_empty() && !stays_in_this_queue,
-            needs_repair: self.copy_repair(job).is_some() || self.needs_adoption(job),
-            polls_mirror: self.mirror_to_poll(job).is_some(),
+            needs_adoption: self.needs_adoption(job),
         };
         let delay = job.retry_delay(settings, context, |peer| peers::is_dead(peers, peer));
         if delay == job.armed_retry {
@@ -252,9 +271,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    fn rearm_retry_timers(&mut self) {
-        for id in self.job_ids() {
-            self.rearm_retry_timer(id);
+    fn review_all_jobs(&mut self) {
+        for id in self.job_ids().into_iter().chain(self.replica_ids()) {
+            self.review_job(id);
         }
     }
 
@@ -263,7 +282,10 @@ impl<O: Outbox> StepContext<'_, O> {
     fn remove_job(&mut self, id: JobId) {
         self.cancel_inquiry(id);
         self.leave_queue(id);
-        self.cancel_postponed_takeover(id);
+        if self.settings.copies > 1 {
+            self.leave_intent_queue(id);
+            self.release_used_reservation(id);
+        }
         let cleanup_fields = |job: &Job| (job.armed_retry, job.options, job.delegator);
         let Some((armed_retry, options, delegator)) = self.server.jobs.remove(id, cleanup_fields)
         else {
@@ -286,16 +308,6 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Discard(id));
     }
 
-    /// Ends this server's work on the job. If this server is also a peer's mirror for the job, it
-    /// keeps the document as that second copy.
-    fn release_job(&mut self, id: JobId) {
-        if self.job(id).is_some_and(|job| job.replica_of.is_some()) {
-            self.demote_to_mirror(id);
-        } else {
-            self.discard_job(id);
-        }
-    }
-
     /// Sends the acceptance if a terminal is waiting for one, so that the terminal can delete its
     /// copy.
     fn accept_if_submitted(&mut self, id: JobId) {
@@ -316,7 +328,10 @@ impl<O: Outbox> StepContext<'_, O> {
             Timer::Answers(_) if self.has_mutant(Mutant::AnswerTimeIgnored) => {}
             Timer::Answers(job) => self.on_answer_timeout(job),
             Timer::LineUse(_) if self.has_mutant(Mutant::LineUseTimeIgnored) => {}
-            Timer::LineUse(job) => self.on_line_request_timeout(job),
+            Timer::LineUse(job) => {
+                self.on_line_request_timeout(job);
+                self.on_line_held(job);
+            }
             Timer::Redial(_) if self.has_mutant(Mutant::RedialForgotten) => {}
             Timer::Redial(job) => self.on_redial_timer(job),
             Timer::Expiry(job) => self.on_expired(job),
@@ -326,6 +341,12 @@ impl<O: Outbox> StepContext<'_, O> {
                     job.armed_retry = None;
                 }
                 self.on_retry_timeout(job);
+            }
+            Timer::Lease { job, .. } if timer.is_custom() => {
+                if timer == replication::record_timer(job) && !self.has_mutant(Mutant::RetryIgnored)
+                {
+                    self.on_record_timeout(job);
+                }
             }
             Timer::Lease { .. } if self.has_mutant(Mutant::LeaseIgnored) => {}
             Timer::Lease { asker: requester, job } => self.on_lease_expired(requester, job),

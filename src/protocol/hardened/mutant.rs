@@ -13,31 +13,34 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// Defines the `Mutant` enum from a list of variants and names. Each variant's doc comment also
+/// Defines an enum of mutants from a list of variants and names. Each variant's doc comment also
 /// serves as its description at run time.
 macro_rules! mutants {
-    ($($(#[doc = $description:literal])+ $mutant:ident = $name:literal,)*) => {
-        /// A small bug that can be injected into the `hardened` protocol.
+    (
+        $(#[$doc:meta])* $vis:vis enum $enum:ident;
+        $($(#[doc = $description:literal])+ $mutant:ident = $name:literal,)*
+    ) => {
+        $(#[$doc])*
         #[derive(
             Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
         )]
-        pub enum Mutant {
+        $vis enum $enum {
             $($(#[doc = $description])+ #[serde(rename = $name)] $mutant,)*
         }
 
-        impl Mutant {
+        impl $enum {
             /// Every mutant.
-            pub const ALL: &[Self] = &[$(Self::$mutant,)*];
+            $vis const ALL: &[Self] = &[$(Self::$mutant,)*];
 
             /// Returns the name used in scenario files.
-            pub const fn name(self) -> &'static str {
+            $vis const fn name(self) -> &'static str {
                 match self {
                     $(Self::$mutant => $name,)*
                 }
             }
 
             /// Returns a one-sentence description of the bug.
-            pub const fn fault(self) -> &'static str {
+            $vis const fn fault(self) -> &'static str {
                 match self {
                     $(Self::$mutant => concat!($($description),+).trim_ascii(),)*
                 }
@@ -47,6 +50,8 @@ macro_rules! mutants {
 }
 
 mutants! {
+    /// A small bug that can be injected into the `hardened` protocol.
+    pub enum Mutant;
     /// A dropped call is treated as if the remote fax machine had confirmed every page.
     BrokenCallCounts = "broken-call-counts",
     /// A server that crashed during a call resends as if the call had never happened.
@@ -121,6 +126,62 @@ mutants! {
     LinePromisedTwice = "line-promised-twice",
     /// The first timer that a server starts for a fax after a restart never fires.
     TimerLostAtRestart = "timer-lost-at-restart",
+}
+
+mutants! {
+    /// A bug in the rule for the replicated record. [`Mutant`] cannot gain variants.
+    pub(crate) enum RecordMutant;
+    /// An owner dials before its intent is committed.
+    DialBeforeCommit = "dial-before-commit",
+    /// A server votes for a record from an older term.
+    OlderTermAccepted = "older-term-accepted",
+    /// A finished fax is forgotten although a dead server still has a copy.
+    TombstoneDroppedEarly = "tombstone-dropped-early",
+    /// A second copy is placed without regard to failure domains.
+    DomainsIgnored = "domains-ignored",
+}
+
+/// Any bug that the `mutant` setting can name.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(untagged)]
+pub(crate) enum AnyMutant {
+    Public(Mutant),
+    Record(RecordMutant),
+}
+
+impl AnyMutant {
+    pub(crate) fn all() -> impl Iterator<Item = Self> {
+        let public = Mutant::ALL.iter().copied().map(Self::Public);
+        public.chain(RecordMutant::ALL.iter().copied().map(Self::Record))
+    }
+
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::Public(mutant) => mutant.name(),
+            Self::Record(mutant) => mutant.name(),
+        }
+    }
+
+    pub(crate) const fn fault(self) -> &'static str {
+        match self {
+            Self::Public(mutant) => mutant.fault(),
+            Self::Record(mutant) => mutant.fault(),
+        }
+    }
+
+    pub(crate) const fn public(self) -> Option<Mutant> {
+        if let Self::Public(mutant) = self { Some(mutant) } else { None }
+    }
+}
+
+/// Prints only the inner variant, because study fingerprints hash this text.
+impl fmt::Debug for AnyMutant {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Public(mutant) => fmt::Debug::fmt(mutant, f),
+            Self::Record(mutant) => fmt::Debug::fmt(mutant, f),
+        }
+    }
 }
 
 impl fmt::Display for Mutant {

@@ -4,7 +4,6 @@
 //!
 //! A *round* number identifies one request for help, handover or second copy.
 
-use super::job::CopyState;
 use super::peers::{self, Reachability};
 use super::{Mutant, Server, Settings, StepContext};
 use crate::ids::{JobId, ServerId};
@@ -18,11 +17,27 @@ impl Protocol for Server {
     type Settings = Settings;
 
     fn nodes(_: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
-        layout.servers.iter().cloned().map(Self::new).collect()
+        let mut servers: Vec<_> = layout.servers.iter().cloned().map(Self::new).collect();
+        let has_partial_peers =
+            layout.servers.iter().any(|it| it.peers.len() + 1 < layout.servers.len());
+        for server in &mut servers {
+            server.has_partial_peers = has_partial_peers;
+            for peer in &mut server.peers {
+                peer.shared_domains = layout.shared_domains(server.setup.id, peer.id);
+            }
+        }
+        servers
     }
 
     fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
-        let mut context = StepContext { server: self, settings, out, pstn_fallback_peer: None };
+        let mut context = StepContext {
+            server: self,
+            settings,
+            out,
+            pstn_fallback_peer: None,
+            repeated_record: None,
+            has_new_setback: false,
+        };
         match input {
             Input::Received { from, message } => context.receive(from, message),
             Input::Ringing { job, terminal } => context.on_ringing(job, terminal),
@@ -33,6 +48,9 @@ impl Protocol for Server {
                 DiagnosisReason::Job(job) => context.on_job_diagnosed(job, findings),
                 DiagnosisReason::WayOf(job) => {
                     context.on_line_diagnosed(job, findings.unusable.is_empty());
+                }
+                DiagnosisReason::Peer { asker: owner, job, round: 0, .. } => {
+                    context.on_disk_diagnosed(owner, job, findings);
                 }
                 DiagnosisReason::Peer { asker: requester, about, job, round } => {
                     context.on_reservation_diagnosed(requester, about, job, round, findings);
@@ -46,8 +64,7 @@ impl Protocol for Server {
                         context.out,
                     );
                 }
-                // Only the `shared-queue` policy requests this diagnosis.
-                DiagnosisReason::Work => {}
+                DiagnosisReason::Work => context.on_modem_diagnosed(findings),
             },
             Input::Coded(job) => context.on_image_processed(job),
             Input::CodingFailed(job) => context.on_image_processing_failed(job),
@@ -76,8 +93,9 @@ impl Protocol for Server {
             Input::Drain(draining) => context.set_draining(draining),
         }
         if let Some(job) = input.job() {
-            context.rearm_retry_timer(job);
+            context.review_job(job);
         }
+        context.start_waiting_intents();
     }
 
     fn view(&self) -> NodeView {
@@ -90,10 +108,10 @@ impl Protocol for Server {
             view.jobs += 1;
             view.helping += usize::from(job.delegator.is_some());
             view.asking += usize::from(job.is_asking_peers());
-            view.mirrored += usize::from(job.is_only_mirror());
             // Received faxes that remain available if this server stops.
             view.safe += usize::from(job.is_held_by_peer());
         }
+        self.count_replicas(&mut view);
         view
     }
 
@@ -115,12 +133,8 @@ impl Protocol for Server {
         })
     }
 
-    /// Returns the job's mirror: the peer that has confirmed that it holds the second copy.
     fn counts_on(&self, id: JobId) -> Option<ServerId> {
-        match self.jobs.get(id)?.copy {
-            CopyState::StoredAt(link) => Some(link.peer),
-            _ => None,
-        }
+        self.mirror(id).or_else(|| Some(self.jobs.get(id)?.spare_copy?.peer))
     }
 
     fn timeless(settings: Settings) -> Settings {
@@ -144,7 +158,7 @@ impl Protocol for Server {
     }
 
     fn owns(&self, id: JobId) -> bool {
-        self.jobs.get(id).is_some_and(|job| job.is_owner)
+        self.jobs.get(id).is_some_and(|job| job.is_owner) || self.owns_record(id)
     }
 
     fn stays_idle(

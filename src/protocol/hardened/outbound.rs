@@ -4,13 +4,11 @@
 //! `inbound` module if necessary.
 //!
 //! A job's *owner* deals with the client's PC, the *terminal*. A *helper* processes the job for
-//! another server, its *delegator*, and a *mirror* holds the job's second copy. A *diagnosis* is a
+//! another server, its *delegator*. A *diagnosis* is a
 //! check of this server's parts, such as its lines, and an *inquiry* is one round of asking the
 //! peers for help. Bold letters name [messages](Message).
 
-use super::job::{
-    CopyState, DocumentLocation, InquiryStage, Job, OutboundState, ReceptionState, SendPhase, Task,
-};
+use super::job::{InquiryStage, Job, OutboundState, PageState, ReceptionState, SendPhase, Task};
 use super::{Mutant, Server, StepContext};
 use crate::ids::JobId;
 use crate::protocol::contract::Protocol as _;
@@ -34,60 +32,46 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles a terminal's submission. A duplicate of an accepted job is accepted again.
     pub(super) fn on_submitted(&mut self, id: JobId, message: Message) {
-        if let Some(job) = self.job(id) {
-            let is_only_mirror = job.is_only_mirror();
-            if !job.is_owner && !is_only_mirror && job.as_inbound().is_some() {
-                // The job's owner has already accepted the document from this client, so repeat the
-                // acceptance here. Otherwise the client would never learn of it: an inbound job has
-                // no result message, and the owner cannot know that the client failed over to this
-                // server.
-                return self.out.put(Output::Accept(id));
-            }
-            if job.is_owner && job.accepted {
-                if self.live_mirror(id).is_some() || !self.is_mirroring() {
-                    self.out.put(Output::Accept(id));
-                } else if let Some(job) = self.job(id) {
-                    // The job was taken over from a server that had not accepted it, and still
-                    // needs a second copy.
-                    job.accepted = false;
-                    let is_ended = job.is_ended();
-                    let is_copy_pending =
-                        matches!(job.copy, CopyState::Needed(_) | CopyState::Sending { .. });
-                    let is_lost = match &job.task {
-                        Task::Send(outbound) => !outbound.stored,
-                        Task::Receive(inbound) => {
-                            !inbound.stored && inbound.location == DocumentLocation::Local
-                        }
-                    };
-                    if !is_ended && (is_lost || !is_copy_pending) {
-                        // The resubmission restores the local document if it was lost.
-                        job.mark_stored();
-                        self.start_mirroring(id);
-                    }
-                }
-            }
-            if !is_only_mirror {
-                return;
-            }
+        if self.is_replicating() {
+            return self.on_submitted_for_replication(id, message);
         }
-        let Some(mut new_job) = Job::from_message(message, SendPhase::AwaitingAcceptance) else {
+        if let Some(job) = self.job(id) {
+            // An inbound job has no result message, so a helper has to repeat the owner's
+            // acceptance for a client that has failed over to it.
+            if job.is_owner && job.accepted || !job.is_owner && job.as_inbound().is_some() {
+                self.out.put(Output::Accept(id));
+            }
+            return;
+        }
+        let Some(mut job) = Job::from_message(message, SendPhase::AwaitingAcceptance) else {
             return;
         };
-        // If this server is a peer's mirror for the job, it keeps that role, because the peer may
-        // have accepted the job already.
-        let own_id = self.server.setup.id;
-        new_job.term = new_job.term.after(own_id);
-        if let Some(existing) = self.job(id) {
-            new_job.replica_of = existing.replica_of;
-            new_job.term = Term { server: own_id, ..existing.term };
-        }
-        self.remove_job(id);
-        new_job.is_owner = true;
-        new_job.accepted = false;
-        self.server.jobs.insert(new_job);
+        (job.is_owner, job.accepted, job.term) =
+            (true, false, job.term.after(self.server.setup.id));
+        self.server.jobs.insert(job);
         self.arm_expiry_timer(id);
-        if !self.start_mirroring(id) {
-            self.accept(id);
+        self.accept(id);
+    }
+
+    /// Accepts a new job and notifies its sender: a terminal or a calling fax machine.
+    pub(super) fn accept(&mut self, id: JobId) {
+        let Some(job) = self.job(id) else { return };
+        job.accepted = true;
+        match &mut job.task {
+            Task::Send(_) => {
+                self.out.put(Output::Accept(id));
+                self.start_sending(id);
+            }
+            Task::Receive(inbound) if inbound.page == PageState::Stored => {
+                inbound.page = PageState::None;
+                self.out.put(Output::Confirm(id));
+            }
+            // A terminal submitted the document for another terminal.
+            Task::Receive(_) => {
+                self.out.put(Output::Accept(id));
+                self.notify_or_deliver(id);
+                self.diagnose(id);
+            }
         }
     }
 
@@ -96,7 +80,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// the parts needed to send it. Skips the diagnosis if there is no live peer to ask for help.
     pub(super) fn start_sending(&mut self, id: JobId) {
         let has_no_live_peers = self.live_peers().next().is_none();
-        let should_evacuate = self.should_evacuate_by_id(id);
+        let should_evacuate = self.should_evacuate();
         self.leave_queue(id);
         let Some(job) = self.job(id) else { return };
         let can_evacuate =
@@ -131,6 +115,9 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles the diagnosis of a job's parts. If one is unusable, asks the peers for help, unless
     /// an earlier request found no helper.
     pub(super) fn on_job_diagnosed(&mut self, id: JobId, diagnosis: DiagnosisResult) {
+        if self.settings.copies > 1 {
+            self.server.intents.set_lines(diagnosis.free.lines_in_all);
+        }
         let Some(job) = self.job(id).filter(|job| !job.suspended) else { return };
         job.size = diagnosis.size;
         let inquiry_failed = job.has_failed_inquiry();
@@ -159,6 +146,10 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Encodes the document if necessary, then dials. Every call starts here, so this function
     /// enforces the send time and the attempt limit.
     pub(super) fn send_locally(&mut self, id: JobId) {
+        let is_replicating = self.is_replicating();
+        if is_replicating && !self.server.stores_copy(id) {
+            return;
+        }
         if self.has_reached_dial_limit(id) {
             return self.end_outbound(id, CallResult::Broken);
         }
@@ -170,12 +161,14 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(outbound) = job.as_outbound() else { return };
         if outbound.encoded {
             outbound.phase = SendPhase::Calling;
-            outbound.calls += 1;
+            outbound.calls += u32::from(!is_replicating);
             let to = outbound.to;
             self.out.put(Output::Dial { job: id, to });
             // The call now uses the reserved line.
             if let Some(link) = delegator {
                 self.release_reservation(link.peer, id);
+            } else if is_replicating {
+                self.release_used_reservation(id);
             }
         } else {
             outbound.phase = SendPhase::Encoding;
@@ -212,15 +205,15 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.outbound(id).is_none() {
             return self.on_inbound_call_ended(id, end);
         }
-        let Some(outbound) = self.outbound_in_phase(id, SendPhase::Calling) else { return };
-        if end == CallEnd::NotDialled {
-            outbound.calls = outbound.calls.saturating_sub(1);
+        if !self.count_call(id, end) {
+            return;
         }
         let dropped_call_counts_as_sent = self.has_mutant(Mutant::BrokenCallCounts);
         let has_no_live_peers = self.live_peers().next().is_none();
         let uses_shortest_queue = self.is_shortest_queue_enabled();
         let Some(job) = self.job(id) else { return };
-        let must_queue_here = uses_shortest_queue && job.delegator.is_some();
+        let must_queue_here =
+            uses_shortest_queue && (job.delegator.is_some() || job.was_given_queue_slot());
         match end {
             CallEnd::Complete => self.end_outbound(id, CallResult::Sent),
             CallEnd::Broken if dropped_call_counts_as_sent => {
@@ -250,6 +243,27 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
+    /// Updates the job's count of calls. Returns `false` if the job was not dialling.
+    fn count_call(&mut self, id: JobId, end: CallEnd) -> bool {
+        let (is_replicating, was_dialled) = (self.is_replicating(), end != CallEnd::NotDialled);
+        self.leave_intent_queue(id);
+        let job = self.job(id).filter(|job| !job.suspended);
+        let Some(outbound) = job.and_then(Job::as_outbound) else { return false };
+        match outbound.phase {
+            SendPhase::Calling if !is_replicating => {
+                outbound.calls = outbound.calls.saturating_sub((!was_dialled).into());
+            }
+            SendPhase::InCall => {
+                outbound.calls += u32::from(was_dialled);
+                (outbound.has_intent, outbound.phase) = (false, SendPhase::Diagnosing);
+            }
+            // Any other end is that of an earlier dial, which this server has cancelled.
+            SendPhase::Calling | SendPhase::Committing { holds_line: true } => return !was_dialled,
+            _ => return false,
+        }
+        true
+    }
+
     /// Queues the job for a line. If the queue is full, the job fails, unless this server is
     /// processing it for a peer. Such a job is queued regardless.
     fn wait_for_line(&mut self, id: JobId) {
@@ -259,7 +273,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let is_full =
             setup.waiting_room.is_some_and(|capacity| waiting_for_line.len() >= capacity as usize);
         let Some(job) = self.job(id) else { return };
-        if is_full && job.delegator.is_none() {
+        if is_full && job.delegator.is_none() && !job.was_given_queue_slot() {
             return self.end_outbound(id, CallResult::NoLine);
         }
         let Some(outbound) = job.as_outbound() else { return };
@@ -285,7 +299,7 @@ impl<O: Outbox> StepContext<'_, O> {
         match outbound.failures.record(result, &retries).filter(|_| outbound.calls < retries.dials)
         {
             Some(redial_delay) => {
-                outbound.phase = SendPhase::AwaitingDial;
+                (outbound.phase, outbound.pending_retry) = (SendPhase::AwaitingDial, Some(result));
                 self.out.put(Output::Arm { timer: Timer::Redial(id), span: redial_delay });
             }
             None => self.end_outbound(id, result),
@@ -295,7 +309,11 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Hangs up the outbound call, or cancels the pending redial.
     pub(super) fn cancel_call(&mut self, id: JobId) {
         match self.outbound(id).map(|outbound| outbound.phase) {
-            Some(SendPhase::Calling) => self.out.put(Output::HangUp(id)),
+            Some(
+                SendPhase::Calling | SendPhase::Committing { holds_line: true } | SendPhase::InCall,
+            ) => {
+                self.out.put(Output::HangUp(id));
+            }
             Some(SendPhase::AwaitingDial) => self.out.put(Output::Disarm(Timer::Redial(id))),
             _ => {}
         }
@@ -306,10 +324,9 @@ impl<O: Outbox> StepContext<'_, O> {
     /// now [returned it](crate::protocol::Assumptions::takes_back_dials) without making a call.
     /// A job that waits for a line is dialled out of turn.
     pub(super) fn on_redial_timer(&mut self, id: JobId) {
-        if self.job(id).is_some_and(|job| job.is_only_mirror()) {
-            self.on_copy_send_time(id);
-        } else if let Some(outbound) = self.outbound_in_phase(id, SendPhase::Calling) {
-            outbound.calls = outbound.calls.saturating_sub(1);
+        let was_counted = !self.is_replicating();
+        if let Some(outbound) = self.outbound_in_phase(id, SendPhase::Calling) {
+            outbound.calls = outbound.calls.saturating_sub(was_counted.into());
             outbound.phase = SendPhase::WaitingFor(Part::Unit);
             let delegator = self.job(id).and_then(|job| job.delegator);
             if let Some(link) = delegator.filter(|_| self.server.draining) {
@@ -317,7 +334,8 @@ impl<O: Outbox> StepContext<'_, O> {
                 // which would block the drain. So ask the delegator to take the fax back.
                 self.offer_back(id, link);
             }
-        } else if self.outbound_in_phase(id, SendPhase::AwaitingDial).is_some() {
+        } else if let Some(outbound) = self.outbound_in_phase(id, SendPhase::AwaitingDial) {
+            outbound.pending_retry = None;
             if let Some(job) = self.job(id) {
                 job.options.deferred = false;
             }
@@ -331,24 +349,24 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles the expiry of a document. A call or handover in progress continues, and the job
     /// times out only if that attempt fails.
     pub(super) fn on_expired(&mut self, id: JobId) {
-        let Some(job) = self.job(id).filter(|job| !job.is_only_mirror()) else { return };
+        let is_replicating = self.is_replicating();
+        let Some(job) = self.job(id) else { return };
         let is_suspended_or_claimed = job.suspended || job.claimed_from.is_some();
         if job.is_awaiting_acceptance() && job.delegator.is_none() {
             // No result is sent, because the terminal still has the document and detects the expiry
-            // itself. Although the job is not accepted, it may already be in a call if it was taken
-            // over from a peer.
-            self.cancel_call(id);
+            // itself.
             self.out.put(Output::Expired(id));
-            self.drop_copy(id);
-            return self.release_job(id);
+            return self.on_sender_gone(id);
         }
         let Some(outbound) = job.as_outbound() else { return self.on_inbound_expired(id) };
         match outbound.phase {
             SendPhase::Ended(_) => {}
-            SendPhase::Calling | SendPhase::HandingOver(_) | SendPhase::AtHelper(_) => {
+            SendPhase::InCall | SendPhase::HandingOver(_) | SendPhase::AtHelper(_) => {
                 job.expired = true;
             }
+            SendPhase::Calling if !is_replicating => job.expired = true,
             _ if is_suspended_or_claimed => job.expired = true,
+            _ if is_replicating => self.end_outbound(id, CallResult::TimedOut),
             _ => {
                 self.cancel_call(id);
                 self.end_outbound(id, CallResult::TimedOut);
@@ -372,14 +390,14 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.send_pending_probes();
                 if let Some(id) = self.server.waiting_for_line.pop() {
                     self.send_locally(id);
-                    self.rearm_retry_timer(id);
+                    self.review_job(id);
                 }
             }
             Part::Unit => {}
             Part::Imaging => {
                 for id in self.job_ids() {
                     self.on_imaging_repaired(id);
-                    self.rearm_retry_timer(id);
+                    self.review_job(id);
                 }
             }
         }
@@ -402,9 +420,11 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Ends an outbound job. The result (**m**) is resent until the client confirms it. If the fax
-    /// was sent, its document is deleted at once, unless it is also a peer's second copy. In all
-    /// other cases, the document is kept until that confirmation.
+    /// was sent, its document is deleted at once, and otherwise on that confirmation.
     pub(super) fn end_outbound(&mut self, id: JobId, result: CallResult) {
+        if self.is_replicating() {
+            return self.end_replicated(id, result);
+        }
         let own_id = self.server.setup.id;
         self.cancel_inquiry(id);
         self.leave_queue(id);
@@ -418,24 +438,13 @@ impl<O: Outbox> StepContext<'_, O> {
             // The final term (ownership epoch), which no takeover can supersede.
             job.term = Term::over(own_id);
         }
-        let is_also_mirror = job.replica_of.is_some();
         let Some(outbound) = job.as_outbound() else { return };
         // A failure says nothing about an earlier attempt that may have delivered the fax.
         let is_unknown = std::mem::take(&mut outbound.in_doubt) && result != CallResult::Sent;
         let result = if is_unknown { CallResult::Unknown } else { result };
         outbound.phase = SendPhase::Ended(result);
-        if result == CallResult::Sent && !is_also_mirror {
+        if result == CallResult::Sent {
             self.out.put(Output::Discard(id));
-        }
-        let copy = self.job(id).map(|job| job.copy);
-        if let Some(
-            CopyState::StoredAt(link) | CopyState::Sending { link, transferred: true, .. },
-        ) = copy
-        {
-            // If this server dies before the client has the result, the mirror reports it.
-            self.send(link.peer, Message::Result { job: id, round: 0, result });
-        } else {
-            self.drop_copy(id);
         }
         self.report_result(id);
     }
@@ -452,9 +461,6 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn report_result(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let (delegator, terminal) = (job.delegator, job.terminal);
-        if job.is_only_mirror() {
-            return;
-        }
         let Some(&mut OutboundState { phase: SendPhase::Ended(result), .. }) = job.as_outbound()
         else {
             return;
@@ -472,6 +478,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles the terminal's acknowledgement of the last message about the job: the notification
     /// of a received fax (**e**) or the result (**m**).
     pub(super) fn on_terminal_ack(&mut self, id: JobId) {
+        self.on_result_confirmed(id);
         let Some(job) = self.job(id).filter(|job| job.is_owner) else { return };
         if job.is_ended() {
             return self.finish_job(id);
@@ -489,23 +496,12 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Removes a completed job, and tells its mirror and former owners.
+    /// Removes a completed job, and tells its former owners.
     pub(super) fn finish_job(&mut self, id: JobId) {
         let own_id = self.server.setup.id;
         self.update_takeover_notices(id, Term::over(own_id));
-        if self.unreported_result(id).is_some() {
-            // A peer that is still sending a second copy here regards itself as the owner, and
-            // would send the fax again. So tell it that the job has finished.
-            for peer in self.incoming_copy_senders(id) {
-                self.queue_takeover_notice(id, peer, Term::over(own_id));
-            }
-        }
-        self.drop_copy(id);
-        if self.job(id).is_some_and(|job| job.replica_of.is_some()) {
-            self.stop_helping(id);
-        } else {
-            self.discard_job(id);
-        }
+        self.drop_spare_copy(id);
+        self.discard_job(id);
         self.send_takeover_notices(|it| it.job == id);
     }
 
@@ -522,13 +518,21 @@ impl<O: Outbox> StepContext<'_, O> {
             }
         }
         let Some(job) = self.job(id) else { return };
-        match (job.copy_link(), job.delegator) {
-            (Some(link), _) => self.assign_to_mirror(id, link),
-            (_, Some(link)) => {
+        let (delegator, may_have_arrived) = (job.delegator, job.is_in_doubt());
+        match delegator {
+            // Unlike a void, this result tells the delegator of the doubt. The job stays in doubt
+            // here too, in case this server has to report it to the client.
+            Some(link) if may_have_arrived => {
+                if let Some(outbound) = self.outbound(id) {
+                    outbound.phase = SendPhase::Ended(CallResult::StorageFailed);
+                }
+                self.release_reservation(link.peer, id);
+                self.report_result(id);
+            }
+            Some(link) => {
                 self.send_void(id, link, HandoverSide::Taker);
                 self.discard_job(id);
             }
-            _ if self.try_assign_to_former_mirror(id) => {}
             _ if self.cancel_takeover(id) => self.discard_job(id),
             _ if in_doubt => self.end_outbound(id, CallResult::Unknown),
             _ => self.end_outbound(id, CallResult::StorageFailed),

@@ -4,8 +4,7 @@
 //! are busy, its LAN or a bridge is down; otherwise it is dead. Other messages do not count as
 //! signs of life, because they may be delayed.
 //!
-//! A job's *owner* deals with the client, a *helper* processes the job for another server, and a
-//! *mirror* holds its second copy.
+//! A job's *owner* deals with the client, and a *helper* processes the job for another server.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,9 +12,12 @@ use super::job::HandoverLink;
 use super::{Mutant, StepContext};
 use crate::ids::ServerId;
 use crate::protocol::contract::Protocol;
-use crate::protocol::interface::{CallEnd, Medium, Node, Outbox, Output, Timer};
+use crate::protocol::interface::{
+    CallEnd, DiagnosisReason, DiagnosisResult, Medium, Node, Outbox, Output, Timer,
+};
 use crate::protocol::message::{HandoverId, HandoverSide, Message};
 use crate::protocol::options::WhenCongested;
+use crate::protocol::parts::{Part, Parts};
 
 /// This server's view of one peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -30,10 +32,12 @@ pub(super) struct PeerState {
     /// are stale.
     #[serde(rename = "heard")]
     pub(super) last_notice_round: HandoverId,
-    /// The highest round number of a second copy from the peer that was accepted or declared void.
-    /// Copies with this or an earlier number are stale.
-    #[serde(rename = "mirrored")]
-    pub(super) last_copy_round: HandoverId,
+    /// The number of failure domains that hold the disks of both this server and the peer.
+    #[serde(default)]
+    pub(super) shared_domains: u8,
+    /// The peer has not voted in time, and has sent no record since.
+    #[serde(default)]
+    pub(super) is_overdue: bool,
     /// The transfer of a second copy to this peer has timed out, and the peer has not confirmed any
     /// copy promptly since.
     #[serde(default)]
@@ -60,7 +64,8 @@ impl PeerState {
             reachability: Reachability::Lan,
             probe_pending: false,
             last_notice_round: 0,
-            last_copy_round: 0,
+            shared_domains: 0,
+            is_overdue: false,
             is_slow: false,
         }
     }
@@ -68,6 +73,15 @@ impl PeerState {
     /// Returns whether the peer's heartbeats arrive.
     pub(super) fn is_on_lan(&self) -> bool {
         self.reachability == Reachability::Lan
+    }
+
+    pub(super) fn is_dead(&self) -> bool {
+        self.reachability == Reachability::Dead
+    }
+
+    /// Returns whether a prompt reply can be expected from the peer.
+    pub(super) fn is_responsive(&self) -> bool {
+        self.is_on_lan() && !self.is_overdue
     }
 }
 
@@ -77,6 +91,10 @@ fn peer_index(peers: &[PeerState], id: ServerId) -> Option<usize> {
     let is_match = |index: &usize| peers.get(*index).is_some_and(|peer| peer.id == id);
     let guesses = [id.index(), id.index().wrapping_sub(1)];
     guesses.into_iter().find(is_match).or_else(|| peers.iter().position(|peer| peer.id == id))
+}
+
+pub(super) fn find(peers: &[PeerState], id: ServerId) -> Option<&PeerState> {
+    peer_index(peers, id).map(|index| &peers[index])
 }
 
 pub(super) fn reachability(peers: &[PeerState], id: ServerId) -> Option<Reachability> {
@@ -159,15 +177,16 @@ impl<O: Outbox> StepContext<'_, O> {
         peer.probe_pending = false;
         // A peer that returns to the LAN no longer counts as slow.
         peer.is_slow &= previous == Reachability::Lan;
+        peer.is_overdue &= previous == Reachability::Lan;
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
         if matches!(previous, Reachability::Pstn | Reachability::Dead) {
             self.out.put(Output::Reach { peer: id, way: Some(Medium::Lan) });
         }
         if previous == Reachability::Dead {
             self.on_peer_recovered(id);
-        } else if previous != Reachability::Lan && self.is_mirroring() {
-            // This peer is now a candidate to replace a dead mirror.
-            self.rearm_retry_timers();
+        } else if previous != Reachability::Lan && self.is_replicating() {
+            self.on_member_returned(id);
+            self.review_all_jobs();
         }
     }
 
@@ -176,6 +195,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let silence_timeout = self.settings.silence_timeout();
         let check_after = self.settings.check_after;
         let Some(peer) = self.peer(id) else { return };
+        let was_on_lan = peer.is_on_lan();
         let span = match peer.reachability {
             Reachability::Lan => {
                 peer.reachability = Reachability::Silent(0);
@@ -185,6 +205,10 @@ impl<O: Outbox> StepContext<'_, O> {
             Reachability::Pstn | Reachability::Dead => check_after,
         };
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
+        if was_on_lan && self.is_replicating() {
+            // Find other witnesses, or release the lines that the probe needs.
+            self.review_all_jobs();
+        }
         if self.has_mutant(Mutant::SilenceIsDeath) {
             return self.on_probe_ended(id, CallEnd::Broken);
         }
@@ -216,7 +240,6 @@ impl<O: Outbox> StepContext<'_, O> {
         let (check_after, silence_timeout) =
             (self.settings.check_after, self.settings.silence_timeout());
         let busy_is_dead = self.has_mutant(Mutant::BusyIsDead);
-        let is_isolated = !self.server.peers.iter().any(PeerState::is_on_lan);
         let Some(peer) = self.peer(id) else { return };
         let previous = peer.reachability;
         peer.reachability = match (previous, end) {
@@ -225,25 +248,26 @@ impl<O: Outbox> StepContext<'_, O> {
             (_, CallEnd::Busy) if busy_is_dead => Reachability::Dead,
             // A server whose lines are all busy is not dead.
             (_, CallEnd::Complete | CallEnd::Busy) => Reachability::Pstn,
-            (_, CallEnd::Broken) | (Reachability::Dead, _) => Reachability::Dead,
-            // The remaining cases are inconclusive probes, such as one that could not be dialled.
-            (Reachability::Silent(undialled_probes), _)
-                if silence_timeout * u64::from(undialled_probes) < check_after =>
-            {
-                Reachability::Silent(undialled_probes + 1)
-            }
-            // No probe could be dialled for the whole `check-after` interval, so the missing
-            // heartbeats alone mark the peer as dead. But a server that gets no heartbeats from any
-            // peer may itself be cut off, so it keeps probing instead.
-            (Reachability::Silent(_), _) if !is_isolated => Reachability::Dead,
-            (Reachability::Silent(_) | Reachability::Pstn, _) => {
+            (_, CallEnd::Broken) => Reachability::Dead,
+            // The probe could not be dialled, and gets the next idle line.
+            (Reachability::Silent(undialled_probes), _) => {
                 peer.probe_pending = true;
-                previous
+                let is_overdue = silence_timeout * u64::from(undialled_probes) >= check_after;
+                peer.reachability = Reachability::Silent(undialled_probes + u32::from(!is_overdue));
+                if is_overdue {
+                    self.diagnose_modem();
+                }
+                return;
             }
+            (Reachability::Dead, _) => {
+                peer.probe_pending = true;
+                return self.diagnose_modem();
+            }
+            (Reachability::Pstn, _) => return peer.probe_pending = true,
         };
         let current = peer.reachability;
         let is_dead = current == Reachability::Dead;
-        if (current == previous && !is_dead) || matches!(current, Reachability::Silent(_)) {
+        if current == previous && !is_dead {
             return;
         }
         self.out.put(Output::Arm { timer: Timer::Silence(id), span: check_after });
@@ -258,7 +282,38 @@ impl<O: Outbox> StepContext<'_, O> {
             _ if previous == Reachability::Dead => self.on_peer_recovered(id),
             _ => self.on_lan_path_down(id),
         }
-        self.rearm_retry_timers();
+        self.review_all_jobs();
+    }
+
+    fn diagnose_modem(&mut self) {
+        let parts = Parts::of(&[Part::Unit]);
+        self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Work });
+    }
+
+    /// Handles the diagnosis after probes could not be dialled for `check-after`. A server whose
+    /// lines are only busy keeps waiting for one. A server that cannot call at all has to go by the
+    /// missing heartbeats, unless it hears no peer and so may itself be cut off.
+    pub(super) fn on_modem_diagnosed(&mut self, diagnosis: DiagnosisResult) {
+        if !diagnosis.unusable.has(Part::Unit) && diagnosis.free.lines_in_all > 0 {
+            return;
+        }
+        let (check_after, silence_timeout) =
+            (self.settings.check_after, self.settings.silence_timeout());
+        let hears_peers = self.server.peers.iter().any(PeerState::is_on_lan);
+        for index in 0..self.server.peers.len() {
+            let peer = &mut self.server.peers[index];
+            let is_dead = match peer.reachability {
+                Reachability::Silent(probes) => {
+                    hears_peers && silence_timeout * u64::from(probes) >= check_after
+                }
+                Reachability::Dead => true,
+                Reachability::Lan | Reachability::Pstn => false,
+            };
+            if is_dead && std::mem::take(&mut peer.probe_pending) {
+                let id = peer.id;
+                self.on_probe_ended(id, CallEnd::Broken);
+            }
+        }
     }
 
     /// Cancels the unfinished handovers to `peer` over the LAN, so that they can be retried over
@@ -279,36 +334,38 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Stops waiting for a dead peer's offers and answers, and replaces it as helper, mirror or
-    /// owner where possible.
+    /// Stops waiting for a dead peer's offers and answers, and replaces it as helper or owner
+    /// where possible.
     fn on_peer_dead(&mut self, peer: ServerId) {
         for id in self.job_ids() {
             self.remove_dead_peer_from_job(id, peer);
-            self.on_mirror_dead(id, peer);
-            self.on_owner_dead(id, peer);
+            self.on_spare_holder_dead(id, peer);
+            if !self.has_mutant(Mutant::DeathIgnored) {
+                self.take_over_as_helper(id, peer);
+            }
         }
+        self.on_leader_dead(peer);
     }
 
     /// Handles the return of a dead peer: tells it which of its jobs were taken over, and queries
-    /// it about the jobs and second copies that the two servers share.
+    /// it about the jobs that the two servers share.
     fn on_peer_recovered(&mut self, peer: ServerId) {
         self.send_takeover_notices(|it| it.former_owner == peer);
         for id in self.job_ids() {
             let Some(job) = self.job(id) else { continue };
             let is_to_peer = |link: &HandoverLink| link.peer == peer;
-            let incoming_links =
-                [job.delegator, job.replica_of].into_iter().flatten().filter(is_to_peer);
-            let copy_link = job.copy_link();
+            let (delegator, spare_copy) = (job.delegator.filter(is_to_peer), job.spare_copy);
             let is_peer_the_helper = job.helper_link().as_ref().is_some_and(is_to_peer);
-            for link in incoming_links {
+            if let Some(link) = delegator {
                 self.request_status(id, link, HandoverSide::Taker);
             }
             if is_peer_the_helper {
                 self.query_helper(id);
-            } else if copy_link.as_ref().is_some_and(is_to_peer) && !self.is_mirroring() {
-                self.drop_copy(id);
+            } else if spare_copy.as_ref().is_some_and(is_to_peer) {
+                self.drop_spare_copy(id);
             }
         }
-        self.rearm_retry_timers();
+        self.on_member_returned(peer);
+        self.review_all_jobs();
     }
 }

@@ -2,13 +2,12 @@
 //! as saved after each step.
 //!
 //! A job's *owner* deals with the client's PC, the *terminal*. A *helper* processes the job for
-//! another server, its *delegator*, and a *mirror* holds the job's second copy. After a takeover,
-//! the new owner *claims* the job: it asks the peers which of them is processing it.
+//! another server, its *delegator*. To *claim* a job is to ask the peers which of them is
+//! processing it.
 
-use super::job::{
-    CopyState, DocumentLocation, Job, PageState, ReceptionState, RetrievalState, SendPhase, Task,
-};
+use super::job::{DocumentLocation, PageState, ReceptionState, RetrievalState, SendPhase, Task};
 use super::peers::Reachability;
+use super::replication::Intents;
 use super::retry_delays::should_await_dead_helper;
 use super::{Mutant, Server, StepContext};
 use crate::ids::JobId;
@@ -25,9 +24,10 @@ impl Server {
         self.waiting_for_line.clear();
         self.reservations.clear();
         self.selection_state = HelperSelector::default();
+        self.intents = Intents::default();
         for peer in &mut self.peers {
-            (peer.reachability, peer.probe_pending, peer.is_slow) =
-                (Reachability::Lan, false, false);
+            (peer.reachability, peer.probe_pending) = (Reachability::Lan, false);
+            (peer.is_slow, peer.is_overdue) = (false, false);
         }
     }
 }
@@ -43,16 +43,20 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.has_mutant(Mutant::JournalNotRead) {
             return;
         }
+        self.recover_replicas();
         for id in self.job_ids() {
             self.recover_job(id);
         }
-        self.rearm_retry_timers();
+        self.review_all_jobs();
     }
 
     /// Handles a crash that interrupted the acceptance of a job. The client may have missed the
     /// acceptance and failed over to a peer. This server therefore claims its own job before it
     /// resumes that job.
     pub(super) fn on_accept_interrupted(&mut self, id: JobId) {
+        if self.is_replicating() {
+            return self.enlist_all_peers(id);
+        }
         let (own_id, has_peers) = (self.server.setup.id, !self.server.peers.is_empty());
         if let Some(job) = self.job(id).filter(|job| has_peers && job.is_owned_active_outbound()) {
             job.claimed_from = Some(own_id);
@@ -62,18 +66,9 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Discards the job's progress that a restart has invalidated. Then resumes the job, or
     /// suspends it and queries a peer.
     fn recover_job(&mut self, id: JobId) {
-        let drops_copies = self.has_mutant(Mutant::CopiesDroppedAtRestart);
-        let Some(job) = self.job(id) else { return };
-        if drops_copies && job.is_only_mirror() {
-            return self.discard_job(id);
-        }
         self.close_inquiry(id);
         let Some(job) = self.job(id) else { return };
         job.armed_retry = None;
-        if let CopyState::Sending { transferred, timeouts, .. } = &mut job.copy {
-            // The restart has ended the transfer.
-            (*transferred, *timeouts) = (true, 0);
-        }
         // The send time or expiry time may have passed during the downtime. A job that can expire
         // is therefore treated as deferred. It then waits for the send-time timer, so that the
         // clock is checked before any call.
@@ -86,10 +81,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if job.is_awaiting_acceptance() && job.delegator.is_none() {
             // The terminal got no acceptance, so it will submit the job again.
             self.cancel_takeover(id);
-            self.drop_copy(id);
-            self.release_job(id);
-            // The job may remain as a peer's second copy, which has to be recovered too.
-            return self.recover_job(id);
+            return self.discard_job(id);
         }
         if let Task::Receive(inbound) = &mut job.task {
             if !matches!(inbound.retrieval, RetrievalState::NotRequested | RetrievalState::Done) {
@@ -103,7 +95,7 @@ impl<O: Outbox> StepContext<'_, O> {
             }
         }
         match job.recovery_link() {
-            Some((link, side)) if !job.is_ended() || job.is_only_mirror() => {
+            Some((link, side)) if !job.is_ended() => {
                 job.suspended = true;
                 self.request_status(id, link, side);
             }
@@ -122,11 +114,6 @@ impl<O: Outbox> StepContext<'_, O> {
         if let Some(former_owner) = job.claimed_from {
             return self.start_claim(id, former_owner);
         }
-        if job.delegator.is_some() && !job.accepted {
-            // This server is adopting the job from a draining peer. The adoption completes once a
-            // second copy exists.
-            return self.send_copy(id);
-        }
         let forgets_call = self.has_mutant(Mutant::CallForgotten);
         let at_most_once =
             self.settings.delivery == Delivery::AtMostOnce && !self.has_mutant(Mutant::SentAgain);
@@ -137,7 +124,6 @@ impl<O: Outbox> StepContext<'_, O> {
             return self.notify_or_deliver(id);
         }
         let Some(job) = self.job(id) else { return };
-        let helps_or_owns = job.is_owner || job.delegator.is_some();
         let has_inquiry = job.inquiry.is_some();
         match &mut job.task {
             Task::Send(outbound) => match outbound.phase {
@@ -157,7 +143,6 @@ impl<O: Outbox> StepContext<'_, O> {
                         self.start_sending(id);
                     }
                 }
-                SendPhase::Standby if !helps_or_owns => {}
                 SendPhase::AskingPeers if has_inquiry && outbound.stored => self.try_next_offer(id),
                 _ => self.start_sending(id),
             },
@@ -169,9 +154,6 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.notify_or_deliver(id);
             }
         }
-        if matches!(self.job(id).map(|job| job.copy), Some(CopyState::Needed(_))) {
-            self.send_copy(id);
-        }
     }
 
     /// Repeats the request or attempt that the job is waiting for. Each wait for which
@@ -180,38 +162,18 @@ impl<O: Outbox> StepContext<'_, O> {
         let settings = self.settings;
         let delegator = self.job(id).and_then(|job| job.delegator);
         if let Some(link) = delegator.filter(|link| self.is_dead(link.peer)) {
-            // If the dead delegator had a mirror, that mirror would have claimed the job by now.
             return self.take_over_as_helper(id, link.peer);
         }
         let Some(job) = self.job(id) else { return };
-        if job.suspended && matches!(job.copy, CopyState::Sending { .. }) {
-            return self.on_copy_timeout(id);
-        }
         if job.suspended {
             return match job.recovery_link() {
                 Some((link, side)) if !self.is_dead(link.peer) => {
                     self.request_status(id, link, side);
                 }
-                Some(_) if self.settings.delivery == Delivery::AtMostOnce => {
-                    self.abandon_in_doubt(id);
-                }
                 _ => self.resume(id),
             };
         }
-        match job.copy {
-            CopyState::Sending { .. } => self.on_copy_timeout(id),
-            CopyState::Needed(_) if job.is_ended() => job.copy = CopyState::None,
-            CopyState::Needed(_) => self.send_copy(id),
-            CopyState::None | CopyState::StoredAt(_) => {
-                match self.server.jobs.get(id).and_then(|job| self.mirror_to_poll(job)) {
-                    Some(link) => self.poll_mirror(id, link),
-                    None => self.replace_dead_mirror(id),
-                }
-            }
-        }
-        let Some(job) = self.job(id) else { return };
-        let is_only_mirror = job.is_only_mirror();
-        let sender_link = job.delegator.or(job.replica_of);
+        let delegator = job.delegator;
         let helper_link = job.helper_link();
         let is_awaiting_send_time = job.is_awaiting_send_time();
         match &mut job.task {
@@ -226,31 +188,19 @@ impl<O: Outbox> StepContext<'_, O> {
                     self.poll_helper(id);
                 }
                 SendPhase::WaitingFor(_) => self.retry_sending(id),
+                SendPhase::Committing { .. } => self.on_commit_timeout(id),
                 SendPhase::Ended(_) if settings.has_mutant(Mutant::ResultToldOnce) => return,
-                SendPhase::Ended(_) if !is_only_mirror => return self.report_result(id),
+                SendPhase::Ended(_) => return self.report_result(id),
                 _ => {}
             },
             Task::Receive(_) => self.on_inbound_retry_timeout(id),
         }
-        // As a helper or mirror, ask the server that sent the document whether it is still needed.
-        let has_ended_here = |job: &mut Job| job.is_ended() && !is_only_mirror;
-        let Some(link) = sender_link.filter(|_| !self.job(id).is_some_and(has_ended_here)) else {
+        // As a helper, ask the delegator whether the job is still needed.
+        let Some(link) = delegator.filter(|_| !self.job(id).is_some_and(|job| job.is_ended()))
+        else {
             return;
         };
         self.request_status(id, link, HandoverSide::Taker);
-    }
-
-    /// With at-most-once delivery: abandons an outbound fax whose outcome cannot be determined. Any
-    /// other job resumes.
-    fn abandon_in_doubt(&mut self, id: JobId) {
-        if let Some(job) = self.job(id) {
-            job.suspended = false;
-        }
-        if self.job(id).is_some_and(|job| job.as_outbound().is_some() && !job.is_ended()) {
-            self.end_outbound(id, CallResult::Unknown);
-        } else {
-            self.resume(id);
-        }
     }
 
     /// The part of [`Self::on_retry_timeout`] that is specific to inbound faxes.
@@ -286,46 +236,32 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles the loss of all documents on the local disk. Jobs with a copy elsewhere continue
     /// there, and peers that rely on this server are notified.
     pub(super) fn on_storage_failed(&mut self) {
+        self.on_copies_lost();
         for id in self.job_ids() {
             self.on_document_lost(id);
         }
-        self.rearm_retry_timers();
+        self.review_all_jobs();
     }
 
     /// Handles the loss of one job's document, in each role that this server has in the job.
     fn on_document_lost(&mut self, id: JobId) {
+        let is_replicating = self.is_replicating();
         let Some(job) = self.job(id) else { return };
-        if job.is_ended() && job.is_only_mirror() {
-            // The result survives in the journal, and the owner may still rely on it.
+        if is_replicating && job.accepted {
+            // The record decides how the fax continues.
             return;
-        }
-        if let Some(link) = job.replica_of.take() {
-            self.send_void(id, link, HandoverSide::Taker);
-        }
-        let Some(job) = self.job(id) else { return };
-        if !job.is_owner && job.delegator.is_none() {
-            return self.discard_job(id);
         }
         if job.is_ended() {
             job.accepted |= job.is_awaiting_acceptance();
             return;
         }
-        // A second copy that has not been fully transferred can no longer be completed.
-        let is_copy_unaffected = matches!(
-            job.copy,
-            CopyState::None | CopyState::StoredAt(_) | CopyState::Sending { transferred: true, .. }
-        );
-        if !is_copy_unaffected {
-            self.drop_copy(id);
-        }
-        let Some(job) = self.job(id) else { return };
         if job.is_awaiting_acceptance() {
             // The terminal still has the document.
             self.cancel_call(id);
             self.cancel_takeover(id);
             return self.discard_job(id);
         }
-        let copy_link = job.copy_link();
+        let spare_copy = job.spare_copy;
         let accepted = job.accepted;
         let pending_handover = job.pending_handover();
         let is_claimed = job.claimed_from.is_some();
@@ -363,7 +299,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 if accepted {
                     inbound.reception = ReceptionState::Complete;
                 }
-                match (inbound.location, inbound.reception, copy_link) {
+                match (inbound.location, inbound.reception, spare_copy) {
                     (DocumentLocation::AtHelper(_), ..) => {}
                     // The claim may still find a helper that has the document.
                     (DocumentLocation::Local, ReceptionState::Complete, None) if is_claimed => {}
@@ -374,7 +310,7 @@ impl<O: Outbox> StepContext<'_, O> {
                         if let Some(job) = self.job(id) {
                             job.claimed_from = None;
                         }
-                        self.assign_to_mirror(id, link);
+                        self.hand_over_to_spare(id, link);
                     }
                     (_, ReceptionState::Complete | ReceptionState::Dropped, _) => {
                         self.on_inbound_lost(id);

@@ -6,14 +6,15 @@
 //! numbers. The protocol itself does not use this module.
 
 use super::Server;
-use super::job::{CopyState, DocumentLocation, Handover, Job, SendPhase, Task};
+use super::job::{DocumentLocation, Handover, Job, SendPhase, Task};
 use crate::ids::ServerId;
 use crate::protocol::message::HandoverId;
 
 /// Generates the same traversal for shared and for mutable references. The arguments are the names
-/// of the three generated functions, the method that iterates over the jobs, and `&` or `&mut`.
+/// of the three generated functions, the methods that iterate over a table and return a copy's
+/// round, and `&` or `&mut`.
 macro_rules! define_round_visitors {
-    ($visit_server:ident, $visit_handover:ident, $visit_job:ident, $iter:ident, $($reference:tt)+) => {
+    ($visit_server:ident, $visit_handover:ident, $visit_job:ident, $iter:ident, $copy_round:ident, $($reference:tt)+) => {
         impl Server {
             /// Visits every round number, with its issuer, except the `last_round` counter.
             pub(super) fn $visit_server(
@@ -24,12 +25,14 @@ macro_rules! define_round_visitors {
                 for job in self.jobs.$iter() {
                     $visit_job(job, own_id, visit);
                 }
+                for round in self.replicas.$iter().filter_map(|it| it.$copy_round()) {
+                    visit(own_id, round);
+                }
                 for round in $($reference)+ self.open_rounds {
                     visit(own_id, round);
                 }
                 for peer in $($reference)+ self.peers {
                     visit(peer.id, $($reference)+ peer.last_notice_round);
-                    visit(peer.id, $($reference)+ peer.last_copy_round);
                 }
                 for reservation in $($reference)+ self.reservations {
                     visit(reservation.requester, $($reference)+ reservation.round);
@@ -43,9 +46,6 @@ macro_rules! define_round_visitors {
             visit: &mut impl FnMut(ServerId, $($reference)+ HandoverId),
         ) {
             visit(own_id, $($reference)+ handover.link.round);
-            if let Some(copy) = $($reference)+ handover.reused_copy {
-                visit(own_id, copy);
-            }
         }
 
         fn $visit_job(
@@ -53,9 +53,8 @@ macro_rules! define_round_visitors {
             own_id: ServerId,
             visit: &mut impl FnMut(ServerId, $($reference)+ HandoverId),
         ) {
-            // The peer issued the rounds of these two links. This server issued all the others.
-            let links = [$($reference)+ job.delegator, $($reference)+ job.replica_of];
-            for link in links.into_iter().flatten() {
+            // The peer issued this round. This server issued all the others.
+            if let Some(link) = $($reference)+ job.delegator {
                 visit(link.peer, $($reference)+ link.round);
             }
             match $($reference)+ job.task {
@@ -74,12 +73,7 @@ macro_rules! define_round_visitors {
                     DocumentLocation::Local => {}
                 },
             }
-            if let CopyState::Sending { link, .. } | CopyState::StoredAt(link) =
-                $($reference)+ job.copy
-            {
-                visit(own_id, $($reference)+ link.round);
-            }
-            if let Some(link) = $($reference)+ job.former_copy {
+            if let Some(link) = $($reference)+ job.spare_copy {
                 visit(own_id, $($reference)+ link.round);
             }
             if let Some(inquiry) = $($reference)+ job.inquiry {
@@ -89,5 +83,5 @@ macro_rules! define_round_visitors {
     };
 }
 
-define_round_visitors!(visit_rounds, visit_handover, visit_job, iter, &);
-define_round_visitors!(visit_rounds_mut, visit_handover_mut, visit_job_mut, iter_mut, &mut);
+define_round_visitors!(visit_rounds, visit_handover, visit_job, iter, copy_round, &);
+define_round_visitors!(visit_rounds_mut, visit_handover_mut, visit_job_mut, iter_mut, copy_round_mut, &mut);

@@ -18,7 +18,6 @@ use crate::protocol::interface::{
 };
 use crate::protocol::message::{FreeCapacity, HandoverId, HandoverSide, Message};
 use crate::protocol::parts::{Part, Parts};
-use crate::protocol::selection::Peers;
 use crate::units::Octets;
 
 /// Resources reserved for one job of a peer.
@@ -69,11 +68,40 @@ impl<O: Outbox> StepContext<'_, O> {
             reservation.requester == requester && reservation.job == job
         };
         let Some(index) = self.server.reservations.iter().position(is_match) else { return };
-        let reservation = self.server.reservations.remove(index);
-        if reservation.state == ReservationState::Offered {
+        let state = self.server.reservations.remove(index).state;
+        if state == ReservationState::Offered
+            || state == ReservationState::Received && self.is_replicating()
+        {
             self.out.put(Output::Disarm(Timer::Lease { asker: requester, job }));
         }
         self.out.put(Output::Free { asker: requester, job });
+    }
+
+    /// Returns the reservation under which the document of job `id` has arrived.
+    fn used_reservation(&self, id: JobId) -> Option<HandoverLink> {
+        let is_match = |it: &&Reservation| it.job == id && it.state == ReservationState::Received;
+        let reservation = self.server.reservations.iter().find(is_match)?;
+        Some(HandoverLink { peer: reservation.requester, round: reservation.round })
+    }
+
+    pub(super) fn has_used_reservation(&self, id: JobId) -> bool {
+        self.used_reservation(id).is_some()
+    }
+
+    /// Returns whether the document of this handover has arrived, and its reservation still holds.
+    pub(super) fn has_received(&self, id: JobId, link: HandoverLink) -> bool {
+        self.used_reservation(id) == Some(link)
+    }
+
+    pub(super) fn release_used_reservation(&mut self, id: JobId) {
+        if let Some(link) = self.used_reservation(id) {
+            self.release_reservation(link.peer, id);
+        }
+    }
+
+    pub(super) fn arm_lease(&mut self, requester: ServerId, job: JobId) {
+        let timer = Timer::Lease { asker: requester, job };
+        self.out.put(Output::Arm { timer, span: self.settings.lease });
     }
 
     /// Consumes the reservation for a document that has arrived. Returns whether a matching
@@ -143,10 +171,10 @@ impl<O: Outbox> StepContext<'_, O> {
         self.reclaim_from_helper(requester, shortage, job);
         let topic = RequestTopic::Trouble(shortage);
         let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round };
-        if self.can_offer(requester, shortage, job) {
+        if self.can_offer(shortage, job) {
             let parts = topic.required_parts().with(Part::Storage);
             self.out.put(Output::Reserve { parts, subject, room: document_size });
-        } else if self.can_offer_queue_slot(requester, shortage, job) {
+        } else if self.can_offer_queue_slot(shortage, job) {
             self.out.put(Output::Reserve {
                 parts: parts_for_queueing(),
                 subject,
@@ -162,23 +190,21 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Takes an outbound job back from a helper (the peer that is processing it) that reports a
-    /// shortage. This requires that the document is stored locally and has enough copies without
-    /// the helper's. The helper replies whether it has given the job back.
+    /// shortage. This requires that the document is stored locally. The
+    /// helper replies whether it has given the job back.
     ///
     /// A helper that is draining, or whose fax modem has failed, reports a shortage of `Part::Unit`
     /// and must get rid of the job. If this server owns the job and cannot take it back, the helper
     /// is asked to become the owner. If this server merely passed the job on for another owner, it
-    /// always takes the job back from such a helper, because keeping enough copies is the owner's
-    /// task.
+    /// always takes the job back from such a helper.
     fn reclaim_from_helper(&mut self, helper: ServerId, shortage: Part, id: JobId) {
-        let lacks_second_copy = self.is_mirroring() && self.live_mirror(id).is_none();
         let Some(job) = self.job(id) else { return };
         let link = job.confirmed_helper().filter(|link| link.peer == helper);
         let (Some(link), Task::Send(OutboundState { stored, .. })) = (link, &job.task) else {
             return;
         };
         let must_move = shortage == Part::Unit;
-        if *stored && !lacks_second_copy || must_move && !job.is_owner {
+        if *stored || must_move && !job.is_owner {
             self.send_void(id, link, HandoverSide::Giver);
         } else if must_move && job.is_movable() {
             self.request_adoption(id, link);
@@ -187,25 +213,18 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Returns whether this server may make an offer, provided that its parts are usable. It makes
     /// none while its own jobs are queued for a line, unless the requester only needs disk space.
-    fn can_offer(&mut self, requester: ServerId, shortage: Part, job: JobId) -> bool {
+    fn can_offer(&mut self, shortage: Part, job: JobId) -> bool {
         let has_queued_jobs = shortage != Part::Storage && !self.server.waiting_for_line.is_empty();
-        !has_queued_jobs && self.can_help_with(requester, shortage, job)
+        !has_queued_jobs && self.can_help_with(shortage, job)
     }
 
     /// Like [`Self::can_offer`], but ignores the local line queue. A draining server does not help.
-    /// A server that already has the job helps only if its sole role is to hold the requester's
-    /// second copy, and the shortage is not of disk space.
-    pub(super) fn can_help_with(
-        &mut self,
-        requester: ServerId,
-        shortage: Part,
-        job: JobId,
-    ) -> bool {
+    /// Nor does one that has the job, or a copy if the shortage is of disk space.
+    pub(super) fn can_help_with(&mut self, shortage: Part, job: JobId) -> bool {
         !self.server.draining
-            && self.job(job).is_none_or(|job| {
-                let is_mirror = job.replica_of.is_some_and(|link| link.peer == requester);
-                job.is_only_mirror() && is_mirror && shortage != Part::Storage
-            })
+            && self.job(job).is_none()
+            && self.server.is_bystander(job)
+            && !(shortage == Part::Storage && self.server.stores_copy(job))
     }
 
     /// Handles a peer's request for a line, over which it wants to transfer a document by a PSTN
@@ -252,8 +271,8 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             RequestTopic::Trouble(shortage) => {
                 // Without a working line, the queue cannot move.
-                let can_offer_slot = diagnosis.free.lines_in_all > 0
-                    && self.can_offer_queue_slot(requester, shortage, job);
+                let can_offer_slot =
+                    diagnosis.free.lines_in_all > 0 && self.can_offer_queue_slot(shortage, job);
                 if can_offer_slot && diagnosis.unusable == Parts::of(&[Part::Line]) {
                     // Only an idle line is missing, so offer a slot in the queue for a line
                     // instead. Disk space is allocated when the document arrives.
@@ -263,7 +282,7 @@ impl<O: Outbox> StepContext<'_, O> {
                     return self.out.put(Output::Reserve { parts, subject, room: space });
                 }
                 let is_slot_offer = can_offer_slot && diagnosis.free.lines == 0;
-                if usable && !is_slot_offer && !self.can_offer(requester, shortage, job) {
+                if usable && !is_slot_offer && !self.can_offer(shortage, job) {
                     self.out.put(Output::Free { asker: requester, job });
                     usable = false;
                 }
@@ -283,8 +302,7 @@ impl<O: Outbox> StepContext<'_, O> {
                         Some(earlier) => *earlier = reservation,
                         None => self.server.reservations.push(reservation),
                     }
-                    let timer = Timer::Lease { asker: requester, job };
-                    self.out.put(Output::Arm { timer, span: self.settings.lease });
+                    self.arm_lease(requester, job);
                 }
                 let free = self.advertised_resources(&diagnosis, shortage);
                 self.send(
@@ -304,7 +322,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Handles the start of a transfer from a peer. This stops the lease of a matching offer. A
-    /// transfer without a reservation is tracked as a second copy, unless its round is stale.
+    /// transfer without a reservation is tracked as a second copy.
     pub(super) fn on_incoming_transfer_started(
         &mut self,
         requester: ServerId,
@@ -316,8 +334,7 @@ impl<O: Outbox> StepContext<'_, O> {
         {
             reservation.state = ReservationState::Arriving;
             self.out.put(Output::Disarm(Timer::Lease { asker: requester, job }));
-        } else if self.find_reservation(requester, job).is_none()
-            && self.peer(requester).is_some_and(|peer| peer.last_copy_round < round)
+        } else if self.find_reservation(requester, job).is_none() && self.peer(requester).is_some()
         {
             self.server.reservations.push(Reservation {
                 requester,
@@ -328,17 +345,10 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Returns the peers that are sending a second copy of `job`.
-    pub(super) fn incoming_copy_senders(&self, job: JobId) -> Peers {
-        let is_copy = |reservation: &&Reservation| {
-            reservation.job == job && reservation.state == ReservationState::CopyArriving
-        };
-        self.server
-            .reservations
-            .iter()
-            .filter(is_copy)
-            .map(|reservation| reservation.requester)
-            .collect()
+    /// Returns whether a document of `job` is in transit from `sender`.
+    pub(super) fn is_receiving_copy(&mut self, sender: ServerId, job: JobId) -> bool {
+        self.find_reservation(sender, job)
+            .is_some_and(|it| it.state == ReservationState::CopyArriving)
     }
 
     /// Releases the reservation of a transfer from `requester` that has completed or failed.

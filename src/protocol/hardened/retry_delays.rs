@@ -3,13 +3,13 @@
 //! forever.
 //!
 //! A job's *owner* deals with the client. A *helper* processes the job for another server, its
-//! *delegator*, and a *mirror* holds the job's second copy. The *driver* is the simulator or live
+//! *delegator*. The *driver* is the simulator or live
 //! server that runs the protocol.
 
 use super::Settings;
 use super::job::{
-    CopyState, DocumentLocation, Handover, InboundState, Job, OutboundState, PageState,
-    ReceptionState, RetrievalState, SendPhase, Task,
+    DocumentLocation, Handover, InboundState, Job, OutboundState, PageState, ReceptionState,
+    RetrievalState, SendPhase, Task,
 };
 use crate::ids::ServerId;
 use crate::protocol::interface::Medium;
@@ -18,17 +18,14 @@ use crate::protocol::parts::Part;
 use crate::units::Span;
 
 /// The server state that a job's retry delay depends on.
-#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Copy)]
 pub(super) struct RetryContext {
     /// The server is draining, and the job has to move to a peer.
     pub(super) should_evacuate: bool,
     /// A job that is queued for a line keeps asking the peers for help.
     pub(super) asks_while_queued: bool,
-    /// The job needs a new mirror or a new owner.
-    pub(super) needs_repair: bool,
-    /// The job's mirror is polled periodically.
-    pub(super) polls_mirror: bool,
+    /// The job's helper is to become its owner.
+    pub(super) needs_adoption: bool,
 }
 
 impl Job {
@@ -37,28 +34,13 @@ impl Job {
     pub(super) fn retry_delay(
         &self,
         settings: &Settings,
-        RetryContext { should_evacuate, asks_while_queued, needs_repair, polls_mirror }: RetryContext,
+        RetryContext { should_evacuate, asks_while_queued, needs_adoption }: RetryContext,
         is_dead: impl Fn(ServerId) -> bool,
     ) -> Option<Span> {
         if self.suspended {
-            let dead_mirror = self.copy_link().filter(|link| self.is_owner && is_dead(link.peer));
-            let awaits_dead_mirror =
-                dead_mirror.is_some() && settings.delivery == Delivery::AtMostOnce;
-            return Some(if awaits_dead_mirror {
-                settings.give_up_after
-            } else {
-                settings.confirm_after
-            });
+            return Some(settings.confirm_after);
         }
-        if self.is_only_mirror() {
-            return Some(settings.check_after);
-        }
-        let copy_delay = match self.copy {
-            CopyState::Sending { .. } => Some(settings.confirm_after),
-            CopyState::Needed(_) => Some(settings.ask_again_after),
-            _ if needs_repair => Some(settings.confirm_after),
-            _ => polls_mirror.then_some(settings.check_after),
-        };
+        let adoption_delay = needs_adoption.then_some(settings.confirm_after);
         let task_delay = match &self.task {
             Task::Send(_)
                 if should_evacuate
@@ -79,10 +61,14 @@ impl Job {
             }
             Task::Receive(inbound) => self.inbound_retry_delay(inbound, settings, should_evacuate),
         };
-        // With nothing else to wait for, a helper or mirror asks now and then whether it is still
+        // With nothing else to wait for, a helper asks now and then whether it is still
         // needed.
-        let poll_delay = self.delegator.or(self.replica_of).map(|_| settings.check_after);
-        [copy_delay, task_delay].into_iter().flatten().min().or(poll_delay)
+        // So does a fax that has joined this server's queue, in case a peer has an idle line.
+        let is_queued = self
+            .outbound_state()
+            .is_some_and(|it| it.has_queue_slot && it.phase == SendPhase::WaitingFor(Part::Line));
+        let poll_delay = (self.delegator.is_some() || is_queued).then_some(settings.check_after);
+        [adoption_delay, task_delay].into_iter().flatten().min().or(poll_delay)
     }
 
     fn inbound_retry_delay(
@@ -91,7 +77,7 @@ impl Job {
         settings: &Settings,
         should_evacuate: bool,
     ) -> Option<Span> {
-        let can_evacuate = should_evacuate && !self.is_only_mirror() && self.is_parked_locally();
+        let can_evacuate = should_evacuate && self.is_parked_locally();
         match (inbound.reception, inbound.location, inbound.retrieval) {
             (ReceptionState::Dropped, ..) => Some(settings.keep_pages),
             // A PSTN transfer needs no timeout, nor does an inbound call that is still delivering
@@ -165,7 +151,9 @@ fn outbound_retry_delay(
         {
             Some(settings.give_up_after)
         }
-        SendPhase::HandingOver(_) | SendPhase::Ended(_) => Some(settings.confirm_after),
+        SendPhase::HandingOver(_) | SendPhase::Committing { .. } | SendPhase::Ended(_) => {
+            Some(settings.confirm_after)
+        }
         SendPhase::AtHelper(_) => Some(settings.check_after),
         SendPhase::WaitingFor(_) => Some(settings.ask_again_after),
         _ => None,

@@ -7,14 +7,14 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Mutant;
+use super::{AnyMutant, Mutant};
 use crate::protocol::{Delivery, SelectionStrategy, WaitsAt, WhenCongested};
 use crate::settings::settings;
 use crate::units::Span;
 
 /// Defines a struct with the settings of [`Section`], plus the additional fields given in braces.
 macro_rules! hardened_settings {
-    ($vis:vis struct $name:ident { $($extra_fields:tt)* }) => {
+    ($vis:vis struct $name:ident { $($extra_fields:tt)* } mutant: $mutant:ty = $mutants:expr) => {
         settings! {
             /// Settings of the `hardened` policy.
             $vis struct $name {
@@ -59,7 +59,7 @@ macro_rules! hardened_settings {
                 /// How long the confirmed pages of a dropped call are kept for the retry.
                 keep_pages: Span = Span::from_secs(1_800), Time("0 s", "30 d");
                 /// For testing the checks only: a bug to inject, from the list that `faxsim mutants` prints.
-                mutant: Option<Mutant> = None, OneOf(Mutant::ALL.iter().map(|it| it.name()).collect());
+                mutant: Option<$mutant> = None, OneOf($mutants.map(|it| it.name()).collect());
             } with {
                 /// The selection strategy, which is part of the policy name.
                 choose: SelectionStrategy = SelectionStrategy::MostFree;
@@ -70,15 +70,15 @@ macro_rules! hardened_settings {
 
 // Downstream code constructs and destructures `Section`, so adding a field to it would be a
 // breaking change.
-hardened_settings! { pub struct Section {} }
+hardened_settings! { pub struct Section {} mutant: Mutant = Mutant::ALL.iter() }
 
 hardened_settings! {
     pub(crate) struct Settings {
-        /// With `copies = 2`: whether a server whose peers are all down accepts faxes without redundancy, and
+        /// With `copies = 2`: whether a server whose peers are all down, draining or without a working disk accepts faxes without redundancy, and
         /// replicates them when a peer is up again. The metric `accepted_with_one_copy` counts these faxes. If false,
         /// the server accepts no faxes until a peer is up.
         accept_one_copy: bool = false, Bool;
-    }
+    } mutant: AnyMutant = AnyMutant::all()
 }
 
 /// Builds a `$target` from the fields of [`Section`] in `$value`, plus the fields given in braces.
@@ -87,25 +87,25 @@ macro_rules! convert {
         let $source {
             answer_time, when_congested, lease, ask_again_after, ask_in_turn, waits_at,
             confirm_after, check_after, heartbeat, misses, copies, delivery, give_up_after,
-            keep_pages, mutant, choose, ..
+            keep_pages, choose, ..
         } = $value;
         $target {
             answer_time, when_congested, lease, ask_again_after, ask_in_turn, waits_at,
             confirm_after, check_after, heartbeat, misses, copies, delivery, give_up_after,
-            keep_pages, mutant, choose, $($rest)*
+            keep_pages, choose, $($rest)*
         }
     }};
 }
 
 impl From<Section> for Settings {
     fn from(section: Section) -> Self {
-        convert!(section: Section => Self { accept_one_copy: false })
+        convert!(section: Section => Self { accept_one_copy: false, mutant: section.mutant.map(AnyMutant::Public) })
     }
 }
 
 impl From<Settings> for Section {
     fn from(settings: Settings) -> Self {
-        convert!(settings: Settings => Self {})
+        convert!(settings: Settings => Self { mutant: settings.mutant.and_then(AnyMutant::public) })
     }
 }
 
@@ -182,7 +182,7 @@ impl Settings {
 
     /// Returns whether the bug `mutant` is injected.
     pub(super) fn has_mutant(&self, mutant: Mutant) -> bool {
-        self.mutant == Some(mutant)
+        self.mutant == Some(AnyMutant::Public(mutant))
     }
 
     /// Returns these settings with all durations equal. The model checker has no clock, so it need
@@ -226,7 +226,10 @@ impl Settings {
             delivery: self.delivery,
             give_up_after: self.give_up_after,
             keep_pages: self.keep_pages,
-            mutant: self.mutant,
+            mutant: match self.mutant {
+                Some(mutant) => mutant.public(),
+                None => None,
+            },
         }
     }
 }
@@ -247,7 +250,7 @@ impl From<HardenedSettings> for Settings {
             delivery: public.delivery,
             give_up_after: public.give_up_after,
             keep_pages: public.keep_pages,
-            mutant: public.mutant,
+            mutant: public.mutant.map(AnyMutant::Public),
             choose: public.choose,
             ..Self::default()
         }

@@ -7,7 +7,7 @@
 
 use super::job::{HelpOffer, InquiryStage, Job, SendPhase};
 use super::{Server, StepContext};
-use crate::ids::{JobId, ServerId};
+use crate::ids::JobId;
 use crate::protocol::custom_policy::HelpRequest;
 use crate::protocol::interface::{DiagnosisResult, Outbox};
 use crate::protocol::message::FreeCapacity;
@@ -43,16 +43,11 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Returns whether this server can offer a slot in its queue for the requester's `job`. That
     /// requires `shortage`, the part that the requester lacks, to be a line.
-    pub(super) fn can_offer_queue_slot(
-        &mut self,
-        requester: ServerId,
-        shortage: Part,
-        job: JobId,
-    ) -> bool {
+    pub(super) fn can_offer_queue_slot(&mut self, shortage: Part, job: JobId) -> bool {
         shortage == Part::Line
             && self.is_shortest_queue_enabled()
             && self.server.free_queue_slots() > 0
-            && self.can_help_with(requester, shortage, job)
+            && self.can_help_with(shortage, job)
     }
 
     /// Returns the free resources to report in an answer to a request for help, given this server's
@@ -119,7 +114,7 @@ impl Job {
     /// Returns whether the job is or was queued for a line, here or at a peer.
     pub(super) fn has_joined_queue(&mut self) -> bool {
         // A peer handed the job over to this server, so it has already chosen this server's queue.
-        let is_delegated = self.delegator.is_some();
+        let is_delegated = self.delegator.is_some() || self.was_given_queue_slot();
         self.as_outbound().is_some_and(|outbound| {
             is_delegated
                 || outbound.has_queued

@@ -14,11 +14,12 @@
 //! |---|---|
 //! | notice (a request for help) | This server has seen that round or a later one, and its last seen round only increases. |
 //! | answer to a notice or a line request | An answer counts once, in its own round, and only while that peer's answer is awaited. No peer is asked twice in a round, and round numbers are never reused. |
-//! | void, from the receiver | The sender has no handover, second copy or claim with that round and peer. It will never have one, because a round number is issued once, and a peer is tried at most once per round. A new handover can inherit the round of an old one, but only in the step that ends the old one. |
+//! | void, from the receiver | The sender has no handover or claim with that round and peer. It will never have one, because a round number is issued once, and a peer is tried at most once per round. A new handover can inherit the round of an old one, but only in the step that ends the old one. |
 //! | void, from the sender | This requires that the receiver does not know the round, and that no document, assignment or claim for that round is in transit to it. The sender aborts any transfer before it sends the void, so the receiver cannot learn of the round later. |
+//! | confirmation of a release | It counts only for the release that it names, which is issued once. |
 //! | wanted, from the receiver | This message is always ignored. |
 
-use super::{Server, Settings};
+use super::{RecordMessage, Server, Settings};
 use crate::ids::ServerId;
 use crate::protocol::Protocol;
 use crate::protocol::interface::{DynOutbox, Input, Node, Output};
@@ -55,7 +56,7 @@ impl Server {
                     matches!(outputs[..], [Output::Send { message, .. }] if message == void_reply)
                 }
             }
-            _ => false,
+            _ => matches!(RecordMessage::decode(message), Some(RecordMessage::Released(_))),
         }
     }
 }

@@ -1,10 +1,11 @@
 //! Renames server IDs throughout a server's state, for symmetry reduction in the model checker. The
-//! protocol itself does not use this module.
+//! protocol itself does not use this module. With two copies there is no symmetry, so replicas are
+//! left out.
 
 use std::sync::Arc;
 
 use super::Server;
-use super::job::{CopyState, DocumentLocation, InquiryStage, Job, SendPhase, Task};
+use super::job::{DocumentLocation, InquiryStage, Job, SendPhase, Task};
 use crate::ids::ServerId;
 
 impl Server {
@@ -42,13 +43,7 @@ fn rename_in_job(job: &mut Job, rename: &impl Fn(&mut ServerId)) {
             DocumentLocation::Local => None,
         },
     };
-    let copy_link = match &mut job.copy {
-        CopyState::Sending { link, .. } | CopyState::StoredAt(link) => Some(link),
-        CopyState::None | CopyState::Needed(_) => None,
-    };
-    let former_copy_link = job.former_copy.as_mut();
-    let links =
-        [job.delegator.as_mut(), job.replica_of.as_mut(), helper_link, copy_link, former_copy_link];
+    let links = [job.delegator.as_mut(), helper_link, job.spare_copy.as_mut()];
     links.into_iter().flatten().for_each(|link| rename(&mut link.peer));
     if let Some(inquiry) = &mut job.inquiry {
         if let InquiryStage::RequestingLine(peer) = &mut inquiry.stage {

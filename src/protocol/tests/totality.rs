@@ -113,6 +113,8 @@ proptest! {
             // job.
             for &timer in &armed {
                 let is_needed = match timer {
+                    // The timer of a fax's record.
+                    _ if timer.is_custom() => view.jobs > 0,
                     Timer::Lease { .. } => view.promised > 0,
                     _ => timer.job().is_none_or(|id| server.has_job(id)),
                 };

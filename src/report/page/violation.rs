@@ -35,10 +35,11 @@ pub struct ViolationReport {
 
 /// Invariants and the consequences of violating them, most severe first. Each invariant is
 /// identified by a fixed sentence.
-const CONSEQUENCES: [(&str, &str); 9] = [
+const CONSEQUENCES: [(&str, &str); 10] = [
     ("no job is lost", "a fax can get lost"),
     ("no document is doubled without a doubt", "a fax can be delivered twice"),
     ("every job comes to an end", "a fax can get stuck"),
+    ("no result is false", "a client can get a false result"),
     ("nobody is told twice", "a client can get two results for one fax"),
     ("every wait has a timer", "a server can wait for ever"),
     ("servers ask only for what can be", "a server can request an invalid operation"),

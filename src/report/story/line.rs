@@ -3,6 +3,7 @@
 use std::fmt;
 
 use super::{JobEvent, Sentence, join_names};
+use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{Message, Timer};
 
 /// One line of a story, without its time.
@@ -19,6 +20,8 @@ enum Detail {
     CustomMessage(&'static str),
     /// The sentence is about the arrival of the custom message with this label.
     CustomArrival(&'static str),
+    /// The sentence is about this message of `hardened`, which concerns a fax's record.
+    Record(Message),
     /// The sentence is about a duplicate result, not a duplicate fax.
     DuplicateResult,
 }
@@ -32,15 +35,29 @@ impl<'a> From<Sentence<'a>> for StoryLine<'a> {
 impl<'a> StoryLine<'a> {
     /// Creates the line for a `sentence` that is about `message`.
     pub(crate) fn about_message(sentence: Sentence<'a>, message: &Message) -> Self {
-        Self {
-            sentence,
-            detail: message.custom_label().map_or(Detail::None, Detail::CustomMessage),
-        }
+        let detail = match message.custom_label() {
+            Some(_) if RecordMessage::decode(message).is_some() => Detail::Record(*message),
+            label => label.map_or(Detail::None, Detail::CustomMessage),
+        };
+        Self { sentence, detail }
+    }
+
+    /// Returns the clause for a message about a record, if the line is about one.
+    fn record_clause(&self) -> Option<String> {
+        let (Sentence::Message(sent, to), Detail::Record(message)) = (&self.sentence, self.detail)
+        else {
+            return None;
+        };
+        let predicate = RecordMessage::decode(&message)?.describe(&join_names(to), sent.job);
+        Some(format!("{} {predicate}", sent.from))
     }
 
     /// Creates the line for the arrival of `message`, if it is a custom one. What a node does with
     /// such a message may show nowhere else.
     pub(crate) fn custom_arrival(from: &'a str, to: &'a str, message: &Message) -> Option<Self> {
+        if RecordMessage::decode(message).is_some() {
+            return None;
+        }
         // `JobEvent` cannot grow, and this event has the same fields.
         let event = JobEvent::TakenUnheard(from, to);
         let sentence = Sentence::Job(message.job().map_or(0, |job| job.0), event);
@@ -80,7 +97,9 @@ impl<'a> StoryLine<'a> {
     pub(crate) fn to_plain_text(&self, reason: Option<&str>) -> String {
         match &self.sentence {
             Sentence::Message(message, to) => {
-                let clause = message.clause(&join_names(to), self.label());
+                let clause = self
+                    .record_clause()
+                    .unwrap_or_else(|| message.clause(&join_names(to), self.label()));
                 format!("{clause}{}.", reason.unwrap_or_default())
             }
             _ => self.to_string(),
@@ -90,7 +109,10 @@ impl<'a> StoryLine<'a> {
     const fn label(&self) -> Option<&'static str> {
         match self.detail {
             Detail::CustomMessage(label) => Some(label),
-            Detail::None | Detail::CustomArrival(_) | Detail::DuplicateResult => None,
+            Detail::None
+            | Detail::CustomArrival(_)
+            | Detail::Record(_)
+            | Detail::DuplicateResult => None,
         }
     }
 }
@@ -103,6 +125,15 @@ impl fmt::Display for StoryLine<'_> {
             }
             (Sentence::Job(_, JobEvent::TakenUnheard(from, to)), Detail::CustomArrival(label)) => {
                 write!(f, "{to} receives {label} from {from}.")
+            }
+            (Sentence::Message(message, _), Detail::Record(_)) => {
+                let medium = if message.public_line { " via the PSTN" } else { "" };
+                write!(
+                    f,
+                    "{} ({}{medium}).",
+                    self.record_clause().unwrap_or_default(),
+                    message.letter
+                )
             }
             (sentence, _) => f.write_str(&sentence.text(self.label())),
         }

@@ -48,6 +48,7 @@ impl<O: Observer> Simulation<'_, O> {
         let line =
             if site.can_call() && has_spare_line { site.lines.seize(now, call_id) } else { None };
         let Some(line) = line else {
+            site.has_waiting_probe = site.can_call();
             let end = CallEnd::NotDialled;
             return self.enqueue_input(from, Input::PeerCalled { peer: to, end });
         };
@@ -63,11 +64,12 @@ impl<O: Observer> Simulation<'_, O> {
         self.emit_heartbeat_sent(Node::Server(from), Node::Server(to), Medium::Pstn);
     }
 
-    /// Returns whether `from` can call `to` now and would get an answer or a busy signal.
+    /// Returns whether `from` has a working line, and a call to `to` would get an answer or a busy signal.
     pub(crate) fn can_probe_by_call(&self, from: ServerId, to: ServerId) -> bool {
         let (site, peer) = (&self.sites[from.index()], &self.sites[to.index()]);
         let can_be_called = peer.can_call() && peer.lines.in_service() > 0;
-        site.can_call() && self.spare_lines(from) > 0 && can_be_called
+        let has_trunk = self.telephony.trunks().first_if_all_down(from).is_none();
+        site.can_call() && site.lines.has_working_line() && has_trunk && can_be_called
     }
 
     /// Reports the result of a heartbeat call to the caller. If the call did not complete, the

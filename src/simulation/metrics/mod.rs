@@ -290,6 +290,7 @@ impl Observer for MetricsCollector {
             | AnnotationKind::CallSummary { .. }
             | AnnotationKind::Turnaround(_)
             | AnnotationKind::Backlog(_)
+            | AnnotationKind::Call(..)
             | AnnotationKind::V34Call(_) => {}
             AnnotationKind::OneCopy => self.accepted_with_one_copy += 1,
             AnnotationKind::Referred => self.referred += 1,

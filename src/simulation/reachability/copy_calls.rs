@@ -1,7 +1,7 @@
 //! Estimates how many inbound faxes can get their second copy by a call between two servers.
 //!
-//! The caller waits for the confirmation of its last page during that call, and during the call in
-//! which the peer reports the copy. Only short documents make it before the caller hangs up.
+//! The caller waits for the confirmation of its last page during that call, and during three short
+//! ones: the question about the disk, its answer, and the report of the copy. Only short documents make it before the caller hangs up.
 
 use super::active_traffic;
 use crate::engine::{RandomStream, RandomStreams};
@@ -77,7 +77,7 @@ impl CopyCall<'_> {
         sample_page_types(document, page_count, &mut self.stream, &mut page_types);
         let pages: Vec<_> =
             page_types.iter().map(|&it| document.pages[usize::from(it)].encoded(coding)).collect();
-        let wait = scenario.setup_time * 2 + times.whole_call(&pages) + CallTimes::setup_only();
+        let wait = scenario.setup_time * 4 + times.whole_call(&pages) + CallTimes::setup_only() * 3;
         wait < longest_hold(inbound.ecm)
     }
 

@@ -2,10 +2,9 @@
 
 use super::{NetworkState, copy_calls};
 use crate::ids::{Part, ServerId};
-use crate::protocol::{Assumptions, PeersTried};
+use crate::protocol::Assumptions;
 use crate::record::events::Direction;
 use crate::scenario::{Named, TerminalSpec};
-use crate::units::Span;
 
 impl NetworkState<'_, '_> {
     /// Whether a fax that `server` has stored gets the copies that the policy demands.
@@ -18,10 +17,13 @@ impl NetworkState<'_, '_> {
         // An outbound fax is not yet rendered, and the caller of an inbound one may not wait.
         let is_copied_by_call =
             || direction == Direction::Internal && self.called_mirror(server).is_some();
+        let declines = |peer| {
+            self.works(Part::Server(peer)) && self.hears(server, peer) && !self.can_store(peer)
+        };
         peers.clone().next().is_none()
             || peers.clone().any(|peer| self.can_store_on(server, peer))
             || is_copied_by_call()
-            || accepts_one_copy && peers.all(|peer| self.finds_dead(server, peer))
+            || accepts_one_copy && peers.all(|peer| self.finds_dead(server, peer) || declines(peer))
     }
 
     /// Returns the peers of `server` in the order in which it offers them copies.
@@ -73,23 +75,14 @@ impl NetworkState<'_, '_> {
         !shows_life && self.has_line(server) && dials
     }
 
-    /// Follows an inbound fax to the disks of `server` and its mirror. The caller waits for
-    /// `patience`.
-    pub(super) fn store_with_copy(&self, server: ServerId, patience: Span) -> f64 {
+    /// Follows an inbound fax to the disks of `server` and its mirror.
+    pub(super) fn store_with_copy(&self, server: ServerId) -> f64 {
         if !self.can_store(server) {
             return 0.0;
         }
-        if !self.has_second_copy(server, Direction::Incoming) {
-            return self.called_mirror(server).map_or(0.0, |it| self.copy_by_call(server, it));
+        if self.has_second_copy(server, Direction::Incoming) {
+            return 1.0;
         }
-        // An idle standby declines at once, unless its disk has failed.
-        let is_tried = |peer| {
-            self.is_up(peer) || self.works(Part::Server(peer)) && !self.works(Part::Storage(peer))
-        };
-        let mirror = self.ring(server).find(|&peer| is_tried(peer) && self.hears(server, peer));
-        // A mirror without a disk is passed over only after a timeout.
-        let outlasts_timeout = matches!(self.model.load_sharing.peers,
-            PeersTried::ByOffer(it) if it.inbound_retry.is_some_and(|it| it < patience));
-        f64::from(outlasts_timeout || mirror.is_none_or(|it| self.can_store(it)))
+        self.called_mirror(server).map_or(0.0, |it| self.copy_by_call(server, it))
     }
 }

@@ -91,6 +91,7 @@ impl<O: Observer> Simulation<'_, O> {
             StationEffect::Confirm { job, .. } => self.confirm_incoming_page(server, job),
 
             StationEffect::PlaceCall(job, to) => self.call_facsimile(server, job, to),
+            StationEffect::ConfirmDial(job) => self.make_held_call(server, job),
             StationEffect::NotDialled { job, is_overdue } => {
                 self.on_not_dialled(server, job, is_overdue);
             }
@@ -194,7 +195,11 @@ impl<O: Observer> Simulation<'_, O> {
                 && self.telephony.trunks().first_if_all_down(server).is_some();
             let readings = ResourceReadings {
                 imaging_is_healthy: site.imaging.is_healthy(),
-                lines_in_service: if has_no_trunk { 0 } else { site.lines.in_service() },
+                lines_in_service: if has_no_trunk || !site.lines.has_working_line() {
+                    0
+                } else {
+                    site.lines.in_service()
+                },
                 client_only_lines: site.own_lines,
                 withheld_space: Octets::ZERO,
             };
@@ -256,7 +261,7 @@ impl<O: Observer> Simulation<'_, O> {
         if was_sent_by_call {
             return;
         }
-        if message.is_custom() {
+        if message.is_custom() && !message.is_idempotent() {
             // Two equal custom messages need not be a retry, so both are sent.
             self.check_room_for_message();
             return self.send_over_lan(
@@ -271,7 +276,7 @@ impl<O: Observer> Simulation<'_, O> {
         if !(self.reports_how_transfers_end()
             && self.lans.sessions().contains_message(from, to, message))
         {
-            self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, payload);
+            self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE + message.custom_size(), payload);
         }
     }
 

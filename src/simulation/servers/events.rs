@@ -9,6 +9,7 @@ use crate::network::pstn::TrunkGroup;
 use crate::protocol::{
     Assumptions, CallEnd, DiagnosisReason, DispatcherAction, Input, Outbox, Output, Part, Timer,
 };
+use crate::record::events::{AnnotationKind, CallFact};
 use crate::scenario::{Scenario, ServerBehaviour};
 use crate::simulation::Simulation;
 use crate::simulation::faxes::Faxes;
@@ -327,6 +328,7 @@ impl<O: Observer> Simulation<'_, O> {
                 return self.store_page_in_pool(server, job);
             }
             Output::Dial { job, .. } => {
+                self.annotate(job, AnnotationKind::Call(job, CallFact::DialRequested));
                 if !self.postpone_if_outside_window(server, job)
                     && !self.wait_for_preceding_fax(server, job)
                 {
@@ -465,6 +467,10 @@ impl Environment for SimEnvironment<'_> {
 
     fn takes_back_dials(&self) -> bool {
         self.assumptions.takes_back_dials
+    }
+
+    fn confirms_dials(&self) -> bool {
+        self.assumptions.confirms_dials
     }
 
     fn is_in_send_window(&self, job: JobId) -> bool {

@@ -4,8 +4,10 @@
 //! channels of the one before it without a dial. Until then, the fax waits in the station's queue
 //! for its destination. A failure ends the batch, and the faxes that were not tried stay queued.
 
-use super::calls::{Call, CallKind};
+use super::calls::{Call, CallKind, RemoteEnd};
+use super::trunks::ChannelGrant;
 use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::network::facsimile::V34Rate;
 use crate::protocol::CallEnd;
 use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
@@ -24,6 +26,16 @@ pub(crate) struct Batch {
     closes_at: Time,
     /// The number of faxes that may follow the current one.
     remaining: u32,
+}
+
+/// The parts of a call that the next fax of its batch takes over.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Continuation {
+    pub(super) near: (ServerId, u32),
+    pub(super) remote: RemoteEnd,
+    pub(super) channels: [Option<ChannelGrant>; 2],
+    pub(super) batch: Option<Batch>,
+    pub(super) v34: Option<V34Rate>,
 }
 
 impl<O: Observer> Simulation<'_, O> {
@@ -64,13 +76,31 @@ impl<O: Observer> Simulation<'_, O> {
         self.end_call(call_id, CallEnd::Complete);
         assert_eq!(self.next_call_id(), call_id, "the line's token stays valid");
         self.dispatch_event(server, station::Event::Batched(job));
-        self.record_dial(server, job);
+        let kind =
+            if self.assumptions.confirms_dials { CallKind::Held } else { CallKind::Outgoing };
+        let call = Continuation { near: (server, line), remote, channels, batch: Some(batch), v34 };
+        self.continue_call(kind, job, call);
+    }
+
+    /// Continues `call` with `job`, either to send it or to hold the line for it.
+    pub(super) fn continue_call(&mut self, kind: CallKind, job: JobId, call: Continuation) {
+        let Continuation { near: near @ (server, _), remote, channels, batch, v34 } = call;
+        if kind == CallKind::Held {
+            self.ask_to_confirm_dial(server, job);
+        } else {
+            self.record_dial(server, job);
+        }
         let capabilities = self.capabilities_for(server, job);
-        let near = (server, line);
-        let kind = CallKind::Outgoing;
-        self.start_or_continue_call(kind, Some(job), capabilities, near, remote, Some(channels));
+        let call_id = self.start_or_continue_call(
+            kind,
+            Some(job),
+            capabilities,
+            near,
+            remote,
+            Some(channels),
+        );
         let call = &mut self.telephony[call_id];
-        call.batch = Some(batch);
+        call.batch = batch;
         // The whole call reaches one machine, whatever was drawn for the later faxes.
         call.times = call.times.with_v34(v34);
     }

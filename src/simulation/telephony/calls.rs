@@ -96,7 +96,11 @@ impl Call {
             RemoteEnd::Server(peer, Some(_)) => Some(peer),
             _ => None,
         };
-        Some(CallParties { server: self.server, peer, job: self.try_job()? })
+        Some(CallParties {
+            server: self.server,
+            peer,
+            job: self.try_job().filter(|_| self.kind != CallKind::Held)?,
+        })
     }
 }
 
@@ -125,6 +129,8 @@ pub(crate) enum CallKind {
     Control(Message),
     /// A server checks whether a peer is up.
     Heartbeat,
+    /// A server holds the line and its channels until its node confirms an outgoing call.
+    Held,
 }
 
 /// The far end of a call.
@@ -341,12 +347,14 @@ impl<O: Observer> Simulation<'_, O> {
                 self.faxes.get(job).accepted
                     && message.header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror)
             }
-            _ => matches!(kind, CallKind::Control(_)),
+            _ => matches!(kind, CallKind::Control(_) | CallKind::Held),
         };
         if let Some(job) = job.filter(|&job| !is_off_critical_path(job)) {
             self.charge_time_to(job, Cause::Call);
         }
-        self.schedule_call_step(call_id, first_stage_time);
+        if kind != CallKind::Held {
+            self.schedule_call_step(call_id, first_stage_time);
+        }
         call_id
     }
 
@@ -514,6 +522,9 @@ impl<O: Observer> Simulation<'_, O> {
             self.record_drop_cause(call);
             self.drop_call(call, CallEnd::Broken);
         }
+        if let Some(call) = self.held_call(server, job) {
+            self.close_call(call);
+        }
         self.cancel_pending_dial(server, job);
         self.cancel_postponed_dial(server, job, CallEnd::Broken);
     }
@@ -596,7 +607,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.release_remote_line(call.remote, call_id);
         match call.kind {
             CallKind::Outgoing if defers_next_dial => self.hold_number(call.server, call.job()),
-            CallKind::Outgoing => {
+            CallKind::Outgoing | CallKind::Held => {
                 let to = self.faxes.get(call.job()).facsimile;
                 self.dispatch_event(call.server, station::Event::OutboundCallEnded(to));
             }

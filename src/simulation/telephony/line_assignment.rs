@@ -77,6 +77,7 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn deliver_line_offer(&mut self, server: ServerId) {
         if self.spare_lines(server) > 0 {
             self.step_node(server, Input::Usable(Part::Line));
+            self.sites[server.index()].has_waiting_probe = false;
             if self.sites[server.index()].lines.spare() > 0 && self.may_want_line(server) {
                 self.request_line_review(server);
             }
@@ -183,6 +184,12 @@ impl<O: Observer> Simulation<'_, O> {
     /// Assigns idle lines and channels to the faxes that wait at `server` and at the other servers
     /// of its trunk pool, by priority and then in arrival order.
     pub(crate) fn assign_lines(&mut self, server: ServerId) {
+        for index in 0..self.competing_servers(&server).len() {
+            let server = self.competing_servers(&server)[index];
+            if self.sites[server.index()].has_waiting_probe {
+                self.deliver_line_offer(server);
+            }
+        }
         // The servers that made no use of a line that they were offered.
         let mut declined: SmallVec<[ServerId; 8]> = SmallVec::new();
         while let Some(next) = self.next_server_for_line(server, &declined) {

@@ -17,6 +17,7 @@ pub(crate) mod calls;
 pub(crate) mod channel_waits;
 pub(crate) mod dial_order;
 pub(crate) mod dials;
+mod held_lines;
 pub(crate) mod hunting;
 pub(crate) mod line_assignment;
 mod load_balancing;

@@ -172,7 +172,7 @@ impl<O: Observer> Simulation<'_, O> {
                 if self.can_dial_after_turnaround(server, job) {
                     let call_id = self.next_call_id();
                     self.sites[server.index()].lines.reassign(line, token, call_id);
-                    self.dial_facsimile((server, line), job, batch);
+                    self.dial_or_hold((server, line), job, batch);
                     return self.start_advance_turnarounds(server);
                 }
                 self.release_destination(server, job);

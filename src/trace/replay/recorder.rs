@@ -304,7 +304,7 @@ impl<'s> ReplayRecorder<'s> {
             Output::Send { to, message, way: medium } => {
                 self.add_message(from, to, medium, message);
             }
-            Output::Dial { job, .. } => self.dialled.push((server, job)),
+            Output::Dial { job, .. } | Output::Confirm(job) => self.dialled.push((server, job)),
             // The server answers an incoming fax call.
             Output::Answer(job) => {
                 // Job IDs start at 1.
@@ -395,10 +395,12 @@ impl<'s> ReplayRecorder<'s> {
         self.fates.on_action_end(world);
     }
 
-    /// Records a fax message for each call dialled in this action, unless no line was available.
+    /// Records a fax message for each call dialled in this action, unless no line was available
+    /// or the line is only held.
     fn record_calls(&mut self, world: &World) {
         for (server, job) in std::mem::take(&mut self.dialled) {
-            if world.sites()[server.index()].calls.contains_key(&job) {
+            let site = &world.sites()[server.index()];
+            if site.calls.contains_key(&job) && !site.held_calls.contains(&job) {
                 let (to, header) = (FacsimileId(0), Header::of_client(world.job(job).terminal));
                 let message = Message::CodedData { job, to, header };
                 self.add_message(Node::Server(server), FACSIMILE, Medium::Pstn, message);

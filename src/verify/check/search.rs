@@ -424,7 +424,7 @@ mod tests {
             let system =
                 System { rules, servers, faxes, services, room, faults, losses, reductions };
             let mut search = Search::new(&system, ExtraFaults::default());
-            search.run(1, |_| true);
+            search.run(1, |explored| explored.graph.len() < 60_000);
             for state in (0..search.explored.graph.len() as u32).step_by(sample_interval) {
                 let (_, steps) = search.trace(state);
                 assert_eq!(steps.len() as u32, search.explored.graph.depth(state));

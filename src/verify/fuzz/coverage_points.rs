@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::ids::{JobId, ServerId};
+use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{Medium, Message, Node, Timer};
 use crate::scenario::{MessageFault, Part};
 use crate::simulation::{Departure, Direction, Outcome, Settlement, Takeover, TraceEvent};
@@ -250,6 +251,9 @@ impl CoverageTracker {
             Message::StatusRequest { .. } => self.counts.record(CoveragePoint::StatusAsked),
             Message::Void { .. } => self.counts.record(CoveragePoint::Void),
             Message::Claim { .. } => self.counts.record(CoveragePoint::Claimed),
+            _ if matches!(RecordMessage::decode(&message), Some(RecordMessage::Claim { .. })) => {
+                self.counts.record(CoveragePoint::Claimed);
+            }
             _ => {}
         }
     }

@@ -4,15 +4,21 @@
 use toml::Value;
 
 use super::plan::PlanAction;
-use crate::scenario::{Named, Scenario};
+use crate::ids::ServerId;
+use crate::scenario::{Name, Named, Scenario};
 
-/// Returns whether every server has a peer that can hold a second copy of a job. An idle standby
-/// cannot, so networks with one do not count.
+/// Returns the number of servers that can hold copies: all but the standbys, which are idle.
+pub(super) fn active_server_count(scenario: &Scenario) -> usize {
+    (0..scenario.servers.len()).filter(|&index| scenario.standby(index.into()).is_none()).count()
+}
+
+/// Returns whether every server has a peer that can hold a second copy of a job.
 pub(super) fn all_have_peers(scenario: &Scenario) -> bool {
+    let is_active = |peer: &Name<ServerId>| scenario.standby(peer.id()).is_none();
     // `None` means that the scenario does not restrict the server's peers.
-    let has_peers = |peers: &Option<Vec<_>>| peers.as_ref().is_none_or(|it| !it.is_empty());
-    scenario.servers.len() > 1
-        && !scenario.has_standby()
+    let has_peers =
+        |peers: &Option<Vec<_>>| peers.as_ref().is_none_or(|it| it.iter().any(is_active));
+    active_server_count(scenario) > 1
         && scenario.servers.iter().all(|server| has_peers(&server.peers))
 }
 

@@ -5,7 +5,8 @@
 use toml::{Table, Value};
 
 use super::edits::{
-    all_have_peers, format_millis, format_seconds, names, protocol_setting, redundancy_actions,
+    active_server_count, all_have_peers, format_millis, format_seconds, names, protocol_setting,
+    redundancy_actions,
 };
 use super::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 use super::random::Sampler;
@@ -104,7 +105,7 @@ impl FaultKind {
             | Self::OneWayPartition => tolerates_losses,
             // After the crash, two servers must remain to hold the two copies of each job.
             Self::PermanentCrash => {
-                scenario.servers.len() > 2 && all_have_peers(scenario) && tolerates_losses
+                active_server_count(scenario) > 2 && all_have_peers(scenario) && tolerates_losses
             }
             _ => true,
         }

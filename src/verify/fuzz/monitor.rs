@@ -255,6 +255,8 @@ impl LivenessMonitor {
             let Some(server) = run
                 .server_lacking_resource(job.id)
                 .filter(|&it| run.is_responsive(it) && run.has_fast_disk(it))
+                // A former owner may have recorded the wait before it gave the job up.
+                .filter(|it| !job.accepted || job.whole_at.contains(it))
             else {
                 continue;
             };
@@ -270,7 +272,14 @@ impl LivenessMonitor {
                 && run.is_draining(server)
                 && !job.accepted
                 && !job.whole_at.contains(&server);
+            // Under at-most-once delivery, a restarted owner waits for a dead peer that may have
+            // taken the fax over.
+            let may_await_dead_peer = job.accepted
+                && !run.observer().may_doubt
+                && run.observer().copies > 1
+                && !run.peers_of(server).into_iter().all(|it| run.is_responsive(it));
             if is_blocked_in_doubt(run, job.id)
+                || may_await_dead_peer
                 || is_turned_away
                 || job.accepted && !run.owner_of(job.id).is_none_or(can_reach_mirror)
             {

@@ -5,12 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::coverage_points::{CoverageCounts, CoverageTracker, Situation};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{Guarantees, Node};
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::protocol::{CallEnd, Guarantees, Node};
+use crate::record::events::{Annotation, AnnotationKind, CallFact};
 use crate::scenario::{FaultSchedule, Part, Scenario};
-use crate::simulation::{Direction, Observer, Outcome, Simulation, TraceEvent};
+use crate::simulation::{Direction, FinishedCall, Observer, Outcome, Simulation, TraceEvent};
 use crate::systems::{RegisteredProtocol, Rules};
 use crate::units::{Span, Time};
+use crate::verify::ledger::CallLedger;
 
 /// A simulation observed for invariant checking.
 pub type ObservedRun<'s> = Simulation<'s, InvariantObserver>;
@@ -36,6 +37,13 @@ pub struct InvariantObserver {
     #[doc(alias = "falsely_declared_dead")]
     pub buried: Option<(ServerId, ServerId)>,
     coverage: CoverageTracker,
+    pub(super) ledger: CallLedger,
+    /// The number of lines of each server.
+    lines: Vec<u32>,
+    /// The servers that have crashed and not restarted.
+    crashed: BTreeSet<ServerId>,
+    /// The servers whose disks are in each failure domain.
+    pub(super) domains: Vec<Vec<ServerId>>,
     pub(super) guarantees: Guarantees,
     /// The number of outgoing calls per job and server since that server last received the job.
     pub(super) calls: BTreeMap<(JobId, ServerId), u32>,
@@ -83,7 +91,14 @@ impl InvariantObserver {
         let rules = scenario.rules_of(scenario.rules);
         let settings = rules.as_ref().and_then(Rules::hardened);
         let assumptions = rules.map(|rules| rules.assumptions()).unwrap_or_default();
+        let servers = &scenario.servers;
+        let is_full_mesh =
+            scenario.neighbours.is_none() && servers.iter().all(|it| it.peers.is_none());
         Self {
+            ledger: CallLedger::new(&assumptions, servers.len(), is_full_mesh),
+            lines: servers.iter().map(|it| it.lines).collect(),
+            crashed: BTreeSet::new(),
+            domains: scenario.disks_by_domain(),
             copies: assumptions.copies,
             storages_failed: 0,
             may_doubt: !assumptions.at_most_once,
@@ -139,6 +154,53 @@ impl InvariantObserver {
         self.coverage.counts.record_situation(situation);
     }
 
+    /// Passes the events that concern calls and outages to the ledger.
+    fn update_ledger(&mut self, event: &TraceEvent) {
+        let lines = |server: ServerId| self.lines.get(server.index()).copied().unwrap_or_default();
+        let ledger = &mut self.ledger;
+        match *event {
+            TraceEvent::Offered { job, direction: Direction::Outgoing, .. } => {
+                ledger.on_arrival(job);
+            }
+            TraceEvent::FaultBegins { part: Part::Server(server), line: None } => {
+                self.crashed.insert(server);
+                ledger.on_crash(server, lines(server));
+            }
+            TraceEvent::FaultBegins { part: Part::Server(server), .. } => {
+                ledger.on_outage(server, lines(server));
+            }
+            TraceEvent::Repaired { part: Part::Server(server), .. } => {
+                self.crashed.remove(&server);
+                ledger.on_return(server);
+            }
+            TraceEvent::Drained(server) => {
+                self.crashed.insert(server);
+                ledger.on_crash(server, 0);
+            }
+            TraceEvent::Reach { server, peer, way, .. } => {
+                let running_lines = (!self.crashed.contains(&peer)).then(|| lines(peer));
+                ledger.on_verdict((server, peer), way, running_lines);
+            }
+            TraceEvent::CallOver(FinishedCall { job, end: CallEnd::Unconfirmed, .. }) => {
+                ledger.on_unconfirmed_call(job);
+            }
+            // A call that ends with an outage of its server or disk is not recorded there.
+            TraceEvent::CallOver(FinishedCall { job, server, end: CallEnd::Complete, .. })
+                if !self.down_since.contains_key(&Part::Server(server))
+                    && !self.down_since.contains_key(&Part::Storage(server)) =>
+            {
+                ledger.on_confirmation(job);
+            }
+            TraceEvent::InDoubt { job, .. } => ledger.on_doubt(job),
+            TraceEvent::FaultBegins { .. }
+            | TraceEvent::DrainBegins(_)
+            | TraceEvent::Disturbed { .. }
+            | TraceEvent::TransferBroken { .. }
+            | TraceEvent::CallBroken { end: CallEnd::Broken, .. } => ledger.on_disruption(),
+            _ => {}
+        }
+    }
+
     /// Returns the coverage points that the run has hit.
     pub const fn marks(&self) -> CoverageCounts {
         self.coverage.counts
@@ -148,6 +210,7 @@ impl InvariantObserver {
 impl Observer for InvariantObserver {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         self.coverage.on_event(now, event);
+        self.update_ledger(event);
         match event {
             &TraceEvent::FaultBegins { part, line } => self.on_fault(now, part, line),
             TraceEvent::Repaired { part, .. } => {
@@ -201,6 +264,12 @@ impl Observer for InvariantObserver {
                 self.has_single_copies = true;
                 self.coverage.counts.record_situation(Situation::OneCopy);
             }
+            AnnotationKind::Call(job, fact) => match fact {
+                CallFact::DialRequested => self.ledger.on_dial(job),
+                CallFact::LineHeld(server) => self.ledger.on_line_seized(job, server),
+                CallFact::Delivered => self.ledger.on_delivery(job),
+                CallFact::Reported(result) => self.ledger.on_result(job, result),
+            },
             AnnotationKind::Referred => self.coverage.counts.record_situation(Situation::Referral),
             _ => {}
         }

@@ -5,7 +5,10 @@
 
 use toml::Value;
 
-use super::edits::{all_have_peers, format_seconds, names, protocol_setting, redundancy_actions};
+use super::edits::{
+    active_server_count, all_have_peers, format_seconds, names, protocol_setting,
+    redundancy_actions,
+};
 use super::plan::{PlanAction, PlanActionKind};
 use super::random::Sampler;
 use crate::engine::RandomStreams;
@@ -22,7 +25,7 @@ type AddSituation = fn(&mut SituationGenerator<'_>);
 
 /// For each situation: the name of its random stream, the probability that a run includes it, and
 /// its generator.
-const SITUATIONS: [(&str, f64, AddSituation); 13] = [
+const SITUATIONS: [(&str, f64, AddSituation); 14] = [
     ("trunks", 0.15, |it| it.add_trunk_failures()),
     ("shared trunks", 0.08, |it| it.add_shared_trunks()),
     ("large faxes", 0.1, |it| it.add_large_faxes()),
@@ -33,6 +36,7 @@ const SITUATIONS: [(&str, f64, AddSituation); 13] = [
     ("second death", 0.04, |it| it.add_second_permanent_crash()),
     ("send windows", 0.08, |it| it.add_send_windows()),
     ("one copy", 0.1, |it| it.add_single_copy_period()),
+    ("long queue", 0.08, |it| it.add_long_queue()),
     ("rare keys", 0.2, |it| it.vary_rare_settings_and_fail_facsimiles()),
     ("slow disk", 0.02, |it| it.add_slow_disk()),
     ("server behaviour", 0.2, |it| it.vary_server_behaviour()),
@@ -341,7 +345,10 @@ impl SituationGenerator<'_> {
     /// - It removes disk failures, other permanent crashes and any `neighbours` limit on peers.
     /// - It configures two copies of each job, and lets each terminal fall back on every server.
     fn add_second_permanent_crash(&mut self) {
-        if !(self.tolerates_losses && self.servers.len() > 2 && all_have_peers(self.scenario)) {
+        if !(self.tolerates_losses
+            && active_server_count(self.scenario) > 2
+            && all_have_peers(self.scenario))
+        {
             return;
         }
         self.actions.retain(|action| {
@@ -396,6 +403,20 @@ impl SituationGenerator<'_> {
             let duration = self.rng.log_uniform(30.0, 1_200.0);
             let fault = with_key(self.fault(server, duration), "at", at.clone());
             self.actions.push(fault);
+        }
+    }
+
+    /// Submits a batch of faxes, and crashes or pauses a server while they are queued.
+    fn add_long_queue(&mut self) {
+        let (at, count) = (self.time_before(self.horizon), 10 + self.rng.below(30));
+        let fax = self.random_fax(at, true);
+        self.actions.push(with_key(fax, "batch", count));
+        for _ in 0..=self.rng.below(2) {
+            let (server, duration) = (self.random_server(), self.rng.log_uniform(5.0, 900.0));
+            let fault_at = format_seconds(at + self.time_before(f64::from(count) * 30.0));
+            let fault = with_key(self.fault(server, duration), "at", fault_at);
+            let pauses = self.rng.bernoulli(0.25);
+            self.actions.push(if pauses { with_key(fault, "hangs", true) } else { fault });
         }
     }
 

@@ -35,3 +35,15 @@ pub(super) fn find_violation(world: &World) -> Option<String> {
         })
     })
 }
+
+/// Reports an accepted job that the loss of one failure domain would destroy, although nothing has
+/// kept a server outside it from storing a copy.
+pub(super) fn find_copies_in_one_domain(world: &World) -> Option<String> {
+    let rack = world.rack().filter(|_| !world.calls().is_disrupted() && world.has_ample_space())?;
+    let id = world.job_ids().find(|&id| {
+        let job = world.job(id);
+        let is_open = job.accepted && !job.is_delivered() && !job.given_up;
+        is_open && world.holders(id).all(|holder| rack.contains(&holder))
+    })?;
+    Some(format!("job {} is stored only on s0 and s1, which share a failure domain", id.0))
+}

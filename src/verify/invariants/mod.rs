@@ -66,10 +66,13 @@ pub(crate) const SEND_WINDOW_RESPECTED: &str = "no call is made outside the send
 /// A server makes no more calls for a fax than the `dials` setting allows.
 pub(crate) const DIAL_LIMIT_RESPECTED: &str = "no server exceeds the dial limit";
 
+/// The copies of a fax are in different failure domains, if a peer allows that.
+pub(crate) const COPIES_SPAN_DOMAINS: &str = "no failure domain holds every copy";
+
 /// An invariant's name, and a check that returns a description of the violation, if any.
 type Invariant = (&'static str, fn(&World) -> Option<String>);
 
-const SAFETY_INVARIANTS: [Invariant; 7] = [
+const SAFETY_INVARIANTS: [Invariant; 8] = [
     (NO_JOB_LOST, durability::find_violation),
     (REPORTED_ONCE, reported_once::find_violation),
     (DELIVERED_ONCE, delivered_once::find_violation),
@@ -77,6 +80,7 @@ const SAFETY_INVARIANTS: [Invariant; 7] = [
     (REQUESTS_ARE_VALID, valid_requests::find_violation),
     (SEND_WINDOW_RESPECTED, calls::find_early_call),
     (DIAL_LIMIT_RESPECTED, calls::find_excess_call),
+    (COPIES_SPAN_DOMAINS, durability::find_copies_in_one_domain),
 ];
 
 const QUIESCENT_INVARIANTS: [Invariant; 2] = [
@@ -96,6 +100,7 @@ fn check_all(invariants: &[Invariant], world: &World) -> Result<(), Violation> {
 /// Checks the invariants that hold after every action, including the protocol's own.
 pub fn check_safety(world: &World) -> Result<(), Violation> {
     check_all(&SAFETY_INVARIANTS, world)?;
+    world.calls().check()?;
     let Rules::Registered(protocol) = world.rules() else { return Ok(()) };
     let sites = world.sites().iter().enumerate();
     let nodes = sites.map(|(id, site)| NodeState::new(id.into(), site.logic(), site.is_up()));

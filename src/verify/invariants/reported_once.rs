@@ -16,7 +16,8 @@ pub(super) fn find_violation(world: &World) -> Option<String> {
         let results: BTreeSet<CallResult> =
             reports.iter().map(|&(_, result)| result).collect_by_insertion();
         let allows_second_reporter = job.in_doubt || job.taken_over;
-        if results.len() > 1 && !job.in_doubt || reports.len() > 1 && !allows_second_reporter {
+        let may_differ = job.in_doubt || world.calls().is_exempt(id);
+        if results.len() > 1 && !may_differ || reports.len() > 1 && !allows_second_reporter {
             let reports: Vec<_> = reports
                 .iter()
                 .map(|(server, result)| format!("{result:?} from s{}", server.0))

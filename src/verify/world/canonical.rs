@@ -13,7 +13,7 @@ use crate::protocol::{Node, Timer};
 impl World {
     /// Sorts each server's pending diagnoses (checks of its resources), whose order is irrelevant.
     /// Also merges identical messages in flight, which are treated as arriving together. Custom
-    /// messages are not merged, because each of them may count.
+    /// messages are merged only if they are idempotent.
     pub fn sort_and_dedup(&mut self) {
         for site in &mut self.sites {
             if !site.diagnoses.is_sorted() {
@@ -21,7 +21,7 @@ impl World {
             }
         }
         self.in_flight.dedup_by(|later, earlier| {
-            later == earlier && !matches!(later.parcel, Payload::Message(it) if it.is_custom())
+            later == earlier && !matches!(later.parcel, Payload::Message(it) if !it.is_idempotent())
         });
     }
 
@@ -91,6 +91,7 @@ impl World {
         self.invalid_request.hash(hasher);
         self.paused.hash(hasher);
         self.dials.hash(hasher);
+        self.calls.hash(hasher);
         self.resubmissions.hash(hasher);
     }
 }

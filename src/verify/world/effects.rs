@@ -111,14 +111,30 @@ impl World {
                 self.invalid_request = Some("a server confirms a page that is not stored anywhere");
             }
             StationEffect::PlaceCall(job, _) => {
-                self.dials.record_call(job, server);
+                self.calls.on_line_seized(job, server);
+                if self.rules.assumptions().confirms_dials {
+                    self.site_mut(server).held_calls.insert(job);
+                    self.enqueue_input(server, Input::Elapsed(Timer::LineUse(job)));
+                } else {
+                    self.dials.record_call(job, server);
+                }
                 // `false`: the recipient has not confirmed every page yet.
                 self.site_mut(server).calls.insert(job, false);
+            }
+            StationEffect::ConfirmDial(job) => {
+                if self.site_mut(server).held_calls.remove(&job) {
+                    self.validate_document(server, job);
+                    self.dials.record_call(job, server);
+                }
             }
             StationEffect::NotDialled { .. } => {
                 self.site_mut(server).station.clear_line_wait(DESTINATION);
             }
             StationEffect::LineFreed => self.notify_line_idle(server),
+            StationEffect::HangUp(job) if self.site(server).held_calls.contains(&job) => {
+                self.release_outgoing_line(server, job);
+                self.notify_line_idle(server);
+            }
             StationEffect::HangUp(job) => self.hang_up(server, job, CallEnd::Broken),
             StationEffect::DropAllCalls(end) => {
                 self.job_ids().for_each(|job| self.hang_up(server, job, end));
@@ -154,18 +170,26 @@ impl World {
                     *client = ClientState::Done;
                 }
             }
-            Output::InDoubt(job) => self.job_mut(job).in_doubt = true,
+            Output::InDoubt(job) => {
+                self.job_mut(job).in_doubt = true;
+                self.calls.on_doubt(job);
+            }
             Output::TakenOver(job) => self.job_mut(job).taken_over = true,
-            Output::Reach { peer, way: None } => self.check_declared_dead(server, peer),
+            Output::Reach { peer, way } => {
+                let running_lines = self.site(peer).is_up().then_some(self.lines_per_server);
+                self.calls.on_verdict((server, peer), way, running_lines);
+                if way.is_none() {
+                    self.check_declared_dead(server, peer);
+                }
+            }
             _ => {}
         }
     }
 
     /// Checks that `server` was right to declare `peer` dead. It was wrong if the peer is
-    /// responsive and could have been called. A server that cannot call is not at fault, because it
-    /// knows only that the peer is silent.
+    /// responsive, unless it has no working modem, so that it knows only that the peer is silent.
     fn check_declared_dead(&mut self, server: ServerId, peer: ServerId) {
-        let can_call = self.site(server).can_call() && self.unreserved_idle_lines(server) > 0;
+        let can_call = self.site(server).can_call() && !self.is_queue(server);
         if can_call && self.is_responsive(peer) {
             self.invalid_request = Some("a live server is declared dead");
         }
@@ -227,11 +251,15 @@ impl World {
     /// Checks that `server` stores the complete document and has no other call in progress for
     /// `job`.
     pub(super) fn validate_dial(&mut self, server: ServerId, job: JobId) {
-        if self.pages(server, job) != self.job(job).pages {
-            self.invalid_request = Some("a server dials for a fax that it does not have");
-        }
+        self.validate_document(server, job);
         if self.site(server).calls.contains_key(&job) {
             self.invalid_request = Some("a server makes two simultaneous calls for one fax");
+        }
+    }
+
+    fn validate_document(&mut self, server: ServerId, job: JobId) {
+        if self.pages(server, job) != self.job(job).pages {
+            self.invalid_request = Some("a server dials for a fax that it does not have");
         }
     }
 
@@ -277,15 +305,14 @@ impl World {
     }
 
     /// If the protocol may accept a job with only one copy and has done so, counts the missing copy
-    /// as lost. A document on a crashed peer counts as a copy only if `server` relies on it.
-    /// Otherwise it is an unaccepted upload, which the peer discards on restart.
+    /// as lost. A peer's document counts as a copy only if `server` relies on it. Any other is an
+    /// unaccepted upload or a withdrawn copy, which the peer may discard.
     fn record_missing_copy(&mut self, server: ServerId, id: JobId) {
         if !self.rules.assumptions().accepts_one_copy {
             return;
         }
         let replica_holder = self.site(server).logic().counts_on(id);
-        let is_copy =
-            |&holder: &ServerId| Some(holder) == replica_holder || self.site(holder).is_up();
+        let is_copy = |&holder: &ServerId| holder == server || Some(holder) == replica_holder;
         if (self.holders(id).filter(is_copy).count() as u32) < self.copies() {
             let job = self.job_mut(id);
             (job.copies_lost, job.made_good) = (job.copies_lost.max(1), false);

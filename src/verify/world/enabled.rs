@@ -178,6 +178,11 @@ impl World {
                     && site.station.destinations.first(DESTINATION) == Some(job)
             }
             Action::Code(id, job) => self.site(id).coding.contains(&job),
+            Action::Confirm(id, job) | Action::CallEnds(id, job, _)
+                if self.site(id).held_calls.contains(&job) =>
+            {
+                false
+            }
             // The value in `calls` says whether the recipient has confirmed every page.
             Action::Confirm(id, job) => self.site(id).calls.get(&job) == Some(&false),
             Action::CallEnds(id, job, end) => match end {

@@ -144,6 +144,10 @@ impl Environment for StationView<'_> {
         self.rules.assumptions().takes_back_dials
     }
 
+    fn confirms_dials(&self) -> bool {
+        self.rules.assumptions().confirms_dials
+    }
+
     fn idle_lines(&self) -> u32 {
         self.idle_lines
     }

@@ -3,12 +3,30 @@
 
 use std::sync::Arc;
 
-use super::{ClientState, PAUSE, RunState, Site, TransferKey, World};
+use super::{Action, ActionKind, ClientState, PAUSE, RunState, Site, TransferKey, World};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{Input, Node, Part};
+use crate::protocol::{CallEnd, Input, Node, Part, Timer};
 use crate::station::Event;
 
 impl World {
+    /// Tells the ledger of calls if `action` is a fault, a loss or a delay.
+    pub(super) fn record_fault(&mut self, action: &Action) {
+        let is_disruption = match *action {
+            Action::Fail(id, PAUSE) => return self.calls.on_outage(id, self.lines_per_server),
+            Action::CallEnds(.., end) => end == CallEnd::Broken,
+            Action::Elapse(_, Timer::Silence(_)) => true,
+            Action::Elapse(_, Timer::Heartbeat | Timer::State) => false,
+            Action::Elapse(..) => {
+                !(self.in_flight.is_empty() && self.transfers.is_empty())
+                    || self.sites.iter().any(|site| !site.diagnoses.is_empty())
+            }
+            _ => matches!(action.kind(), ActionKind::Fault | ActionKind::Nuisance),
+        };
+        if is_disruption {
+            self.calls.on_disruption();
+        }
+    }
+
     /// Stops server `id` and leaves it in `state`: `Down` if it can restart, otherwise `Gone`.
     pub(super) fn crash(&mut self, id: ServerId, state: RunState) {
         let was_up = self.site(id).is_up();
@@ -20,6 +38,7 @@ impl World {
         site.diagnoses.clear();
         site.coding.clear();
         site.probes.clear();
+        self.calls.on_crash(id, self.lines_per_server);
         self.pending_inputs.retain(|&(server, _)| server != id);
         self.dispatch_event(id, Event::Stopped);
         self.fail_submissions(id);
@@ -55,6 +74,7 @@ impl World {
     }
 
     pub(super) fn restart(&mut self, id: ServerId) {
+        self.calls.on_return(id);
         let site = self.site_mut(id);
         site.state = RunState::Up;
         let (congested, draining) = (site.congested, site.draining);

@@ -92,6 +92,9 @@ impl World {
         {
             self.job_mut(job).given_up = true;
         }
+        if let Output::Dial { job, .. } = *output {
+            self.calls.on_dial(job);
+        }
     }
 
     /// Crashes the server that was due to crash during this action. Returns whether there was one.

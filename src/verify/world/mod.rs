@@ -53,10 +53,11 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::protocol::{ClusterLayout, HandoverSide, Input, Message, Output};
+use crate::protocol::{Assumptions, CallEnd, ClusterLayout, HandoverSide, Input, Message, Output};
 use crate::station::Event;
 use crate::systems::Rules;
 use crate::units::Octets;
+use crate::verify::ledger::CallLedger;
 
 /// A document transfer in progress between two servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -101,6 +102,7 @@ pub struct World {
     /// The paused servers, sorted.
     paused: SmallVec<[ServerId; 2]>,
     dials: dial_log::DialLog,
+    calls: CallLedger,
     /// The jobs whose next submission is marked as a resubmission, sorted.
     resubmissions: SmallVec<[JobId; 2]>,
     /// Whether server IDs can be permuted, as symmetry reduction requires.
@@ -116,6 +118,12 @@ const DESTINATION: FacsimileId = FacsimileId(0);
 /// loop.
 const MAX_STEPS: usize = 200;
 
+/// Returns the servers that share the model's only failure domain. It exists only for protocols
+/// that keep copies apart, and only if there is a third server to hold one.
+fn rack(assumptions: &Assumptions, servers: usize) -> Option<[ServerId; 2]> {
+    (assumptions.guarantees.spans_domains && servers > 2).then_some([ServerId(0), ServerId(1)])
+}
+
 impl World {
     /// Creates a world with all servers of `setting` started and none of its jobs submitted yet.
     /// Panics if the protocol uses a central dispatcher.
@@ -125,7 +133,11 @@ impl World {
             (0..servers).map(|id| site::server_setup(id.into(), servers, setting.attempts));
         let setups: Vec<_> = setups.collect();
         assert!(!setting.rules.are_ideal(), "a central dispatcher is not supported");
-        let nodes = setting.rules.nodes(&ClusterLayout::new(&setups, &[]));
+        let assumptions = setting.rules.assumptions();
+        let domains: Vec<_> = rack(&assumptions, servers).into_iter().map(Vec::from).collect();
+        let nodes = setting
+            .rules
+            .nodes(&ClusterLayout { domains: &domains, ..ClusterLayout::new(&setups, &[]) });
         let mutant = setting.rules.mutant();
         let new_site = |node| Arc::new(Site::new(node, mutant, pages_to_octets(setting.room)));
         let mut jobs: SmallVec<[Arc<Job>; 4]> = SmallVec::new();
@@ -147,10 +159,16 @@ impl World {
             allows_pauses: false,
             paused: SmallVec::new(),
             dials: dial_log::DialLog::new(setting),
+            calls: CallLedger::new(&assumptions, servers, true),
             resubmissions: SmallVec::new(),
             is_symmetric: false,
             pending_inputs: VecDeque::new(),
         };
+        for id in world.job_ids() {
+            if matches!(world.job(id).journey, JobProgress::Outgoing { .. }) {
+                world.calls.on_arrival(id);
+            }
+        }
         world.is_symmetric = world.nodes_are_symmetric();
         for id in 0..world.sites.len() {
             world.enqueue_input(id.into(), Input::Restarted);
@@ -269,6 +287,15 @@ impl World {
         self.dials.violation
     }
 
+    pub(in crate::verify) const fn calls(&self) -> &CallLedger {
+        &self.calls
+    }
+
+    /// Returns the servers that share a failure domain, if any do.
+    pub(in crate::verify) fn rack(&self) -> Option<[ServerId; 2]> {
+        rack(&self.rules.assumptions(), self.sites.len())
+    }
+
     /// Returns the number of disks that must hold a job before it is accepted.
     pub const fn copies(&self) -> u32 {
         self.rules.assumptions().copies
@@ -338,6 +365,12 @@ impl World {
                 }
                 return;
             };
+            // A server whose disk has failed cannot record a confirmation.
+            if let Input::CallEnded { job, end: CallEnd::Complete } = input
+                && self.site(server).station.storage.is_up()
+            {
+                self.calls.on_confirmation(job);
+            }
             self.dispatch_event_with(server, Event::Input(&input), &mut outputs, choose);
             if matches!(self.rules, Rules::Registered(_)) {
                 self.drop_misaddressed(&mut outputs);
@@ -367,6 +400,7 @@ impl World {
                 matches!(envelope.parcel, Payload::Message(
                     Message::ReceptionComplete { job, .. }
                     | Message::Adopted { job, .. }
+                    | Message::Own { job, .. }
                     | Message::Void { job, side: HandoverSide::Giver, .. },
                 ) if job == id)
             };

@@ -62,6 +62,7 @@ impl World {
     }
 
     pub(super) fn resume(&mut self, id: ServerId) {
+        self.calls.on_return(id);
         self.paused.retain(|paused| *paused != id);
     }
 

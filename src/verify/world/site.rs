@@ -54,6 +54,8 @@ pub struct Site {
     /// The outgoing calls in progress, by job. The value is true once the recipient has confirmed
     /// every page.
     pub calls: BTreeMap<JobId, bool>,
+    /// Those `calls` that have only their line so far, and await the node's confirmation.
+    pub(crate) held_calls: BTreeSet<JobId>,
     /// The peers being called to test whether they are up.
     pub probes: BTreeSet<ServerId>,
 }
@@ -92,6 +94,7 @@ impl Site {
             diagnoses: Vec::new(),
             coding: BTreeSet::new(),
             calls: BTreeMap::new(),
+            held_calls: BTreeSet::new(),
             probes: BTreeSet::new(),
         }
     }

@@ -18,6 +18,7 @@ use crate::units::Octets;
 
 impl World {
     pub(super) fn execute(&mut self, action: Action) {
+        self.record_fault(&action);
         match action {
             Action::Submit(job, to) => self.submit(job, to),
             Action::Arrive(job) => self.complete_upload(job),
@@ -73,6 +74,7 @@ impl World {
                 if let JobProgress::Outgoing { deliveries, .. } = &mut self.job_mut(job).journey {
                     *deliveries += 1;
                 }
+                self.calls.on_delivery(job);
             }
             Action::CallEnds(server, job, end) => {
                 if end != CallEnd::Complete {
@@ -247,12 +249,25 @@ impl World {
     }
 
     pub(super) fn end_outgoing_call(&mut self, server: ServerId, job: JobId, end: CallEnd) {
-        if let Some(confirmed) = self.site_mut(server).calls.remove(&job) {
-            let end = if confirmed { CallEnd::Complete } else { end };
-            self.dispatch_event(server, Event::OutboundCallEnded(DESTINATION));
+        let was_held = self.site(server).held_calls.contains(&job);
+        if let Some(confirmed) = self.release_outgoing_line(server, job) {
+            let end = match confirmed {
+                true => CallEnd::Complete,
+                false if was_held => CallEnd::NotDialled,
+                false => end,
+            };
             self.enqueue_input(server, Input::CallEnded { job, end });
             self.notify_line_idle(server);
         }
+    }
+
+    /// Removes an outgoing call, if there is one, and returns whether every page was confirmed.
+    pub(super) fn release_outgoing_line(&mut self, server: ServerId, job: JobId) -> Option<bool> {
+        let site = self.site_mut(server);
+        site.held_calls.remove(&job);
+        let confirmed = site.calls.remove(&job)?;
+        self.dispatch_event(server, Event::OutboundCallEnded(DESTINATION));
+        Some(confirmed)
     }
 
     /// Tells `server` that a line is usable, if the server is in a state to make a call and has a
@@ -323,6 +338,9 @@ impl World {
     }
 
     fn deliver_to_client(&mut self, server: ServerId, job: JobId, message: Message) {
+        if let Message::Result { result, .. } = message {
+            self.calls.on_result(job, result);
+        }
         let queue = self.queue();
         let job = self.job_mut(job);
         // With a shared queue, the client fetches the fax from its home server, regardless of which

@@ -34,29 +34,29 @@
     72.962 s  server15 has an idle line and offers server14 a line for job 3 (j).
     91.568 s  Page 2 of job 1 is confirmed at server14.
     91.568 s  Job 1 is delivered after 1 min 22 s.
+    93.896 s  server14 calls server16 to see whether it is up (t via the PSTN).
     93.896 s  server14 tells pc52 that job 1 has been sent (m).
-   100.003 s  server14 calls server16 to see whether it is up (t via the PSTN).
-   102.960 s  server14 hands job 3 over to server15 via the LAN (k).
-   103.024 s  server15 confirms to server14 that it has job 3 on disk (d).
-   104.003 s  server14 declares server16 dead.
-   104.003 s  server14 can't tell whether job 2 was delivered.
-   116.792 s  server15 starts sending job 3 to fax59 (k).
-   117.772 s  server14 starts sending job 2 to fax58 (k).
+    97.896 s  server14 declares server16 dead.
+    97.896 s  server14 can't tell whether job 2 was delivered.
+    97.896 s  server14 hands job 3 over to server15 via the LAN (k).
+    97.960 s  server15 confirms to server14 that it has job 3 on disk (d).
+   111.665 s  server14 starts sending job 2 to fax58 (k).
+   111.728 s  server15 starts sending job 3 to fax59 (k).
+   128.808 s  Page 1 of job 2 is confirmed at server14.
+   128.872 s  Page 1 of job 3 is confirmed at server15.
    130.897 s  pc53 asks server14 for the image of job 4 (f).
    132.951 s  server14 sends pc53 the image of job 4 (a).
    133.399 s  Job 4 is delivered after 2 min 03 s.
-   133.936 s  Page 1 of job 3 is confirmed at server15.
-   134.916 s  Page 1 of job 2 is confirmed at server14.
-   181.645 s  Page 2 of job 3 is confirmed at server15.
-   181.645 s  Job 3 is delivered after 2 min 52 s.
-   182.624 s  Page 2 of job 2 is confirmed at server14.
-   182.624 s  Job 2 is delivered after 2 min 53 s.
-   183.973 s  server15 tells server14 that job 3 has been sent (m).
-   183.974 s  server14 acknowledges server15's message about job 3 (y).
-   183.974 s  server14 tells pc52 that job 3 has been sent (m).
-   184.952 s  server14 tells pc52 that job 2 has been sent (m).
+   176.517 s  Page 2 of job 2 is confirmed at server14.
+   176.517 s  Job 2 is delivered after 2 min 47 s.
+   176.581 s  Page 2 of job 3 is confirmed at server15.
+   176.581 s  Job 3 is delivered after 2 min 47 s.
+   178.845 s  server14 tells pc52 that job 2 has been sent (m).
+   178.909 s  server15 tells server14 that job 3 has been sent (m).
+   178.910 s  server14 acknowledges server15's message about job 3 (y).
+   178.910 s  server14 tells pc52 that job 3 has been sent (m).
    190.896 s  ws55 asks server16 for the image of job 5 (f).
    644.003 s  server15 calls server16 to see whether it is up (t via the PSTN).
-   704.003 s  server14 calls server16 to see whether it is up (t via the PSTN).
+   697.896 s  server14 calls server16 to see whether it is up (t via the PSTN).
    790.896 s  ws55 asks server16 for the image of job 5 (f).
    900.000 s  Job 5 is lost: no copy of it remains.

@@ -16,11 +16,11 @@ Mon 20:02:02    122.000 s  server14 goes down.
 Mon 20:02:15    135.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
 Mon 20:02:19    139.003 s  server16 declares server14 dead.
 Mon 20:04       240.002 s  The unused reservation at server15 for server14's job 1 is released.
-Mon 20:04:15    255.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
-Mon 20:04:19    259.001 s  server15 declares server14 dead.
+Mon 20:04       240.002 s  server15 calls server14 to see whether it is up (t via the PSTN).
+Mon 20:04:04    244.002 s  server15 declares server14 dead.
 Mon 20:05:13    313.769 s  server16 starts sending job 1 to fax57 (k).
 Mon 20:05:30    330.912 s  Page 1 of job 1 is confirmed at server16.
 Mon 20:05:30    330.912 s  Job 1 is delivered after 5 min 21 s.
 Mon 20:05:33    333.240 s  server16 tells pc52 that job 1 has been sent (m).
 Mon 20:12:19    739.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
-Mon 20:14:19    859.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
+Mon 20:14:04    844.002 s  server15 calls server14 to see whether it is up (t via the PSTN).

@@ -2,49 +2,79 @@
     40.912 s  Page 1 of job 1 is confirmed at server14.
     59.207 s  Page 2 of job 1 is confirmed at server14.
     60.000 s  pc52 submits job 2 to server14, a fax for fax57 (a).
-    61.116 s  server14 gives server15 a second copy of job 2 via the LAN (a).
-    62.233 s  server15 confirms to server14 that it has the second copy of job 2 on disk (d).
-    62.234 s  server14 accepts job 2.
-    71.367 s  server14 gets a busy signal for job 2.
+    61.116 s  server14 asks server15 to store a second copy of job 2 (S).
+    61.118 s  server15 tells server14 that it has space for job 2 (V).
+    61.119 s  server14 gives server15 a second copy of job 2 via the LAN (a).
+    62.236 s  server15 confirms to server14 that it has job 2 as queued, with a copy (V).
+    62.237 s  server14 accepts job 2.
+    67.370 s  server14 asks server15 to record job 2 as dialling (N).
+    67.371 s  server15 confirms to server14 that it has job 2 as dialling, with a copy (V).
+    71.373 s  server14 gets a busy signal for job 2.
+    71.373 s  server14 asks server15 to record job 2 as to be retried (N).
+    71.374 s  server15 confirms to server14 that it has job 2 as to be retried, with a copy (V).
     77.502 s  Page 3 of job 1 is confirmed at server14.
     95.797 s  Page 4 of job 1 is confirmed at server14.
-   114.092 s  server14 gives server15 a second copy of job 1 via the LAN (a).
-   114.174 s  server15 confirms to server14 that it has the second copy of job 1 on disk (d).
-   114.175 s  Page 5 of job 1 is confirmed at server14.
-   114.175 s  server14 accepts job 1.
-   116.503 s  server14 notifies pc52 that job 1 has been received (e).
+   114.092 s  server14 asks server15 to store a second copy of job 1 (S).
+   114.094 s  server15 tells server14 that it has space for job 1 (V).
+   114.095 s  server14 gives server15 a second copy of job 1 via the LAN (a).
+   114.177 s  server15 confirms to server14 that it has job 1 as queued, with a copy (V).
+   114.178 s  Page 5 of job 1 is confirmed at server14.
+   114.178 s  server14 accepts job 1.
+   116.506 s  server14 notifies pc52 that job 1 has been received (e).
    180.000 s  server14 goes down.
    190.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
    190.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
    194.001 s  server15 declares server14 dead.
-   194.001 s  server15 takes job 1 over permanently.
-   194.001 s  server15 gives server16 a second copy of job 1 via the LAN (a).
-   194.001 s  server15 takes job 2 over permanently.
+   194.001 s  server15 claims job 1, and asks server16 for its record (C).
    194.003 s  server16 declares server14 dead.
-   194.085 s  server15 asks server16 who is working on job 1, which was server14's (u, round 2).
-   194.085 s  server16 confirms to server15 that it has the second copy of job 1 on disk (d).
-   194.088 s  server15 gives server16 a second copy of job 2 via the LAN (a).
-   194.088 s  server16 tells server15 that it is not working on job 1 (x, round 2).
-   194.092 s  server15 notifies pc52 that job 1 has been received (e).
-   195.207 s  server15 asks server16 who is working on job 2, which was server14's (u, round 4).
-   195.207 s  server16 confirms to server15 that it has the second copy of job 2 on disk (d).
-   195.210 s  server16 tells server15 that it is not working on job 2 (x, round 4).
-   195.214 s  server15 can't tell whether job 2 was delivered.
-   214.115 s  server15 starts sending job 2 to fax57 (k).
-   231.259 s  Page 1 of job 2 is confirmed at server15.
-   249.553 s  Page 2 of job 2 is confirmed at server15.
-   267.846 s  Page 3 of job 2 is confirmed at server15.
-   286.140 s  Page 4 of job 2 is confirmed at server15.
-   304.434 s  Page 5 of job 2 is confirmed at server15.
-   304.434 s  Job 2 is delivered after 4 min 04 s.
-   306.762 s  server15 tells server16 and pc52 that job 2 has been sent (m).
-   306.765 s  server15 tells server16 that its second copy of job 2 is no longer needed (x, round 3).
-   306.765 s  server16 acknowledges server15's message about job 2 (y).
-   416.504 s  pc52 asks server15 for the image of job 1 (f).
-   421.638 s  server15 sends pc52 the image of job 1 (a).
-   422.754 s  Job 1 is delivered after 6 min 53 s.
-   422.754 s  server15 tells server16 that its second copy of job 1 is no longer needed (x, round 1).
+   194.004 s  server15 claims job 2, and asks server16 for its record (C).
+   194.004 s  server16 confirms to server15 that it has job 1 as queued, without a copy (V).
+   194.007 s  server16 confirms to server15 that it has job 2 as queued, without a copy (V).
+   194.007 s  server15 takes job 1 over permanently.
+   194.007 s  server15 notifies pc52 that job 1 has been received (e).
+   194.007 s  server15 asks server16 to store a second copy of job 1 (S).
+   194.010 s  server15 takes job 2 over permanently.
+   194.010 s  server15 asks server16 to store a second copy of job 2 (S).
+   194.011 s  server16 tells server15 that it has space for job 1 (V).
+   194.014 s  server15 gives server16 a second copy of job 1 via the LAN (a).
+   194.014 s  server16 tells server15 that it has space for job 2 (V).
+   194.099 s  server15 gives server16 a second copy of job 2 via the LAN (a).
+   194.099 s  server16 confirms to server15 that it has job 1 as queued, with a copy (V).
+   195.218 s  server16 confirms to server15 that it has job 2 as to be retried, with a copy (V).
+   374.010 s  server15 asks server16 to record job 2 as queued (N).
+   374.013 s  server16 confirms to server15 that it has job 2 as queued, with a copy (V).
+   379.143 s  server15 asks server16 to record job 2 as dialling (N).
+   379.146 s  server16 confirms to server15 that it has job 2 as dialling, with a copy (V).
+   392.918 s  server15 starts sending job 2 to fax57 (k).
+   410.061 s  Page 1 of job 2 is confirmed at server15.
+   416.508 s  pc52 asks server15 for the image of job 1 (f).
+   421.641 s  server15 sends pc52 the image of job 1 (a).
+   422.758 s  Job 1 is delivered after 6 min 53 s.
+   422.758 s  server15 asks server16 to record job 1 as closed (N).
+   422.761 s  server16 confirms to server15 that it has job 1 as closed, without a copy (V).
+   428.355 s  Page 2 of job 2 is confirmed at server15.
+   446.649 s  Page 3 of job 2 is confirmed at server15.
+   464.943 s  Page 4 of job 2 is confirmed at server15.
+   483.237 s  Page 5 of job 2 is confirmed at server15.
+   483.237 s  Job 2 is delivered after 7 min 03 s.
+   485.565 s  server15 asks server16 to record job 2 as sent (N).
+   485.568 s  server16 confirms to server15 that it has job 2 as sent, without a copy (V).
+   485.571 s  server15 tells pc52 that job 2 has been sent (m).
+   485.572 s  server15 asks server16 to record job 2 as closed (N).
+   485.575 s  server16 confirms to server15 that it has job 2 as closed, without a copy (V).
    794.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
    794.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
+   794.004 s  The record timer for job 1 fires at server16.
+   794.004 s  server16 asks server15 whether it is still needed for job 1 (P).
+   794.007 s  The record timer for job 2 fires at server16.
+   794.007 s  server16 asks server15 whether it is still needed for job 2 (P).
+  1022.764 s  The record timer for job 1 fires at server15.
+  1085.578 s  The record timer for job 2 fires at server15.
+  1394.004 s  The record timer for job 1 fires at server16.
+  1394.004 s  server16 asks server15 whether it is still needed for job 1 (P).
+  1394.007 s  The record timer for job 2 fires at server16.
+  1394.007 s  server16 asks server15 whether it is still needed for job 2 (P).
   1398.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
   1398.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
+  1622.764 s  The record timer for job 1 fires at server15.
+  1685.578 s  The record timer for job 2 fires at server15.

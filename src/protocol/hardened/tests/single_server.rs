@@ -3,9 +3,9 @@
 //! and 2.
 //!
 //! A job's *owner* deals with the client. A *helper* processes the job for another server, its
-//! *delegator*, and a *mirror* holds the job's second copy. A *term* numbers the job's owners. A
-//! *round* number identifies a request for help and its handover, a second copy, or a claim. Each
-//! server numbers its own rounds from 1.
+//! *delegator*. A *term* numbers the job's owners. A *round* number identifies a request for help
+//! and its handover, or a claim. Each server numbers its own rounds from 1. Ownership with two
+//! copies involves several servers, and is tested by the model checker and by stored logs.
 //!
 //! Each message type has a one-letter code, and the tests compare the codes of the messages sent:
 //!
@@ -22,12 +22,11 @@
 //! | `r` | status request |
 //! | `t` | heartbeat |
 //! | `u` | claim: which peer is processing this dead server's job? |
-//! | `v` | assignment of a new role to a mirror or helper |
+//! | `v` | assignment of a new role to a helper |
 //! | `x` | the handover is void: refused, withdrawn or unknown |
 //! | `y` | acknowledgement |
 //! | `z` | takeover notice |
 
-mod copies;
 mod peers;
 mod results;
 
@@ -308,42 +307,6 @@ fn restarted_helper_requests_status_before_resuming() {
 }
 
 #[test]
-fn job_is_accepted_after_mirror_confirms() {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    let outputs = node.submit();
-    assert_eq!(sent_letters(&outputs), "a", "a copy goes to server 1");
-    assert!(!outputs.contains(&Output::Accept(JOB)));
-    let void = Message::Void { job: JOB, round: 1, side: HandoverSide::Taker };
-    assert_eq!(sent_letters(&node.receive(1, void)), "a", "a copy goes to server 2");
-    let outputs = node.receive(2, Message::ReceptionComplete { job: JOB, round: 2 });
-    assert!(outputs.contains(&Output::Accept(JOB)));
-}
-
-#[test]
-fn mirror_takes_over_and_notifies_restarted_owner() {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    let header = Header { purpose: HandoverPurpose::Mirror, ..HEADER };
-    let copy = Message::Image { job: JOB, request: Request::Send(REMOTE_FAX), header };
-    assert_eq!(sent_letters(&node.receive(1, copy)), "d");
-    let outputs = node.kill_peer_1();
-    assert!(outputs.contains(&Output::TakenOver(JOB)));
-    assert_eq!(sent_letters(&outputs), "au", "a new second copy and a claim");
-    // Server 2 answers the claim (round 2): it is not processing the job.
-    let side = HandoverSide::Taker;
-    let outputs = node.receive(2, Message::Void { job: JOB, round: 2, side });
-    assert!(outputs.contains(&Output::InDoubt(JOB)));
-    let after_heartbeat = node.receive(1, Message::Heartbeat { open_from: 0 });
-    assert_eq!(sent_letters(&after_heartbeat), "", "no notice until a new second copy exists");
-    // Server 2 confirms the new second copy (round 1).
-    assert_eq!(
-        sent_letters(&node.receive(2, Message::ReceptionComplete { job: JOB, round: 1 })),
-        "z"
-    );
-    let status_request = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
-    assert_eq!(sent_letters(&node.receive(1, status_request)), "z");
-}
-
-#[test]
 fn confirmed_pages_are_kept_for_redial() {
     let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
     let ring = Input::Ringing { job: JOB, terminal: TERMINAL };
@@ -394,128 +357,6 @@ fn late_offer_from_previously_asked_peer_is_used() {
     );
 }
 
-/// Returns a server whose job has server 1 as its mirror (round 1) and server 2 as its helper
-/// (round 2).
-fn server_with_mirror_and_helper() -> TestServer {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    let helper = ServerId(2);
-    node.submit();
-    node.receive(1, Message::ReceptionComplete { job: JOB, round: 1 });
-    node.finish_diagnosis(&[Part::Line]);
-    for (from, usable) in [(1, false), (2, true)] {
-        let (shortage, job, round, free) = (Part::Line, JOB, 2, ONE_IDLE_LINE);
-        node.receive(from, Message::Answer { trouble: shortage, usable, job, round, free });
-    }
-    assert_eq!(sent_letters(&node.step(Input::Coded(JOB))), "k");
-    let (side, is_complete) = (HandoverSide::Giver, true);
-    node.step(Input::TransferEnded { peer: helper, job: JOB, round: 2, side, whole: is_complete });
-    node.receive(2, Message::ReceptionComplete { job: JOB, round: 2 });
-    node
-}
-
-#[test]
-fn owner_consults_mirror_when_helper_has_dropped_job() {
-    let void = Message::Void { job: JOB, round: 2, side: HandoverSide::Taker };
-    let mut node = server_with_mirror_and_helper();
-    let after_void = node.receive(2, void);
-    assert_eq!(sent_letters(&after_void), "r");
-    assert!(!after_void.iter().any(|output| matches!(output, Output::Diagnose { .. })));
-    let after_takeover_notice = node.receive(1, takeover_notice(1, 2));
-    assert_eq!(
-        sent_letters(&after_takeover_notice),
-        "y",
-        "the mirror took over, and the helper sent the fax for it"
-    );
-    assert_eq!(node.server.view().jobs, 0);
-    let mut node = server_with_mirror_and_helper();
-    node.receive(2, void);
-    let outputs = node.receive(1, Message::ReceptionComplete { job: JOB, round: 1 });
-    assert!(
-        outputs.iter().any(|output| matches!(output, Output::Diagnose { .. })),
-        "the job resumes if the mirror did not take over"
-    );
-    let mut node = server_with_mirror_and_helper();
-    node.kill_peer_1();
-    assert!(
-        node.receive(2, void).contains(&Output::InDoubt(JOB)),
-        "the outcome is unknown if the mirror is dead"
-    );
-}
-
-/// Builds a second copy of `JOB` whose term names server 1 as the owner. `round` serves as both the
-/// round and the term number.
-fn second_copy(request: Request, round: HandoverId) -> Message {
-    let term = Term { number: round, server: PEER_1 };
-    let header = Header { purpose: HandoverPurpose::Mirror, round, term, ..HEADER };
-    Message::Image { job: JOB, request, header }
-}
-
-#[test]
-fn withdrawn_copy_cancels_earlier_takeover_by_mirror() {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    node.receive(1, second_copy(Request::Keep(TERMINAL), 1));
-    node.kill_peer_1();
-    node.step(Input::Restarted);
-    let outputs = node.receive(2, second_copy(Request::Keep(TERMINAL), 5));
-    assert_eq!(sent_letters(&outputs), "xd", "server 2 has taken the job over");
-    node.receive(2, Message::Void { job: JOB, round: 5, side: HandoverSide::Giver });
-    assert_eq!(node.server.view().jobs, 0);
-    let status_request = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Giver };
-    assert_eq!(
-        sent_letters(&node.receive(1, status_request)),
-        "x",
-        "server 1 gets no takeover notice"
-    );
-}
-
-#[test]
-fn assigned_mirror_becomes_owner_after_client_failover() {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    node.receive(1, second_copy(Request::Send(REMOTE_FAX), 1));
-    // The terminal fails over from server 1 and submits the job here.
-    assert_eq!(sent_letters(&node.submit()), "a");
-    // Server 1 then assigns its mirror, the tested server, to be the job's helper.
-    let (purpose, copy_round) = (HandoverPurpose::Help, 1);
-    let after_assignment =
-        node.receive(1, Message::Assigned { job: JOB, copy: copy_round, round: 2, purpose });
-    assert_eq!(sent_letters(&after_assignment), "xa", "the second copy is sent again");
-    assert!(after_assignment.contains(&Output::Accept(JOB)));
-    let after_confirmation = node.receive(2, Message::ReceptionComplete { job: JOB, round: 2 });
-    assert!(sent_letters(&after_confirmation).starts_with('z'), "server 1 gets a takeover notice");
-}
-
-#[test]
-fn partial_fax_retrieved_elsewhere_is_discarded_without_acceptance() {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    node.step(Input::Ringing { job: JOB, terminal: TERMINAL });
-    node.step(Input::Page { job: JOB, last: false });
-    node.finish_diagnosis(&[]);
-    // The terminal has got the image from another server.
-    assert_eq!(node.step(Input::Shown(JOB)), [Output::Discard(JOB)]);
-}
-
-/// After the local disk fails, only server 1 has the image, and it then dies. Another server may
-/// have taken the job over from server 1. That server can deliver the image, or has already done
-/// so.
-#[test]
-fn request_for_image_at_dead_peer_goes_to_live_peers() {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    let (request, header) = (Request::Keep(TERMINAL), Header::of_client(TERMINAL));
-    let from_terminal = |message| Input::Received { from: TERMINAL_NODE, message };
-    node.step(from_terminal(Message::Image { job: JOB, request, header }));
-    node.receive(1, Message::ReceptionComplete { job: JOB, round: 1 });
-    assert_eq!(sent_letters(&node.step(Input::StorageFailed)), "v");
-    node.kill_peer_1();
-    assert_eq!(
-        sent_letters(&node.step(from_terminal(Message::ImageRequest(JOB)))),
-        "g",
-        "the request is forwarded to server 2"
-    );
-    assert_eq!(sent_letters(&node.step(Input::Elapsed(Timer::Retry(JOB)))), "ve");
-    node.step(Input::Shown(JOB));
-    assert_eq!(node.server.view(), NodeView::default(), "the retrieval ends the job");
-}
-
 #[test]
 fn helper_notifies_delegator_of_takeover_until_acknowledged() {
     let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
@@ -532,179 +373,10 @@ fn helper_notifies_delegator_of_takeover_until_acknowledged() {
 }
 
 #[test]
-fn latest_term_wins_ownership() {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    node.submit();
-    node.receive(1, Message::ReceptionComplete { job: JOB, round: 1 });
-    // Server 1 has taken the job over, and server 2 has taken it over from server 1.
-    let Message::Image { job, request, header } = second_copy(Request::Send(REMOTE_FAX), 1) else {
-        return;
-    };
-    let header = Header { term: Term { number: 3, server: ServerId(2) }, ..header };
-    let outputs = node.receive(2, Message::Image { job, request, header });
-    assert_eq!(sent_letters(&outputs), "x", "the copy is refused without a takeover notice");
-    assert_eq!(sent_letters(&node.receive(2, takeover_notice(2, 3))), "xy");
-    assert_eq!(node.server.view().jobs, 0);
-}
-
-#[test]
-fn former_owner_is_notified_of_latest_owner() {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    node.receive(1, second_copy(Request::Send(REMOTE_FAX), 1));
-    node.kill_peer_1();
-    node.receive(2, takeover_notice(2, 3));
-    assert_eq!(node.server.view().jobs, 0);
-    let after_heartbeat = node.receive(1, Message::Heartbeat { open_from: 0 });
-    let (to, message) = (Node::Server(PEER_1), takeover_notice(2, 3));
-    assert!(
-        after_heartbeat.contains(&Output::Send { to, message, way: Medium::Lan }),
-        "the notice names server 2"
-    );
-}
-
-#[test]
 fn job_taken_over_by_helper_is_dropped() {
     let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
     node.hand_over();
     let after_notice = node.receive(1, takeover_notice(1, 0));
     assert_eq!(sent_letters(&after_notice), "y", "a takeover by the helper counts with any term");
     assert_eq!(node.server.view().jobs, 0);
-}
-
-/// Returns a mirror that has taken over a job of the dead server 1. It has sent server 2 a new
-/// second copy (round 1) and a claim (round 2), and is waiting for both answers.
-fn server_with_open_claim(request: Request) -> TestServer {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    node.receive(1, second_copy(request, 1));
-    assert_eq!(sent_letters(&node.kill_peer_1()), "au");
-    node
-}
-
-#[test]
-fn stale_copy_is_voided_only_after_replacement_is_confirmed() {
-    let mut node = server_with_open_claim(Request::Send(REMOTE_FAX));
-    let mirror = ServerId(2);
-    let (side, is_complete) = (HandoverSide::Giver, true);
-    node.step(Input::TransferEnded { peer: mirror, job: JOB, round: 1, side, whole: is_complete });
-    // Server 2 is declared dead before it confirms the copy, and then returns.
-    node.step(Input::Elapsed(Timer::Silence(mirror)));
-    node.step(Input::PeerCalled { peer: mirror, end: CallEnd::Broken });
-    node.receive(2, Message::Heartbeat { open_from: 0 });
-    // Server 2 has a copy that this server no longer tracks. The only other copy is the local one,
-    // so this server must not void server 2's copy yet.
-    let status_request = Message::StatusRequest { job: JOB, round: 1, side: HandoverSide::Taker };
-    let confirmation = |round| Message::ReceptionComplete { job: JOB, round };
-    assert_eq!(sent_letters(&node.receive(2, status_request)), "");
-    assert_eq!(sent_letters(&node.receive(2, confirmation(1))), "");
-    // The retry timer sends the replacement copy, in round 3.
-    assert!(sent_letters(&node.step(Input::Elapsed(Timer::Retry(JOB)))).contains('a'));
-    node.receive(2, confirmation(3));
-    assert_eq!(sent_letters(&node.receive(2, status_request)), "x");
-}
-
-#[test]
-fn document_lost_during_claim_survives_if_helper_has_it() {
-    let void = Message::Void { job: JOB, round: 2, side: HandoverSide::Taker };
-    // Server 2 answers the claim: either it has the document, or it does not.
-    for (answer, expected_job_count) in
-        [(Message::ReceptionComplete { job: JOB, round: 2 }, 1), (void, 0)]
-    {
-        let mut node = server_with_open_claim(Request::Keep(TERMINAL));
-        node.step(Input::StorageFailed);
-        node.receive(2, answer);
-        assert_eq!(node.server.view().jobs, expected_job_count);
-    }
-}
-
-#[test]
-fn image_request_waits_while_lost_document_is_located() {
-    let mut node = server_with_open_claim(Request::Keep(TERMINAL));
-    node.step(Input::StorageFailed);
-    let after_request =
-        node.step(Input::Received { from: TERMINAL_NODE, message: Message::ImageRequest(JOB) });
-    assert!(!after_request.contains(&Output::Code(JOB)), "the document is not stored locally");
-    let after_confirmation = node.receive(2, Message::ReceptionComplete { job: JOB, round: 2 });
-    assert!(
-        sent_letters(&after_confirmation).starts_with('g'),
-        "the request is forwarded to server 2"
-    );
-}
-
-#[test]
-fn resubmitted_job_is_accepted_when_helper_confirms() {
-    let mut node = server_with_open_claim(Request::Keep(TERMINAL));
-    // Server 2 answers the claim: it does not have the job.
-    node.receive(2, Message::Void { job: JOB, round: 2, side: HandoverSide::Taker });
-    let header = Header::of_client(TERMINAL);
-    let resubmission = Message::Image { job: JOB, request: Request::Keep(TERMINAL), header };
-    let message = resubmission;
-    assert_eq!(
-        node.step(Input::Received { from: TERMINAL_NODE, message }),
-        [],
-        "no second copy yet"
-    );
-    node.step(Input::Received { from: TERMINAL_NODE, message: Message::ImageRequest(JOB) });
-    assert_eq!(sent_letters(&node.step(Input::CodingFailed(JOB))), "n");
-    let (shortage, job, round, free) = (Part::Imaging, JOB, 3, ONE_IDLE_LINE);
-    let offer = Message::Answer { trouble: shortage, usable: true, job, round, free };
-    assert_eq!(sent_letters(&node.receive(2, offer)), "a");
-    let outputs = node.receive(2, Message::ReceptionComplete { job, round });
-    assert!(outputs.contains(&Output::Accept(JOB)));
-}
-
-#[test]
-fn job_is_not_reclaimed_from_helper_without_live_mirror() {
-    // The helper, server 2, asks for help with the job itself. The owner takes the job back (`x`)
-    // only while its mirror, server 1, is alive.
-    let help_request =
-        Message::Notice { trouble: Part::Line, job: JOB, round: 1, room: Octets::ZERO };
-    assert_eq!(sent_letters(&server_with_mirror_and_helper().receive(2, help_request)), "xi");
-    let mut node = server_with_mirror_and_helper();
-    node.kill_peer_1();
-    assert_eq!(sent_letters(&node.receive(2, help_request)), "i");
-}
-
-#[test]
-fn copy_from_unconfirmed_helper_does_not_imply_takeover() {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    node.receive(1, second_copy(Request::Send(REMOTE_FAX), 4));
-    node.kill_peer_1();
-    node.receive(2, Message::Void { job: JOB, round: 2, side: HandoverSide::Taker });
-    node.finish_diagnosis(&[Part::Line]);
-    let (shortage, usable, job, round, free) = (Part::Line, true, JOB, 3, ONE_IDLE_LINE);
-    node.receive(2, Message::Answer { trouble: shortage, usable, job, round, free });
-    assert_eq!(sent_letters(&node.step(Input::Coded(JOB))), "k");
-    let (peer, side, is_complete) = (ServerId(2), HandoverSide::Giver, true);
-    node.step(Input::TransferEnded { peer, job, round, side, whole: is_complete });
-    // Server 2 refuses the handover because it has the job from the terminal. Its second copy
-    // overtakes the refusal.
-    let term = Term { number: 1, server: peer };
-    let header = Header { purpose: HandoverPurpose::Mirror, term, ..HEADER };
-    let peer_copy = Message::Image { job, request: Request::Send(REMOTE_FAX), header };
-    assert_eq!(sent_letters(&node.receive(2, peer_copy)), "x");
-    assert_eq!(node.server.view().mirrored, 0, "this server remains the owner");
-}
-
-#[test]
-fn failed_over_job_survives_withdrawal_of_assignment() {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    node.receive(1, second_copy(Request::Send(REMOTE_FAX), 1));
-    // The terminal fails over from server 1 and submits the job here. Server 1 then assigns the
-    // tested server to be the job's helper.
-    node.submit();
-    let (purpose, copy_round) = (HandoverPurpose::Help, 1);
-    node.receive(1, Message::Assigned { job: JOB, copy: copy_round, round: 2, purpose });
-    let void = |round, side| Message::Void { job: JOB, round, side };
-    assert_eq!(
-        sent_letters(&node.receive(2, void(2, HandoverSide::Taker))),
-        "a",
-        "a copy goes to server 1"
-    );
-    // Server 1 becomes this server's mirror, and so withdraws its own request for help.
-    assert_eq!(node.receive(1, void(2, HandoverSide::Giver)), []);
-    let after_confirmation = node.receive(1, Message::ReceptionComplete { job: JOB, round: 3 });
-    assert!(
-        after_confirmation.iter().any(|output| matches!(output, Output::Diagnose { .. })),
-        "the job continues"
-    );
 }

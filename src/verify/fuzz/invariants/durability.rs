@@ -5,6 +5,7 @@
 use super::ObservedRun;
 use crate::ids::ServerId;
 use crate::simulation::JobFacts;
+use crate::units::Octets;
 
 /// Reports a job whose final outcome is "lost". The simulation removes such a job from its job
 /// list, so `find_violation` cannot see it.
@@ -38,4 +39,40 @@ pub(in crate::verify::fuzz) fn lost_disk_count(run: &ObservedRun<'_>) -> u32 {
 pub(super) fn is_loss_allowed(run: &ObservedRun<'_>) -> bool {
     let observer = run.observer();
     lost_disk_count(run) >= if observer.has_single_copies { 1 } else { observer.copies }
+}
+
+/// Reports an accepted job that the loss of one failure domain would destroy, although nothing has
+/// kept a peer outside the domains of its holders from storing a copy.
+pub(super) fn find_copies_in_one_domain(
+    run: &ObservedRun<'_>,
+    job: &JobFacts<'_>,
+) -> Option<String> {
+    let observer = run.observer();
+    let is_open = job.accepted && job.outcome.is_none();
+    if !observer.guarantees.spans_domains || observer.ledger.is_disrupted() || !is_open {
+        return None;
+    }
+    let holds_all = |domain: &Vec<ServerId>| job.whole_at.iter().all(|it| domain.contains(it));
+    let index = observer.domains.iter().position(holds_all)?;
+    let is_apart = |peer: &ServerId| {
+        let shares = |it: &Vec<ServerId>| {
+            it.contains(peer) && job.whole_at.iter().any(|holder| it.contains(holder))
+        };
+        !observer.domains.iter().any(shares)
+    };
+    // A disk with this margin has had space since the job arrived.
+    let backlog: Octets = run.jobs().map(|it| run.bitmap_size(it.id)).sum();
+    let could_store = |peer: &ServerId| {
+        run.has_spare_space(
+            *peer,
+            backlog + backlog + Octets::new(run.scenario().servers[peer.index()].storage.get() / 2),
+        ) && job
+            .whole_at
+            .iter()
+            .all(|&it| run.peers_of(it).contains(peer) && run.are_connected(run.now(), it, *peer))
+    };
+    let peer =
+        (0..run.scenario().servers.len()).map(ServerId::from).filter(is_apart).find(could_store)?;
+    let (domain, peer) = (&run.scenario().failure_domains()[index].name, run.name_of(peer));
+    Some(format!("job {} is stored only in {domain}, although {peer} had space", job.id.0))
 }

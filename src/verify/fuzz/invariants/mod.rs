@@ -18,9 +18,10 @@ pub use super::observer::ObservedRun;
 use crate::ids::JobId;
 use crate::simulation::JobFacts;
 use crate::verify::invariants::{
-    DELIVERED_ONCE, DIAL_LIMIT_RESPECTED, EVERY_JOB_COMPLETES, NO_JOB_LOST, NO_RESOURCE_LEAKED,
-    REPORTED_ONCE, REQUESTS_ARE_VALID, SEND_WINDOW_RESPECTED, Violation,
+    COPIES_SPAN_DOMAINS, DELIVERED_ONCE, DIAL_LIMIT_RESPECTED, EVERY_JOB_COMPLETES, NO_JOB_LOST,
+    NO_RESOURCE_LEAKED, REPORTED_ONCE, REQUESTS_ARE_VALID, SEND_WINDOW_RESPECTED, Violation,
 };
+use crate::verify::ledger::DOUBT_HAS_CAUSE;
 
 #[doc(hidden)]
 #[deprecated]
@@ -30,14 +31,15 @@ pub use crate::compat::verify_fuzz_invariants::*;
 type JobCheck = fn(&ObservedRun<'_>, &JobFacts<'_>) -> Option<String>;
 
 /// The per-job checks, each with the name of its invariant.
-const JOB_CHECKS: [(&str, JobCheck); 7] = [
+const JOB_CHECKS: [(&str, JobCheck); 8] = [
     (NO_JOB_LOST, durability::find_violation),
     (REPORTED_ONCE, reported_once::find_violation),
     (DELIVERED_ONCE, delivered_once::find_violation),
     (REQUESTS_ARE_VALID, valid_requests::find_violation),
     (SEND_WINDOW_RESPECTED, calls::find_call_outside_window),
     (DIAL_LIMIT_RESPECTED, calls::find_excess_calls),
-    ("no fax is in doubt without a call", calls::find_doubt_without_call),
+    (DOUBT_HAS_CAUSE, calls::find_doubt_without_call),
+    (COPIES_SPAN_DOMAINS, durability::find_copies_in_one_domain),
 ];
 
 /// Checks the run as a whole and describes the violation, if any. Unlike a `JobCheck`, it also
@@ -66,6 +68,7 @@ pub fn check_safety(run: &ObservedRun<'_>) -> Result<(), Violation> {
             }
         }
     }
+    run.observer().ledger.check()?;
     let Some(protocol) = run.observer().custom_protocol else { return Ok(()) };
     protocol.check_invariants(run.node_states()).map_err(Violation::of_protocol)
 }

@@ -85,11 +85,14 @@ pub(super) fn find_leftovers(run: &ObservedRun<'_>) -> Option<String> {
         job.accepted && job.outcome.is_none() && !job.whole_at.is_empty() && is_settled(run, job)
     };
     let stranded_count = run.jobs().filter(is_stranded).count();
+    let has_dead_server = (0..run.servers().count()).any(|id| run.is_gone_for_good(id.into()));
     let servers = run.servers().enumerate().map(|(index, facts)| (ServerId::from(index), facts));
     servers.filter(|&(id, _)| !run.is_gone_for_good(id)).find_map(|(id, server)| {
         let name = run.name_of(id);
         let view = server.view;
-        if view.jobs > stranded_count {
+        // A tombstone stays until every server knows of it, which a dead one never will.
+        let tombstones = if has_dead_server { view.mirrored } else { 0 };
+        if view.jobs > stranded_count + tombstones {
             return Some(format!("{name} still has {}", format_jobs(view.jobs)));
         }
         if view.promised > 0 || server.sets_aside {

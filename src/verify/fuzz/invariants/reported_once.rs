@@ -8,7 +8,10 @@ use crate::simulation::JobFacts;
 
 pub(super) fn find_violation(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
     let observer = run.observer();
-    if job.reports.len() > 1 && !observer.in_doubt.contains(&job.id) {
+    if job.reports.len() > 1
+        && !observer.in_doubt.contains(&job.id)
+        && !observer.ledger.is_exempt(job.id)
+    {
         return Some(format!(
             "the client of job {} received several results: {:?}",
             job.id.0, job.reports

@@ -44,7 +44,7 @@ const EXEMPT: &[Exemption] = &[
     ("[[traffic]]", "name active", REPORTS),
     (
         "[[traffic]]",
-        "rate stages every day-variation interval sources think-time batch at-most redial-chance",
+        "rate stages every day-variation interval sources think-time at-most redial-chance",
         ARRIVAL_PROCESS,
     ),
     (

@@ -1,0 +1,381 @@
+//! The owner's side of the record: it commits changes, and releases the servers that it no longer
+//! needs. A *member* is a peer that may have a record of the fax. The *witness* is the member whose
+//! vote commits a change: the mirror if that responds, and otherwise any peer.
+
+use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
+
+use super::placement::CopySearch;
+use super::record::{Custody, Errand, Phase, Progress, RecordMessage, Release, Vote};
+use super::{Replica, Role};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::hardened::peers::{self, PeerState};
+use crate::protocol::hardened::{RecordMutant, StepContext};
+use crate::protocol::interface::Outbox;
+
+/// The state that only the owner keeps.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(super) struct Ownership {
+    /// In order of preference as mirror, among equals.
+    pub(super) members: SmallVec<[Member; 2]>,
+    /// The version of the last change of the progress, which is the one to commit.
+    pub(super) changed_at: u32,
+    /// The version that every member must have before any may forget the fax: the first of the
+    /// term, or the one that ended the fax.
+    pub(super) settles_at: u32,
+    /// An earlier owner may have accepted the fax.
+    pub(super) is_inherited: bool,
+    pub(super) search: CopySearch,
+    /// The result has been sent to the client since the last timeout.
+    pub(super) has_reported: bool,
+}
+
+/// The owner's knowledge of one member.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(super) struct Member {
+    pub(super) id: ServerId,
+    /// Votes for earlier versions may date from before a release, and are ignored.
+    since: u32,
+    /// The latest version that the member has voted for.
+    pub(super) voted: Option<u32>,
+    pub(super) has_document: bool,
+    pub(super) is_draining: bool,
+    /// The release that the member has yet to confirm.
+    release: Option<Release>,
+    /// The request that is awaiting its reply, with the record's version at the time.
+    sent: Option<(Request, u32)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+enum Request {
+    Update(Errand),
+    Release(Release),
+}
+
+impl Member {
+    pub(super) const fn new(id: ServerId, since: u32) -> Self {
+        let (voted, release, sent) = (None, None, None);
+        Self { id, since, voted, has_document: false, is_draining: false, release, sent }
+    }
+
+    fn has_voted_for(&self, version: u32) -> bool {
+        self.voted >= Some(version)
+    }
+
+    const fn is_leaving(&self) -> bool {
+        matches!(self.release, Some(Release { keeps_record: false, .. }))
+    }
+
+    /// Returns whether the member may have the document although it does not count as a holder.
+    pub(super) const fn is_uncertain(&self) -> bool {
+        self.voted.is_none()
+    }
+}
+
+impl Ownership {
+    pub(super) fn member(&mut self, id: ServerId) -> Option<&mut Member> {
+        self.members.iter_mut().find(|it| it.id == id)
+    }
+
+    /// Makes `peer` a member at the record's `version`, and cancels any release of it.
+    pub(super) fn enlist(&mut self, peer: ServerId, version: u32) {
+        match self.member(peer) {
+            Some(member) if member.release.is_some() => *member = Member::new(peer, version),
+            Some(_) => {}
+            None => self.members.push(Member::new(peer, version)),
+        }
+    }
+
+    /// Returns the best of the members that hold the document.
+    pub(super) fn mirror(&self, peers: &[PeerState]) -> Option<&Member> {
+        let rank = |member: &&Member| {
+            let shared_domains = peers::find(peers, member.id).map(|it| it.shared_domains);
+            (peers::is_dead(peers, member.id), member.is_draining, shared_domains)
+        };
+        self.members.iter().filter(|it| it.has_document).min_by_key(rank)
+    }
+
+    pub(super) fn live_mirror(&self, peers: &[PeerState]) -> Option<&Member> {
+        self.mirror(peers).filter(|it| !peers::is_dead(peers, it.id))
+    }
+
+    /// Returns the peer whose vote is sought, or `None` if all peers are dead.
+    fn witness<'p>(&self, own_id: ServerId, peers: &'p [PeerState]) -> Option<&'p PeerState> {
+        let mirror = self.mirror(peers).and_then(|it| peers::find(peers, it.id));
+        if mirror.is_some_and(PeerState::is_responsive) {
+            return mirror;
+        }
+        let rank = |peer: &&PeerState| {
+            let is_member = self.members.iter().any(|it| it.id == peer.id && !it.is_leaving());
+            let is_mirror = mirror.is_some_and(|it| it.id == peer.id);
+            let health = (!peer.is_on_lan(), peer.is_overdue);
+            (health, !is_mirror, peer.shared_domains, !is_member, peer.id < own_id)
+        };
+        peers.iter().filter(|it| !it.is_dead()).min_by_key(rank)
+    }
+
+    /// Returns whether a live peer has voted for the last change. While the mirror responds, it has
+    /// to be the mirror, which may be the only survivor of a failure domain.
+    pub(super) fn is_committed(&self, peers: &[PeerState]) -> bool {
+        let counts = |it: &Member| it.has_voted_for(self.changed_at) && !it.is_leaving();
+        let is_responsive = |id| peers::find(peers, id).is_some_and(PeerState::is_responsive);
+        match self.mirror(peers) {
+            Some(mirror) if is_responsive(mirror.id) => counts(mirror),
+            _ => {
+                self.members.iter().any(|it| counts(it) && !peers::is_dead(peers, it.id))
+                    || peers.iter().all(PeerState::is_dead)
+            }
+        }
+    }
+
+    /// Returns whether a request is awaiting its reply.
+    pub(super) fn awaits_reply(&self) -> bool {
+        let is_open = |it: &Member| it.sent.is_some_and(|it| it.0 != Request::Update(Errand::Keep));
+        self.members.iter().any(is_open)
+    }
+
+    /// Lets every request be sent again.
+    pub(super) fn repeat_requests(&mut self) {
+        self.members.iter_mut().for_each(|it| it.sent = None);
+        self.has_reported = false;
+    }
+
+    pub(super) fn on_peer_returned(&mut self, peer: ServerId) {
+        self.search.reconsider(peer);
+        if let Some(member) = self.member(peer) {
+            member.sent = None;
+        }
+    }
+
+    /// Returns whether all members except `peer` have the version that settles the fax.
+    fn is_settled_apart_from(&self, peer: Option<ServerId>) -> bool {
+        self.members.iter().all(|it| it.has_voted_for(self.settles_at) || Some(it.id) == peer)
+    }
+}
+
+impl Replica {
+    /// Changes the owner's record. The change has to be committed before anything depends on it.
+    pub(super) fn write(&mut self, progress: Progress) {
+        let Role::Owner(ownership) = &mut self.role else { return };
+        if progress == self.record.progress {
+            return;
+        }
+        self.record.version += 1;
+        (ownership.changed_at, ownership.has_reported) = (self.record.version, false);
+        if progress.phase.is_over() && !self.record.progress.phase.is_over() {
+            ownership.settles_at = self.record.version;
+        }
+        self.record.progress = progress;
+    }
+
+    /// Asks every member anew whether it has the document, because the owner has lost its own. Any
+    /// release is cancelled, and no earlier vote counts.
+    pub(super) fn poll_members(&mut self) {
+        let Role::Owner(ownership) = &mut self.role else { return };
+        self.record.version += 1;
+        for member in &mut ownership.members {
+            *member = Member::new(member.id, self.record.version);
+        }
+    }
+
+    /// Starts the release of a member. The version advances, so that the release cannot apply to
+    /// anything that the member is sent later.
+    fn start_release(&mut self, index: usize, keeps_record: bool) {
+        let Role::Owner(ownership) = &mut self.role else { return };
+        let member = &mut ownership.members[index];
+        let (term, version) = (self.record.term, self.record.version);
+        member.release = Some(Release { term, version, keeps_record });
+        (member.has_document, member.since) = (false, version + 1);
+        self.record.version += 1;
+    }
+}
+
+impl<O: Outbox> StepContext<'_, O> {
+    pub(super) fn is_committed(&self, id: JobId) -> bool {
+        let ownership = self.server.replicas.get(id).and_then(Replica::ownership);
+        ownership.is_some_and(|it| it.is_committed(&self.server.peers))
+    }
+
+    /// Counts a vote that names no later term.
+    pub(super) fn count_vote(&mut self, peer: ServerId, id: JobId, vote: Vote) {
+        let Some(replica) = self.replica(id) else { return };
+        let Role::Owner(ownership) = &mut replica.role else { return };
+        let own = replica.record;
+        if ownership.member(peer).is_none() {
+            ownership.enlist(peer, own.version);
+        }
+        let Some(member) = ownership.member(peer) else { return };
+        if vote.record.term != own.term || vote.record.version < member.since {
+            return;
+        }
+        member.voted = member.voted.max(Some(vote.record.version));
+        // A member that has learnt of a later version would refuse the release.
+        (member.is_draining, member.release) = (vote.is_draining, None);
+        // An answer about the disk may be older than the copy that followed it.
+        if matches!(vote.custody, Custody::Holds | Custody::Lacks) {
+            member.has_document = vote.custody == Custody::Holds;
+        }
+        replica.is_verified |= vote.is_verified;
+        self.on_custody_reported(peer, id, vote.custody);
+    }
+
+    /// Makes the owner send a polling member whatever it lacks.
+    pub(super) fn note_poll(&mut self, peer: ServerId, id: JobId, vote: Vote) {
+        let Some(replica) = self.replica(id) else { return };
+        let lacks_verification = replica.is_verified && !vote.is_verified;
+        let is_outdated = vote.record.term != replica.record.term;
+        if let Some(member) = replica.ownership_mut().and_then(|it| it.member(peer)) {
+            member.sent = None;
+            if (lacks_verification || is_outdated) && member.release.is_none() {
+                member.voted = None;
+            }
+        }
+    }
+
+    pub(super) fn on_released(&mut self, peer: ServerId, id: JobId, release: Release) {
+        let Some(replica) = self.replica(id) else { return };
+        let record = replica.record;
+        let ownership = match &mut replica.role {
+            Role::Owner(ownership) if release.term == record.term => ownership,
+            Role::Predecessor(successor, _)
+                if (*successor, release.term, release.version)
+                    == (peer, record.term, record.version) =>
+            {
+                return self.start_record_claim(id);
+            }
+            _ => return,
+        };
+        match ownership.member(peer).filter(|it| it.release == Some(release)) {
+            Some(member) if release.keeps_record => member.release = None,
+            Some(_) => ownership.members.retain(|it| it.id != peer),
+            None => {}
+        }
+    }
+
+    /// Marks a witness that has not voted in time, so that another is asked. If there is no other,
+    /// the request is repeated over the PSTN too.
+    pub(super) fn replace_witness(&mut self, id: JobId) {
+        let server = &*self.server;
+        let ownership = server.replicas.get(id).and_then(Replica::ownership);
+        let Some(ownership) = ownership.filter(|it| !it.is_committed(&server.peers)) else {
+            return;
+        };
+        let witness = ownership.witness(server.setup.id, &server.peers).map(|it| it.id);
+        let was_asked = |it: &Member| Some(it.id) == witness && it.sent.is_some();
+        // A copy that is in transit delays the messages behind it.
+        let is_receiving = ownership.search.transfer().map(|it| it.peer) == witness;
+        let has_failed = ownership.members.iter().any(was_asked) && !is_receiving;
+        let Some(witness) = witness.filter(|_| has_failed) else { return };
+        if let Some(peer) = self.peer(witness) {
+            peer.is_overdue = true;
+        }
+        if !self.server.peers.iter().any(PeerState::is_responsive) {
+            self.server.peers.iter_mut().for_each(|it| it.is_overdue = false);
+            self.pstn_fallback_peer = Some(witness);
+        }
+    }
+
+    /// Chooses the witness and the members to release. Returns the witness.
+    fn review_members(&mut self, id: JobId) -> Option<ServerId> {
+        let drops_tombstones = self.has_record_mutant(RecordMutant::TombstoneDroppedEarly);
+        let successor = self.job(id).and_then(|job| job.helper_link()).map(|link| link.peer);
+        let (own_id, peers) = (self.server.setup.id, &self.server.peers);
+        let replica = self.server.replicas.get_mut(id)?;
+        let (version, progress) = (replica.record.version, replica.record.progress);
+        let (has_document, is_closed) = (replica.has_document, progress.phase == Phase::Closed);
+        let ownership = replica.ownership_mut()?;
+        if drops_tombstones && is_closed {
+            ownership.members.retain(|it| !peers::is_dead(peers, it.id));
+        }
+        let is_unsettled_and_away = |it: &Member| {
+            !it.has_voted_for(ownership.settles_at)
+                && !peers::find(peers, it.id).is_some_and(PeerState::is_on_lan)
+        };
+        let needs_witness = if is_closed {
+            ownership.members.iter().any(is_unsettled_and_away)
+        } else {
+            progress.is_accepted
+        };
+        let witness = needs_witness.then(|| ownership.witness(own_id, peers)).flatten();
+        let witness = witness.filter(|it| !is_closed || it.is_on_lan()).map(|it| it.id);
+        if let Some(witness) = witness.filter(|_| !ownership.is_committed(peers)) {
+            ownership.enlist(witness, version);
+        }
+        let mirror = ownership.live_mirror(peers).copied();
+        let is_replicated = has_document
+            && !progress.phase.is_over()
+            && ownership.search.candidate().is_none()
+            && mirror.is_some_and(|it| it.voted.is_some());
+        let is_settled = ownership.is_settled_apart_from(None);
+        let unsettled_count =
+            ownership.members.iter().filter(|it| !it.has_voted_for(ownership.settles_at)).count();
+        for index in 0..ownership.members.len() {
+            let ownership = replica.ownership()?;
+            let member = ownership.members[index];
+            let is_needed = [mirror.map(|it| it.id), successor].contains(&Some(member.id));
+            let is_spare = is_replicated && !is_needed && member.release.is_none();
+            let is_last_to_know = unsettled_count <= 1
+                && ownership.is_settled_apart_from(Some(member.id))
+                && !member.is_leaving();
+            let is_mirror_current = mirror.is_some_and(|it| it.has_voted_for(ownership.changed_at));
+            if is_closed && is_last_to_know
+                || is_spare && is_settled && is_mirror_current && Some(member.id) != witness
+            {
+                replica.start_release(index, false);
+            } else if is_spare && member.has_document {
+                replica.start_release(index, true);
+            }
+        }
+        witness
+    }
+
+    /// Sends each member the request that it has to answer next. Requests that nothing waits for
+    /// go over the PSTN only if `is_repeat` is set.
+    pub(super) fn update_members(&mut self, id: JobId, is_repeat: bool) {
+        let witness = self.review_members(id);
+        let peers = &self.server.peers;
+        let Some(replica) = self.server.replicas.get_mut(id) else { return };
+        let (record, is_verified) = (replica.record, replica.is_verified);
+        let Some(ownership) = replica.ownership_mut() else { return };
+        let mirror = ownership.mirror(peers).map(|it| it.id);
+        let witness = witness.filter(|_| !ownership.is_committed(peers));
+        let mut requests: SmallVec<[(ServerId, Request); 2]> = SmallVec::new();
+        for member in &mut ownership.members {
+            let (peer, is_mirror) = (Some(member.id), Some(member.id) == mirror);
+            let is_behind = !member.has_voted_for(ownership.settles_at)
+                || (is_mirror || peer == witness) && !member.has_voted_for(ownership.changed_at);
+            let request = match member.release {
+                Some(release) => Some(Request::Release(release)),
+                None if ownership.search.asked_peer() == peer => {
+                    Some(Request::Update(Errand::Store))
+                }
+                None if is_behind => Some(Request::Update(Errand::Note)),
+                None if is_mirror
+                    && member.is_draining
+                    && ownership.search.candidate().is_none() =>
+                {
+                    Some(Request::Update(Errand::Keep))
+                }
+                None => None,
+            };
+            let is_urgent = peer == witness || ownership.search.candidate() == peer || !is_verified;
+            let can_send = peers::find(peers, member.id)
+                .is_some_and(|it| it.is_on_lan() || !it.is_dead() && (is_urgent || is_repeat));
+            // A version that only a release has raised is not worth sending again.
+            let request = request.filter(|_| can_send).map(|it| (it, ownership.changed_at));
+            if std::mem::replace(&mut member.sent, request) != request {
+                requests.extend(request.map(|(request, _)| (member.id, request)));
+            }
+        }
+        for (peer, request) in requests {
+            let by_phone = self.pstn_fallback_peer == Some(peer);
+            let message = match request {
+                Request::Update(errand) => {
+                    RecordMessage::Update { record, errand, is_verified, by_phone }
+                }
+                Request::Release(release) => RecordMessage::Release(release),
+            };
+            self.send_record(peer, id, message);
+        }
+    }
+}

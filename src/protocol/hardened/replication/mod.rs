@@ -1,0 +1,357 @@
+//! Ownership with two copies. `docs/hardened.md` states the rule in full:
+//!
+//! 1. Each fax has a [`Record`]. Only its *owner* changes it, and a change is *committed* once one
+//!    other server has voted for it. A server votes for no term older than the latest it has seen.
+//! 2. The owner commits `Dialling` before it dials, and `Ended` before it reports a result.
+//! 3. A takeover (*claim*) gets the vote of every peer that is not dead, under a new term. With at
+//!    most one dead server, it thus meets every commit, and blocks all later ones of the old owner.
+//! 4. A server forgets a fax only when all other servers with a record know that it is over.
+//!
+//! A server whose peers are all dead commits and claims alone.
+//!
+//! A [`Replica`] is one server's state for one fax. Only the owner also has a [`Job`], which does
+//! the work and can be rebuilt from the replica. Handlers only note facts. After each step,
+//! [`StepContext::reconcile`] compares the replica with the rule and sends what is missing.
+//!
+//! - `record`: the record and the messages.
+//! - `voter`: handling of messages.
+//! - `members`: the owner's knowledge of the other servers, and its commits.
+//! - `owner`: starting, stopping and ending the work.
+//! - `takeover`: claims and appointments.
+//! - `placement`: the choice of the *mirror*, the peer with the second copy.
+//! - `intents`: the commit before each call.
+
+mod intents;
+mod members;
+mod owner;
+mod placement;
+mod record;
+mod takeover;
+mod voter;
+
+use std::fmt;
+use std::sync::LazyLock;
+
+use serde::{Deserialize, Serialize};
+
+use super::job::Job;
+use super::{Server, StepContext};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::NodeView;
+use crate::protocol::custom::CustomValue;
+use crate::protocol::interface::{Outbox, Output, Timer};
+use crate::protocol::job_table::JobEntry;
+use crate::protocol::message::{HandoverId, Message, Request, Term};
+use crate::units::Span;
+pub(super) use intents::Intents;
+use members::Ownership;
+pub(crate) use record::RecordMessage;
+use record::{Appointment, Phase, Record};
+use takeover::Claim;
+
+/// One server's state for one fax.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+pub(super) struct Replica {
+    id: JobId,
+    /// The latest term seen. Its server is the *leader*: the owner, or a claimant.
+    promise: Term,
+    record: Record,
+    /// The metadata of the document, once this server has received it.
+    header: Option<Message>,
+    has_document: bool,
+    /// This voter has lost its copy, and has had no request from the owner since.
+    has_unreported_loss: bool,
+    /// No peer can have acted on the fax unknown to this server. A restart clears this, and a
+    /// message from a server for which it holds sets it again.
+    is_verified: bool,
+    /// A client or a calling fax machine is waiting here for the acceptance.
+    has_waiting_sender: bool,
+    role: Role,
+    /// The delay of the replica's timer, while that is armed.
+    armed: Option<Span>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+enum Role {
+    /// Votes, and may hold a copy.
+    Voter {
+        /// The owner has found no other peer for this draining server's copy.
+        may_stop: bool,
+    },
+    Claimant(Box<Claim>),
+    Owner(Box<Ownership>),
+    /// Has appointed this peer as the owner, and has yet to hear from it.
+    Predecessor(ServerId, Box<Appointment>),
+}
+
+impl Role {
+    const VOTER: Self = Self::Voter { may_stop: false };
+}
+
+impl JobEntry for Replica {
+    fn id(&self) -> JobId {
+        self.id
+    }
+}
+
+impl Replica {
+    const fn new(id: JobId) -> Self {
+        Self {
+            id,
+            promise: Term::NONE,
+            record: Record::NONE,
+            header: None,
+            has_document: false,
+            has_unreported_loss: false,
+            is_verified: false,
+            has_waiting_sender: false,
+            role: Role::VOTER,
+            armed: None,
+        }
+    }
+
+    const fn phase(&self) -> Phase {
+        self.record.progress.phase
+    }
+
+    fn is_outbound(&self) -> bool {
+        let document = self.header.as_ref().and_then(Message::as_document);
+        matches!(document, Some((_, Request::Send(_), ..)))
+    }
+
+    const fn ownership(&self) -> Option<&Ownership> {
+        if let Role::Owner(ownership) = &self.role { Some(ownership) } else { None }
+    }
+
+    const fn ownership_mut(&mut self) -> Option<&mut Ownership> {
+        if let Role::Owner(ownership) = &mut self.role { Some(ownership) } else { None }
+    }
+
+    /// Returns whether a draining server has to keep running for this replica.
+    const fn blocks_drain(&self) -> bool {
+        match self.role {
+            Role::Voter { may_stop } => self.has_document && !may_stop,
+            Role::Claimant(_) | Role::Predecessor(..) => true,
+            Role::Owner(_) => self.has_document || matches!(self.phase(), Phase::Ended(_)),
+        }
+    }
+
+    /// Returns the round number of the copy that is being sent to a peer.
+    pub(super) fn copy_round(&self) -> Option<&HandoverId> {
+        Some(&self.ownership()?.search.transfer()?.round)
+    }
+
+    pub(super) fn copy_round_mut(&mut self) -> Option<&mut HandoverId> {
+        Some(&mut self.ownership_mut()?.search.transfer_mut()?.round)
+    }
+}
+
+/// Names the timer of a replica.
+#[derive(Serialize, Deserialize)]
+struct RecordTimer;
+
+impl fmt::Debug for RecordTimer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("record")
+    }
+}
+
+impl CustomValue for RecordTimer {}
+
+/// Returns the timer of the replica of job `id`.
+pub(super) fn record_timer(id: JobId) -> Timer {
+    static TIMER: LazyLock<Timer> = LazyLock::new(|| Timer::custom(None, &RecordTimer));
+    match *TIMER {
+        Timer::Lease { asker, .. } => Timer::Lease { asker, job: id },
+        timer => timer,
+    }
+}
+
+impl Server {
+    /// Adds the replicas that have no job to `view`.
+    pub(super) fn count_replicas(&self, view: &mut NodeView) {
+        for replica in self.replicas.iter().filter(|it| self.jobs.get(it.id).is_none()) {
+            let is_second_copy = matches!(replica.role, Role::Voter { .. }) && !self.draining;
+            view.jobs += 1;
+            view.mirrored += usize::from(is_second_copy || !replica.blocks_drain());
+        }
+    }
+
+    /// Returns whether this server is the owner of the record of job `id`.
+    pub(super) fn owns_record(&self, id: JobId) -> bool {
+        self.replicas.get(id).is_some_and(|it| it.ownership().is_some())
+    }
+
+    /// Returns the peer that this server, as owner, relies on for the second copy.
+    pub(super) fn mirror(&self, id: JobId) -> Option<ServerId> {
+        Some(self.replicas.get(id)?.ownership()?.mirror(&self.peers)?.id)
+    }
+
+    /// Returns whether the replica of job `id` has the document.
+    pub(super) fn stores_copy(&self, id: JobId) -> bool {
+        self.replicas.get(id).is_some_and(|it| it.has_document)
+    }
+
+    /// Returns whether this server may take job `id` from a peer: it is not in charge of it.
+    pub(super) fn is_bystander(&self, id: JobId) -> bool {
+        self.replicas.get(id).is_none_or(|it| matches!(it.role, Role::Voter { .. }))
+    }
+}
+
+impl<O: Outbox> StepContext<'_, O> {
+    /// Returns whether faxes are replicated: the settings require it, and the server has peers.
+    pub(super) fn is_replicating(&self) -> bool {
+        self.settings.copies > 1 && !self.server.peers.is_empty()
+    }
+
+    fn replica(&mut self, id: JobId) -> Option<&mut Replica> {
+        self.server.replicas.get_mut(id)
+    }
+
+    fn replica_or_new(&mut self, id: JobId) -> &mut Replica {
+        if self.replica(id).is_none() {
+            self.server.replicas.insert(Replica::new(id));
+        }
+        self.replica(id).expect("the replica exists")
+    }
+
+    fn ownership(&mut self, id: JobId) -> Option<&mut Ownership> {
+        self.replica(id)?.ownership_mut()
+    }
+
+    pub(super) fn replica_ids(&self) -> Vec<JobId> {
+        self.server.replicas.iter().map(|it| it.id).collect()
+    }
+
+    /// Returns the job, unless it is only the first pages of a call, which no record covers.
+    fn recorded_job(&mut self, id: JobId) -> Option<&mut Job> {
+        let has_waiting_sender = self.replica(id)?.has_waiting_sender;
+        self.job(id).filter(|job| job.accepted || has_waiting_sender)
+    }
+
+    fn send_record(&mut self, peer: ServerId, id: JobId, message: RecordMessage) {
+        self.send(peer, message.encode(id));
+    }
+
+    fn delete_copy(&mut self, id: JobId) {
+        if self.replica(id).is_some_and(|it| std::mem::take(&mut it.has_document)) {
+            self.out.put(Output::Discard(id));
+        }
+    }
+
+    fn remove_replica(&mut self, id: JobId) {
+        self.delete_copy(id);
+        if let Some(Some(_)) = self.server.replicas.remove(id, |it| it.armed) {
+            self.out.put(Output::Disarm(record_timer(id)));
+        }
+    }
+
+    /// Takes every step for fax `id` that the rule calls for, and arms the replica's timer.
+    pub(super) fn reconcile(&mut self, id: JobId) {
+        self.advance_claim(id);
+        self.advance_ownership(id);
+        let Some(replica) = self.server.replicas.get(id) else { return };
+        let delay = match &replica.role {
+            Role::Voter { .. } => Some(self.poll_interval(replica)),
+            Role::Claimant(_) | Role::Predecessor(..) => Some(self.settings.confirm_after),
+            Role::Owner(ownership) => self.owner_timeout(replica, ownership),
+        };
+        if let Some(replica) = self.replica(id).filter(|it| it.armed != delay) {
+            replica.armed = delay;
+            let timer = record_timer(id);
+            self.out.put(delay.map_or(Output::Disarm(timer), |span| Output::Arm { timer, span }));
+        }
+    }
+
+    /// Returns the interval at which a voter checks that it is still needed. A voter that has lost
+    /// the document needs the owner to know that.
+    fn poll_interval(&self, replica: &Replica) -> Span {
+        let has_lost_document =
+            replica.header.is_some() && !replica.has_document && !replica.phase().is_over();
+        let check_after = self.settings.check_after;
+        if has_lost_document || self.server.draining && replica.blocks_drain() {
+            check_after
+        } else {
+            self.stretched(check_after)
+        }
+    }
+
+    /// Repeats whatever the replica is waiting for.
+    pub(super) fn on_record_timeout(&mut self, id: JobId) {
+        let Some(replica) = self.replica(id) else { return };
+        let elapsed = replica.armed.take();
+        match replica.role {
+            Role::Voter { .. } => {
+                // The owner may be counting on the lost copy because the LAN loses the polls.
+                self.pstn_fallback_peer =
+                    replica.has_unreported_loss.then_some(replica.promise.server);
+                self.poll_leader(id);
+            }
+            Role::Claimant(_) => self.send_claims(id, true),
+            Role::Predecessor(..) => self.send_appointment(id, true),
+            Role::Owner(_) => self.on_owner_timeout(id, elapsed),
+        }
+    }
+
+    /// Resumes the replicas from the journal. A peer may have taken over in the meantime.
+    pub(super) fn recover_replicas(&mut self) {
+        for id in self.replica_ids() {
+            let drops_copies = self.has_mutant(super::Mutant::CopiesDroppedAtRestart);
+            let Some(replica) = self.replica(id) else { continue };
+            (replica.is_verified, replica.armed) = (false, None);
+            match replica.role {
+                Role::Voter { .. } if drops_copies => self.remove_replica(id),
+                Role::Voter { .. } => self.poll_leader(id),
+                Role::Claimant(_) => {
+                    self.on_sender_gone(id);
+                    self.send_claims(id, false);
+                }
+                Role::Predecessor(..) => self.send_appointment(id, false),
+                Role::Owner(_) => self.recover_ownership(id),
+            }
+        }
+    }
+
+    /// Handles the loss of all documents on the local disk. The records survive in the journal.
+    pub(super) fn on_copies_lost(&mut self) {
+        for id in self.replica_ids() {
+            self.on_sender_gone(id);
+            let Some(replica) = self.replica(id).filter(|it| it.has_document) else { continue };
+            replica.has_document = false;
+            if !replica.phase().is_over() {
+                replica.has_unreported_loss = matches!(replica.role, Role::Voter { .. });
+                replica.poll_members();
+            }
+            match replica.role {
+                Role::Voter { .. } => self.poll_leader(id),
+                _ => self.cancel_copy_search(id),
+            }
+        }
+    }
+
+    /// Tells the leaders that this server has begun or ceased to drain.
+    pub(super) fn announce_drain(&mut self) {
+        for id in self.replica_ids() {
+            if let Some(Replica { role: Role::Voter { may_stop }, has_document: true, .. }) =
+                self.replica(id)
+            {
+                *may_stop = false;
+                self.poll_leader(id);
+            }
+        }
+    }
+
+    /// Resumes the exchanges with a peer that is no longer dead, or is back on the LAN.
+    pub(super) fn on_member_returned(&mut self, peer: ServerId) {
+        for id in self.replica_ids() {
+            let Some(replica) = self.replica(id) else { continue };
+            let is_leader = replica.promise.server == peer;
+            match &mut replica.role {
+                Role::Voter { .. } if is_leader => self.poll_leader(id),
+                Role::Owner(ownership) => ownership.on_peer_returned(peer),
+                _ => {}
+            }
+        }
+    }
+}

@@ -1,0 +1,498 @@
+//! The owner's work on a fax, from its arrival to its tombstone. The [`Job`] does the work, and
+//! this module keeps it in step with the record.
+
+use super::members::{Member, Ownership};
+use super::record::{Phase, Progress, Record, RecordMessage, Release};
+use super::takeover::FIRST_TERM;
+use super::{Replica, Role};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::hardened::job::{
+    Job, PageState, ReceptionState, RetrievalState, SendPhase, Task,
+};
+use crate::protocol::hardened::{Mutant, StepContext};
+use crate::protocol::interface::{Outbox, Output, Timer};
+use crate::protocol::message::{CallResult, HandoverPurpose, Message, Term};
+use crate::protocol::options::Delivery;
+use crate::units::Span;
+
+impl Replica {
+    /// Returns whether this server has handed the fax back to its sender, who may bring it again.
+    fn is_returned(&self) -> bool {
+        !self.has_document
+            && !self.record.progress.is_accepted
+            && !self.phase().is_over()
+            && self.ownership().is_some_and(|it| !it.is_inherited)
+    }
+
+    /// Returns whether the owner has to know more before it may dial or report a failure.
+    fn needs_verification(&self) -> bool {
+        !self.is_verified && self.is_outbound() && !self.phase().is_final()
+    }
+}
+
+/// The arrival of a document from a client or a calling fax machine.
+impl<O: Outbox> StepContext<'_, O> {
+    pub(in super::super) fn on_submitted_for_replication(&mut self, id: JobId, document: Message) {
+        if self.job(id).is_none() && !self.server.stores_copy(id) {
+            let Some(mut job) = Job::from_message(document, SendPhase::AwaitingAcceptance) else {
+                return;
+            };
+            (job.is_owner, job.accepted) = (true, false);
+            self.server.jobs.insert(job);
+            self.arm_expiry_timer(id);
+        }
+        let is_resubmission = document.header().is_some_and(|it| it.is_resubmission());
+        self.replicate(id, document, is_resubmission);
+    }
+
+    /// Starts the replication of a document whose sender waits for the acceptance. If another
+    /// server may have had it from that sender, this takes a claim.
+    pub(in super::super) fn replicate(&mut self, id: JobId, document: Message, is_repeat: bool) {
+        let server = self.server.setup.id;
+        let is_known = is_repeat || self.replica(id).is_some();
+        let replica = self.replica_or_new(id);
+        (replica.has_document, replica.has_waiting_sender) = (true, true);
+        replica.set_header(document);
+        match replica.role {
+            Role::Owner(_) | Role::Claimant(_) => self.load_progress(id),
+            _ if is_known => self.start_record_claim(id),
+            _ => {
+                replica.promise = Term { number: FIRST_TERM, server };
+                replica.record = Record { term: replica.promise, ..Record::NONE };
+                (replica.role, replica.is_verified) = (Role::Owner(Box::default()), true);
+            }
+        }
+    }
+
+    /// Accepts the fax once it has its copies or needs none.
+    ///
+    /// Two servers can each fill their disk with submissions, and then have no space for each
+    /// other's copies. A random refusal breaks that deadlock, and the client submits again.
+    fn answer_sender_of_fax(&mut self, id: JobId) {
+        let Some(replica) = self.server.replicas.get(id).filter(|it| it.has_waiting_sender) else {
+            return;
+        };
+        let Some(ownership) = replica.ownership() else { return };
+        let has_copy =
+            ownership.live_mirror(&self.server.peers).is_some_and(|it| it.voted.is_some());
+        let is_submission = self.server.jobs.get(id).is_some_and(Job::is_fresh_submission);
+        let may_refuse =
+            is_submission && !ownership.is_inherited && self.has_found_no_space(ownership);
+        if has_copy
+            || replica.phase().is_over()
+            || self.can_accept_one_copy(id)
+            || self.has_mutant(Mutant::AcceptedBeforeMirrored)
+        {
+            self.accept_replicated(id);
+        } else if may_refuse && self.has_new_setback && self.out.choose(2) == 0 {
+            self.on_sender_gone(id);
+            self.out.put(Output::Refuse(id));
+        }
+    }
+
+    fn accept_replicated(&mut self, id: JobId) {
+        let Some(replica) = self.replica(id) else { return };
+        (replica.has_waiting_sender, replica.record.progress.is_accepted) = (false, true);
+        let can_start = !replica.phase().is_over() && !replica.needs_verification();
+        match self.job(id).filter(|job| !job.accepted).map(|job| &job.task) {
+            Some(Task::Receive(inbound)) if can_start || inbound.page == PageState::Stored => {
+                self.accept(id);
+            }
+            Some(Task::Send(_)) if can_start => self.accept(id),
+            Some(_) => {
+                self.remove_job(id);
+                self.out.put(Output::Accept(id));
+            }
+            None => self.out.put(Output::Accept(id)),
+        }
+        // The sender has brought a fax that is already over.
+        if self.job(id).is_none() && self.replica(id).is_some_and(|it| it.phase().is_final()) {
+            self.delete_copy(id);
+        }
+    }
+
+    /// Stops waiting to accept the fax, because its sender has gone and will bring it again. The
+    /// record stays for that. The pages of a dropped call stay with their job.
+    pub(in super::super) fn on_sender_gone(&mut self, id: JobId) {
+        if !self.replica(id).is_some_and(|it| std::mem::take(&mut it.has_waiting_sender)) {
+            return;
+        }
+        let Some(job) = self.job(id).filter(|job| !job.accepted) else { return };
+        if job.is_awaiting_acceptance() {
+            self.discard_job(id);
+        }
+        if let Some(replica) = self.replica(id) {
+            replica.has_document = false;
+        }
+        self.cancel_copy_search(id);
+    }
+
+    /// Forgets a fax that no sender has brought again, or of which no copy is left.
+    fn withdraw(&mut self, id: JobId) {
+        let Some(Replica { record, role: Role::Owner(ownership), .. }) = self.replica(id) else {
+            return;
+        };
+        let release = Release { term: record.term, version: record.version, keeps_record: false };
+        for Member { id: peer, .. } in std::mem::take(&mut ownership.members) {
+            if !self.is_dead(peer) {
+                self.send_record(peer, id, RecordMessage::Release(release));
+            }
+        }
+        self.close_intent(id);
+        self.remove_replica(id);
+    }
+}
+
+/// The link between the job and the record.
+impl<O: Outbox> StepContext<'_, O> {
+    /// Takes the owner's steps for fax `id`, if this server is its owner.
+    pub(super) fn advance_ownership(&mut self, id: JobId) {
+        if self.ownership(id).is_none() {
+            return;
+        }
+        self.record_progress(id);
+        self.verify(id);
+        self.place_copy(id);
+        self.answer_sender_of_fax(id);
+        self.assign_work(id);
+        self.advance_intent(id);
+        self.record_progress(id);
+        self.review_intent(id);
+        self.report_committed_result(id);
+        self.update_members(id, self.repeated_record == Some(id));
+        let Some(replica) = self.replica(id) else { return };
+        if replica.phase() == Phase::Closed
+            && replica.ownership().is_some_and(|it| it.members.is_empty())
+        {
+            self.close_intent(id);
+            self.remove_replica(id);
+        }
+    }
+
+    /// Writes the state of an accepted outbound job to the record.
+    pub(super) fn record_progress(&mut self, id: JobId) {
+        let job = self.server.jobs.get(id).filter(|job| job.accepted);
+        let Some(outbound) = job.and_then(Job::outbound_state) else { return };
+        let phase = match outbound.pending_retry {
+            _ if outbound.has_intent => Phase::Dialling,
+            Some(result) => Phase::Retrying(result),
+            None => Phase::Queued,
+        };
+        let (calls, failures, in_doubt) = (outbound.calls, outbound.failures, outbound.in_doubt);
+        if let Some(replica) = self.replica(id).filter(|it| !it.phase().is_over()) {
+            replica.write(Progress { phase, calls, failures, in_doubt, is_accepted: true });
+        }
+    }
+
+    /// Copies the record to the job.
+    pub(in super::super) fn load_progress(&mut self, id: JobId) {
+        let Some(Record { term, progress, .. }) = self.replica(id).map(|it| it.record) else {
+            return;
+        };
+        let Some(job) = self.job(id) else { return };
+        job.term = term;
+        let is_new = !job.accepted;
+        if let Some(outbound) = job.as_outbound().filter(|_| is_new) {
+            (outbound.calls, outbound.failures) = (progress.calls, progress.failures);
+            outbound.in_doubt = progress.in_doubt;
+        }
+    }
+
+    /// Keeps the job's metadata, which changes as the document is encoded or becomes due.
+    pub(super) fn save_header(&mut self, id: JobId) {
+        let document =
+            self.recorded_job(id).map(|job| job.document_message(0, HandoverPurpose::Help, false));
+        if let (Some(document), Some(replica)) = (document, self.replica(id)) {
+            replica.set_header(document);
+        }
+    }
+
+    /// Removes the job, and leaves its document and its progress with the replica. A call in
+    /// progress is dropped, and stays in the record as an intent without a result.
+    pub(super) fn stop_work(&mut self, id: JobId) {
+        if self.recorded_job(id).is_none() {
+            return;
+        }
+        if let Some(outbound) = self.outbound(id) {
+            outbound.has_intent &= outbound.phase == SendPhase::InCall;
+        }
+        self.record_progress(id);
+        self.save_header(id);
+        self.cancel_call(id);
+        self.withdraw_handover(id);
+        self.remove_job(id);
+    }
+
+    /// Ends the fax in `phase`, which is `Ended` or `Closed`.
+    fn end_in_phase(&mut self, id: JobId, phase: Phase) {
+        self.stop_work(id);
+        let Some(replica) = self.replica(id) else { return };
+        replica.write(Progress { phase, is_accepted: true, ..replica.record.progress });
+        if phase.is_final() {
+            self.delete_copy(id);
+        }
+    }
+
+    /// Ends an outbound fax. A failure says nothing about an earlier call that is in doubt.
+    pub(in super::super) fn end_replicated(&mut self, id: JobId, result: CallResult) {
+        self.record_progress(id);
+        let in_doubt = self.replica(id).is_some_and(|it| it.record.progress.in_doubt);
+        let result =
+            if in_doubt && result != CallResult::Sent { CallResult::Unknown } else { result };
+        self.end_in_phase(id, Phase::Ended(result));
+    }
+
+    /// Closes a fax whose client has the image, or that has expired before that.
+    pub(in super::super) fn close_replicated(&mut self, id: JobId) {
+        self.note_final_phase(id, Phase::Closed);
+    }
+
+    /// Closes an ended fax, because its client has confirmed the result.
+    pub(in super::super) fn on_result_confirmed(&mut self, id: JobId) {
+        if self.replica(id).is_some_and(|it| matches!(it.phase(), Phase::Ended(_))) {
+            self.note_final_phase(id, Phase::Closed);
+        }
+    }
+
+    /// Adopts `phase` if it is a fact in any term, and new to this server.
+    pub(super) fn note_final_phase(&mut self, id: JobId, phase: Phase) {
+        let Some(replica) = self.replica(id).filter(|_| phase.is_final()) else { return };
+        let phase = if replica.phase() == Phase::Closed { Phase::Closed } else { phase };
+        if replica.has_waiting_sender {
+            self.accept_replicated(id);
+        }
+        self.end_in_phase(id, phase);
+        if let Some(replica) = self.replica(id) {
+            replica.record.progress.phase = phase;
+        }
+    }
+
+    /// Resumes an owner's fax after a restart. An outbound job is rebuilt from the record.
+    pub(super) fn recover_ownership(&mut self, id: JobId) {
+        self.on_sender_gone(id);
+        self.cancel_copy_search(id);
+        let was_in_call = self.is_in_call(id) && !self.has_mutant(Mutant::CallForgotten);
+        if let Some(outbound) = self.outbound(id) {
+            // The restart has ended the dial, and any timer.
+            (outbound.phase, outbound.has_intent) = (SendPhase::Diagnosing, false);
+            self.stop_work(id);
+        }
+        let resends =
+            self.settings.delivery == Delivery::AtLeastOnce || self.has_mutant(Mutant::SentAgain);
+        let Some(replica) = self.replica(id) else { return };
+        if was_in_call {
+            replica.write(replica.record.progress.after_interrupted_call(resends));
+        }
+        if let Some(ownership) = replica.ownership_mut() {
+            ownership.repeat_requests();
+            ownership.members.iter_mut().for_each(|it| it.voted = None);
+        }
+        if was_in_call {
+            self.out.put(Output::InDoubt(id));
+        }
+    }
+
+    /// Makes every peer a member, because the client may have taken the fax to any of them.
+    pub(in super::super) fn enlist_all_peers(&mut self, id: JobId) {
+        for peer in self.server.setup.peers.clone() {
+            self.enlist(id, peer);
+        }
+    }
+
+    pub(in super::super) fn enlist(&mut self, id: JobId, peer: ServerId) {
+        if let Some(Replica { record, role: Role::Owner(ownership), .. }) = self.replica(id) {
+            ownership.enlist(peer, record.version);
+        }
+    }
+
+    /// Returns whether the owner lacks the votes that would verify it, and only from dead members.
+    fn is_unverifiable(&self, replica: &Replica, ownership: &Ownership) -> bool {
+        let is_pending = |it: &Member| it.voted.is_none() && !self.is_dead(it.id);
+        replica.needs_verification()
+            && replica.record.progress.is_accepted
+            && !ownership.members.iter().any(is_pending)
+    }
+
+    /// Verifies the record once all members have voted. If a dead member may have sent the fax, the
+    /// fax is in doubt. Under `at-most-once`, that member is awaited for `give-up-after` first.
+    fn verify(&mut self, id: JobId) {
+        let Some(replica) = self.server.replicas.get(id).filter(|it| !it.is_verified) else {
+            return;
+        };
+        let Some(ownership) = replica.ownership() else { return };
+        let has_all_votes = ownership.members.iter().all(|it| it.voted.is_some());
+        let must_decide = self.settings.delivery == Delivery::AtLeastOnce
+            && self.is_unverifiable(replica, ownership);
+        if has_all_votes && let Some(replica) = self.replica(id) {
+            replica.is_verified = true;
+        } else if must_decide {
+            self.doubt_record(id, true);
+        }
+    }
+
+    fn doubt_record(&mut self, id: JobId, resends: bool) {
+        let Some(replica) = self.replica(id) else { return };
+        let phase = match replica.phase() {
+            phase if resends && !phase.is_over() => phase,
+            _ => Phase::Ended(CallResult::Unknown),
+        };
+        replica.is_verified = true;
+        replica.write(Progress { phase, in_doubt: true, ..replica.record.progress });
+        self.out.put(Output::InDoubt(id));
+    }
+
+    /// Starts the job here, or passes the fax to a holder if this server is draining or has lost
+    /// the document.
+    fn assign_work(&mut self, id: JobId) {
+        let Some(replica) = self.server.replicas.get(id) else { return };
+        let Some(ownership) = replica.ownership() else { return };
+        if replica.phase().is_over() || replica.is_returned() {
+            return;
+        }
+        let successor = ownership.live_mirror(&self.server.peers).filter(|it| it.voted.is_some());
+        let job = self.server.jobs.get(id);
+        let is_at_rest = !replica.has_waiting_sender && job.is_none_or(Job::is_interruptible);
+        let leaves =
+            self.server.draining && successor.is_some_and(|it| !it.is_draining) && is_at_rest;
+        let can_start = job.is_none() && !replica.needs_verification();
+        let (successor, is_outbound) = (successor.map(|it| it.id), replica.is_outbound());
+        let may_exist = ownership.members.iter().any(|it| it.has_document || it.is_uncertain());
+        let is_reportable = is_outbound && replica.record.progress.is_accepted;
+        let (has_document, needs_verification) =
+            (replica.has_document, replica.needs_verification());
+        if !has_document && self.is_in_call(id) {
+            // The end of the call tells whether the fax got through.
+            self.out.put(Output::HangUp(id));
+        } else if let Some(successor) = successor.filter(|_| leaves || !has_document) {
+            self.appoint(id, successor, true);
+        } else if has_document {
+            if can_start {
+                self.start_work(id);
+            }
+        } else if may_exist || needs_verification && is_reportable {
+            self.stop_work(id);
+        } else if is_reportable {
+            self.end_replicated(id, CallResult::StorageFailed);
+        } else {
+            self.stop_work(id);
+            self.withdraw(id);
+        }
+    }
+
+    /// Builds the job from the replica.
+    fn start_work(&mut self, id: JobId) {
+        let Some(replica) = self.replica(id) else { return };
+        replica.record.progress.is_accepted = true;
+        let (header, phase) = (replica.header, replica.phase());
+        let Some(mut job) = header.and_then(|it| Job::from_message(it, SendPhase::Diagnosing))
+        else {
+            return;
+        };
+        (job.is_owner, job.accepted) = (true, false);
+        self.server.jobs.insert(job);
+        self.load_progress(id);
+        self.arm_expiry_timer(id);
+        let (has_reservation, retries) = (self.has_used_reservation(id), self.server.setup.retries);
+        let has_queue_slot = has_reservation && self.is_shortest_queue_enabled();
+        let Some(job) = self.job(id) else { return };
+        job.accepted = true;
+        // The expiry time may have passed, so look at the clock before any call.
+        job.options.deferred |= job.options.expires && !has_reservation;
+        let is_due = !job.options.deferred;
+        match (&mut job.task, phase) {
+            (Task::Receive(inbound), _) => {
+                (inbound.reception, inbound.retrieval) =
+                    (ReceptionState::Complete, RetrievalState::Unconfirmed);
+                self.release_used_reservation(id);
+                self.notify_or_deliver(id);
+            }
+            (Task::Send(outbound), Phase::Retrying(result)) => {
+                (outbound.phase, outbound.pending_retry) = (SendPhase::AwaitingDial, Some(result));
+                self.release_used_reservation(id);
+                let span = retries.delay_after(result);
+                self.out.put(Output::Arm { timer: Timer::Redial(id), span });
+            }
+            // The parts were diagnosed and reserved for the offer.
+            (Task::Send(outbound), _) if has_reservation && is_due => {
+                outbound.has_queue_slot = has_queue_slot;
+                self.send_locally(id);
+            }
+            (Task::Send(_), _) => {
+                self.release_used_reservation(id);
+                self.start_sending(id);
+            }
+        }
+    }
+
+    fn report_committed_result(&mut self, id: JobId) {
+        let is_committed = self.is_committed(id);
+        let Some(replica) = self.replica(id).filter(|it| is_committed && !it.needs_verification())
+        else {
+            return;
+        };
+        let (Phase::Ended(result), Some(header)) =
+            (replica.phase(), replica.header.and_then(|it| it.header()))
+        else {
+            return;
+        };
+        if replica.ownership_mut().is_some_and(|it| !std::mem::replace(&mut it.has_reported, true))
+        {
+            self.out.put(Output::notify_result(header.terminal, id, result));
+        }
+    }
+
+    /// Returns the time after which the owner repeats or gives up what it waits for.
+    pub(super) fn owner_timeout(&self, replica: &Replica, ownership: &Ownership) -> Option<Span> {
+        let settings = self.settings;
+        let is_active = ownership.awaits_reply()
+            || ownership.search.candidate().is_some()
+            || ownership.has_reported
+            || self.has_unused_intent(replica.id);
+        let lacks_mirror =
+            ownership.live_mirror(&self.server.peers).is_none_or(|it| it.is_draining);
+        let is_reached_by_call = |it: &Member| !self.has_lan_to(it.id);
+        if self.is_unverifiable(replica, ownership) && !is_active {
+            Some(settings.give_up_after)
+        } else if is_active {
+            Some(settings.confirm_after)
+        } else if ownership.search.has_setbacks() && replica.has_waiting_sender {
+            Some(settings.ask_again_after)
+        } else if ownership.search.has_setbacks() && lacks_mirror {
+            Some(self.stretched(settings.ask_again_after))
+        } else if ownership.search.has_setbacks()
+            || self.server.jobs.get(replica.id).is_none_or(|job| !job.accepted)
+            || ownership.members.iter().any(is_reached_by_call)
+        {
+            Some(self.stretched(settings.check_after))
+        } else {
+            None
+        }
+    }
+
+    /// Handles the owner's timer, which had been armed for `elapsed`.
+    pub(super) fn on_owner_timeout(&mut self, id: JobId, elapsed: Option<Span>) {
+        let Some(replica) = self.server.replicas.get(id) else { return };
+        let Some(ownership) = replica.ownership() else { return };
+        if replica.is_returned() && !ownership.awaits_reply() {
+            return self.withdraw(id);
+        }
+        if self.is_unverifiable(replica, ownership) && elapsed == Some(self.settings.give_up_after)
+        {
+            self.doubt_record(id, false);
+        }
+        if self.has_unused_intent(id)
+            && let Some(outbound) = self.outbound(id)
+        {
+            outbound.has_intent = false;
+        }
+        self.replace_witness(id);
+        self.on_search_timeout(id);
+        let reports_once = self.has_mutant(Mutant::ResultToldOnce);
+        if let Some(ownership) = self.ownership(id) {
+            let had_reported = ownership.has_reported;
+            ownership.repeat_requests();
+            ownership.has_reported = had_reported && reports_once;
+        }
+        self.repeated_record = Some(id);
+    }
+}

@@ -1,0 +1,270 @@
+//! The replicated record of a fax, and the messages that carry it.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
+
+use crate::ids::{JobId, ServerId};
+use crate::protocol::custom::CustomValue;
+use crate::protocol::message::{CallResult, Message, Term};
+use crate::protocol::retries::FailedAttempts;
+use crate::units::Octets;
+
+/// The facts about a fax that a takeover needs. Only the server named in `term` writes them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) struct Record {
+    /// Owners have even term numbers, and claims odd ones.
+    pub(super) term: Term,
+    /// Counts the changes within the term.
+    pub(super) version: u32,
+    pub(super) progress: Progress,
+}
+
+impl Record {
+    /// The record of a fax of which this server knows nothing yet.
+    pub(super) const NONE: Self = Self { term: Term::NONE, version: 0, progress: Progress::NEW };
+
+    pub(super) fn is_later_than(&self, other: &Self) -> bool {
+        (self.term, self.version) > (other.term, other.version)
+    }
+}
+
+/// The state of the work on a fax.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) struct Progress {
+    pub(super) phase: Phase,
+    /// The calls that have ended, at all servers together.
+    pub(super) calls: u32,
+    pub(super) failures: FailedAttempts,
+    /// An earlier call may have delivered the fax.
+    pub(super) in_doubt: bool,
+    /// The sender has been told that the fax is accepted. Peers learn this with the next change.
+    pub(super) is_accepted: bool,
+}
+
+impl Progress {
+    pub(super) const NEW: Self = Self {
+        phase: Phase::Queued,
+        calls: 0,
+        failures: FailedAttempts::NONE,
+        in_doubt: false,
+        is_accepted: false,
+    };
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Phase {
+    /// No call is in progress or about to start. A received fax stays in this phase until its
+    /// client has it.
+    Queued,
+    /// Waiting for the retry interval that follows this result.
+    Retrying(CallResult),
+    /// The intent to dial: the owner may be in a call.
+    Dialling,
+    /// The client has yet to confirm this result.
+    Ended(CallResult),
+    /// The tombstone: the client has the result or the image.
+    Closed,
+}
+
+impl Phase {
+    pub(super) const fn is_over(self) -> bool {
+        matches!(self, Self::Ended(_) | Self::Closed)
+    }
+
+    /// Returns whether the phase is a fact in any term, because the fax has reached its recipient
+    /// or the client has its result. The document is then no longer needed.
+    pub(super) const fn is_final(self) -> bool {
+        matches!(self, Self::Ended(CallResult::Sent) | Self::Closed)
+    }
+}
+
+impl fmt::Display for Phase {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Queued => "queued",
+            Self::Retrying(_) => "to be retried",
+            Self::Dialling => "dialling",
+            Self::Ended(CallResult::Sent) => "sent",
+            Self::Ended(CallResult::Unknown) => "outcome unknown",
+            Self::Ended(_) => "failed",
+            Self::Closed => "closed",
+        })
+    }
+}
+
+/// The request that comes with an owner's record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) enum Errand {
+    /// Only vote.
+    Note,
+    /// Also say whether the disk could take a copy.
+    Store,
+    /// No other peer can take the copy, so a drain need not wait for that.
+    Keep,
+}
+
+/// A voter's relation to the document.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Custody {
+    Holds,
+    Lacks,
+    // The others answer `Errand::Store`, and imply `Lacks`.
+    Ready,
+    Receiving,
+    Full,
+    /// The disk has failed, or the server is draining.
+    Unavailable,
+}
+
+/// A server's knowledge of a fax, sent in reply to a record or claim, or to poll the owner.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) struct Vote {
+    pub(super) promise: Term,
+    pub(super) record: Record,
+    pub(super) custody: Custody,
+    pub(super) is_verified: bool,
+    pub(super) is_draining: bool,
+}
+
+/// An owner's instruction to delete the document. It does not apply to a later record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) struct Release {
+    pub(super) term: Term,
+    pub(super) version: u32,
+    /// If false, the record is deleted too.
+    pub(super) keeps_record: bool,
+}
+
+/// The transfer of ownership to a peer that has the document.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) struct Appointment {
+    pub(super) record: Record,
+    /// The other servers that may have a record, each with whether it has the document.
+    pub(super) members: SmallVec<[(ServerId, bool); 2]>,
+    pub(super) is_verified: bool,
+    /// The former owner is draining or has lost the document, rather than short of a resource.
+    pub(super) is_takeover: bool,
+}
+
+/// A message about the record of a fax. `by_phone` asks for the reply to go over the PSTN too.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) enum RecordMessage {
+    Update { record: Record, errand: Errand, is_verified: bool, by_phone: bool },
+    Claim { term: Term, by_phone: bool },
+    Vote(Vote),
+    Poll(Vote),
+    Appoint(Appointment),
+    Release(Release),
+    Released(Release),
+}
+
+impl CustomValue for RecordMessage {
+    /// A record fits in the segment of an ordinary control message.
+    fn size(&self) -> Octets {
+        Octets::ZERO
+    }
+
+    fn is_idempotent(&self) -> bool {
+        true
+    }
+}
+
+/// The label in charts and logs. Replay logs identify a message by it.
+impl fmt::Debug for RecordMessage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let state =
+            |it: &Record| format!("{}, {}.{}", it.progress.phase, it.term.number, it.version);
+        let vote = |it: &Vote| {
+            let custody = format!("{:?}", it.custody).to_lowercase();
+            format!("{} in term {}, {custody}", state(&it.record), it.promise.number)
+        };
+        let scope = |it: &Release| {
+            let what = if it.keeps_record { "copy" } else { "all" };
+            format!("{what}, {}.{}", it.term.number, it.version)
+        };
+        match self {
+            Self::Update { record, errand, .. } => write!(f, "{errand:?}: {}", state(record)),
+            Self::Claim { term, .. } => write!(f, "Claim: term {}", term.number),
+            Self::Vote(it) => write!(f, "Vote: {}", vote(it)),
+            Self::Poll(it) => write!(f, "Poll: {}", vote(it)),
+            Self::Appoint(it) => write!(f, "Appoint: {}", state(&it.record)),
+            Self::Release(it) => write!(f, "Release: {}", scope(it)),
+            Self::Released(it) => write!(f, "Done: {}", scope(it)),
+        }
+    }
+}
+
+/// Remembers conversions in both directions, because those of custom values go through JSON and
+/// the same few records recur for every fax.
+#[derive(Default)]
+struct Conversions {
+    messages: BTreeMap<RecordMessage, Message>,
+    values: BTreeMap<u64, Option<RecordMessage>>,
+}
+
+thread_local! {
+    static CONVERSIONS: RefCell<Conversions> = RefCell::default();
+}
+
+impl RecordMessage {
+    pub(super) fn encode(self, id: JobId) -> Message {
+        let mut message = CONVERSIONS.with_borrow_mut(|known| {
+            *known.messages.entry(self).or_insert_with_key(|value| Message::custom(None, value))
+        });
+        if let Message::Own { job, .. } = &mut message {
+            *job = id;
+        }
+        message
+    }
+
+    pub(crate) fn decode(message: &Message) -> Option<Self> {
+        let Message::Own { value: handle, .. } = *message else { return None };
+        if !message.is_custom() {
+            return None;
+        }
+        CONVERSIONS.with_borrow_mut(|known| {
+            known.values.entry(handle).or_insert_with(|| message.as_custom()).clone()
+        })
+    }
+
+    /// Describes the message as the predicate of a sentence whose subject is the sender.
+    pub(crate) fn describe(&self, receiver: &str, job: u32) -> String {
+        match self {
+            Self::Update { errand: Errand::Store, .. } => {
+                format!("asks {receiver} to store a second copy of job {job}")
+            }
+            Self::Update { errand: Errand::Keep, .. } => {
+                format!("tells {receiver} that no other peer can take its copy of job {job}")
+            }
+            Self::Update { record, .. } => {
+                format!("asks {receiver} to record job {job} as {}", record.progress.phase)
+            }
+            Self::Claim { .. } => format!("claims job {job}, and asks {receiver} for its record"),
+            Self::Vote(vote) => match vote.custody {
+                Custody::Ready => format!("tells {receiver} that it has space for job {job}"),
+                Custody::Receiving => format!("tells {receiver} that job {job} is still arriving"),
+                Custody::Full | Custody::Unavailable => {
+                    format!("tells {receiver} that it cannot store job {job}")
+                }
+                Custody::Holds | Custody::Lacks => {
+                    let copy = if vote.custody == Custody::Holds { "with" } else { "without" };
+                    let phase = vote.record.progress.phase;
+                    format!(
+                        "confirms to {receiver} that it has job {job} as {phase}, {copy} a copy"
+                    )
+                }
+            },
+            Self::Poll(_) => format!("asks {receiver} whether it is still needed for job {job}"),
+            Self::Appoint(_) => format!("makes {receiver} the owner of job {job}"),
+            Self::Release(Release { keeps_record: true, .. }) => {
+                format!("tells {receiver} to delete its copy of job {job}")
+            }
+            Self::Release(_) => format!("tells {receiver} to forget job {job}"),
+            Self::Released(_) => format!("tells {receiver} that it has dropped job {job}"),
+        }
+    }
+}

@@ -1,0 +1,260 @@
+//! Changes of owner. A server *claims* a fax whose leader is dead, or that a sender has brought to
+//! it again. An owner *appoints* a peer that has the document, to share load or to drain.
+
+use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
+
+use super::members::{Member, Ownership};
+use super::record::{Appointment, Custody, Phase, Progress, Record, RecordMessage, Release, Vote};
+use super::{Replica, Role};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::hardened::{Mutant, StepContext};
+use crate::protocol::interface::{Outbox, Output};
+use crate::protocol::message::{CallResult, Term};
+use crate::protocol::options::Delivery;
+use crate::protocol::selection::Peers;
+
+/// The term number of a fax's first owner.
+pub(super) const FIRST_TERM: u32 = 2;
+
+/// A claim in progress.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(super) struct Claim {
+    /// The peers that have promised, as future members, in the order of their IDs.
+    voters: SmallVec<[Member; 2]>,
+}
+
+impl Claim {
+    fn has_vote_of(&self, peer: ServerId) -> bool {
+        self.voters.binary_search_by_key(&peer, |it| it.id).is_ok()
+    }
+}
+
+impl Replica {
+    /// Makes `server` the owner under the term `number`. Version 0 stands for the promise alone.
+    fn start_term(&mut self, number: u32, server: ServerId, members: SmallVec<[Member; 2]>) {
+        self.promise = Term { number, server };
+        self.record = Record { term: self.promise, version: 1, ..self.record };
+        let is_inherited = true;
+        let settles_at = u32::from(self.phase().is_over());
+        let ownership =
+            Ownership { members, changed_at: 1, settles_at, is_inherited, ..Ownership::default() };
+        self.role = Role::Owner(Box::new(ownership));
+    }
+}
+
+impl<O: Outbox> StepContext<'_, O> {
+    /// Claims the faxes that the dead `peer` was leading, if this server could continue them.
+    pub(in super::super) fn on_leader_dead(&mut self, peer: ServerId) {
+        if self.has_mutant(Mutant::DeathIgnored) {
+            return;
+        }
+        for id in self.replica_ids() {
+            let Some(replica) = self.replica(id) else { continue };
+            let can_report = matches!(replica.phase(), Phase::Ended(_)) && replica.header.is_some();
+            let is_orphaned = match replica.role {
+                Role::Voter { .. } => {
+                    replica.promise.server == peer && (replica.has_document || can_report)
+                }
+                Role::Predecessor(successor, _) => successor == peer,
+                Role::Claimant(_) | Role::Owner(_) => false,
+            };
+            if is_orphaned && self.has_mutant(Mutant::DroppedWithTheDead) {
+                self.remove_replica(id);
+            } else if is_orphaned {
+                self.start_record_claim(id);
+            }
+        }
+    }
+
+    pub(super) fn start_record_claim(&mut self, id: JobId) {
+        let server = self.server.setup.id;
+        let Some(replica) = self.replica(id) else { return };
+        let number = (replica.promise.number.max(FIRST_TERM) + 1) | 1;
+        (replica.promise, replica.role) = (Term { number, server }, Role::Claimant(Box::default()));
+        self.send_claims(id, false);
+    }
+
+    fn awaited_voters(&self, id: JobId) -> Peers {
+        let asks_nobody = self.has_mutant(Mutant::ClaimNotMade);
+        match self.server.replicas.get(id).map(|it| &it.role) {
+            Some(Role::Claimant(claim)) if !asks_nobody => {
+                self.live_peers().filter(|&peer| !claim.has_vote_of(peer)).collect()
+            }
+            _ => Peers::new(),
+        }
+    }
+
+    /// Sends the claim to the live peers that have not voted. The LAN may be losing messages
+    /// although heartbeats arrive, so a repeated claim also goes over the PSTN.
+    pub(super) fn send_claims(&mut self, id: JobId, by_phone: bool) {
+        let Some(term) = self.replica(id).map(|it| it.promise) else { return };
+        for peer in self.awaited_voters(id) {
+            self.pstn_fallback_peer = by_phone.then_some(peer);
+            self.send_record(peer, id, RecordMessage::Claim { term, by_phone });
+        }
+    }
+
+    pub(super) fn count_promise(&mut self, peer: ServerId, id: JobId, vote: Vote) {
+        let Some(replica) = self.replica(id).filter(|it| it.promise == vote.promise) else {
+            return;
+        };
+        let Role::Claimant(claim) = &mut replica.role else { return };
+        let mut member = Member::new(peer, 0);
+        (member.voted, member.is_draining) = (Some(0), vote.is_draining);
+        member.has_document = vote.custody == Custody::Holds;
+        match claim.voters.binary_search_by_key(&peer, |it| it.id) {
+            Ok(index) => claim.voters[index] = member,
+            Err(index) => claim.voters.insert(index, member),
+        }
+        replica.is_verified |= vote.is_verified;
+    }
+
+    /// Completes a claim once all live peers have voted. Every peer is then a member, because a
+    /// dead one may have a copy of which no voter knows.
+    pub(super) fn advance_claim(&mut self, id: JobId) {
+        let is_claiming = matches!(self.replica(id), Some(Replica { role: Role::Claimant(_), .. }));
+        if !is_claiming || !self.awaited_voters(id).is_empty() {
+            return;
+        }
+        let resends = self.settings.delivery == Delivery::AtLeastOnce
+            || self.has_mutant(Mutant::MirrorSendsAgain);
+        let hides_call = self.has_mutant(Mutant::ClaimNotMade);
+        let (own_id, peers) = (self.server.setup.id, &self.server.peers);
+        let Some(replica) = self.server.replicas.get_mut(id) else { return };
+        let Role::Claimant(claim) = std::mem::replace(&mut replica.role, Role::VOTER) else {
+            return;
+        };
+        let absent = peers.iter().filter(|it| !claim.has_vote_of(it.id));
+        let absent: SmallVec<[Member; 2]> = absent.map(|it| Member::new(it.id, 0)).collect();
+        // A late vote may echo a first term that this server has withdrawn.
+        let withdrawn =
+            Record { term: Term { number: FIRST_TERM, server: own_id }, ..Record::NONE };
+        let is_echo = replica.record == withdrawn && replica.has_waiting_sender;
+        let is_known = replica.record.term != Term::NONE && !is_echo;
+        // A fax that only one dead server may know was never dialled.
+        replica.is_verified |= !is_known && replica.has_waiting_sender && absent.len() <= 1;
+        let progress = &mut replica.record.progress;
+        progress.is_accepted |= !replica.has_waiting_sender && replica.has_document;
+        let was_dialling = progress.phase == Phase::Dialling && !hides_call;
+        if was_dialling {
+            *progress = progress.after_interrupted_call(resends);
+        }
+        let members = claim.voters.into_iter().chain(absent).collect();
+        replica.start_term(replica.promise.number + 1, own_id, members);
+        if let Some(ownership) = replica.ownership_mut() {
+            ownership.is_inherited = is_known;
+        }
+        if is_known {
+            self.out.put(Output::TakenOver(id));
+        }
+        if was_dialling {
+            self.out.put(Output::InDoubt(id));
+        }
+        self.load_progress(id);
+    }
+
+    /// Makes `successor`, which has the document, the owner.
+    pub(in super::super) fn appoint(&mut self, id: JobId, successor: ServerId, is_takeover: bool) {
+        self.stop_work(id);
+        self.cancel_copy_search(id);
+        self.release_possible_strangers(id, successor);
+        let own_id = self.server.setup.id;
+        let Some(replica) = self.replica(id) else { return };
+        let Some(ownership) = replica.ownership() else { return };
+        let others = ownership.members.iter().filter(|it| it.id != successor);
+        // This server comes last, so that the successor prefers another mirror.
+        let members =
+            others.map(|it| (it.id, it.has_document)).chain([(own_id, replica.has_document)]);
+        let members = members.collect();
+        replica.record.version += 1;
+        let (record, is_verified) = (replica.record, replica.is_verified);
+        let appointment = Appointment { record, members, is_verified, is_takeover };
+        replica.role = Role::Predecessor(successor, Box::new(appointment));
+        self.close_intent(id);
+        self.send_appointment(id, false);
+    }
+
+    /// Releases the other members if `successor` may not have them as peers. It could not keep
+    /// them informed, and one of them might later take over its outdated copy.
+    fn release_possible_strangers(&mut self, id: JobId, successor: ServerId) {
+        let replica = self.server.replicas.get(id).filter(|it| it.has_document);
+        let Some(replica) = replica.filter(|_| self.server.has_partial_peers) else { return };
+        let Record { term, version, .. } = replica.record;
+        let members = replica.ownership().into_iter().flat_map(|it| &it.members);
+        let others: Peers =
+            members.map(|it| it.id).filter(|&it| it != successor && !self.is_dead(it)).collect();
+        for peer in others {
+            let release = Release { term, version, keeps_record: false };
+            self.send_record(peer, id, RecordMessage::Release(release));
+            if let Some(member) = self.ownership(id).and_then(|it| it.member(peer)) {
+                member.has_document = false;
+            }
+        }
+    }
+
+    pub(super) fn send_appointment(&mut self, id: JobId, by_phone: bool) {
+        if let Some(Replica { role: Role::Predecessor(successor, appointment), .. }) =
+            self.replica(id)
+        {
+            let (successor, message) =
+                (*successor, RecordMessage::Appoint((**appointment).clone()));
+            self.pstn_fallback_peer = by_phone.then_some(successor);
+            self.send_record(successor, id, message);
+        }
+    }
+
+    pub(super) fn on_appointment(&mut self, peer: ServerId, id: JobId, appointment: &Appointment) {
+        let Appointment { record, is_verified, is_takeover, .. } = *appointment;
+        let Some(replica) =
+            self.replica(id).filter(|it| it.header.is_some() || it.promise > record.term)
+        else {
+            let release =
+                Release { term: record.term, version: record.version, keeps_record: false };
+            return self.send_record(peer, id, RecordMessage::Released(release));
+        };
+        if record.term < replica.promise {
+            return self.send_vote(peer, id);
+        }
+        replica.is_verified |= is_verified;
+        self.learn(id, record.term, record);
+        let (own_id, peers) = (self.server.setup.id, &self.server.peers);
+        let Some(replica) = self.server.replicas.get_mut(id) else { return };
+        let mut members = SmallVec::new();
+        // A server that is not a peer cannot be monitored. It learns more by polling.
+        for &(member_id, has_document) in &appointment.members {
+            if peers.iter().any(|it| it.id == member_id) {
+                let mut member = Member::new(member_id, 0);
+                member.has_document = has_document;
+                members.push(member);
+            }
+        }
+        if matches!(replica.role, Role::Voter { .. }) {
+            replica.start_term(record.term.number + 2, own_id, members);
+            if is_takeover {
+                self.out.put(Output::TakenOver(id));
+            }
+        }
+    }
+
+    /// Gives up any claim or ownership, and keeps the document as a copy.
+    pub(super) fn step_down(&mut self, id: JobId) {
+        // A job that has only just arrived waits for the claim that follows.
+        if self.recorded_job(id).is_some_and(|job| job.accepted) {
+            self.stop_work(id);
+        }
+        self.cancel_copy_search(id);
+        self.close_intent(id);
+        if let Some(replica) = self.replica(id) {
+            replica.role = Role::VOTER;
+        }
+    }
+}
+
+impl Progress {
+    /// Returns the progress after a call whose result is unknown.
+    pub(super) const fn after_interrupted_call(self, resends: bool) -> Self {
+        let phase = if resends { Phase::Queued } else { Phase::Ended(CallResult::Unknown) };
+        Self { phase, calls: self.calls + 1, in_doubt: true, ..self }
+    }
+}
