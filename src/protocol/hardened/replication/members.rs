@@ -168,8 +168,8 @@ impl Replica {
         self.record.progress = progress;
     }
 
-    /// Asks every member anew whether it has the document, because the owner has lost its own. Any
-    /// release is cancelled, and no earlier vote counts.
+    /// Asks every member again whether it has the document, because the owner has lost its own.
+    /// Any release is cancelled, and no earlier vote counts.
     pub(super) fn poll_members(&mut self) {
         let Role::Owner(ownership) = &mut self.role else { return };
         self.record.version += 1;
