@@ -54,20 +54,20 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     while simulation.advance(end) {}
     drop(simulation);
     let steps_compared = journals.steps_compared;
-    let mut divergence = journals.into_divergence(&scenario);
     let revision = read_revision(folder)?;
-    if let Some((at, description)) = &mut divergence
-        && revision != Some(REVISION)
-    {
+    // A journal that matches as far as it goes was cut short, whichever revision wrote it.
+    let is_outdated = revision != Some(REVISION) && !journals.has_ended_early();
+    let divergence = journals.into_divergence(&scenario);
+    if let Some((at, _)) = divergence.as_ref().filter(|_| is_outdated) {
         let (elapsed, origin) = (format::instant(*at), super::describe_other_revision(revision));
-        *description = format!("the run cannot be reproduced beyond {elapsed}. {origin}");
+        let description = format!("the run cannot be reproduced beyond {elapsed}. {origin}");
         if let None | Some(ReplayFormat::Trace(TraceFormat::Text | TraceFormat::Story)) =
             replay.format
         {
             let _ = writeln!(io::stderr(), "{description}. No invariant was checked.");
             return screen::print(&list_entries(&scenario, folder)?);
         }
-        description.push_str(". Without --format, every recorded step is listed");
+        let _ = writeln!(io::stderr(), "{description}. Without --format, every step is listed.");
     }
     // Nothing is known about the live run after a divergence, so end the result there and discard
     // any invariant violation (`broken`) that the simulation found.
@@ -96,7 +96,7 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
             replay.print_trace(&CheckedRun::new(&scenario, &checked_run), format)?;
         }
     }
-    if let Some((_, description)) = divergence {
+    if let Some((_, description)) = divergence.filter(|_| !is_outdated) {
         return Err(Failure::new(Exit::CheckFailed, description));
     }
     match checked_run.broken {
@@ -169,6 +169,10 @@ impl JournalChecker {
             remaining.insert(server, read_entries(scenario, folder, server)?.into_iter());
         }
         Ok(Self { remaining, steps_compared: 0, first_mismatch: None })
+    }
+
+    const fn has_ended_early(&self) -> bool {
+        matches!(self.first_mismatch, Some((.., None)))
     }
 
     /// Returns the time and description of the first divergence between a journal and the
