@@ -160,7 +160,7 @@ impl Rules {
             dials_by_priority: true,
             takes_back_dials: is_hardened,
             confirms_dials: copies > 1,
-            clients_mark_resubmissions: copies > 1,
+            clients_mark_resubmissions: is_hardened,
             refers_clients: is_hardened,
             result_ends_upload: is_hardened,
             accepts_one_copy: matches!(self, Self::HardenedWith(settings) if settings.complete.accept_one_copy),

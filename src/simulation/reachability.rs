@@ -627,11 +627,8 @@ impl NetworkState<'_, '_> {
             scenario.servers[server.index()].ecm
                 && scenario.facsimiles.iter().any(|remote| remote.ecm)
         };
-        if assumptions.copies > 1 {
-            return self.store_with_copy(server);
-        }
         if self.can_store(server) {
-            1.0
+            self.store_with_copy(server)
         } else {
             self.store_at_peer(server, longest_hold(has_ecm()))
         }

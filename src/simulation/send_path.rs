@@ -125,8 +125,12 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Whether the peer that `server` relies on holds a second copy. Any other peer's document is an
     /// unaccepted upload or a withdrawn copy, which that peer may discard.
+    /// If `server` has only relayed the call, the owner is one of the holders.
     fn has_second_copy(&self, server: ServerId, id: JobId) -> bool {
-        self.node(server).counts_on(id).is_some_and(|it| self.faxes.get(id).holders.contains(&it))
+        let holders = &self.faxes.get(id).holders;
+        let has_mirror =
+            |&it: &ServerId| self.node(it).counts_on(id).is_some_and(|it| holders.contains(&it));
+        if holders.contains(&server) { has_mirror(&server) } else { holders.iter().any(has_mirror) }
     }
 
     /// Records that the servers have taken responsibility for job `id`.

@@ -126,10 +126,15 @@ impl CallLedger {
     }
 
     pub(super) fn on_line_seized(&mut self, job: JobId, server: ServerId) {
-        if let Some(fax) = self.faxes.get_mut(&job).filter(|_| self.bounds_doubt)
-            && let Err(index) = fax.callers.binary_search_by_key(&server, |it| it.0)
-        {
+        let Some(fax) = self.faxes.get_mut(&job).filter(|_| self.bounds_doubt) else { return };
+        if let Err(index) = fax.callers.binary_search_by_key(&server, |it| it.0) {
             fax.callers.insert(index, (server, false));
+        }
+        // A peer that takes this server for dead may complete its takeover during the call.
+        if self.verdicts.iter().any(|&(_, suspect)| suspect == server) {
+            fax.outages.add(server);
+            fax.callers.iter_mut().for_each(|it| it.1 |= it.0 == server);
+            *self.allowances.entry(server).or_default() += 1;
         }
     }
 

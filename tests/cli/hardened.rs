@@ -83,6 +83,25 @@ fn second_copies_survive_the_loss_of_either_data_centre() {
     }
 }
 
+/// All calls reach `s1`, whose disk is down. Its peers have to store both copies.
+#[test]
+fn server_without_a_disk_relays_its_calls() {
+    let one_peer = ("[servers.s3]\nlines = 2\n", "");
+    let one_copy = ("copies = 2", "copies = 2\naccept-one-copy = true");
+    let no_fault = ("part = \"s2\"", "part = \"s2\"\nactive = false");
+    let variant = |changes: &[(&str, &str)]| edit_fixture("relay-without-disk", changes);
+    assert_meets(&variant(&[one_peer, no_fault]), &["delivered == 0"]);
+    assert_meets(&variant(&[one_copy]), &["delivered == 20", "accepted_with_one_copy == 0"]);
+    assert_meets(
+        &variant(&[one_peer, one_copy, no_fault]),
+        &["delivered == 20", "accepted_with_one_copy == 20"],
+    );
+    assert_meets(
+        &variant(&[("part = \"s2\"", "part = \"s3\"")]),
+        &["delivered == 20", "lost == 0"],
+    );
+}
+
 #[test]
 fn every_policy_that_shares_lines_sends_around_a_dead_trunk() {
     let with_policy = |policy: &str| {
@@ -328,6 +347,16 @@ fn check_passes_with_all_pairs_of_its_options() {
                 output.stderr
             );
         }
+    }
+}
+
+#[test]
+#[ignore = "searches millions of states"]
+fn two_copies_survive_pauses_and_crashes_within_steps() {
+    for servers in [2, 3] {
+        let options = "--copies 2 --losses 0 --pauses --stop-within-steps --max-states 5000000";
+        let output = TestDir::new("").faxsim(&format!("check --servers {servers} {options}"));
+        assert_eq!(output.code, 0, "{}{}", output.stdout, output.stderr);
     }
 }
 

@@ -21,6 +21,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Sends the document to `helper`, with a header that says what to do with it.
     pub(super) fn hand_over(&mut self, id: JobId, helper: ServerId, medium: Medium) {
         let (should_adopt, carries_doubt) = (self.should_evacuate(), !self.is_replicating());
+        let is_relay = self.is_replicating() && self.job(id).is_some_and(|job| !job.accepted);
         self.load_progress(id);
         self.enlist(id, helper);
         self.server.selection_state.record_helper(self.settings.choose, helper);
@@ -39,6 +40,9 @@ impl<O: Outbox> StepContext<'_, O> {
         };
         let handover = Handover { link, purpose, medium, transferred: false, status_queries: 0 };
         job.set_pending_handover(handover);
+        if is_relay {
+            job.term = Term::NONE;
+        }
         let message = job.document_message(link.round, purpose, carries_doubt);
         let is_outbound = job.as_outbound().is_some();
         self.out.put(Output::Send { to: Node::Server(helper), message, way: medium });

@@ -70,6 +70,9 @@ impl<O: Outbox> StepContext<'_, O> {
         let has_any_round_bug = self.has_mutant(Mutant::VoidOfAnyRound);
         let matches_link =
             |other: HandoverLink| other == link || has_any_round_bug && other.peer == link.peer;
+        if self.relay_link(id) == Some(link) {
+            return self.on_sender_gone(id);
+        }
         self.release_withdrawn_reservation(id, link);
         let Some(job) = self.job(id) else { return };
         if job.delegator.is_some_and(matches_link) {
@@ -168,7 +171,12 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn complete_handover(&mut self, id: JobId, link: HandoverLink) {
         self.cancel_inquiry(id);
         if self.is_replicating() {
-            return self.pass_ownership(id, link);
+            let is_relay = self.job(id).is_some_and(|job| !job.accepted);
+            return if is_relay {
+                self.on_relay_accepted(id);
+            } else {
+                self.pass_ownership(id, link);
+            };
         }
         let Some(job) = self.job(id) else { return };
         job.claimed_from = None;

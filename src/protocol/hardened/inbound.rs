@@ -147,6 +147,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles the disk diagnosis for a pending page or for a complete document.
     pub(super) fn on_inbound_diagnosed(&mut self, id: JobId, diagnosis: DiagnosisResult) {
         let is_space_low = diagnosis.unusable.has(Part::Storage);
+        let is_replicating = self.is_replicating();
         let Some(job) = self.job(id) else { return };
         // Late offers from the last inquiry may still arrive. They are worth waiting for as long as
         // the pending page fits on the disk.
@@ -159,22 +160,29 @@ impl<O: Outbox> StepContext<'_, O> {
             // The document is at a helper or on its way there. A page that fits is stored here, and
             // follows the earlier pages to the helper. Once a page does not fit, it and all later
             // pages are relayed without being stored.
-            return if inbound.page == PageState::Pending && diagnosis.fits && !inbound.relayed {
+            // With two copies, none is stored, because a relaying server keeps no record.
+            let may_store = diagnosis.fits && !inbound.relayed && !is_replicating;
+            return if inbound.page == PageState::Pending && may_store {
                 self.store_page(id);
             } else {
                 self.relay_pending_page(id);
             };
         }
         let has_pending_page = inbound.page == PageState::Pending;
+        let is_first_page = !inbound.stored;
         let is_idle = self.job(id).is_some_and(|job| job.is_idle());
         if has_pending_page && !diagnosis.fits && self.has_mutant(Mutant::PageConfirmedUnstored) {
             return self.out.put(Output::Confirm(id));
         }
         if has_pending_page && diagnosis.fits {
+            if is_replicating {
+                // The call need no longer be relayed.
+                self.cancel_inquiry(id);
+            }
             self.store_page(id);
         }
         // With two copies, a document moves only once it is complete and has a second copy.
-        let can_move = if self.is_replicating() {
+        let can_move = if is_replicating {
             is_idle && self.has_enough_copies(id)
         } else {
             has_pending_page || is_idle
@@ -182,12 +190,16 @@ impl<O: Outbox> StepContext<'_, O> {
         if should_ask_peers && can_move {
             self.request_help(id, Part::Storage);
         } else if has_pending_page && !diagnosis.fits {
-            self.free_up_space();
+            let may_relay = is_replicating && is_first_page && should_ask_peers && self.can_relay();
+            if !self.free_up_space() && may_relay {
+                self.request_help(id, Part::Storage);
+            }
         }
     }
 
     /// Makes space for a page that does not fit, by moving the oldest idle document to a peer.
-    fn free_up_space(&mut self) {
+    /// Returns whether there is such a document.
+    fn free_up_space(&mut self) -> bool {
         let can_move =
             |job: &&Job| job.is_idle() && job.accepted && !job.suspended && job.inquiry.is_none();
         let oldest = self.server.jobs.iter().find(can_move).map(|job| job.id);
@@ -195,6 +207,7 @@ impl<O: Outbox> StepContext<'_, O> {
             self.request_help(id, Part::Storage);
             self.review_job(id);
         }
+        oldest.is_some()
     }
 
     /// Stores the pending page. Confirming the last page accepts the job, so that page is confirmed

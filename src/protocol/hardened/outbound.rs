@@ -32,8 +32,9 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles a terminal's submission. A duplicate of an accepted job is accepted again.
     pub(super) fn on_submitted(&mut self, id: JobId, message: Message) {
+        let is_resubmission = message.header().is_some_and(|it| it.is_resubmission());
         if self.is_replicating() {
-            return self.on_submitted_for_replication(id, message);
+            return self.replicate_submission(id, message, is_resubmission);
         }
         if let Some(job) = self.job(id) {
             // An inbound job has no result message, so a helper has to repeat the owner's
@@ -48,6 +49,11 @@ impl<O: Outbox> StepContext<'_, O> {
         };
         (job.is_owner, job.accepted, job.term) =
             (true, false, job.term.after(self.server.setup.id));
+        if let Some(outbound) = job.as_outbound() {
+            // The server that had the fax may have accepted it unknown to the client, and may send
+            // it. A failure here is then not the whole truth.
+            outbound.in_doubt = is_resubmission && !self.server.peers.is_empty();
+        }
         self.server.jobs.insert(job);
         self.arm_expiry_timer(id);
         self.accept(id);
@@ -66,9 +72,9 @@ impl<O: Outbox> StepContext<'_, O> {
                 inbound.page = PageState::None;
                 self.out.put(Output::Confirm(id));
             }
-            // A terminal submitted the document for another terminal.
+            // A terminal submitted the document for another terminal, or a peer relayed it.
             Task::Receive(_) => {
-                self.out.put(Output::Accept(id));
+                self.send_acceptance(id);
                 self.notify_or_deliver(id);
                 self.diagnose(id);
             }

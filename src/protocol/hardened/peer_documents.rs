@@ -8,7 +8,7 @@ use super::StepContext;
 use super::job::{HandoverLink, Job, RetrievalState, SendPhase, Task};
 use crate::ids::JobId;
 use crate::protocol::interface::{Outbox, Output};
-use crate::protocol::message::{HandoverPurpose, HandoverSide, Message};
+use crate::protocol::message::{HandoverPurpose, HandoverSide, Message, Term};
 
 impl<O: Outbox> StepContext<'_, O> {
     /// Refuses a peer's document. Deletes the received data, unless this server holds the job in
@@ -23,7 +23,9 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles a document that a peer hands over. Accepts it only once, against the reservation
     /// from its round.
     pub(super) fn on_handover_received(&mut self, id: JobId, link: HandoverLink, message: Message) {
-        if self.job(id).is_some_and(|job| job.delegator == Some(link)) {
+        if self.job(id).is_some_and(|job| job.delegator == Some(link))
+            || self.relay_link(id) == Some(link)
+        {
             return self.answer_sender(id, link);
         }
         // Since the offer, the terminal may have failed over to this server.
@@ -32,7 +34,12 @@ impl<O: Outbox> StepContext<'_, O> {
             return self.refuse_document(id, link);
         }
         if self.is_replicating() {
-            return self.await_appointment(id, link, message);
+            // A relayed call has no owner yet.
+            return if message.header().is_some_and(|it| it.term == Term::NONE) {
+                self.on_relay_received(id, link, message);
+            } else {
+                self.await_appointment(id, link, message);
+            };
         }
         self.start_helping(id, link, message);
         if self.inbound(id).is_some() {

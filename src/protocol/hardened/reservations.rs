@@ -53,6 +53,8 @@ enum ReservationState {
     /// tracks the transfer.
     #[serde(rename = "Copy")]
     CopyArriving,
+    /// With two copies: the whole of a relayed call has arrived, and awaits its second copy.
+    Relayed,
 }
 
 impl<O: Outbox> StepContext<'_, O> {
@@ -77,11 +79,26 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Free { asker: requester, job });
     }
 
-    /// Returns the reservation under which the document of job `id` has arrived.
-    fn used_reservation(&self, id: JobId) -> Option<HandoverLink> {
-        let is_match = |it: &&Reservation| it.job == id && it.state == ReservationState::Received;
+    fn reservation_in_state(&self, id: JobId, state: ReservationState) -> Option<HandoverLink> {
+        let is_match = |it: &&Reservation| it.job == id && it.state == state;
         let reservation = self.server.reservations.iter().find(is_match)?;
         Some(HandoverLink { peer: reservation.requester, round: reservation.round })
+    }
+
+    /// Returns the reservation under which the document of job `id` has arrived.
+    fn used_reservation(&self, id: JobId) -> Option<HandoverLink> {
+        self.reservation_in_state(id, ReservationState::Received)
+    }
+
+    /// Returns the link to the peer that has relayed job `id`, and is waiting for its acceptance.
+    pub(super) fn relay_link(&self, id: JobId) -> Option<HandoverLink> {
+        self.reservation_in_state(id, ReservationState::Relayed)
+    }
+
+    pub(super) fn mark_relayed(&mut self, id: JobId, link: HandoverLink) {
+        if let Some(reservation) = self.find_reservation(link.peer, id) {
+            reservation.state = ReservationState::Relayed;
+        }
     }
 
     pub(super) fn has_used_reservation(&self, id: JobId) -> bool {
@@ -167,11 +184,16 @@ impl<O: Outbox> StepContext<'_, O> {
             return;
         };
         peer.last_notice_round = round;
+        if self.relay_link(job).is_some_and(|link| link.peer == requester) {
+            // The call that the peer had relayed is over.
+            self.on_sender_gone(job);
+        }
         self.release_reservation(requester, job);
         self.reclaim_from_helper(requester, shortage, job);
         let topic = RequestTopic::Trouble(shortage);
         let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round };
-        if self.can_offer(shortage, job) {
+        let lacks_mirror = shortage == Part::Storage && !self.can_copy_without(requester);
+        if self.can_offer(shortage, job) && !lacks_mirror {
             let parts = topic.required_parts().with(Part::Storage);
             self.out.put(Output::Reserve { parts, subject, room: document_size });
         } else if self.can_offer_queue_slot(shortage, job) {
@@ -372,8 +394,9 @@ impl<O: Outbox> StepContext<'_, O> {
         was_in_transit
     }
 
-    /// Returns whether the document of this handover is in transit. If its transfer has not
-    /// started, releases the reservation, so that the document is refused should it arrive later.
+    /// Returns whether the document of this handover is in transit, or is a relayed call that awaits
+    /// its acceptance. If its transfer has not started, releases the reservation, so that the
+    /// document is refused should it arrive later.
     pub(super) fn check_in_transit(&mut self, id: JobId, link: HandoverLink) -> bool {
         let Some(&mut reservation) = self.find_reservation(link.peer, id) else { return false };
         if reservation.round != link.round || reservation.state == ReservationState::Received {
@@ -382,6 +405,6 @@ impl<O: Outbox> StepContext<'_, O> {
         if reservation.state == ReservationState::Offered {
             self.release_reservation(link.peer, id);
         }
-        matches!(reservation.state, ReservationState::Arriving | ReservationState::CopyArriving)
+        reservation.state != ReservationState::Offered
     }
 }

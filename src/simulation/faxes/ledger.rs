@@ -119,9 +119,15 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
         blocked: job.outcome == Some(Outcome::Refused)
             || job.reports.last() == Some(&CallResult::NoLine),
         coded: job.ready_at,
-        stored: job.stored_at,
+        stored: stored_at(job),
         stranded: job.stranded,
     }
+}
+
+/// Returns when the job was stored. A rejected fax never was, even if a peer still has a copy that
+/// arrived after the sender had given up.
+fn stored_at(job: &Job) -> Option<Time> {
+    job.stored_at.filter(|_| job.accepted || job.outcome != Some(Outcome::Refused))
 }
 
 /// Breaks down the job's time up to `now` by cause. Also names the part (a component such as a
@@ -136,7 +142,7 @@ pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> Laten
     assert_eq!(spent.total(), now.since(job.arrived), "every moment has one cause");
     let spent_until_destination = match job.direction {
         Direction::Outgoing => (job.outcome == Some(Outcome::Delivered)).then_some(spent),
-        Direction::Incoming | Direction::Internal => job.stored_at.map(|_| job.spent_until_stored),
+        Direction::Incoming | Direction::Internal => stored_at(job).map(|_| job.spent_until_stored),
     };
     let (failed_part, saturated_part) = if is_delivered_or_in_flight {
         let delays = || {

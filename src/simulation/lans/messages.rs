@@ -109,7 +109,10 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Moves a transfer into its session. For a document, the space must already be allocated.
     fn admit_transfer(&mut self, token: u32) {
-        self.lans.sessions.admit(token);
+        // Urgent faxes that are refused again and again would otherwise hold back the request for
+        // an image, which is what frees the space for them.
+        let is_retry = self.assumptions.copies > 1 && self.is_resubmission(token);
+        self.lans.sessions.admit(token, !is_retry);
         let &Transfer { from, to, payload, session_id, .. } = self.lans.sessions.get(token);
         if payload.is_document() {
             self.set_transfer_cause(payload.job(), payload.as_message(), Cause::Transfer);

@@ -245,16 +245,17 @@ impl Sessions {
     }
 
     /// Adds a transfer to the end of its session, but ahead of any less urgent transfers that are
-    /// waiting there.
+    /// waiting there if it `may_overtake`.
     #[inline(always)]
-    pub(crate) fn admit(&mut self, token: u32) {
+    pub(crate) fn admit(&mut self, token: u32, may_overtake: bool) {
         let transfer = &mut self.transfers[token];
         if !self.unadmitted.is_empty() && transfer.is_submission() {
             self.unadmitted.remove(&(transfer.payload.job(), token));
         }
         transfer.is_admitted = true;
         let (session_id, transfers) = (transfer.session_id, &self.transfers);
-        let is_less_urgent = |other: u32| transfers[other].priority() > transfers[token].priority();
+        let is_less_urgent =
+            |other: u32| may_overtake && transfers[other].priority() > transfers[token].priority();
         if self.transport.put_ahead_of(session_id, token, is_less_urgent) {
             let transfer = &mut self.transfers[token];
             transfer.was_queued = true;
@@ -426,7 +427,7 @@ mod tests {
 
     fn send(sessions: &mut Sessions, from: Node, to: Node, payload: Payload) -> u32 {
         let token = sessions.add(from, to, Octets::new(1), (payload, None), false);
-        sessions.admit(token);
+        sessions.admit(token, true);
         token
     }
 
@@ -468,7 +469,7 @@ mod tests {
         sessions.mark_unadmitted(submission);
         assert!(!sessions.has_job_transfers(ServerId(0)), "the submission is not admitted yet");
         assert_eq!(sessions.unadmitted_submissions().collect::<Vec<_>>(), [(JobId(1), submission)]);
-        sessions.admit(submission);
+        sessions.admit(submission, true);
         assert!(
             sessions.has_job_transfers(ServerId(0))
                 && sessions.unadmitted_submissions().next().is_none()

@@ -154,7 +154,9 @@ impl NetworkState<'_, '_> {
             return 0.0;
         }
         let setup = self.model.setup(server);
-        let stores = |peer| self.can_store_on(server, peer);
+        let stores = |peer| {
+            self.can_store_on(server, peer) && self.has_second_copy(peer, Direction::Incoming)
+        };
         let mut peers = setup.peers.iter().copied();
         let is_stored = match tried {
             PeersTried::None => false,

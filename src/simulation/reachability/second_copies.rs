@@ -75,11 +75,8 @@ impl NetworkState<'_, '_> {
         !shows_life && self.has_line(server) && dials
     }
 
-    /// Follows an inbound fax to the disks of `server` and its mirror.
+    /// Follows an inbound fax from the disk of `server` to that of its mirror, if it needs one.
     pub(super) fn store_with_copy(&self, server: ServerId) -> f64 {
-        if !self.can_store(server) {
-            return 0.0;
-        }
         if self.has_second_copy(server, Direction::Incoming) {
             return 1.0;
         }

@@ -278,8 +278,17 @@ impl LivenessMonitor {
                 && !run.observer().may_doubt
                 && run.observer().copies > 1
                 && !run.peers_of(server).into_iter().all(|it| run.is_responsive(it));
+            // A claim waits for every live peer, even one that neither the LAN nor a call reaches.
+            let is_out_of_reach = |peer| {
+                run.is_responsive(peer)
+                    && !run.are_connected(now, server, peer)
+                    && !(run.can_call(server) && run.can_call(peer))
+            };
+            let may_await_vote =
+                run.observer().copies > 1 && run.peers_of(server).into_iter().any(is_out_of_reach);
             if is_blocked_in_doubt(run, job.id)
                 || may_await_dead_peer
+                || may_await_vote
                 || is_turned_away
                 || job.accepted && !run.owner_of(job.id).is_none_or(can_reach_mirror)
             {

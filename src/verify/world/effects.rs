@@ -311,6 +311,11 @@ impl World {
         if !self.rules.assumptions().accepts_one_copy {
             return;
         }
+        // A server that has only relayed the call is not the owner.
+        let mut owners = self.holders(id).filter(|&it| self.site(it).logic().owns(id));
+        let is_holder = self.holders(id).any(|it| it == server);
+        let server = if is_holder { server } else { owners.next().unwrap_or(server) };
+        drop(owners);
         let replica_holder = self.site(server).logic().counts_on(id);
         let is_copy = |&holder: &ServerId| holder == server || Some(holder) == replica_holder;
         if (self.holders(id).filter(is_copy).count() as u32) < self.copies() {

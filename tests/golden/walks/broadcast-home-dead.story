@@ -42,26 +42,21 @@
     13.408 s  server14 hands job 2 over to server16 via the LAN (k).
     13.408 s  server16 can't help server14 with job 3 (i).
     13.411 s  No peer can help server14 with job 3 now.
-    13.474 s  server14 asks server16 to record job 2 as queued (N).
     13.474 s  server16 confirms to server14 that it has job 2 on disk (d).
-    13.478 s  server16 confirms to server14 that it has job 2 as queued, with a copy (V).
-    13.478 s  server14 makes server16 the owner of job 2 (A).
-    13.481 s  server16 asks server15 and server14 to record job 2 as queued (N).
-    13.484 s  server16 asks server15 and server14 to record job 2 as dialling (N).
+    13.477 s  server14 makes server16 the owner of job 2 (A).
+    13.480 s  server16 asks server15 and server14 to record job 2 as queued (N).
     13.484 s  server15 confirms to server16 that it has job 2 as queued, with a copy (V).
     13.484 s  server14 confirms to server16 that it has job 2 as queued, with a copy (V).
-    13.488 s  server15 confirms to server16 that it has job 2 as dialling, with a copy (V).
-    13.488 s  server16 tells server14 to delete its copy of job 2 (R).
-    13.488 s  server14 confirms to server16 that it has job 2 as dialling, with a copy (V).
-    13.491 s  server14 tells server16 that it has dropped job 2 (D).
-    13.494 s  server16 asks server14 to record job 2 as dialling (N).
-    13.497 s  server14 confirms to server16 that it has job 2 as dialling, without a copy (V).
-    13.500 s  server16 tells server14 to forget job 2 (R).
-    13.503 s  server14 tells server16 that it has dropped job 2 (D).
+    13.487 s  server16 asks server15 to record job 2 as dialling (N).
+    13.487 s  server16 tells server14 to delete its copy of job 2 (R).
+    13.490 s  server15 confirms to server16 that it has job 2 as dialling, with a copy (V).
+    13.490 s  server14 tells server16 that it has dropped job 2 (D).
+    13.493 s  server16 tells server14 to forget job 2 (R).
+    13.496 s  server14 tells server16 that it has dropped job 2 (D).
     15.001 s  The unused reservation at server15 for server14's job 2 is released.
     20.000 s  server14 goes down.
     20.000 s  The call for job 1 at server14 drops.
-    27.259 s  server16 starts sending job 2 to fax58 (k).
+    27.261 s  server16 starts sending job 2 to fax58 (k).
     30.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
     34.001 s  server15 declares server14 dead.
     34.001 s  server15 claims job 1, and asks server16 for its record (C).
@@ -92,25 +87,25 @@
     36.064 s  server16 confirms to server15 that it has job 1 as dialling, with a copy (V).
     36.068 s  server16 can't help server15 with job 3 (i).
     36.072 s  No peer can help server15 with job 3 now.
-    44.403 s  Page 1 of job 2 is confirmed at server16.
+    44.405 s  Page 1 of job 2 is confirmed at server16.
     49.835 s  server15 starts sending job 1 to fax57 (k).
     66.979 s  Page 1 of job 1 is confirmed at server15.
-    92.112 s  Page 2 of job 2 is confirmed at server16.
-    92.112 s  Job 2 is delivered after 1 min 22 s.
-    94.440 s  server16 calls server14 to see whether it is up (t via the PSTN).
-    94.440 s  server16 asks server15 to record job 2 as sent (N).
-    94.443 s  server15 confirms to server16 that it has job 2 as sent, without a copy (V).
-    94.446 s  server16 tells pc52 that job 2 has been sent (m).
-    94.449 s  server16 tells server15 to forget job 2 (R).
-    94.452 s  server15 tells server16 that it has dropped job 2 (D).
+    92.114 s  Page 2 of job 2 is confirmed at server16.
+    92.114 s  Job 2 is delivered after 1 min 22 s.
+    94.442 s  server16 calls server14 to see whether it is up (t via the PSTN).
+    94.442 s  server16 asks server15 to record job 2 as sent (N).
+    94.445 s  server15 confirms to server16 that it has job 2 as sent, without a copy (V).
+    94.448 s  server16 tells pc52 that job 2 has been sent (m).
+    94.452 s  server16 tells server15 to forget job 2 (R).
+    94.455 s  server15 tells server16 that it has dropped job 2 (D).
     96.073 s  server15 finds no idle line for job 3 and asks server16 (i, round 5).
     96.077 s  server16 can't help server15 with job 3 (i).
     96.080 s  No peer can help server15 with job 3 now.
-    98.440 s  server16 declares server14 dead.
-    98.440 s  server16 asks server15 to store a second copy of job 5 (S).
-    98.444 s  server15 tells server16 that it has space for job 5 (V).
-    98.447 s  server16 gives server15 a second copy of job 5 via the LAN: only the header, as the pages are already there (a).
-    98.450 s  server15 confirms to server16 that it has job 5 as queued, with a copy (V).
+    98.442 s  server16 declares server14 dead.
+    98.442 s  server16 asks server15 to store a second copy of job 5 (S).
+    98.446 s  server15 tells server16 that it has space for job 5 (V).
+    98.449 s  server16 gives server15 a second copy of job 5 via the LAN: only the header, as the pages are already there (a).
+    98.453 s  server15 confirms to server16 that it has job 5 as queued, with a copy (V).
    114.688 s  Page 2 of job 1 is confirmed at server15.
    114.688 s  Job 1 is delivered after 1 min 45 s.
    117.016 s  server15 asks server16 to record job 1 as sent (N).
@@ -146,9 +141,9 @@
    634.007 s  server16 asks server15 whether it is still needed for job 3 (P).
    634.010 s  The record timer for job 4 fires at server16.
    634.010 s  server16 asks server15 whether it is still needed for job 4 (P).
-   698.440 s  server16 calls server14 to see whether it is up (t via the PSTN).
-   698.443 s  The record timer for job 5 fires at server15.
-   698.443 s  server15 asks server16 whether it is still needed for job 5 (P).
+   698.442 s  server16 calls server14 to see whether it is up (t via the PSTN).
+   698.445 s  The record timer for job 5 fires at server15.
+   698.445 s  server15 asks server16 whether it is still needed for job 5 (P).
    717.031 s  The record timer for job 1 fires at server15.
    733.859 s  The record timer for job 4 fires at server15.
    793.418 s  The record timer for job 5 fires at server16.

@@ -84,11 +84,11 @@
    332.101 s  server16 confirms to server15 that it has job 2 on disk (d).
    332.104 s  server15 makes server16 the owner of job 2 (A).
    332.107 s  server16 asks server15 to record job 2 as queued (N).
-   332.111 s  server16 asks server15 to record job 2 as dialling (N).
    332.111 s  server15 confirms to server16 that it has job 2 as queued, with a copy (V).
-   332.114 s  server15 confirms to server16 that it has job 2 as dialling, with a copy (V).
+   332.114 s  server16 asks server15 to record job 2 as dialling (N).
+   332.117 s  server15 confirms to server16 that it has job 2 as dialling, with a copy (V).
    333.878 s  Page 1 of job 4 is confirmed at server15.
-   345.885 s  server16 starts sending job 2 to fax57 (k).
+   345.888 s  server16 starts sending job 2 to fax57 (k).
    352.172 s  Page 2 of job 4 is confirmed at server15.
    352.172 s  Job 4 is delivered after 52.2 s.
    354.500 s  server15 asks server16 to record job 4 as sent (N).
@@ -96,14 +96,14 @@
    354.506 s  server15 tells pc52 that job 4 has been sent (m).
    354.507 s  server15 tells server16 to forget job 4 (R).
    354.511 s  server16 tells server15 that it has dropped job 4 (D).
-   363.029 s  Page 1 of job 2 is confirmed at server16.
-   381.323 s  Page 2 of job 2 is confirmed at server16.
-   381.323 s  Job 2 is delivered after 5 min 21 s.
-   383.651 s  server16 asks server15 to record job 2 as sent (N).
-   383.654 s  server15 confirms to server16 that it has job 2 as sent, without a copy (V).
-   383.657 s  server16 tells pc52 that job 2 has been sent (m).
-   383.660 s  server16 tells server15 to forget job 2 (R).
-   383.663 s  server15 tells server16 that it has dropped job 2 (D).
+   363.032 s  Page 1 of job 2 is confirmed at server16.
+   381.326 s  Page 2 of job 2 is confirmed at server16.
+   381.326 s  Job 2 is delivered after 5 min 21 s.
+   383.654 s  server16 asks server15 to record job 2 as sent (N).
+   383.657 s  server15 confirms to server16 that it has job 2 as sent, without a copy (V).
+   383.660 s  server16 tells pc52 that job 2 has been sent (m).
+   383.663 s  server16 tells server15 to forget job 2 (R).
+   383.666 s  server15 tells server16 that it has dropped job 2 (D).
    416.508 s  pc52 asks server15 for the image of job 1 (f).
    421.641 s  server15 sends pc52 the image of job 1 (a).
    422.758 s  Job 1 is delivered after 6 min 53 s.

@@ -15,20 +15,14 @@
    116.512 s  server16 reserves disk space for server14's job 1.
    116.512 s  server16 has 20.0 MiB free and offers server14 disk space for job 1 (c).
    116.515 s  server14 hands job 1 over to server16 via the LAN (a).
-   116.600 s  server14 asks server16 to record job 1 as queued (N).
    116.600 s  server16 confirms to server14 that it has job 1 on disk (d).
-   116.603 s  server16 confirms to server14 that it has job 1 as queued, with a copy (V).
    116.603 s  server14 makes server16 the owner of job 1 (A).
    116.606 s  server16 notifies pc52 that job 1 has been received (e).
    116.606 s  server16 asks server15 and server14 to record job 1 as queued (N).
-   116.610 s  server15 confirms to server16 that it has job 1 as queued, with a copy (V).
-   116.610 s  server14 confirms to server16 that it has job 1 as queued, with a copy (V).
-   116.613 s  server16 tells server14 to delete its copy of job 1 (R).
+   116.609 s  server15 confirms to server16 that it has job 1 as queued, with a copy (V).
+   116.609 s  server14 confirms to server16 that it has job 1 as queued, with a copy (V).
+   116.612 s  server16 tells server14 to forget job 1 (R).
    116.616 s  server14 tells server16 that it has dropped job 1 (D).
-   116.619 s  server16 asks server14 to record job 1 as queued (N).
-   116.622 s  server14 confirms to server16 that it has job 1 as queued, without a copy (V).
-   116.625 s  server16 tells server14 to forget job 1 (R).
-   116.628 s  server14 tells server16 that it has dropped job 1 (D).
    150.000 s  server16 goes down.
    160.003 s  server14 calls server16 to see whether it is up (t via the PSTN).
    160.003 s  server15 calls server16 to see whether it is up (t via the PSTN).

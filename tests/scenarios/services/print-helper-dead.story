@@ -15,20 +15,14 @@
    194.443 s  server16 reserves disk space for server14's job 1.
    194.443 s  server16 has 20.0 MiB free and offers server14 disk space for job 1 (c).
    194.446 s  server14 hands job 1 over to server16 via the LAN (a).
-   194.612 s  server14 asks server16 to record job 1 as queued (N).
    194.612 s  server16 confirms to server14 that it has job 1 on disk (d).
-   194.616 s  server16 confirms to server14 that it has job 1 as queued, with a copy (V).
-   194.616 s  server14 makes server16 the owner of job 1 (A).
+   194.615 s  server14 makes server16 the owner of job 1 (A).
    194.619 s  server16 notifies ws54 that job 1 has been received (e).
    194.619 s  server16 asks server15 and server14 to record job 1 as queued (N).
    194.622 s  server15 confirms to server16 that it has job 1 as queued, with a copy (V).
    194.622 s  server14 confirms to server16 that it has job 1 as queued, with a copy (V).
-   194.625 s  server16 tells server14 to delete its copy of job 1 (R).
+   194.625 s  server16 tells server14 to forget job 1 (R).
    194.628 s  server14 tells server16 that it has dropped job 1 (D).
-   194.632 s  server16 asks server14 to record job 1 as queued (N).
-   194.635 s  server14 confirms to server16 that it has job 1 as queued, without a copy (V).
-   194.638 s  server16 tells server14 to forget job 1 (R).
-   194.641 s  server14 tells server16 that it has dropped job 1 (D).
    254.439 s  ws54 asks server16 for the image of job 1 (f).
    270.000 s  server16 goes down.
    280.003 s  server14 calls server16 to see whether it is up (t via the PSTN).

@@ -12,6 +12,7 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::hardened::peers::{self, PeerState};
 use crate::protocol::hardened::{RecordMutant, StepContext};
 use crate::protocol::interface::Outbox;
+use crate::units::Octets;
 
 /// The state that only the owner keeps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -44,6 +45,9 @@ pub(super) struct Member {
     release: Option<Release>,
     /// The request that is awaiting its reply, with the record's version at the time.
     sent: Option<(Request, u32)>,
+    /// The version of an update that has had neither a vote nor a timeout. The next request waits
+    /// for one, so that it cannot overtake the update.
+    unanswered: Option<u32>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -54,8 +58,25 @@ enum Request {
 
 impl Member {
     pub(super) const fn new(id: ServerId, since: u32) -> Self {
-        let (voted, release, sent) = (None, None, None);
-        Self { id, since, voted, has_document: false, is_draining: false, release, sent }
+        let (voted, release, sent, unanswered) = (None, None, None, None);
+        Self {
+            id,
+            since,
+            voted,
+            has_document: false,
+            is_draining: false,
+            release,
+            sent,
+            unanswered,
+        }
+    }
+
+    const fn repeat_request(&mut self) {
+        (self.sent, self.unanswered) = (None, None);
+    }
+
+    pub(super) const fn is_being_released(&self) -> bool {
+        self.release.is_some()
     }
 
     fn has_voted_for(&self, version: u32) -> bool {
@@ -136,14 +157,14 @@ impl Ownership {
 
     /// Lets every request be sent again.
     pub(super) fn repeat_requests(&mut self) {
-        self.members.iter_mut().for_each(|it| it.sent = None);
+        self.members.iter_mut().for_each(Member::repeat_request);
         self.has_reported = false;
     }
 
     pub(super) fn on_peer_returned(&mut self, peer: ServerId) {
         self.search.reconsider(peer);
         if let Some(member) = self.member(peer) {
-            member.sent = None;
+            member.repeat_request();
         }
     }
 
@@ -201,11 +222,14 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(replica) = self.replica(id) else { return };
         let Role::Owner(ownership) = &mut replica.role else { return };
         let own = replica.record;
-        if ownership.member(peer).is_none() {
+        // Any other vote of a released member is late. If it has a record again, it will poll.
+        if vote.custody == Custody::Holds && ownership.member(peer).is_none() {
             ownership.enlist(peer, own.version);
         }
         let Some(member) = ownership.member(peer) else { return };
-        if vote.record.term != own.term || vote.record.version < member.since {
+        let is_current_term = vote.record.term == own.term;
+        member.unanswered.take_if(|version| is_current_term && *version <= vote.record.version);
+        if !is_current_term || vote.record.version < member.since {
             return;
         }
         member.voted = member.voted.max(Some(vote.record.version));
@@ -224,8 +248,13 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(replica) = self.replica(id) else { return };
         let lacks_verification = replica.is_verified && !vote.is_verified;
         let is_outdated = vote.record.term != replica.record.term;
-        if let Some(member) = replica.ownership_mut().and_then(|it| it.member(peer)) {
-            member.sent = None;
+        let version = replica.record.version;
+        let Some(ownership) = replica.ownership_mut() else { return };
+        if ownership.member(peer).is_none() {
+            ownership.enlist(peer, version);
+        }
+        if let Some(member) = ownership.member(peer) {
+            member.repeat_request();
             if (lacks_verification || is_outdated) && member.release.is_none() {
                 member.voted = None;
             }
@@ -275,10 +304,10 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Chooses the witness and the members to release. Returns the witness.
-    fn review_members(&mut self, id: JobId) -> Option<ServerId> {
+    /// Chooses the witness and the members to release. Returns the witness. The `successor` is the
+    /// peer to which the fax is being handed over.
+    fn review_members(&mut self, id: JobId, successor: Option<ServerId>) -> Option<ServerId> {
         let drops_tombstones = self.has_record_mutant(RecordMutant::TombstoneDroppedEarly);
-        let successor = self.job(id).and_then(|job| job.helper_link()).map(|link| link.peer);
         let (own_id, peers) = (self.server.setup.id, &self.server.peers);
         let replica = self.server.replicas.get_mut(id)?;
         let (version, progress) = (replica.record.version, replica.record.progress);
@@ -313,6 +342,8 @@ impl<O: Outbox> StepContext<'_, O> {
             let ownership = replica.ownership()?;
             let member = ownership.members[index];
             let is_needed = [mirror.map(|it| it.id), successor].contains(&Some(member.id));
+            // The next search would only enlist a released candidate again.
+            let is_needed = is_needed || ownership.search.will_ask_again(member.id);
             let is_spare = is_replicated && !is_needed && member.release.is_none();
             let is_last_to_know = unsettled_count <= 1
                 && ownership.is_settled_apart_from(Some(member.id))
@@ -322,7 +353,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 || is_spare && is_settled && is_mirror_current && Some(member.id) != witness
             {
                 replica.start_release(index, false);
-            } else if is_spare && member.has_document {
+            } else if is_spare && member.has_document && member.voted.is_some() {
                 replica.start_release(index, true);
             }
         }
@@ -332,7 +363,11 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Sends each member the request that it has to answer next. Requests that nothing waits for
     /// go over the PSTN only if `is_repeat` is set.
     pub(super) fn update_members(&mut self, id: JobId, is_repeat: bool) {
-        let witness = self.review_members(id);
+        let successor = self.job(id).and_then(|job| job.helper_link()).map(|link| link.peer);
+        let witness = self.review_members(id, successor);
+        // A caller waits only briefly, so its fax must not be queued at a peer that is too full.
+        let unaccepted_job = self.job(id).filter(|job| !job.accepted);
+        let size = unaccepted_job.map_or(Octets::ZERO, |job| job.size);
         let peers = &self.server.peers;
         let Some(replica) = self.server.replicas.get_mut(id) else { return };
         let (record, is_verified) = (replica.record, replica.is_verified);
@@ -342,12 +377,13 @@ impl<O: Outbox> StepContext<'_, O> {
         let mut requests: SmallVec<[(ServerId, Request); 2]> = SmallVec::new();
         for member in &mut ownership.members {
             let (peer, is_mirror) = (Some(member.id), Some(member.id) == mirror);
-            let is_behind = !member.has_voted_for(ownership.settles_at)
+            // A successor gets the record with its appointment.
+            let is_behind = !member.has_voted_for(ownership.settles_at) && peer != successor
                 || (is_mirror || peer == witness) && !member.has_voted_for(ownership.changed_at);
             let request = match member.release {
                 Some(release) => Some(Request::Release(release)),
                 None if ownership.search.asked_peer() == peer => {
-                    Some(Request::Update(Errand::Store))
+                    Some(Request::Update(Errand::store(size)))
                 }
                 None if is_behind => Some(Request::Update(Errand::Note)),
                 None if is_mirror
@@ -363,12 +399,18 @@ impl<O: Outbox> StepContext<'_, O> {
                 .is_some_and(|it| it.is_on_lan() || !it.is_dead() && (is_urgent || is_repeat));
             // A version that only a release has raised is not worth sending again.
             let request = request.filter(|_| can_send).map(|it| (it, ownership.changed_at));
+            if request.is_some() && member.unanswered.is_some() {
+                continue;
+            }
+            let is_update =
+                matches!(request, Some((Request::Update(Errand::Note | Errand::Store(_)), _)));
             if std::mem::replace(&mut member.sent, request) != request {
+                member.unanswered = is_update.then_some(record.version);
                 requests.extend(request.map(|(request, _)| (member.id, request)));
             }
         }
         for (peer, request) in requests {
-            let by_phone = self.pstn_fallback_peer == Some(peer);
+            let by_phone = self.pstn_fallback_peer == Some(peer) || !self.has_lan_to(peer);
             let message = match request {
                 Request::Update(errand) => {
                     RecordMessage::Update { record, errand, is_verified, by_phone }

@@ -20,12 +20,14 @@
 //! - `takeover`: claims and appointments.
 //! - `placement`: the choice of the *mirror*, the peer with the second copy.
 //! - `intents`: the commit before each call.
+//! - `relay`: calls to a server that has no disk space.
 
 mod intents;
 mod members;
 mod owner;
 mod placement;
 mod record;
+mod relay;
 mod takeover;
 mod voter;
 
@@ -42,11 +44,11 @@ use crate::protocol::custom::CustomValue;
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::job_table::JobEntry;
 use crate::protocol::message::{HandoverId, Message, Request, Term};
-use crate::units::Span;
+use crate::units::{Octets, Span};
 pub(super) use intents::Intents;
 use members::Ownership;
 pub(crate) use record::RecordMessage;
-use record::{Appointment, Phase, Record};
+use record::{Appointment, Phase, Record, Release};
 use takeover::Claim;
 
 /// One server's state for one fax.
@@ -60,6 +62,8 @@ pub(super) struct Replica {
     /// The metadata of the document, once this server has received it.
     header: Option<Message>,
     has_document: bool,
+    /// The size of the copy for which the disk is being diagnosed, if known.
+    requested_space: Octets,
     /// This voter has lost its copy, and has had no request from the owner since.
     has_unreported_loss: bool,
     /// No peer can have acted on the fax unknown to this server. A restart clears this, and a
@@ -68,6 +72,9 @@ pub(super) struct Replica {
     /// A client or a calling fax machine is waiting here for the acceptance.
     has_waiting_sender: bool,
     role: Role,
+    /// This former owner's mirror, which may not be a peer of the new owner. Its release waits
+    /// until the new owner has had time to place a copy outside its own failure domains.
+    former_mirror: Option<(ServerId, Release)>,
     /// The delay of the replica's timer, while that is armed.
     armed: Option<Span>,
 }
@@ -103,10 +110,12 @@ impl Replica {
             record: Record::NONE,
             header: None,
             has_document: false,
+            requested_space: Octets::ZERO,
             has_unreported_loss: false,
             is_verified: false,
             has_waiting_sender: false,
             role: Role::VOTER,
+            former_mirror: None,
             armed: None,
         }
     }
@@ -238,6 +247,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.replica(id).is_some_and(|it| std::mem::take(&mut it.has_document)) {
             self.out.put(Output::Discard(id));
         }
+        self.release_former_mirror(id);
     }
 
     fn remove_replica(&mut self, id: JobId) {
@@ -287,6 +297,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.pstn_fallback_peer =
                     replica.has_unreported_loss.then_some(replica.promise.server);
                 self.poll_leader(id);
+                self.release_former_mirror(id);
             }
             Role::Claimant(_) => self.send_claims(id, true),
             Role::Predecessor(..) => self.send_appointment(id, true),

@@ -32,7 +32,12 @@ impl Replica {
 
 /// The arrival of a document from a client or a calling fax machine.
 impl<O: Outbox> StepContext<'_, O> {
-    pub(in super::super) fn on_submitted_for_replication(&mut self, id: JobId, document: Message) {
+    pub(in super::super) fn replicate_submission(
+        &mut self,
+        id: JobId,
+        document: Message,
+        is_repeat: bool,
+    ) {
         if self.job(id).is_none() && !self.server.stores_copy(id) {
             let Some(mut job) = Job::from_message(document, SendPhase::AwaitingAcceptance) else {
                 return;
@@ -41,8 +46,7 @@ impl<O: Outbox> StepContext<'_, O> {
             self.server.jobs.insert(job);
             self.arm_expiry_timer(id);
         }
-        let is_resubmission = document.header().is_some_and(|it| it.is_resubmission());
-        self.replicate(id, document, is_resubmission);
+        self.replicate(id, document, is_repeat);
     }
 
     /// Starts the replication of a document whose sender waits for the acceptance. If another
@@ -76,8 +80,10 @@ impl<O: Outbox> StepContext<'_, O> {
         let has_copy =
             ownership.live_mirror(&self.server.peers).is_some_and(|it| it.voted.is_some());
         let is_submission = self.server.jobs.get(id).is_some_and(Job::is_fresh_submission);
-        let may_refuse =
-            is_submission && !ownership.is_inherited && self.has_found_no_space(ownership);
+        let may_refuse = is_submission
+            && self.relay_link(id).is_none()
+            && !(ownership.is_inherited && replica.record.progress.is_accepted)
+            && self.has_found_no_space(ownership);
         if has_copy
             || replica.phase().is_over()
             || self.can_accept_one_copy(id)
@@ -101,9 +107,9 @@ impl<O: Outbox> StepContext<'_, O> {
             Some(Task::Send(_)) if can_start => self.accept(id),
             Some(_) => {
                 self.remove_job(id);
-                self.out.put(Output::Accept(id));
+                self.send_acceptance(id);
             }
-            None => self.out.put(Output::Accept(id)),
+            None => self.send_acceptance(id),
         }
         // The sender has brought a fax that is already over.
         if self.job(id).is_none() && self.replica(id).is_some_and(|it| it.phase().is_final()) {
@@ -117,12 +123,18 @@ impl<O: Outbox> StepContext<'_, O> {
         if !self.replica(id).is_some_and(|it| std::mem::take(&mut it.has_waiting_sender)) {
             return;
         }
+        self.refuse_relay(id);
         let Some(job) = self.job(id).filter(|job| !job.accepted) else { return };
         if job.is_awaiting_acceptance() {
             self.discard_job(id);
         }
         if let Some(replica) = self.replica(id) {
             replica.has_document = false;
+        }
+        // The next attempt should start with another peer.
+        let candidate = self.ownership(id).and_then(|it| it.search.transfer()).map(|it| it.peer);
+        if let Some(peer) = candidate.and_then(|it| self.peer(it)) {
+            peer.is_slow = true;
         }
         self.cancel_copy_search(id);
     }
@@ -133,8 +145,9 @@ impl<O: Outbox> StepContext<'_, O> {
             return;
         };
         let release = Release { term: record.term, version: record.version, keeps_record: false };
-        for Member { id: peer, .. } in std::mem::take(&mut ownership.members) {
-            if !self.is_dead(peer) {
+        for Member { id: peer, voted, .. } in std::mem::take(&mut ownership.members) {
+            // A member that has not voted may have accepted the fax. Otherwise it will poll.
+            if !self.is_dead(peer) && (voted.is_some() || release.term.number == FIRST_TERM) {
                 self.send_record(peer, id, RecordMessage::Release(release));
             }
         }
@@ -323,7 +336,16 @@ impl<O: Outbox> StepContext<'_, O> {
         let has_all_votes = ownership.members.iter().all(|it| it.voted.is_some());
         let must_decide = self.settings.delivery == Delivery::AtLeastOnce
             && self.is_unverifiable(replica, ownership);
-        if has_all_votes && let Some(replica) = self.replica(id) {
+        // A fax that only one dead server may have accepted was never dialled.
+        let has_voted =
+            |peer| ownership.members.iter().any(|it| it.id == peer && it.voted.is_some());
+        let is_undialled = replica.has_waiting_sender
+            && !replica.record.progress.is_accepted
+            && self.live_peers().all(has_voted)
+            && self.server.peers.iter().filter(|it| !has_voted(it.id)).count() <= 1;
+        if (has_all_votes || is_undialled)
+            && let Some(replica) = self.replica(id)
+        {
             replica.is_verified = true;
         } else if must_decide {
             self.doubt_record(id, true);
@@ -451,7 +473,12 @@ impl<O: Outbox> StepContext<'_, O> {
         let lacks_mirror =
             ownership.live_mirror(&self.server.peers).is_none_or(|it| it.is_draining);
         let is_reached_by_call = |it: &Member| !self.has_lan_to(it.id);
-        if self.is_unverifiable(replica, ownership) && !is_active {
+        // Without the record of a returned fax, its resubmission would be in doubt, because two
+        // dead peers could have sent it.
+        let awaits_resubmission = replica.is_returned()
+            && self.server.peers.len() - self.live_peers().count() > 1
+            && ownership.mirror(&self.server.peers).is_none();
+        if (awaits_resubmission || self.is_unverifiable(replica, ownership)) && !is_active {
             Some(settings.give_up_after)
         } else if is_active {
             Some(settings.confirm_after)

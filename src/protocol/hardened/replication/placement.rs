@@ -43,7 +43,11 @@ enum Setback {
     Unavailable,
     /// The disk is full. If no other peer takes the copy, it is queued there for space.
     Full,
-    /// The question went unanswered, or the transfer broke or never started.
+    /// The question has not been answered in time.
+    Unanswered,
+    /// The answer came after the timeout. The peer is a last resort, like a full one.
+    Late,
+    /// The transfer broke or never started, or the peer has left the LAN.
     Failed,
 }
 
@@ -78,8 +82,17 @@ impl CopySearch {
         !self.setbacks.is_empty()
     }
 
+    pub(super) fn will_ask_again(&self, peer: ServerId) -> bool {
+        self.setback(peer).is_some()
+    }
+
     pub(super) fn reconsider(&mut self, peer: ServerId) {
         self.setbacks.retain(|it| it.0 != peer);
+    }
+
+    fn set_setback(&mut self, peer: ServerId, setback: Setback) {
+        self.reconsider(peer);
+        self.setbacks.push((peer, setback));
     }
 
     fn setback(&self, peer: ServerId) -> Option<Setback> {
@@ -107,7 +120,10 @@ impl<O: Outbox> StepContext<'_, O> {
             (peer.is_on_lan() || may_call && !peer.is_dead())
                 && to_beat.is_none_or(|it| shared_domains(peer) < shared_domains(it))
                 && ownership.search.setback(peer.id).is_none()
-                && !ownership.members.iter().any(|it| it.id == peer.id && it.has_document)
+                && !ownership.members.iter().any(|it| {
+                    it.id == peer.id
+                        && (it.has_document || mirror.is_some() && it.is_being_released())
+                })
         };
         let own_id = self.server.setup.id;
         peers.iter().filter(is_candidate).min_by_key(|peer| {
@@ -148,15 +164,18 @@ impl<O: Outbox> StepContext<'_, O> {
         if search.has_setbacks() && self.has_mutant(Mutant::CopySentOnce) {
             return;
         }
-        let is_full =
-            |peer: &&PeerState| !peer.is_dead() && search.setback(peer.id) == Some(Setback::Full);
+        let is_last_resort = |peer: &&PeerState| {
+            !peer.is_dead()
+                && matches!(search.setback(peer.id), Some(Setback::Full | Setback::Late))
+        };
         let lacks_mirror = ownership.live_mirror(peers).is_none();
         let version = replica.record.version;
         if let Some(peer) = self.next_candidate(replica, ownership).map(|it| it.id) {
             let Some(ownership) = self.ownership(id) else { return };
             ownership.enlist(peer, version);
             ownership.search.attempt = Some(Attempt::Asking(peer));
-        } else if lacks_mirror && let Some(peer) = peers.iter().find(is_full).map(|it| it.id) {
+        } else if lacks_mirror && let Some(peer) = peers.iter().find(is_last_resort).map(|it| it.id)
+        {
             self.send_copy(id, peer);
         }
     }
@@ -178,6 +197,9 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles what the vote of `peer` says about the document.
     pub(super) fn on_custody_reported(&mut self, peer: ServerId, id: JobId, custody: Custody) {
         let Some(search) = self.ownership(id).map(|it| &mut it.search) else { return };
+        if custody == Custody::Ready && search.setback(peer) == Some(Setback::Unanswered) {
+            search.set_setback(peer, Setback::Late);
+        }
         let Some(attempt) = search.attempt.filter(|_| search.candidate() == Some(peer)) else {
             return;
         };
@@ -220,8 +242,7 @@ impl<O: Outbox> StepContext<'_, O> {
             return;
         };
         search.attempt = None;
-        search.reconsider(peer);
-        search.setbacks.push((peer, setback));
+        search.set_setback(peer, setback);
         self.has_new_setback = true;
         if was_sending {
             self.out.put(Output::Abort { job: id, to: peer });
@@ -242,10 +263,10 @@ impl<O: Outbox> StepContext<'_, O> {
         let has_choice = self.live_peers().nth(1).is_some();
         let sends_once = self.has_mutant(Mutant::CopySentOnce);
         let Some(search) = self.ownership(id).map(|it| &mut it.search) else { return };
-        let (peer, has_failed) = match &mut search.attempt {
+        let (peer, setback) = match &mut search.attempt {
             None if sends_once => return,
             None => return search.setbacks.clear(),
-            Some(Attempt::Asking(peer)) => (*peer, true),
+            Some(Attempt::Asking(peer)) => (*peer, Some(Setback::Unanswered)),
             Some(Attempt::Sending { link, timeouts }) => {
                 let limit = check_after * (1 << (search.slow_transfers / 2));
                 let is_overdue = confirm_after * u64::from(*timeouts) >= limit;
@@ -253,14 +274,14 @@ impl<O: Outbox> StepContext<'_, O> {
                     is_overdue && has_choice && search.slow_transfers < MAX_SLOW_TRANSFERS;
                 *timeouts += u32::from(!is_overdue);
                 search.slow_transfers += u8::from(gives_up);
-                (link.peer, gives_up)
+                (link.peer, gives_up.then_some(Setback::Failed))
             }
         };
         if let Some(peer) = self.peer(peer).filter(|_| has_choice) {
             peer.is_slow = true;
         }
-        if has_failed {
-            self.end_attempt(id, Setback::Failed);
+        if let Some(setback) = setback {
+            self.end_attempt(id, setback);
         }
     }
 
@@ -276,7 +297,8 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Returns whether the search has ended, and a live peer may only have lacked the space.
     pub(super) fn has_found_no_space(&self, ownership: &Ownership) -> bool {
         let search = &ownership.search;
-        let has_failed = |peer| search.setback(peer) == Some(Setback::Failed);
+        let has_failed =
+            |peer| matches!(search.setback(peer), Some(Setback::Failed | Setback::Unanswered));
         search.attempt.is_none() && self.live_peers().any(has_failed)
     }
 }

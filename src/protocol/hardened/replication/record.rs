@@ -27,8 +27,16 @@ impl Record {
     /// The record of a fax of which this server knows nothing yet.
     pub(super) const NONE: Self = Self { term: Term::NONE, version: 0, progress: Progress::NEW };
 
-    pub(super) fn is_later_than(&self, other: &Self) -> bool {
-        (self.term, self.version) > (other.term, other.version)
+    /// Returns whether this record replaces `other`. Normally the later one does. But a term that
+    /// began without knowing of the acceptance has done nothing, and may yet be withdrawn.
+    pub(super) fn outranks(&self, other: &Self) -> bool {
+        let (own, theirs) = (self.progress, other.progress);
+        let is_final = own.phase.is_final() || theirs.phase.is_final();
+        if self.term != other.term && own.is_accepted != theirs.is_accepted && !is_final {
+            own.is_accepted
+        } else {
+            (self.term, self.version) > (other.term, other.version)
+        }
     }
 }
 
@@ -101,10 +109,19 @@ impl fmt::Display for Phase {
 pub(crate) enum Errand {
     /// Only vote.
     Note,
-    /// Also say whether the disk could take a copy.
-    Store,
+    /// Also say whether the disk could take a copy of at least this size.
+    Store(Octets),
     /// No other peer can take the copy, so a drain need not wait for that.
     Keep,
+}
+
+impl Errand {
+    /// Returns the request to store a document. Its size is rounded down to five significant bits,
+    /// so that the number of different messages stays small (see [`Conversions`]).
+    pub(super) const fn store(size: Octets) -> Self {
+        let dropped_bits = (u64::BITS - size.get().leading_zeros()).saturating_sub(5);
+        Self::Store(Octets::new(size.get() >> dropped_bits << dropped_bits))
+    }
 }
 
 /// A voter's relation to the document.
@@ -187,6 +204,9 @@ impl fmt::Debug for RecordMessage {
             format!("{what}, {}.{}", it.term.number, it.version)
         };
         match self {
+            Self::Update { record, errand: Errand::Store(_), .. } => {
+                write!(f, "Store: {}", state(record))
+            }
             Self::Update { record, errand, .. } => write!(f, "{errand:?}: {}", state(record)),
             Self::Claim { term, .. } => write!(f, "Claim: term {}", term.number),
             Self::Vote(it) => write!(f, "Vote: {}", vote(it)),
@@ -234,7 +254,7 @@ impl RecordMessage {
     /// Describes the message as the predicate of a sentence whose subject is the sender.
     pub(crate) fn describe(&self, receiver: &str, job: u32) -> String {
         match self {
-            Self::Update { errand: Errand::Store, .. } => {
+            Self::Update { errand: Errand::Store(_), .. } => {
                 format!("asks {receiver} to store a second copy of job {job}")
             }
             Self::Update { errand: Errand::Keep, .. } => {

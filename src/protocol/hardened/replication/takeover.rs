@@ -8,7 +8,7 @@ use super::members::{Member, Ownership};
 use super::record::{Appointment, Custody, Phase, Progress, Record, RecordMessage, Release, Vote};
 use super::{Replica, Role};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::hardened::{Mutant, StepContext};
+use crate::protocol::hardened::{Mutant, StepContext, peers};
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{CallResult, Term};
 use crate::protocol::options::Delivery;
@@ -31,6 +31,11 @@ impl Claim {
 }
 
 impl Replica {
+    /// A new owner has to assume that the sender of its copy was told of the acceptance.
+    const fn infer_acceptance(&mut self) {
+        self.record.progress.is_accepted |= self.has_document && !self.has_waiting_sender;
+    }
+
     /// Makes `server` the owner under the term `number`. Version 0 stands for the promise alone.
     fn start_term(&mut self, number: u32, server: ServerId, members: SmallVec<[Member; 2]>) {
         self.promise = Term { number, server };
@@ -91,6 +96,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(term) = self.replica(id).map(|it| it.promise) else { return };
         for peer in self.awaited_voters(id) {
             self.pstn_fallback_peer = by_phone.then_some(peer);
+            let by_phone = by_phone || !self.has_lan_to(peer);
             self.send_record(peer, id, RecordMessage::Claim { term, by_phone });
         }
     }
@@ -132,10 +138,8 @@ impl<O: Outbox> StepContext<'_, O> {
             Record { term: Term { number: FIRST_TERM, server: own_id }, ..Record::NONE };
         let is_echo = replica.record == withdrawn && replica.has_waiting_sender;
         let is_known = replica.record.term != Term::NONE && !is_echo;
-        // A fax that only one dead server may know was never dialled.
-        replica.is_verified |= !is_known && replica.has_waiting_sender && absent.len() <= 1;
+        replica.infer_acceptance();
         let progress = &mut replica.record.progress;
-        progress.is_accepted |= !replica.has_waiting_sender && replica.has_document;
         let was_dialling = progress.phase == Phase::Dialling && !hides_call;
         if was_dialling {
             *progress = progress.after_interrupted_call(resends);
@@ -180,16 +184,31 @@ impl<O: Outbox> StepContext<'_, O> {
     fn release_possible_strangers(&mut self, id: JobId, successor: ServerId) {
         let replica = self.server.replicas.get(id).filter(|it| it.has_document);
         let Some(replica) = replica.filter(|_| self.server.has_partial_peers) else { return };
+        let Some(ownership) = replica.ownership() else { return };
         let Record { term, version, .. } = replica.record;
-        let members = replica.ownership().into_iter().flat_map(|it| &it.members);
-        let others: Peers =
-            members.map(|it| it.id).filter(|&it| it != successor && !self.is_dead(it)).collect();
+        let release = Release { term, version, keeps_record: false };
+        let shared_domains = |id| peers::find(&self.server.peers, id).map(|it| it.shared_domains);
+        let mirror = ownership.live_mirror(&self.server.peers).map(|it| it.id);
+        let safer_mirror = mirror.filter(|&it| shared_domains(it) < shared_domains(successor));
+        let members = ownership.members.iter().map(|it| it.id);
+        let others: Peers = members.filter(|&it| it != successor && !self.is_dead(it)).collect();
+        self.release_former_mirror(id);
         for peer in others {
-            let release = Release { term, version, keeps_record: false };
-            self.send_record(peer, id, RecordMessage::Release(release));
-            if let Some(member) = self.ownership(id).and_then(|it| it.member(peer)) {
+            let Some(replica) = self.replica(id) else { return };
+            if Some(peer) == safer_mirror {
+                replica.former_mirror = Some((peer, release));
+                continue;
+            }
+            if let Some(member) = replica.ownership_mut().and_then(|it| it.member(peer)) {
                 member.has_document = false;
             }
+            self.send_record(peer, id, RecordMessage::Release(release));
+        }
+    }
+
+    pub(super) fn release_former_mirror(&mut self, id: JobId) {
+        if let Some((peer, release)) = self.replica(id).and_then(|it| it.former_mirror.take()) {
+            self.send_record(peer, id, RecordMessage::Release(release));
         }
     }
 
@@ -230,6 +249,7 @@ impl<O: Outbox> StepContext<'_, O> {
             }
         }
         if matches!(replica.role, Role::Voter { .. }) {
+            replica.infer_acceptance();
             replica.start_term(record.term.number + 2, own_id, members);
             if is_takeover {
                 self.out.put(Output::TakenOver(id));

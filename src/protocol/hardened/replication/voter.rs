@@ -67,7 +67,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.learn(id, record.term, record);
         let Some(replica) = self.replica(id) else { return };
         match (errand, &mut replica.role) {
-            (Errand::Store, Role::Voter { .. }) if !replica.has_document => {
+            (Errand::Store(size), Role::Voter { .. }) if !replica.has_document => {
+                replica.requested_space = size;
                 return self.consider_copy(peer, id);
             }
             (Errand::Keep, Role::Voter { may_stop }) => *may_stop = true,
@@ -101,11 +102,17 @@ impl<O: Outbox> StepContext<'_, O> {
             [term.number, replica.promise.number] == [FIRST_TERM; 2] && replica.has_document;
         replica.promise = replica.promise.max(term);
         let own_phase = replica.phase();
-        if record.is_later_than(&replica.record) && replica.ownership().is_none() {
+        let is_uninformed_term = record.term == replica.promise
+            && record.term > replica.record.term
+            && replica.record.outranks(&record);
+        if record.outranks(&replica.record) && replica.ownership().is_none() {
             replica.record = record;
         }
         self.note_final_phase(id, own_phase);
         self.note_final_phase(id, record.progress.phase);
+        if is_uninformed_term {
+            return self.start_record_claim(id);
+        }
         if !is_superseded {
             return;
         }
@@ -141,13 +148,14 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(replica) = self.replica(id) else {
             let version = vote.record.version;
             let release = Release { term: vote.promise, version, keeps_record: false };
-            if !self.has_mutant(Mutant::AskerDoesNotAnswer) {
+            // A caller is bringing the fax again, and a late release would delete its new copy.
+            let is_arriving = self.job(id).is_some();
+            if !is_arriving && !self.has_mutant(Mutant::AskerDoesNotAnswer) {
                 self.send_record(peer, id, RecordMessage::Release(release));
             }
             return;
         };
-        let knows_more =
-            replica.promise > vote.promise || replica.record.is_later_than(&vote.record);
+        let knows_more = replica.promise > vote.promise || replica.record.outranks(&vote.record);
         if matches!(replica.role, Role::Voter { .. }) && knows_more {
             return self.send_vote(peer, id);
         }
@@ -162,6 +170,11 @@ impl<O: Outbox> StepContext<'_, O> {
                 || (replica.record.term, replica.record.version) > (release.term, release.version);
             if is_stale && !ignores_version {
                 return self.send_vote(peer, id);
+            }
+            // The claimant has given up without ever hearing of this server's copy.
+            let is_void_claim = release.term.number % 2 == 1 && release.term.server == peer;
+            if is_void_claim && replica.has_document && !replica.phase().is_final() {
+                return self.start_record_claim(id);
             }
             self.learn(id, release.term, Record::NONE);
             match self.replica(id).map(|it| &it.role) {
@@ -242,6 +255,7 @@ impl<O: Outbox> StepContext<'_, O> {
         id: JobId,
         diagnosis: DiagnosisResult,
     ) {
+        let size = self.replica(id).map(|it| std::mem::take(&mut it.requested_space));
         let server = &*self.server;
         let is_in_use = || {
             !server.reservations.is_empty()
@@ -250,6 +264,7 @@ impl<O: Outbox> StepContext<'_, O> {
         };
         // A disk that holds nothing and has no space has failed.
         let custody = match diagnosis.fits {
+            true if size > Some(diagnosis.free.memory) => Custody::Full,
             true => Custody::Ready,
             false if is_in_use() => Custody::Full,
             false => Custody::Unavailable,
