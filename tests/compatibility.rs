@@ -248,6 +248,26 @@ fn journals_that_cannot_be_reproduced_are_listed_in_full() {
 }
 
 #[test]
+fn only_another_revision_excuses_a_journal_that_cannot_be_reproduced() {
+    let files = ReleaseFiles::new("a4aa317");
+    let replayed = files.faxsim("replay live --format json", 0);
+    assert!(replayed.contains("An earlier model revision wrote it"), "{replayed}");
+    fs::write(files.path("live/revision"), format!("{}\n", faxsim::record::revision::REVISION))
+        .unwrap();
+    files.faxsim("replay live", 1);
+}
+
+#[test]
+fn truncated_journal_of_an_earlier_revision_is_a_failure() {
+    let files = ReleaseFiles::new("69334d15");
+    let name = "live/servers/front/journal";
+    let journal = files.read(name);
+    let first_lines: String = journal.split_inclusive('\n').take(2).collect();
+    fs::write(files.path(name), first_lines).unwrap();
+    files.faxsim("replay live", 1);
+}
+
+#[test]
 fn program_written_for_bd33768_prints_the_same_output() {
     let printed =
         ReleaseFiles::new("bd33768").run(&examples::path("compat-bd33768"), "site.toml", 0);
