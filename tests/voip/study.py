@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures fax calls over a lossy packet network, and prints one CSV row per cell.
 
-    tests/voip/study.py validation > tests/voip/validation.csv
+    tests/voip/study.py pages > tests/voip/pages.csv
     tests/voip/study.py calibration CHARTS > calibration.csv
 
 Needs Debian's `gcc`, `libspandsp-dev`, `libtiff-dev` and `libtiff-tools`. Builds calls.c into
@@ -57,9 +57,10 @@ SILENCE: Cell = {"concealment": "silence"}
 REPEAT: Cell = {"concealment": "repeat"}
 T38_PLAIN: Cell = {"path": "t38", "redundancy": 0, "repeats": 1}
 T38_REDUNDANT: Cell = T38_PLAIN | {"redundancy": 1}
-# Chosen before they were measured, such that the model predicts 20 to 80 % failed calls.
-# The columns are the path, ECM, bit/s, page, pages, loss and burst_ms.
-VALIDATION = [
+# The path, ECM, bit/s, page, pages, loss and burst_ms.
+Row = tuple[Cell, int, int, str, int, float, int]
+# Fitted, like the calibration, to which they add other pages, page counts and bursts.
+PAGES: list[Row] = [
     (SILENCE, 1, 14400, "invoice", 2, 0.0005, 0),
     (SILENCE, 1, 14400, "strokes", 4, 0.0005, 0),
     (SILENCE, 1, 9600, "invoice", 5, 0.0005, 0),
@@ -89,14 +90,16 @@ VALIDATION = [
     (T38_PLAIN, 0, 9600, "invoice", 5, 0.04, 0),
     (T38_REDUNDANT, 0, 14400, "strokes", 6, 0.08, 60),
 ]
-VALIDATION_CALLS: dict[Value, int] = {"g711": 100, "t38": 150}
+# The rows of each set, and its calls per cell by path.
+LISTS = {"pages": (PAGES, {"g711": 100, "t38": 150})}
 
 
-def validation_cells() -> Iterator[tuple[Cell, int]]:
+def listed_cells(name: str) -> Iterator[tuple[Cell, int]]:
     keys = "ecm", "rate", "chart", "pages", "loss", "burst_ms"
-    for row in VALIDATION:
+    rows, calls = LISTS[name]
+    for row in rows:
         cell = DEFAULTS | row[0] | dict(zip(keys, row[1:]))
-        yield cell, VALIDATION_CALLS[cell["path"]]
+        yield cell, calls[str(cell["path"])]
 
 
 def grid(calls: int | dict[Value, int], **axes: Value | list[Value]) -> Iterator[tuple[Cell, int]]:
@@ -232,11 +235,11 @@ def calibration(chart: Path, work: Path) -> Iterator[Cell]:
         yield measure(cell, count, page, work)
 
 
-def validation(work: Path) -> Iterator[Cell]:
+def listed(name: str, work: Path) -> Iterator[Cell]:
     bitmap = work / "strokes.pbm"
     bitmap.write_bytes(strokes())
     pages = {"invoice": ROOT / "scenarios" / "invoice.tif", "strokes": encode(bitmap, work)}
-    for cell, count in validation_cells():
+    for cell, count in listed_cells(name):
         page = pages[str(cell["chart"])]
         size = page_bytes(page, cell["ecm"], work)
         yield measure(cell, count, page, work) | {"page_bytes": size}
@@ -255,8 +258,8 @@ def main() -> None:
     formatter = argparse.RawDescriptionHelpFormatter
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=formatter)
     sets = parser.add_subparsers(dest="cells", required=True)
-    sets.add_parser("validation", help="the cells that test the model")
-    calibrate = sets.add_parser("calibration", help="the cells to which the model is fitted")
+    sets.add_parser("pages", help="the fitted cells with other pages than the chart")
+    calibrate = sets.add_parser("calibration", help="the fitted cells with ITU-T chart 1")
     calibrate.add_argument("charts", type=Path, help="a folder with ITU-T chart 1 as itu1.pbm")
     arguments = parser.parse_args()
     chart = arguments.charts / "itu1.pbm" if arguments.cells == "calibration" else None
@@ -266,7 +269,7 @@ def main() -> None:
     # Not in target/voip, so that no copy of the ITU's chart ends up in the project's folder.
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)
-        write(calibration(chart, work) if chart else validation(work))
+        write(calibration(chart, work) if chart else listed(arguments.cells, work))
 
 
 if __name__ == "__main__":
