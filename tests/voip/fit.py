@@ -3,7 +3,7 @@
 
     tests/voip/fit.py
 
-The fit uses calibration.csv and pages.csv.
+The fit uses calibration.csv and pages.csv. validation.csv only tests it.
 """
 
 import csv
@@ -359,6 +359,7 @@ def main() -> None:
     fitted = read("calibration.csv") + read("pages.csv")
     report_constants(fitted)
     report_errors("Fitted cells", fitted)
+    report_errors("Validation", read("validation.csv"))
 
 
 if __name__ == "__main__":

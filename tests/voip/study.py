@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Measures fax calls over a lossy packet network, and prints one CSV row per cell.
 
+    tests/voip/study.py validation > tests/voip/validation.csv
     tests/voip/study.py pages > tests/voip/pages.csv
     tests/voip/study.py calibration CHARTS > calibration.csv
 
@@ -90,8 +91,47 @@ PAGES: list[Row] = [
     (T38_PLAIN, 0, 9600, "invoice", 5, 0.04, 0),
     (T38_REDUNDANT, 0, 14400, "strokes", 6, 0.08, 60),
 ]
+# Never fitted. Drawn at random after the constants were fixed, among cells for which the model
+# predicts 20 to 80 % failed calls.
+VALIDATION: list[Row] = [
+    (SILENCE, 1, 9600, "strokes", 2, 0.0003, 0),
+    (SILENCE, 1, 9600, "strokes", 1, 0.0007, 0),
+    (SILENCE, 1, 14400, "invoice", 5, 0.002, 0),
+    (SILENCE, 1, 14400, "invoice", 3, 0.004, 120),
+    (SILENCE, 1, 9600, "invoice", 1, 0.006, 40),
+    (SILENCE, 0, 9600, "strokes", 1, 0.0003, 0),
+    (SILENCE, 0, 14400, "invoice", 2, 0.0007, 0),
+    (SILENCE, 0, 14400, "invoice", 1, 0.004, 0),
+    (SILENCE, 0, 9600, "invoice", 1, 0.0015, 60),
+    (SILENCE, 0, 14400, "strokes", 2, 0.0015, 100),
+    (REPEAT, 1, 14400, "strokes", 4, 0.004, 0),
+    (REPEAT, 1, 14400, "strokes", 4, 0.008, 0),
+    (REPEAT, 1, 9600, "invoice", 2, 0.012, 0),
+    (REPEAT, 1, 14400, "strokes", 3, 0.018, 100),
+    (REPEAT, 1, 9600, "strokes", 3, 0.025, 120),
+    (REPEAT, 0, 14400, "invoice", 6, 0.008, 0),
+    (REPEAT, 0, 14400, "strokes", 5, 0.018, 0),
+    (REPEAT, 0, 9600, "invoice", 4, 0.025, 0),
+    (REPEAT, 0, 14400, "strokes", 3, 0.018, 40),
+    (REPEAT, 0, 14400, "strokes", 3, 0.018, 60),
+    (T38_PLAIN, 1, 14400, "invoice", 5, 0.008, 0),
+    (T38_PLAIN, 1, 14400, "strokes", 4, 0.012, 0),
+    (T38_PLAIN, 1, 9600, "strokes", 3, 0.018, 0),
+    (T38_PLAIN, 1, 9600, "invoice", 1, 0.018, 40),
+    (T38_PLAIN, 1, 9600, "strokes", 2, 0.025, 100),
+    (T38_PLAIN, 0, 14400, "invoice", 5, 0.035, 0),
+    (T38_PLAIN, 0, 9600, "strokes", 2, 0.045, 0),
+    (T38_PLAIN, 0, 14400, "invoice", 5, 0.045, 0),
+    (T38_PLAIN, 0, 9600, "strokes", 1, 0.05, 40),
+    (T38_PLAIN, 0, 9600, "strokes", 3, 0.05, 60),
+    (T38_REDUNDANT, 1, 14400, "invoice", 6, 0.045, 40),
+    (T38_REDUNDANT, 1, 9600, "invoice", 3, 0.045, 60),
+]
 # The rows of each set, and its calls per cell by path.
-LISTS = {"pages": (PAGES, {"g711": 100, "t38": 150})}
+LISTS = {
+    "pages": (PAGES, {"g711": 100, "t38": 150}),
+    "validation": (VALIDATION, {"g711": 130, "t38": 200}),
+}
 
 
 def listed_cells(name: str) -> Iterator[tuple[Cell, int]]:
@@ -258,6 +298,7 @@ def main() -> None:
     formatter = argparse.RawDescriptionHelpFormatter
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=formatter)
     sets = parser.add_subparsers(dest="cells", required=True)
+    sets.add_parser("validation", help="the cells that test the model")
     sets.add_parser("pages", help="the fitted cells with other pages than the chart")
     calibrate = sets.add_parser("calibration", help="the fitted cells with ITU-T chart 1")
     calibrate.add_argument("charts", type=Path, help="a folder with ITU-T chart 1 as itu1.pbm")
