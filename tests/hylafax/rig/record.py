@@ -3,7 +3,7 @@
 
     tests/hylafax/rig/record.py tests/hylafax/smoke.toml target/smoke --speed 5
 
-The folder receives events.tsv, the server's xferfaxlog, and logs/ for finding causes.
+The folder receives events.tsv, states.tsv, the server's xferfaxlog, and logs/ for finding causes.
 
 Needs root on Debian 12, with gcc, iproute2 and libtiff-tools. HylaFAX and iaxmodem are unpacked
 into target/hylafax, not installed. They run in namespaces of their own, with no network but
