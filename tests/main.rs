@@ -55,4 +55,5 @@ mod studies;
 mod systems;
 mod takeover;
 mod takeover_cost;
+mod voip;
 mod xferfaxlog;

@@ -33,6 +33,7 @@ pub(super) struct CallLogWriter<'r, W: Write> {
     pages: u32,
     /// Whether another fax follows in that call.
     is_continued: bool,
+    is_shortened: bool,
     /// The communication ID of each call in which another fax follows, by server and line.
     open_calls: BTreeMap<(ServerId, u32), u32>,
 }
@@ -65,6 +66,7 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
             annotation: None,
             pages: 0,
             is_continued: false,
+            is_shortened: false,
             open_calls: BTreeMap::new(),
         }
     }
@@ -96,7 +98,11 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
             pages: self.pages,
             job_time: now.since(start),
             connection_time: answered.map_or(Span::ZERO, |answered| now.since(answered)),
-            reason: failure_reason(call.end, is_outgoing),
+            reason: if self.is_shortened {
+                SHORTENED
+            } else {
+                failure_reason(call.end, is_outgoing)
+            },
             dcs: &call.answered.map_or(String::new(), |_| call.session.dcs_with(v34)),
         };
         let id = self.writer.write_in_call(&record, open_call)?;
@@ -106,6 +112,9 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
         Ok(())
     }
 }
+
+/// HylaFAX's message for a fax that it has shortened after a crash.
+const SHORTENED: &str = "Internal botch; bad post-page handling string";
 
 /// Returns HylaFAX's message for a failed call (from `ClassModem::callStatus` and the session
 /// errors of its Class 1 driver), or an empty string for a successful one.
@@ -124,8 +133,9 @@ const fn failure_reason(call_end: CallEnd, is_outgoing: bool) -> &'static str {
 impl<W: Write> Observer for CallLogWriter<'_, W> {
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
         self.annotation = Some(*annotation);
-        if let AnnotationKind::CallSummary { pages, is_continued } = annotation.0 {
-            (self.pages, self.is_continued) = (pages, is_continued);
+        if let AnnotationKind::CallSummary { pages, is_continued, is_shortened } = annotation.0 {
+            (self.pages, self.is_continued, self.is_shortened) =
+                (pages, is_continued, is_shortened);
         }
     }
 

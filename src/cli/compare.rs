@@ -174,6 +174,15 @@ impl OutputFormat {
     }
 }
 
+/// Prints the notes and caveats of a study, and returns the caveats that its report repeats.
+fn print_notes(base: &Scenario, variations: &[&Scenario]) -> Vec<String> {
+    super::scenario_notes::print(variations);
+    super::scenario_notes::print_new(&base.caveats());
+    let loss_caveats = Scenario::loss_caveats(variations);
+    super::scenario_notes::print_new(&loss_caveats);
+    loss_caveats
+}
+
 impl Compare {
     pub(super) fn run(&self) -> Result<(), Failure> {
         runner::listen_for_interrupts()?;
@@ -182,8 +191,7 @@ impl Compare {
         let loaded = load(&self.file, &overrides)?;
         let study = &loaded.scenario.study;
         let mut design = self.design(&loaded, study, &[])?;
-        super::scenario_notes::print(&design.all_scenarios());
-        super::scenario_notes::print_new(&loaded.scenario.caveats());
+        let loss_caveats = print_notes(&loaded.scenario, &design.all_scenarios());
         if self.warm_up.as_deref() == Some(MSER_5) && !self.list {
             let warm_ups = estimate_warm_ups(&design, self.study.jobs)?;
             design = self.design(&loaded, study, &warm_ups)?;
@@ -201,8 +209,9 @@ impl Compare {
         }
         let precision = self.precision.clone();
         let (plan, command) = (&design.plan, self.command_line());
-        let study_manifest =
+        let mut study_manifest =
             StudyManifest::new(&self.file, &loaded, plan, stopping.most, precision, &command);
+        study_manifest.warnings = loss_caveats;
         let study_dir =
             self.study.open_dir(self.report.as_deref(), study_manifest.clone(), &loaded)?;
         let mut runner = StudyRunner::new(&design, &study_dir, self.shard, self.study.jobs)?;
@@ -238,7 +247,10 @@ impl Compare {
                 folder,
                 (plan, &summaries),
                 (&mut runner.journal, &replications),
-                &study_manifest.provenance(plan, &replications, revision),
+                (
+                    &study_manifest.provenance(plan, &replications, revision),
+                    &study_manifest.warnings,
+                ),
                 chart_options,
             )?;
             if self.open {

@@ -111,7 +111,7 @@ impl Merge {
                 folder,
                 (&plan, &summaries),
                 (&mut journal, &replications),
-                &manifest.provenance(&plan, &replications, revision),
+                (&manifest.provenance(&plan, &replications, revision), &manifest.warnings),
                 chart_options,
             )?;
         }

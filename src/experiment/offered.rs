@@ -123,7 +123,7 @@ fn with_unlimited_capacity(scenario: &Scenario) -> Scenario {
     if theory::has_shared_queue(scenario) {
         unconstrained.rules = "conventional";
     }
-    unconstrained.remove_trunks();
+    unconstrained.remove_trunk_capacity_limits();
     unconstrained.faults.clear();
     unconstrained.drains.clear();
     unconstrained.disturbances.clear();

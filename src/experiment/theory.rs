@@ -82,6 +82,8 @@ fn analytic_load(scenario: &Scenario, lines: u32) -> Option<AnalyticLoad> {
         && scenario.servers.iter().all(|it| it.diagnosis_time == Span::ZERO && it.own_lines == 0)
         // `busy` and `no_answer` are the probabilities that a call to a remote fax machine fails.
         && scenario.facsimiles.iter().all(|it| it.busy + it.no_answer == 0.0 && it.lines >= lines)
+        && scenario.facsimiles.iter().all(|it| it.fails_before_page + it.fails_in_page == 0.0)
+        && !scenario.has_trunk_errors()
         && !scenario.faults.iter().any(|fault| fault.active)
         && !scenario.drains.iter().any(|drain| drain.active)
         && !scenario.disturbances.iter().any(|disturbance| disturbance.active);

@@ -15,6 +15,7 @@ pub mod page;
 pub mod pstn;
 pub mod storage;
 pub mod transport;
+pub(crate) mod trunk_errors;
 
 #[doc(hidden)]
 #[deprecated]

@@ -265,6 +265,10 @@ pub(crate) enum Bottleneck {
     SecondCopy,
     /// Faxes have no second copy, and are lost when their server fails.
     SingleCopy,
+    /// The errors of the named trunk, with the `--set` options for T.38 redundancy if that helps.
+    TrunkErrors(String, Option<Vec<String>>),
+    /// The time limit of the named trunk.
+    CallTimeLimit(String),
     /// A delay that is unrelated to capacity.
     Delay(Cause),
 }
@@ -495,6 +499,12 @@ pub(crate) enum Counter {
     CompletedCalls,
     /// The total length of `CompletedCalls`, in seconds.
     CallSeconds,
+    /// Calls in the whole run that were answered, and then dropped.
+    DroppedCalls,
+    /// The total length of `DroppedCalls`, in seconds.
+    DroppedSeconds,
+    /// Faxes in the whole run that failed because their calls were dropped.
+    DroppedFaxes,
 }
 
 impl Counter {
@@ -507,9 +517,9 @@ impl Counter {
     ];
 }
 
-/// A value for each [`Counter`]. The array's length relies on `CallSeconds` being the last variant.
+/// A value for each [`Counter`]. The array's length relies on `DroppedFaxes` being the last variant.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) struct Counters(pub(crate) [f64; Counter::CallSeconds as usize + 1]);
+pub(crate) struct Counters(pub(crate) [f64; Counter::DroppedFaxes as usize + 1]);
 
 impl Counters {
     pub(crate) const fn get(&self, counter: Counter) -> f64 {
@@ -530,6 +540,16 @@ impl Counters {
     /// Returns the mean length of a call, in seconds.
     pub(crate) fn mean_call_seconds(&self) -> f64 {
         self.get(Counter::CallSeconds) / self.get(Counter::CompletedCalls)
+    }
+
+    /// Returns the answered calls per fax, and their mean length in seconds, dropped calls included.
+    pub(crate) fn answered_calls_per_fax(&self) -> (f64, f64) {
+        let calls = self.get(Counter::CompletedCalls) + self.get(Counter::DroppedCalls);
+        let faxes = self.get(Counter::CompletedCalls) + self.get(Counter::DroppedFaxes);
+        (
+            calls / faxes,
+            (self.get(Counter::CallSeconds) + self.get(Counter::DroppedSeconds)) / calls,
+        )
     }
 }
 

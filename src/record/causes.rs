@@ -8,7 +8,7 @@ use std::ops::AddAssign;
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::Part;
+use crate::ids::{Part, TrunkId};
 use crate::ordering::StableSort as _;
 use crate::units::{Span, Time};
 
@@ -85,7 +85,7 @@ causes! {
 macro_rules! failure_reasons {
     ($($(#[doc = $doc:literal])* $reason:ident $name:literal $story_text:literal,)*) => {
         /// The reason why a fax was not delivered.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[non_exhaustive]
         pub enum FailureReason {
             $($(#[doc = $doc])* $reason,)*
@@ -143,6 +143,12 @@ failure_reasons! {
     ServerDown "server_down" "stuck on a server that stayed down",
     /// The number was wrong: a person answered.
     WrongNumber "wrong_number" "a person answered (`person-answers`, `dials-to-person`)",
+    /// An error on the trunk dropped the last permitted call, in either direction.
+    TrunkErrors "trunk_errors" "errors on the trunk dropped the calls",
+    /// The trunk cut the last permitted call at its time limit, in either direction.
+    CallTooLong "call_too_long" "the trunk cut the calls at its time limit (`max-call-time`)",
+    /// After a crash in its call, the server sent only part of the fax.
+    Shortened "shortened" "the server stopped before the last page after a crash (`after-crash`)",
 }
 
 impl Cause {
@@ -164,7 +170,8 @@ impl FailureReason {
     pub const fn description(self) -> &'static str {
         match self {
             Self::Expired => "the time limit expired (`expires-after`)",
-            Self::NoAnswer => "there was no answer (`dials`)",
+            Self::Busy => "the number was busy (`dials`, `dials-if-busy`)",
+            Self::NoAnswer => "there was no answer (`dials`, `dials-if-no-answer`)",
             Self::NoLine => "no line was free and the queue was full (`waiting-room`)",
             Self::Unknown => "the outcome is unknown, as no server could confirm delivery",
             Self::CallerBusy => "the caller gave up after a busy signal",
@@ -254,8 +261,17 @@ pub struct LatencyBreakdown {
     /// The server's lines or the trunk, if the fax's last call found them working but fully
     /// occupied.
     pub(crate) saturated_part: Option<Part>,
+    /// The trunk that dropped the fax's last failed call, if one did, and how.
+    pub(crate) dropping_trunk: Option<(TrunkId, FailureReason)>,
     /// The delay caused by outages, if any.
     pub(crate) outage: Option<OutageDelay>,
+}
+
+impl LatencyBreakdown {
+    /// Returns whether the fax failed through a trunk that was working. `failed_part` names it.
+    pub(crate) const fn is_dropped_by_trunk(&self) -> bool {
+        matches!(self.end, Some(FailureReason::TrunkErrors | FailureReason::CallTooLong))
+    }
 }
 
 /// The time that a fax spent on [`Cause::Down`].

@@ -409,9 +409,15 @@ pub(crate) enum AnnotationKind {
         pages: u32,
         /// Whether the line stays connected for another fax.
         is_continued: bool,
+        /// Whether the server stopped before the last page because of an earlier crash.
+        is_shortened: bool,
     },
     /// Something has happened to a fax that the ledger of calls records.
     Call(JobId, CallFact),
+    /// This trunk has dropped the call of the [`TraceEvent::CallOver`] that follows.
+    DroppedByTrunk(TrunkId),
+    /// A fax has got through with errors in a page.
+    Damaged,
     /// A fax is accepted without its second copy.
     OneCopy,
     /// A client is referred to a peer that has space for its fax.
@@ -474,6 +480,10 @@ pub(crate) enum Obstacle {
     Disk(ServerId),
     /// No peer is available to store the second copy.
     SecondCopy,
+    /// The errors of this trunk drop calls.
+    TrunkErrors(TrunkId),
+    /// This trunk cuts calls at its time limit.
+    CallTimeLimit(TrunkId),
     /// Any other cause, such as a long call or a wait that is unrelated to capacity.
     Other(Cause),
 }

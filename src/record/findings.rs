@@ -23,6 +23,8 @@ pub(crate) struct RunFindings {
     /// If waiting for disk space is the main delay, the bottleneck that made the disks fill up: the
     /// lines, the trunk channels or image processing.
     pub(crate) disks_filled_by: Option<Cause>,
+    /// The sentences that should accompany the results.
+    pub(crate) caveats: Vec<String>,
 }
 
 /// The number of faxes with each outcome. `delivered`, `unread`, `in_flight`, `lost` and `failed`
@@ -34,6 +36,8 @@ pub(crate) struct FaxCounts {
     /// Faxes on a server's disk at the end of the run that their recipient has not viewed yet.
     pub(crate) unread: u64,
     pub(crate) in_flight: u64,
+    /// Faxes that got through with errors in a page.
+    pub(crate) damaged: u64,
     pub(crate) lost: u64,
     /// Faxes that were rejected, or abandoned with the sender's knowledge.
     pub(crate) failed: u64,

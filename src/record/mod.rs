@@ -390,6 +390,8 @@ pub struct TrunkRecord {
     pub calls: CallStats,
     /// The inbound subset of `calls`.
     pub incoming_calls: CallStats,
+    /// Calls that the trunk's errors or its time limit have dropped.
+    pub(crate) dropped: u64,
 }
 
 /// Counts of calls between servers and facsimiles. Each redial counts as a separate call.

@@ -45,6 +45,8 @@ pub struct ExtendedMetrics {
     pub always_busy: u64,
     /// Runs only: faxes that were accepted without a second copy (a replica on a peer).
     pub(crate) with_one_copy: u64,
+    /// Runs only: faxes that got through with errors in a page.
+    pub(crate) damaged: u64,
     /// Runs only: referrals of clients to a peer with disk space.
     pub(crate) referred: u64,
     /// Runs only: the faxes that were lost, duplicated, failed or late, the outages, and their

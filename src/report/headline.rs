@@ -45,7 +45,7 @@ pub(crate) fn format_thousands(count: u64) -> String {
     })
 }
 
-/// Describes the lost, duplicated, failed and late faxes, then the delivered ones, then any that
+/// Describes the lost, duplicated, failed, damaged and late faxes, then the delivered ones, then any that
 /// are unread or still in progress.
 pub(crate) fn summarise_faxes(faxes: &FaxCounts) -> String {
     let harms = [
@@ -57,6 +57,7 @@ pub(crate) fn summarise_faxes(faxes: &FaxCounts) -> String {
             "duplicate results were reported",
         ),
         (faxes.failed, "fax failed", "faxes failed"),
+        (faxes.damaged, "fax was damaged", "faxes were damaged"),
         (faxes.late, "fax was late", "faxes were late"),
     ];
     let delivered = match (faxes.delivered, faxes.offered) {
@@ -177,6 +178,21 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
             format!(
                 ": no call got through because {}",
                 describe_down_or_paused(component, findings)
+            )
+        }
+        (HarmReason::Failure(FailureReason::TrunkErrors), Some(component), _) => {
+            format!(": errors on {} dropped the calls", component_name(component))
+        }
+        (HarmReason::Failure(FailureReason::CallTooLong), Some(component), _) => {
+            format!(
+                ": {} cut the calls at its time limit (`max-call-time`)",
+                component_name(component)
+            )
+        }
+        (HarmReason::Failure(FailureReason::Shortened), Some(component), _) => {
+            format!(
+                ": {} crashed in the call, and then stopped before the last page (`after-crash`)",
+                component_name(component)
             )
         }
         (HarmReason::Failure(FailureReason::CallerBroken), Some(component), _) => {

@@ -1,4 +1,4 @@
-//! The reasons to doubt a scenario's results that come from the records behind it.
+//! The reasons to doubt a scenario's results that come from the records and measurements behind it.
 
 use super::parsers::{one_or_many, text};
 use super::root::Scenario;
@@ -20,6 +20,11 @@ section! {
 impl Scenario {
     /// Returns the sentences that should accompany the scenario's results.
     pub(crate) fn caveats(&self) -> Vec<String> {
+        [self.record_caveats(), self.trunk_caveats()].concat()
+    }
+
+    /// Returns the caveats that come from the call records behind the scenario.
+    pub(super) fn record_caveats(&self) -> Vec<String> {
         let extensions = &self.settings.extensions;
         let lacks_submissions = self.traffic.iter().filter(|it| it.active).any(|traffic| {
             extensions.replays.get(&traffic.name).is_some_and(|it| it.lacks_submissions)

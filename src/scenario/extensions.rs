@@ -20,9 +20,10 @@ use super::reader::ScenarioReader;
 use super::replay;
 use super::root::Scenario;
 use super::section::{Extensible, Section, SectionDescription};
-use super::server_behaviour::{ServerBehaviour, WrongNumbers};
+use super::server_behaviour::{RemoteBehaviour, ServerBehaviour};
 use super::standby::{Standby, StandbyKeys};
 use super::tree::{Table, Value};
+use super::trunk_quality::{CallLimits, TrunkQuality};
 use super::v34::{FacsimileV34, ServerV34, TrunkV34};
 use crate::record::window::Window;
 
@@ -64,8 +65,10 @@ pub(crate) struct Extensions {
     pub(super) server_behaviour: BTreeMap<String, ServerBehaviour>,
     pub(super) server_v34: BTreeMap<String, ServerV34>,
     pub(super) facsimile_v34: BTreeMap<String, FacsimileV34>,
-    pub(super) wrong_numbers: BTreeMap<String, WrongNumbers>,
+    pub(super) remote_behaviour: BTreeMap<String, RemoteBehaviour>,
     pub(super) trunk_v34: BTreeMap<String, TrunkV34>,
+    pub(super) trunk_quality: BTreeMap<String, TrunkQuality>,
+    pub(super) call_limits: BTreeMap<String, CallLimits>,
     pub(super) day_variation: BTreeMap<String, DayVariation>,
     pub(super) load_balancers: LoadBalancers,
     /// Has entries only for the servers that are standbys.
@@ -106,8 +109,10 @@ impl Extensions {
             server_behaviour: read_each(named_tables(root, EntityKind::Server), reader)?,
             server_v34: read_each(named_tables(root, EntityKind::Server), reader)?,
             facsimile_v34: read_each(named_tables(root, EntityKind::Facsimile), reader)?,
-            wrong_numbers: read_each(named_tables(root, EntityKind::Facsimile), reader)?,
+            remote_behaviour: read_each(named_tables(root, EntityKind::Facsimile), reader)?,
             trunk_v34: read_each(named_tables(root, EntityKind::Trunk), reader)?,
+            trunk_quality: read_each(named_tables(root, EntityKind::Trunk), reader)?,
+            call_limits: read_each(named_tables(root, EntityKind::Trunk), reader)?,
             day_variation: read_each(traffic_tables, reader)?,
             excerpt: Vec::new(),
             notes: Notes::default(),

@@ -27,7 +27,8 @@ pub(super) fn to_standalone_text(scenario: &Scenario, mut root: Table) -> String
     }
     // The rows do not show that a log had no submission times, so state its caveats outright.
     let node = |value| Node { value, location: SourceLocation::Default };
-    let caveats: Vec<_> = scenario.caveats().into_iter().map(|it| node(Value::Text(it))).collect();
+    let caveats: Vec<_> =
+        scenario.record_caveats().into_iter().map(|it| node(Value::Text(it))).collect();
     if !caveats.is_empty() {
         root.set("fit-warnings", node(Value::List(caveats)));
     }

@@ -108,6 +108,7 @@ mod symmetry;
 mod topology;
 mod traffic;
 mod tree;
+mod trunk_quality;
 mod trunks;
 mod unusable;
 mod v34;
@@ -143,7 +144,7 @@ pub(crate) use policy_names::{
 };
 pub use queues::QueueSpec;
 pub use root::Scenario;
-pub(crate) use server_behaviour::ServerBehaviour;
+pub(crate) use server_behaviour::{CrashRecovery, ServerBehaviour};
 pub use settings::{
     BuiltinSettings, ConventionalSettings, HardenedSection, IdealPoolSettings, SeedSection,
     Settings, SharedQueueSection,
@@ -157,6 +158,7 @@ pub use topology::{
 pub use traffic::{
     Arrivals, Direction, LogRow, RateStage, Replay, Route, Service, Traffic, TrafficMix,
 };
+pub(crate) use trunk_quality::CallLimits;
 pub use trunks::{OtherCalls, TrunkSpec, WhenFull};
 pub(crate) use writer::ScenarioWriter;
 

@@ -8,6 +8,7 @@ use super::kind::EntityKind;
 use super::reader::ScenarioReader;
 use super::root::Scenario;
 use super::tree::Value;
+use super::trunk_quality::TrunkWarnings;
 use super::unusable::{self, UnusablePart};
 use super::v34::V34Effect;
 
@@ -22,6 +23,7 @@ pub(super) struct Notes {
     v34: V34Effect,
     unusable_parts: Vec<UnusablePart>,
     truncations: Vec<ScenarioError>,
+    trunks: TrunkWarnings,
 }
 
 /// Notes depend on the wording and layout of the file, which do not make scenarios differ.
@@ -32,6 +34,10 @@ impl PartialEq for Notes {
 }
 
 impl Notes {
+    pub(super) const fn has_unmeasured_loss(&self) -> bool {
+        !self.trunks.unmeasured.is_empty()
+    }
+
     /// Collects the notes about `scenario`, which has been validated.
     pub(super) fn collect(scenario: &Scenario, reader: &ScenarioReader) -> Self {
         let send_windows = reader.root.tables(EntityKind::Traffic.key()).filter_map(|traffic| {
@@ -47,6 +53,7 @@ impl Notes {
             v34: V34Effect::of(scenario, reader),
             unusable_parts: unusable::find(scenario, reader),
             truncations: truncation_warnings(scenario, reader),
+            trunks: TrunkWarnings::collect(scenario, reader),
         }
     }
 }
@@ -75,5 +82,15 @@ pub(crate) fn warnings<'s>(variations: &[&'s Scenario]) -> Vec<&'s ScenarioError
         unusable.retain(|part| notes.unusable_parts.iter().any(|other| other.name == part.name));
     }
     let truncations = all().flat_map(|notes| &notes.truncations);
-    unusable.into_iter().map(|part| &part.warning).chain(truncations).collect()
+    let mut warnings: Vec<_> =
+        unusable.into_iter().map(|part| &part.warning).chain(truncations).collect();
+    for trunks in all().map(|notes| &notes.trunks) {
+        warnings.extend(&trunks.unmeasured);
+        for (name, warning) in &trunks.ineffective {
+            if !all().any(|other| trunks.varies_transport(&other.trunks, name)) {
+                warnings.push(warning);
+            }
+        }
+    }
+    warnings
 }

@@ -21,12 +21,13 @@ use super::phone_numbers::HuntGroupSpec;
 use super::policy_names::PolicyNameParser;
 use super::queues::QueueSpec;
 use super::section::section;
-use super::server_behaviour::{ServerBehaviour, WrongNumbers};
+use super::server_behaviour::{RemoteBehaviour, ServerBehaviour};
 use super::settings::Settings;
 use super::standby::StandbyKeys;
 use super::study::Study;
 use super::topology::{BridgeSpec, FacsimileSpec, LanSpec, ServerSpec, TerminalKeys, TerminalSpec};
 use super::traffic::{Arrivals, Traffic, TrafficKeys};
+use super::trunk_quality::{CallLimits, TrunkQuality};
 use super::trunks::TrunkSpec;
 use super::v34::{FacsimileV34, ServerV34, TrunkV34};
 use super::validation;
@@ -37,8 +38,8 @@ pub(super) type RootTable = Extended<Extended<Scenario, FitWarnings>, FailureDom
 type ServerTable =
     Extended<Extended<Extended<ServerSpec, ServerV34>, ServerBehaviour>, StandbyKeys>;
 pub(super) type HuntGroupTable = Extended<HuntGroupSpec, LoadBalancer>;
-type TrunkTable = Extended<TrunkSpec, TrunkV34>;
-type FacsimileTable = Extended<Extended<FacsimileSpec, FacsimileV34>, WrongNumbers>;
+type TrunkTable = Extended<Extended<Extended<TrunkSpec, TrunkV34>, TrunkQuality>, CallLimits>;
+type FacsimileTable = Extended<Extended<FacsimileSpec, FacsimileV34>, RemoteBehaviour>;
 type TrafficTable = Extended<TrafficKeys, DayVariation>;
 
 section! {

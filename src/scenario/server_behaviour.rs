@@ -1,5 +1,5 @@
-//! The keys that describe how a server's software uses its lines and orders its queue, and the
-//! profiles that set them to the values measured on a real server.
+//! The keys that describe how a server's software uses its lines, orders its queue and retries, and
+//! the profiles that set them to the values measured on a real server.
 
 use std::fmt;
 
@@ -11,7 +11,8 @@ use super::section::section;
 use super::tree::{Node, Table, Value};
 use crate::ids::{FacsimileId, ServerId};
 use crate::network::call_timing::CallTiming;
-use crate::units::Span;
+use crate::network::facsimile::Modem;
+use crate::units::{BitRate, Span};
 
 section! {
     /// How a server uses its lines and orders its queue.
@@ -45,15 +46,58 @@ section! {
         /// and "hylafax" adds the measured delays per call and per page. A `holding-time` or a
         /// logged duration is not changed.
         call_timing: CallTiming = choice_of(&CallTiming::ALL), default r#""minimal""#;
+        /// The most calls of a fax that may find the number busy. Default: only `dials` applies.
+        dials_if_busy: Option<u32> = integer(1, 1_000), optional;
+        /// The most calls of a fax that may go unanswered. Default: only `dials` applies.
+        dials_if_no_answer: Option<u32> = integer(1, 1_000), optional;
+        /// Whether a retry after a dropped call sends only the remaining pages. Otherwise it starts
+        /// again at page 1.
+        resumes: bool = boolean(), default "true";
+        /// The fastest modem mode for a fax once one of its calls has dropped. Default: `modem`.
+        retry_modem: Option<Modem> = choice_of(&Modem::ALL), optional;
+        /// How a fax continues if the server crashed in its call: "resume" as after a dropped call,
+        /// "restart" at page 1, or "hylafax", which starts again but stops early and fails the fax
+        /// if two or more pages had been confirmed.
+        after_crash: CrashRecovery = choice_of(&CrashRecovery::ALL), default r#""resume""#;
+        /// Line turnaround after a restart, in which all lines are busy. The most urgent faxes are
+        /// then dialled first.
+        turnaround_after_restart: Span = quantity("0 s", "1 h"), default r#""0 s""#;
+        /// Whether a retry keeps its time across a restart. Otherwise it is due at once.
+        keeps_retry_times: bool = boolean(), default "false";
     }
 }
 
 section! {
-    /// The wrong numbers among the faxes for a remote fax machine.
-    pub(crate) struct WrongNumbers {
+    /// The wrong numbers among the faxes for a remote fax machine, and the rates at which it fails.
+    pub(crate) struct RemoteBehaviour {
         /// Probability that a fax to it has a wrong number, at which a person answers every call
         /// and hangs up after 10 s. The server retries as after an unanswered call.
         person_answers: f64 = probability(), default "0";
+        /// The fastest rate at which its calls never drop: `fails-before-page` and `fails-in-page`
+        /// then apply only to faster calls. Default: they apply to all.
+        reliable_up_to: Option<BitRate> = quantity("2400 bit/s", "33600 bit/s"), optional;
+    }
+}
+
+/// The way in which a server continues a fax whose call its crash has interrupted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CrashRecovery {
+    Resume,
+    Restart,
+    Hylafax,
+}
+
+impl CrashRecovery {
+    const ALL: [Self; 3] = [Self::Resume, Self::Restart, Self::Hylafax];
+}
+
+impl fmt::Display for CrashRecovery {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.pad(match self {
+            Self::Resume => "resume",
+            Self::Restart => "restart",
+            Self::Hylafax => "hylafax",
+        })
     }
 }
 
@@ -66,7 +110,7 @@ pub(crate) enum Profile {
 
 /// The keys and TOML values of HylaFAX 6.0.7 with iaxmodem 1.2.0, from the calibration runs of
 /// `docs/accuracy.md`. The names in capitals are HylaFAX's settings and functions.
-const HYLAFAX: [(&str, &str); 9] = [
+const HYLAFAX: [(&str, &str); 12] = [
     // `faxq` prepares a TIFF document of up to five fine pages in 0.06 s.
     ("imaging-rate", r#""300 Mbit/s""#),
     // From hang-up to the next dial. `ModemResetDelay` (2.6 s) and `ModemSoftResetCmdDelay` (3 s)
@@ -85,6 +129,12 @@ const HYLAFAX: [(&str, &str); 9] = [
     // `JobRetryNoCarrier` allows one retry to a number that was never reached.
     ("dials-to-person", "2"),
     ("call-timing", r#""hylafax""#),
+    // `sendFaxPhaseB` in `FaxSend.c++` saves its position in the document only when a call ends.
+    ("after-crash", r#""hylafax""#),
+    // `faxgetty` resets the modem before `faxsend` does, so the first dial comes after 20 s.
+    ("turnaround-after-restart", r#""9.5 s""#),
+    // The time to send (`tts`) is stored with the job.
+    ("keeps-retry-times", "true"),
 ];
 
 impl Profile {
@@ -140,6 +190,13 @@ impl ServerBehaviour {
         retry_changes_priority: false,
         dials_to_person: None,
         call_timing: CallTiming::Minimal,
+        dials_if_busy: None,
+        dials_if_no_answer: None,
+        resumes: true,
+        retry_modem: None,
+        after_crash: CrashRecovery::Resume,
+        turnaround_after_restart: Span::ZERO,
+        keeps_retry_times: false,
     };
 
     /// Whether the server's own keys, rather than a profile, ask for batching or held numbers.
@@ -177,7 +234,13 @@ impl Scenario {
     /// Returns the probability that a fax for `facsimile` has a wrong number.
     pub(crate) fn person_answers(&self, facsimile: FacsimileId) -> f64 {
         let name = &self.facsimiles[facsimile.index()].name;
-        self.settings.extensions.wrong_numbers.get(name).map_or(0.0, |it| it.person_answers)
+        self.settings.extensions.remote_behaviour.get(name).map_or(0.0, |it| it.person_answers)
+    }
+
+    /// Returns the fastest rate at which the calls of `facsimile` never drop, if there is one.
+    pub(crate) fn reliable_rate(&self, facsimile: FacsimileId) -> Option<BitRate> {
+        let name = &self.facsimiles[facsimile.index()].name;
+        self.settings.extensions.remote_behaviour.get(name)?.reliable_up_to
     }
 }
 

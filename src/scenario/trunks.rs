@@ -88,10 +88,19 @@ impl WhenFull {
 }
 
 impl super::Scenario {
-    /// Returns a sentence on the retries during the outage of the first trunk among `failed`.
-    pub(crate) fn dead_trunk_note(&self, mut failed: impl Iterator<Item = Part>) -> Option<String> {
-        let trunk = failed.find_map(|part| match part {
-            Part::Trunk(trunk) => self.trunks.get(trunk.index()),
+    /// Returns a sentence on the retries during the outage of the first trunk among `failed` that
+    /// leaves a server without any.
+    pub(crate) fn dead_trunk_note(&self, failed: impl Iterator<Item = Part>) -> Option<String> {
+        let failed: Vec<_> = failed.collect();
+        let is_cut_off =
+            |server: &ServerId| self.trunks_of(*server).all(|it| failed.contains(&Part::Trunk(it)));
+        let cut_off: Vec<_> =
+            (0..self.servers.len()).map(ServerId::from).filter(is_cut_off).collect();
+        let trunk = failed.iter().find_map(|part| match part {
+            Part::Trunk(trunk) => self
+                .trunks
+                .get(trunk.index())
+                .filter(|it| cut_off.iter().any(|&server| it.is_used_by(server))),
             _ => None,
         })?;
         let (used, other) = match trunk.when_full.rejection() {
@@ -217,6 +226,11 @@ impl Scenario {
     pub fn trunks_of(&self, server: ServerId) -> impl Iterator<Item = TrunkId> {
         let trunks = self.trunks.iter().enumerate();
         trunks.filter(move |(_, trunk)| trunk.is_used_by(server)).map(|(index, _)| index.into())
+    }
+
+    /// Returns whether any call takes more than one channel of a trunk.
+    pub(crate) fn has_multi_channel_calls(&self) -> bool {
+        !self.trunks.is_empty() && self.traffic.iter().any(|it| it.active && it.channels > 1)
     }
 
     /// Returns the index of the first trunk that carries the calls of `server`, if any.

@@ -209,17 +209,4 @@ impl Scenario {
         let name = &self.trunks[trunk.index()].name;
         self.settings.extensions.trunk_v34.get(name).is_none_or(|keys| keys.v34)
     }
-
-    /// Removes the trunks as a limit on the number of calls, but not on their speed. If no trunk is
-    /// ever full, every call takes its server's first trunk, so the server keeps V.34 only if that
-    /// trunk carries it.
-    pub(crate) fn remove_trunks(&mut self) {
-        for server in (0..self.servers.len()).map(ServerId::from) {
-            let first_trunk = self.trunks_of(server).next();
-            if first_trunk.is_some_and(|trunk| !self.trunk_carries_v34(trunk)) {
-                self.settings.extensions.server_v34.remove(&self.servers[server.index()].name);
-            }
-        }
-        self.trunks.clear();
-    }
 }

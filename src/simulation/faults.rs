@@ -680,6 +680,7 @@ impl<O: Observer> Simulation<'_, O> {
                 &TraceEvent::RunsAgain { server, after: self.now.since(stopped_at) },
             );
         }
+        self.start_turnarounds_after_restart(server);
         let site = &mut self.sites[server.index()];
         let draining = site.active_drains > 0;
         let congested = self.lans.model().is_congested(site.lan);

@@ -128,6 +128,10 @@ enum SimEvent {
     BackgroundCall { trunk: TrunkId },
     /// A background call ends.
     BackgroundCallEnd { trunk: TrunkId },
+    /// A trunk's limit on new calls admits one again.
+    TrunkAdmitsCalls { trunk: TrunkId },
+    /// A call reaches the time limit of its trunk.
+    CallTimeLimit { call: u32 },
     /// A job passes its expiry time.
     Overdue { job: JobId },
     /// The next heartbeats of one or more servers are due.
@@ -494,6 +498,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
             SimEvent::FacsimileToggle { facsimile } => self.on_facsimile_toggle(facsimile),
             SimEvent::BackgroundCall { trunk } => self.on_background_call(trunk),
             SimEvent::BackgroundCallEnd { trunk } => self.on_background_call_end(trunk),
+            SimEvent::TrunkAdmitsCalls { trunk } => self.on_trunk_admits_calls(trunk),
+            SimEvent::CallTimeLimit { call } => self.on_call_time_limit(call),
             SimEvent::Overdue { job } => self.on_client_expiry(job),
             SimEvent::HeartbeatsDue => self.on_heartbeats_due(),
             SimEvent::HeartbeatReceived { group } => self.on_group_heartbeat(group as usize),

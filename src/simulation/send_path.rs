@@ -13,9 +13,10 @@ use super::lans::sessions::Payload;
 use super::observer::{Departure, Observer, TraceEvent};
 use super::servers::site;
 use super::telephony::batches::Batch;
-use super::telephony::calls::{Call, CallKind, CallStage, FarEndResponse, RemoteEnd};
-use super::telephony::dial_order::priority_after_failure;
-use super::telephony::trunks::{ChannelUse, TrunkRoute};
+use super::telephony::calls::{
+    Call, CallKind, CallStage, ChannelSource, FarEndResponse, RemoteEnd,
+};
+use super::telephony::trunks::{ChannelGrant, ChannelUse, TrunkRoute};
 use super::{FollowUp, SimEvent, Simulation};
 use crate::ids::{self, FacsimileId, JobId, ServerId};
 use crate::network::facsimile::t30::CallTimes;
@@ -307,18 +308,26 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns the settings that `server` negotiates with the facsimile of `job`.
     pub(super) fn capabilities_for(&self, server: ServerId, job: JobId) -> Capabilities {
         let spec = &self.scenario.facsimiles[self.faxes.get(job).facsimile.index()];
-        negotiate(self.sites[server.index()].capabilities, site::facsimile_capabilities(spec))
+        let best =
+            negotiate(self.sites[server.index()].capabilities, site::facsimile_capabilities(spec));
+        self.retry_modem(server, job)
+            .map_or(best, |modem| negotiate(best, Capabilities { modem, ..best }))
     }
 
-    /// Dials the number of `job` on a line that is seized for the next call.
+    /// Dials the number of `job` on a line that is seized for the next call, and on any channels
+    /// that are `held` for it.
     pub(super) fn dial_facsimile(
         &mut self,
         near: (ServerId, u32),
         job: JobId,
         batch: Option<Batch>,
+        held: Option<ChannelGrant>,
     ) {
         let server = near.0;
-        let route = self.route_call(server, ChannelUse::Outgoing, job);
+        let (route, source) = match held {
+            Some(grant) => (TrunkRoute::Via(grant), ChannelSource::Held(grant)),
+            None => (self.route_call(server, ChannelUse::Outgoing, job), ChannelSource::New),
+        };
         self.record_dial(server, job);
         let fax = self.faxes.get(job);
         let (to, dial_count) = (fax.facsimile, fax.dials);
@@ -337,7 +346,14 @@ impl<O: Observer> Simulation<'_, O> {
             },
         };
         let capabilities = self.capabilities_for(server, job);
-        let call_id = self.start_call(CallKind::Outgoing, Some(job), capabilities, near, remote);
+        let call_id = self.start_or_continue_call(
+            CallKind::Outgoing,
+            Some(job),
+            capabilities,
+            near,
+            remote,
+            source,
+        );
         self.telephony[call_id].batch = batch;
     }
 
@@ -370,10 +386,9 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Marks the call as answered and starts T.30 phases A and B.
     pub(super) fn start_negotiation(&mut self, call_id: u32) {
-        let drop_point = self.sample_drop_point(call_id);
+        self.plan_call_errors(call_id);
         let call = &mut self.telephony[call_id];
         call.answered_at = Some(self.now);
-        call.drop_point = drop_point;
         let page_count = call.try_job().map_or(0, |job| self.faxes.get(job).page_count());
         let (span, will_drop) = call.negotiation_time(page_count);
         call.stage = if will_drop { CallStage::Dropping } else { CallStage::Negotiating };
@@ -436,7 +451,15 @@ impl<O: Observer> Simulation<'_, O> {
     /// Starts the next page after `delay`, without checking that the sender has it.
     pub(super) fn transmit_page(&mut self, call_id: u32, delay: Span) {
         let call = &self.telephony[call_id];
-        let span = call.times.page(self.page_size(call)) + call.timing.extra_per_page(call.times);
+        let mut span =
+            call.times.page(self.page_size(call)) + call.timing.extra_per_page(call.times);
+        // A fixed duration already includes the trunk's time.
+        if matches!(call.kind, CallKind::Incoming | CallKind::Outgoing)
+            && !call.times.has_fixed_duration()
+        {
+            let page = call.pages_confirmed;
+            span += self.extra_trunk_time(call.channels[0], call.times, call.job(), page..page + 1);
+        }
         let (span, will_drop) = call.page_time(span);
         self.telephony[call_id].stage =
             if will_drop { CallStage::Dropping } else { CallStage::SendingPage };
@@ -503,6 +526,9 @@ impl<O: Observer> Simulation<'_, O> {
             return self.start_page_if_available(call_id, confirmation_time);
         }
         if kind == CallKind::Incoming {
+            if !self.faxes.get(job).accepted {
+                self.report_damage(job);
+            }
             self.mark_accepted(server, job);
         }
         self.telephony[call_id].stage =
@@ -526,8 +552,18 @@ impl<O: Observer> Simulation<'_, O> {
             // `false` means that the fax is duplicated, not just its result.
             self.record_duplicate(id, false);
         } else {
+            if direction == Direction::Outgoing {
+                self.report_damage(id);
+            }
             self.emit_if_counted(counted, TraceEvent::Delivered(direction, latency));
             self.settle(id, Outcome::Delivered);
+        }
+    }
+
+    /// Counts a fax whose last page has just got through, if one of its pages has errors.
+    fn report_damage(&mut self, id: JobId) {
+        if self.faxes.get(id).calls.is_damaged() {
+            self.annotate(id, AnnotationKind::Damaged);
         }
     }
 
@@ -542,22 +578,9 @@ impl<O: Observer> Simulation<'_, O> {
                 if end == CallEnd::Complete {
                     self.emit_call_complete(server, job);
                 } else {
-                    let retry_intervals = &self.scenario.servers[server.index()].pauses;
-                    let fax = self.faxes.get_mut(job);
-                    fax.retry_interval = retry_intervals.after(end, fax.dials);
-                    fax.partial_send =
-                        Some((server, call.pages_known_delivered(self.now, fax.page_count())));
-                    if end != CallEnd::UnitFailed
-                        && self.sites[server.index()].behaviour.retry_changes_priority
-                    {
-                        fax.dial_priority = priority_after_failure(fax.dial_priority);
-                    }
-                    if matches!(remote, RemoteEnd::Person) && end == CallEnd::NoAnswer {
-                        self.on_person_answered(server, job);
-                    }
                     self.emit_for_job(job, TraceEvent::CallBroken { server, job, end });
                 }
-                let end = self.give_up_as_logged(job, end);
+                let end = self.apply_retry_rules(&call, end);
                 self.enqueue_input(server, Input::CallEnded { job, end });
                 if self.sites[server.index()].reorders_dials && !call.is_continued {
                     self.follow_ups.push_back(FollowUp::DialAfterCall(server, job));
@@ -618,14 +641,13 @@ impl<O: Observer> Simulation<'_, O> {
             }
         }
         if result != CallResult::Sent {
-            let is_wrong_number = self.faxes.get(id).is_given_up
-                || result == CallResult::NoAnswer && self.has_wrong_number(id);
-            let reason = if is_wrong_number {
+            let reason = if result == CallResult::NoAnswer && self.has_wrong_number(id) {
                 FailureReason::WrongNumber
             } else {
                 failure_reason_for(result)
             };
-            self.set_failure_reason(id, self.logged_failure_reason(id).unwrap_or(reason));
+            let given_up = self.logged_failure_reason(id).or(self.faxes.get(id).calls.given_up);
+            self.set_failure_reason(id, given_up.unwrap_or(reason));
             self.settle(id, Outcome::Abandoned);
         }
         let sender = self.faxes.get(id).sender;

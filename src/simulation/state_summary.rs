@@ -54,6 +54,5 @@ fn hash_job(job: &Job, hasher: &mut FingerprintHasher) {
         .hash(hasher);
     (job.home, job.receiver, &job.holders[..], job.call.is_some(), job.handovers().len())
         .hash(hasher);
-    (job.dials, job.redials_left, job.partial_send, job.pages_received, job.deliveries)
-        .hash(hasher);
+    (job.dials, job.redials_left, job.calls, job.pages_received, job.deliveries).hash(hasher);
 }

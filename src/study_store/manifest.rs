@@ -76,6 +76,9 @@ pub(crate) struct StudyManifest {
     /// The policies that other programs implement.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     nodes: Vec<NodeEntry>,
+    /// The sentences that should accompany the results.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) warnings: Vec<String>,
 }
 
 /// A program that was given with `--node`.
@@ -157,6 +160,7 @@ impl StudyManifest {
             command: Some(command.line()),
             failover: None,
             nodes: plan.rules.iter().filter_map(|name| NodeEntry::current(name)).collect(),
+            warnings: Vec::new(),
         }
     }
 

@@ -77,7 +77,7 @@ pub(crate) fn write_report<E: From<StoreError>>(
     folder: &Path,
     (plan, findings): (&StudyPlan, &[Finding]),
     (journal, replications): (&mut Journal, &[u32]),
-    provenance: &page::StudyProvenance,
+    (provenance, warnings): (&page::StudyProvenance, &[String]),
     size: Size,
     before_figure: &dyn Fn(&Path, &str) -> Result<(), E>,
 ) -> Result<(), E> {
@@ -107,6 +107,6 @@ pub(crate) fn write_report<E: From<StoreError>>(
         let path = folder.join(format!("{}.svg", chart.name));
         write_atomically(&path, |out| out.write_all(chart.to_svg().as_bytes()))?;
     }
-    let html = page::html_with_runs(&summary, &figures, &run_charts, provenance);
+    let html = page::html_with_runs(&summary, &figures, &run_charts, provenance, warnings);
     Ok(write_atomically(&folder.join(FILE), |out| out.write_all(html.as_bytes()))?)
 }

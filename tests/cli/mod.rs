@@ -30,6 +30,7 @@ mod mutants;
 mod new;
 mod nodes;
 mod output_folders;
+mod packet_loss;
 mod page_images;
 mod peaks;
 mod plan;

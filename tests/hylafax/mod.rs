@@ -5,6 +5,7 @@
 //! were made afterwards. `docs/accuracy.md` has the results.
 
 mod comparison;
+mod crashes;
 mod experiment;
 mod live;
 mod plot;

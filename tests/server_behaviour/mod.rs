@@ -1,7 +1,9 @@
-//! The keys of a server's behaviour: line turnaround against queueing theory, and the order of
-//! dials against an independent model of HylaFAX's scheduler.
+//! The keys of a server's behaviour: line turnaround against queueing theory, the order of dials
+//! against an independent model of HylaFAX's scheduler, and retries after the errors of trunks.
 
+mod retries;
 mod scheduler;
+mod trunk_errors;
 mod turnaround;
 
 use faxsim::record::Results;
@@ -13,6 +15,9 @@ use faxsim::units::Time;
 /// The shipped policies that work with a single server.
 const POLICIES: [&str; 5] = ["conventional", "patent", "hardened", "shared-queue", "ideal-pool"];
 
+/// Those that count a dropped call as an attempt, which the ideal pool does not.
+const COUNTING_POLICIES: &[&str] = POLICIES.split_at(4).0;
+
 /// A network in which only calls and turnaround take time. The server's table is open for more
 /// keys.
 const INSTANT_SERVER: &str = "[lans.lan]\nideal = true\n[documents.letter]\npages = ['itu1']\n\
@@ -21,9 +26,9 @@ const INSTANT_SERVER: &str = "[lans.lan]\nideal = true\n[documents.letter]\npage
 
 /// The events of a run that the tests need.
 #[derive(Default)]
-struct RunLog {
+pub(super) struct RunLog {
     /// Each fax's part of a call, with the time at which it ended.
-    calls: Vec<(FinishedCall, Time)>,
+    pub(super) calls: Vec<(FinishedCall, Time)>,
     dials: usize,
     breakdowns: Vec<LatencyBreakdown>,
 }
@@ -42,7 +47,7 @@ impl Observer for RunLog {
     }
 }
 
-fn simulate(text: &str, set: &[&str]) -> (Results, RunLog) {
+pub(super) fn simulate(text: &str, set: &[&str]) -> (Results, RunLog) {
     let set = set.iter().map(|&option| option.to_owned()).collect();
     let loaded = scenario::parse("site.toml", text, &Overrides { seed: None, set });
     let scenario = loaded.unwrap_or_else(|error| panic!("{error}")).scenario;
@@ -50,6 +55,19 @@ fn simulate(text: &str, set: &[&str]) -> (Results, RunLog) {
     let run =
         simulation::run(&scenario, &mut log, &mut |_| true).expect("the run is not cancelled");
     (run.results(&scenario), log)
+}
+
+pub(super) fn metric(results: &Results, name: &str) -> f64 {
+    let metric = results.values().into_iter().find(|it| it.name == name);
+    metric.and_then(|it| it.value).unwrap_or_else(|| panic!("{name} has no value"))
+}
+
+/// Asserts that `count` is within four standard deviations of its binomial mean.
+#[track_caller]
+fn assert_binomial(count: f64, trials: f64, probability: f64, context: &str) {
+    let (mean, deviation) =
+        (trials * probability, (trials * probability * (1.0 - probability)).sqrt());
+    assert!((count - mean).abs() < 4.0 * deviation, "{context}: {count}, expected {mean:.0}");
 }
 
 #[test]

@@ -74,6 +74,7 @@ const EXAMPLES: &[Example] = &[
     example!("services/search"),
     example!("study/holes"),
     example!("study/neighbours"),
+    example!("study/packet-loss"),
     example!("systems/shared-queue-send"),
 ];
 

@@ -135,7 +135,16 @@ fn ignored_effects(scenario: &Scenario, takeover_fraction: f64) -> Vec<String> {
     if scenario.facsimiles.iter().any(may_be_unreachable)
         || scenario.busy_signal_metric("blocked").is_some()
     {
-        effects.push("retries and redials".to_owned());
+        // The measured load includes the retries after dropped calls.
+        let effect = if scenario.has_trunk_errors() {
+            "the timing of retries, and redials by blocked callers"
+        } else {
+            "retries and redials"
+        };
+        effects.push(effect.to_owned());
+    }
+    if scenario.has_multi_channel_calls() {
+        effects.push("calls that take several channels".to_owned());
     }
     if takeover_fraction > 0.0 {
         let percent = takeover_fraction * 100.0;

@@ -41,11 +41,11 @@ pub(in crate::cli) fn write_report(
     folder: &Path,
     findings: (&StudyPlan, &[Finding]),
     runs: (&mut Journal, &[u32]),
-    provenance: &StudyProvenance,
+    provenance_and_warnings: (&StudyProvenance, &[String]),
     FigureOptions { size, format }: FigureOptions,
 ) -> Result<(), Failure> {
     let _deferral = interrupts::defer_exit();
-    results::write_report(folder, findings, runs, provenance, size, &|path, svg| {
+    results::write_report(folder, findings, runs, provenance_and_warnings, size, &|path, svg| {
         if let Some(format) = format {
             let path = path.with_extension(format.extension());
             check_replaceable(folder, path.file_name())?;

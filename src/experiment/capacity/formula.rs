@@ -39,10 +39,9 @@ pub(super) fn analytic_estimate(
     let hour = Window { from: hour.begin, until: hour.end };
     let mut streams = Vec::new();
     for traffic in scenario.traffic.iter().filter(|traffic| traffic.active) {
-        let mean_call_secs = traffic
-            .mean_call_secs(scenario)
-            .unwrap_or_else(|| result.at_current_capacity.counts.mean_call_seconds());
-        let to_hourly_rate = 3_600.0 / hour.length().as_secs_f64();
+        let (calls_per_fax, mean_call_secs) = known_calls(scenario, traffic, result)
+            .unwrap_or_else(|| (1.0, result.at_current_capacity.counts.mean_call_seconds()));
+        let to_hourly_rate = calls_per_fax * 3_600.0 / hour.length().as_secs_f64();
         let stream = |(direction, servers, calls): (Direction, Vec<usize>, f64)| {
             let turnaround_secs = mean_turnaround_secs(scenario, resource, direction, &servers);
             CallStream {
@@ -81,6 +80,21 @@ pub(super) fn analytic_estimate(
         groups: groups.len(),
         ignored_features: ignored,
     })
+}
+
+/// Returns the calls per fax of `traffic` and their mean duration in seconds: as measured in the
+/// runs if trunks drop or lengthen calls, and otherwise as the scenario gives them, if it does.
+fn known_calls(
+    scenario: &Scenario,
+    traffic: &Traffic,
+    result: &SituationResult,
+) -> Option<(f64, f64)> {
+    if scenario.has_trunk_errors() {
+        Some(result.at_current_capacity.counts.answered_calls_per_fax())
+            .filter(|it| it.0.is_finite())
+    } else {
+        Some((1.0, traffic.mean_call_secs(scenario)?))
+    }
 }
 
 /// Calls that can be carried by the same set of servers.
@@ -263,8 +277,9 @@ fn broadcast_estimate(
     let servers: Vec<_> =
         active_servers(scenario).filter(|&it| resource.is_used_by(scenario, it)).collect();
     let turnaround_seconds = mean_turnaround_secs(scenario, resource, direction, &servers);
-    let calls = baseline.expected_faxes;
-    let mean_call_secs = traffic.mean_call_secs(scenario)? + turnaround_seconds;
+    let (calls_per_fax, mean_call_secs) = known_calls(scenario, traffic, baseline)?;
+    let calls = baseline.expected_faxes * calls_per_fax;
+    let mean_call_secs = mean_call_secs + turnaround_seconds;
     let is_single_batch =
         matches!(&traffic.arrivals, Arrivals::At { instants, .. } if instants.len() == 1);
     let target = &baseline.at_current_capacity.targets[baseline.limiting_target].target;
@@ -288,8 +303,11 @@ fn broadcast_estimate(
 /// Returns the features of `scenario` that the Erlang formulas ignore.
 fn ignored_features(scenario: &Scenario) -> Vec<&'static str> {
     let [has_outgoing, has_incoming] = traffic_directions(scenario);
-    let calls_can_fail =
-        |it: &FacsimileSpec| it.busy + it.no_answer + it.fails_before_page + it.fails_in_page > 0.0;
+    let counts_drops = scenario.has_trunk_errors();
+    let calls_can_fail = |it: &FacsimileSpec| {
+        it.busy + it.no_answer > 0.0
+            || !counts_drops && it.fails_before_page + it.fails_in_page > 0.0
+    };
     let behaviours = || (0..scenario.servers.len()).map(|it| scenario.behaviour_of(it.into()));
     let has_single_numbers = scenario.facsimiles.iter().any(|it| it.lines == 1);
     let routes_without_overflow = |rules: &[Routing]| {
@@ -314,7 +332,10 @@ fn ignored_features(scenario: &Scenario) -> Vec<&'static str> {
         ),
         (has_outgoing && has_incoming, "queued faxes that take a free line before the next caller"),
         (scenario.traffic.iter().any(has_redials), "redials by blocked callers"),
-        (scenario.facsimiles.iter().any(|it| calls_can_fail(it)), "retries of failed calls"),
+        (
+            scenario.facsimiles.iter().any(|it| calls_can_fail(it)),
+            if counts_drops { "busy and unanswered calls" } else { "retries of failed calls" },
+        ),
         (
             scenario.traffic.iter().any(|traffic| {
                 let calls = scenario.logged_calls(traffic);
@@ -322,6 +343,7 @@ fn ignored_features(scenario: &Scenario) -> Vec<&'static str> {
             }),
             "the failed and shared calls in the log",
         ),
+        (scenario.has_multi_channel_calls(), "calls that take several channels"),
         (scenario.faults.iter().any(|fault| fault.active), "the faults in the scenario"),
     ];
     features

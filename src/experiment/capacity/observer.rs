@@ -46,7 +46,8 @@ impl RunObservation {
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct StoredObservation {
     values: Vec<Option<u64>>,
-    counts: [u64; Counter::CallSeconds as usize + 1],
+    /// Earlier releases stored fewer counters.
+    counts: Vec<u64>,
     obstacles: Vec<(Affected, Obstacle, u32)>,
     in_use: Vec<[u64; 2]>,
     longest_line_wait_ns: u64,
@@ -56,7 +57,7 @@ impl From<&RunObservation> for StoredObservation {
     fn from(run: &RunObservation) -> Self {
         Self {
             values: run.values.iter().map(|value| value.map(f64::to_bits)).collect(),
-            counts: run.counts.0.map(f64::to_bits),
+            counts: run.counts.0.map(f64::to_bits).to_vec(),
             obstacles: run.obstacles.clone(),
             in_use: run.in_use.iter().map(|hour| hour.map(f64::to_bits)).collect(),
             longest_line_wait_ns: run.longest_line_wait.as_nanos(),
@@ -68,7 +69,9 @@ impl From<&StoredObservation> for RunObservation {
     fn from(run: &StoredObservation) -> Self {
         Self {
             values: run.values.iter().map(|value| value.map(f64::from_bits)).collect(),
-            counts: Counters(run.counts.map(f64::from_bits)),
+            counts: Counters(std::array::from_fn(|index| {
+                run.counts.get(index).map_or(0.0, |&bits| f64::from_bits(bits))
+            })),
             obstacles: run.obstacles.clone(),
             in_use: run.in_use.iter().map(|hour| hour.map(f64::from_bits)).collect(),
             longest_line_wait: Span::from_nanos(run.longest_line_wait_ns),
@@ -226,6 +229,9 @@ impl CapacityObserver {
         if call.is_complete() {
             self.counts.add(Counter::CompletedCalls, 1.0);
             self.counts.add(Counter::CallSeconds, now.since(call.dialled).as_secs_f64());
+        } else if call.answered.is_some() {
+            self.counts.add(Counter::DroppedCalls, 1.0);
+            self.counts.add(Counter::DroppedSeconds, now.since(call.dialled).as_secs_f64());
         }
     }
 
@@ -305,12 +311,24 @@ fn find_obstacle(
     if !has_failed && job.arrived + spent.total() <= breakdown.due + deadline {
         return None;
     }
+    let is_delayed_by_calls =
+        matches!(spent.main_delay(), Some(Cause::Call | Cause::Pause | Cause::Caller));
+    if let Some((trunk, reason)) = breakdown.dropping_trunk
+        && (breakdown.is_dropped_by_trunk() || !has_failed && is_delayed_by_calls)
+    {
+        return Some(match reason {
+            FailureReason::CallTooLong => Obstacle::CallTimeLimit(trunk),
+            _ => Obstacle::TrunkErrors(trunk),
+        });
+    }
     // `end` is the reason why the fax failed, if it did. `Cause::Pause` stands for retries.
     let cause = match (breakdown.end, breakdown.failed_part) {
         (Some(FailureReason::TooLarge), _) => Cause::Storage,
         (Some(FailureReason::NoLine), _) => Cause::Line,
         (Some(FailureReason::TrunkFull), _) => Cause::Channel,
-        (Some(FailureReason::Outage), Some(part)) => return Some(Obstacle::Outage(part)),
+        (Some(FailureReason::Outage | FailureReason::Shortened), Some(part)) => {
+            return Some(Obstacle::Outage(part));
+        }
         (
             Some(
                 FailureReason::Busy
@@ -395,6 +413,8 @@ impl Observer for CapacityObserver {
             | AnnotationKind::Call(..)
             | AnnotationKind::V34Call(_)
             | AnnotationKind::CallSummary { .. }
+            | AnnotationKind::DroppedByTrunk(_)
+            | AnnotationKind::Damaged
             | AnnotationKind::OneCopy
             | AnnotationKind::Backlog(_)
             | AnnotationKind::Referred => {}
@@ -410,9 +430,21 @@ impl Observer for CapacityObserver {
         let is_undelivered =
             job.outcome.map_or(line_wait >= MIN_NOTICEABLE_DELAY, |it| it != Outcome::Delivered);
         self.count_if(Counter::Undelivered, is_undelivered);
+        let is_dropped = matches!(
+            breakdown.end,
+            Some(
+                FailureReason::Broken
+                    | FailureReason::CallerBroken
+                    | FailureReason::TrunkErrors
+                    | FailureReason::CallTooLong
+            )
+        );
+        self.count_if(Counter::DroppedFaxes, is_dropped);
         let ObservationScope { window, deadline, .. } = self.scope;
         let is_in_window = window.contains(job.arrived) || window.contains(breakdown.due);
-        let blamed_parts = [breakdown.failed_part, breakdown.outage.map(|outage| outage.part)];
+        // A trunk's errors are not those of its outage.
+        let failed_part = breakdown.failed_part.filter(|_| !breakdown.is_dropped_by_trunk());
+        let blamed_parts = [failed_part, breakdown.outage.map(|outage| outage.part)];
         if is_in_window || blamed_parts.into_iter().any(|part| self.is_failed(part)) {
             self.count_failure_or_delay(job, breakdown);
         }

@@ -5,6 +5,7 @@
 use super::observer::Affected;
 use super::resource::SizedResource;
 use super::trial::{Situation, Trial};
+use crate::ids::TrunkId;
 use crate::record::capacity::{Bottleneck, Counter};
 use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
@@ -40,6 +41,17 @@ pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottle
         }
     }
     let (dominant, dominant_count) = totals.iter().copied().max_by_key(|(_, count)| *count)?;
+    // A shortage is only a symptom if packet loss wastes a quarter of the call time.
+    let seconds = |counter| runs.iter().map(|run| run.counts.get(counter)).sum::<f64>();
+    let is_shortage =
+        matches!(dominant, Obstacle::Lines(_) | Obstacle::Channels(_) | Obstacle::Disk(_));
+    let mut trunks = (0..scenario.trunks.len()).map(TrunkId::from);
+    if is_shortage
+        && 3.0 * seconds(Counter::DroppedSeconds) >= seconds(Counter::CallSeconds)
+        && let Some(trunk) = trunks.find(|&it| scenario.redundancy_options(it).is_some())
+    {
+        return Some(to_bottleneck(Obstacle::TrunkErrors(trunk), scenario));
+    }
     // A full disk may be only a symptom: the faxes that fill it may be waiting for lines or
     // channels. So blame the lines or channels instead if they affected at least a quarter as many
     // faxes as the disk did.
@@ -115,6 +127,13 @@ fn to_bottleneck(obstacle: Obstacle, scenario: &Scenario) -> Bottleneck {
         }
         Obstacle::Disk(server) => Bottleneck::Disk(scenario.server_name(server).to_owned()),
         Obstacle::SecondCopy => Bottleneck::SecondCopy,
+        Obstacle::TrunkErrors(trunk) => Bottleneck::TrunkErrors(
+            scenario.trunks[trunk.index()].name.clone(),
+            scenario.redundancy_options(trunk),
+        ),
+        Obstacle::CallTimeLimit(trunk) => {
+            Bottleneck::CallTimeLimit(scenario.trunks[trunk.index()].name.clone())
+        }
         Obstacle::Other(cause) => Bottleneck::Delay(cause),
     }
 }

@@ -88,12 +88,26 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
         }
     }
     remedies.extend(faster_rerouting(scenario, &servers, &trunks));
+    remedies.extend(t38_redundancy(scenario, &trunks));
     for part in parts.iter().filter(|it| matches!(it, Part::Bridge(_))) {
         let copy = copy_option(loaded, "bridges", part.owner(scenario), "backup", &[]);
         // Routes are fixed, so runs would show no benefit, although a real network has one.
         remedies.push(Remedy { is_simulated: false, ..Remedy::new("a second bridge", vec![copy]) });
     }
     remedies
+}
+
+/// Gives T.38 with redundancy to the trunks that have not `failed`, and whose packet loss drops calls.
+fn t38_redundancy(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
+    let (mut names, mut set) = (Vec::new(), Vec::new());
+    for (index, trunk) in scenario.trunks.iter().enumerate().filter(|it| !failed.contains(&it.0)) {
+        if let Some(options) = scenario.redundancy_options(index.into()) {
+            names.push(trunk.name.as_str());
+            set.extend(options);
+        }
+    }
+    (!set.is_empty())
+        .then(|| Remedy::new(&format!("T.38 redundancy on {}", names.join(" and ")), set))
 }
 
 /// Returns the changes to standbys and load balancers that move calls away from the failed `servers`

@@ -9,7 +9,7 @@
 //! The durations of V.34 (Super G3) calls were not measured; they come from service manuals.
 
 use super::{Capabilities, Coding, Modem, V34Rate, v34};
-use crate::units::{Octets, Span};
+use crate::units::{BitRate, Octets, Span};
 
 /// Answer tone, identification and capabilities of the called side: CED, CSI, DIS.
 const ANSWER: Span = Span::from_millis(4_788);
@@ -104,6 +104,11 @@ impl CallTimes {
     /// Returns whether the call has a [fixed duration](Self::with_fixed_duration).
     pub const fn has_fixed_duration(self) -> bool {
         self.fixed_duration.is_some()
+    }
+
+    /// Returns the rate of page data.
+    pub(crate) fn bit_rate(self) -> BitRate {
+        self.v34.map_or(self.capabilities.modem.rate(), V34Rate::bit_rate)
     }
 
     /// Returns the negotiated settings.
@@ -201,8 +206,7 @@ impl CallTimes {
         };
         // The factor is 10^9 nanoseconds per second, divided by the 10,000 above.
         let nanos_times_rate = FRAME_BITS * stuffed_per_10_000 * 100_000;
-        let rate = self.v34.map_or(self.capabilities.modem.rate(), V34Rate::bit_rate);
-        Span::from_nanos(nanos_times_rate / rate.get())
+        Span::from_nanos(nanos_times_rate / self.bit_rate().get())
     }
 }
 

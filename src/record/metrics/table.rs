@@ -198,6 +198,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("given_up", Count, LOWER, "faxes whose client was told that the outcome is unknown", Run(|r| count(r.given_up))),
     row("adopted", Count, NEITHER, "failover: faxes that a server took over permanently from a dead or drained one", Run(|r| count(r.adopted))),
     row("events", Count, NEITHER, "simulation events processed, including the warm-up and excluding heartbeats", Run(|r| count(r.events))),
+    row("damaged", Count, LOWER, "faxes that got through with errors in a page, because packets were lost in a call without error correction; they count as delivered", Run(|r| count(r.extended.damaged))),
 
     row("within(SPAN)", Fraction, HIGHER, "service level: fraction of offered faxes delivered within this time, counted from when a fax may be sent (send-at, hours); rejected, failed, lost and overdue faxes count as misses; a fax for a client counts as delivered once it is completely on a server's disk; a fax still in progress at the end of the run counts with the on-time rate of the faxes that had taken as long", Within(|w| on_time_fraction(w.outgoing + w.incoming + w.internal))),
     row("outgoing.within(SPAN)", Fraction, HIGHER, "within(SPAN) for outbound faxes", Within(|w| on_time_fraction(w.outgoing))),
@@ -253,6 +254,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("TRUNK.calls.incoming.busy", Fraction, LOWER, "blocking probability of the trunk for inbound calls", Trunk(|t| blocking_probability(t.incoming_calls.all))),
     row("TRUNK.calls.incoming.busy.busiest_hour", Fraction, LOWER, "blocking probability of the trunk for inbound calls in its busy hour", Trunk(|t| blocking_probability(t.incoming_calls.busiest_hour))),
     row("TRUNK.calls.engaged", Fraction, LOWER, "far-end busy: fraction of TRUNK.calls.made that found the remote fax machine busy with another call", Trunk(|t| ratio(t.calls.all.engaged as f64, t.calls.all.made))),
+    row("TRUNK.calls.dropped", Count, LOWER, "calls in either direction that the trunk dropped, through its errors, its packet loss or `max-call-time`", Trunk(|t| count(t.dropped))),
 
     row("TRAFFIC.offered", Count, NEITHER, "faxes offered by the traffic source", Traffic(|t| count(t.offered))),
     row("TRAFFIC.delivered", Count, HIGHER, "faxes of the traffic source that were delivered", Traffic(|t| count(t.delivered))),

@@ -235,6 +235,14 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
         Bottleneck::SingleCopy => {
             "faxes exist only on the failed server; keep a second copy (`copies`)".to_owned()
         }
+        Bottleneck::TrunkErrors(trunk, None) => format!("errors on trunk {trunk} drop calls"),
+        Bottleneck::TrunkErrors(trunk, Some(options)) => format!(
+            "packet loss on trunk {trunk} drops calls; use T.38 with redundancy (`--set {}`)",
+            options.join(" --set ")
+        ),
+        Bottleneck::CallTimeLimit(trunk) => {
+            format!("trunk {trunk} cuts calls at its time limit (`max-call-time`)")
+        }
         Bottleneck::Delay(cause) => format!("the main delay comes from {}", cause.description()),
     }
 }

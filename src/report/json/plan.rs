@@ -269,6 +269,8 @@ fn bottleneck_json(bottleneck: &Bottleneck) -> Json {
         Bottleneck::Disk(server) => ("disk", Some(server.clone())),
         Bottleneck::SecondCopy => ("second_copy", None),
         Bottleneck::SingleCopy => ("single_copy", None),
+        Bottleneck::TrunkErrors(trunk, _) => ("trunk_errors", Some(trunk.clone())),
+        Bottleneck::CallTimeLimit(trunk) => ("call_time_limit", Some(trunk.clone())),
         Bottleneck::Delay(cause) => {
             return json!({ "limit": "delay", "part": null, "cause": cause.name() });
         }

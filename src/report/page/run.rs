@@ -17,6 +17,7 @@ use crate::record::time_series::{NotableJob, OutagePeriod, RunData, TimeSeries};
 use crate::record::timeline::{RunTimeline, SLOW_AFTER_SECS};
 use crate::record::verdict::CheckVerdict;
 use crate::record::{ExtendedMetrics, OnTimeCounts, Record, Results, ServerRecord, TakeoverCount};
+use crate::report::capacity::verdict::warning;
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::figure::{Figure, over_time, topology};
 use crate::report::format;
@@ -272,6 +273,7 @@ impl RunReport<'_> {
             if has_undelivered { "Undelivered and slowest faxes" } else { "Slowest faxes" };
         let body = html! {
             (page_header(&run_context(record, files), &result, &cause, &self.key_figures()))
+            @for caveat in &results.run.findings.caveats { p.harm { (warning(caveat)) } }
             @for expectation in expectations.iter().filter(|it| it.verdict != CheckVerdict::Passed) {
                 p.harm { b { (expectation.verdict.word()) } " The scenario expects " (expectation.claim) ". Observed: " (expectation.seen) "." }
             }

@@ -11,6 +11,7 @@ use crate::ordering::StableSort as _;
 use crate::record::conclusion::{FindingIndex, IDEAL_POLICY, is_significant};
 use crate::record::metrics::{Better, is_fraction, population_suffix};
 use crate::record::study::{Finding, ReplicationValues, StudyMetric, StudyPlan};
+use crate::report::capacity::verdict::warning;
 use crate::report::chart::series::{style_index, sweep_axis_title, with_bounds};
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::comparison::{constant_value, format_estimate, verdict_label};
@@ -254,7 +255,7 @@ pub fn html(
     figures: &[Figure],
     provenance: &StudyProvenance,
 ) -> String {
-    html_with_runs(&StudySummary::new(plan, findings), figures, &[], provenance)
+    html_with_runs(&StudySummary::new(plan, findings), figures, &[], provenance, &[])
 }
 
 /// Returns charts of individual runs, each with its heading: one for the metric in which the best
@@ -292,12 +293,14 @@ pub(crate) fn run_charts(
     metrics.into_iter().filter_map(chart).collect()
 }
 
-/// Like [`html()`], but also shows `individual_run_charts`, each a heading and a chart.
+/// Like [`html()`], but also shows `individual_run_charts`, each a heading and a chart, and
+/// `warnings`.
 pub(crate) fn html_with_runs(
     summary: &StudySummary<'_>,
     figures: &[Figure],
     individual_run_charts: &[(String, SvgChart)],
     provenance: &StudyProvenance,
+    warnings: &[String],
 ) -> String {
     let plan = summary.plan;
     let title = if provenance.title.is_empty() { "Study" } else { &provenance.title };
@@ -320,6 +323,7 @@ pub(crate) fn html_with_runs(
     };
     let body = html! {
         (page_header(&context_line, &headline, &lead, &[]))
+        @for caveat in warnings { p.harm { (warning(caveat)) } }
         section { @if plan.rules.len() == 1 { (single_policy_table(summary, &varying_metrics)) } @else { (comparison_table(summary, &varying_metrics)) } (constant_metrics(plan, summary.table.findings)) }
         section {
             (svg::render_legend(&legend))

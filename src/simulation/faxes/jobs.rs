@@ -21,6 +21,7 @@ use crate::protocol::{CallResult, HandoverPurpose, Header, JobOptions, Message, 
 use crate::record::causes::{Cause, CauseTracker, FailureReason, TimeByCause};
 pub use crate::record::events::{Direction, Outcome};
 use crate::scenario::{DocumentSpec, Named, Scenario};
+use crate::simulation::telephony::call_history::CallHistory;
 use crate::station::TransferKey;
 use crate::units::{Octets, Span, Time};
 
@@ -65,8 +66,7 @@ pub(crate) struct Job {
     pub(crate) call_time: Option<Span>,
     /// The row of a replayed log that has further [calls](crate::scenario::LoggedCalls) of the job.
     pub(crate) log_row: Option<u32>,
-    /// The server that has sent part of the fax to the facsimile, and the number of pages sent.
-    pub(crate) partial_send: Option<(ServerId, u32)>,
+    pub(crate) calls: CallHistory,
     /// The encoding of the pages.
     pub(crate) coding: Coding,
     /// The number of retries that the calling facsimile has left.
@@ -79,8 +79,6 @@ pub(crate) struct Job {
     pub(crate) dial_priority: u8,
     /// Whether the fax has found no line or channel since its last call.
     pub(crate) was_queued: bool,
-    /// Whether a server has given up on the fax because a person answered, or as in a replayed log.
-    pub(crate) is_given_up: bool,
     /// Whether the wait for the first call is suspended because a line is in turnaround for it.
     pub(crate) is_wait_suspended: bool,
     /// The start of the wait for the first call: when the document was encoded or entered the
@@ -284,12 +282,6 @@ impl Job {
         &mut self.handovers
     }
 
-    /// Returns how many pages `server` has sent to the facsimile. Its next call resumes after these
-    /// pages, as in HylaFAX, which stores the next page to send with the job (`dirnum`).
-    pub(crate) fn pages_sent_by(&self, server: ServerId) -> u32 {
-        self.partial_send.filter(|&(sender, _)| sender == server).map_or(0, |(_, pages)| pages)
-    }
-
     pub(crate) fn page_count(&self) -> u32 {
         self.pages.len() as u32
     }
@@ -404,14 +396,13 @@ impl JobTable {
             document: new.document,
             pages: SmallVec::new(),
             call_time: None,
-            partial_send: None,
+            calls: CallHistory::default(),
             coding: Coding::Mh,
             redials_left: new.redials,
             dials: 0,
             retry_interval: None,
             dial_priority: new.options.priority,
             was_queued: false,
-            is_given_up: false,
             log_row: None,
             is_wait_suspended: false,
             ready_at: None,

@@ -168,6 +168,7 @@ pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> Laten
         due: job.due,
         failed_part,
         saturated_part,
+        dropping_trunk: job.calls.dropping_trunk(),
         outage,
     }
 }

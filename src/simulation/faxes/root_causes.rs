@@ -265,12 +265,21 @@ impl<O: Observer> Simulation<'_, O> {
         let delaying_part = self.part_causing_delay(job);
         // `FailureReason::Broken` means dropped calls, and `FailureReason::Outage` that an outage
         // used up the call attempts.
+        let dropping_trunk = job.calls.dropping_trunk();
         let (reason, responsible_part) = match (outcome, job.failure_reason) {
             (Outcome::Lost, _) => match (job.holders.first(), failed_part) {
                 (Some(&holder), _) => (Some(FailureReason::ServerDown), Some(Part::Server(holder))),
                 (None, Some(Part::Storage(_))) => (Some(FailureReason::StorageFailed), failed_part),
                 (None, _) => (None, self.suspected_part(job)),
             },
+            (_, Some(FailureReason::Broken | FailureReason::CallerBroken))
+                if let Some((trunk, reason)) = dropping_trunk =>
+            {
+                (Some(reason), Some(Part::Trunk(trunk)))
+            }
+            (_, reason @ Some(FailureReason::Shortened)) => {
+                (reason, job.calls.last_sender().map(Part::Server))
+            }
             (
                 _,
                 reason

@@ -152,6 +152,7 @@ impl HarmCounts {
             outages,
             times,
             disks_filled_by,
+            caveats: scenario.caveats(),
         }
     }
 

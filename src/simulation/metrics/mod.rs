@@ -92,6 +92,9 @@ pub struct MetricsCollector {
     in_doubt: u64,
     /// Faxes that were accepted although no peer held a second copy.
     accepted_with_one_copy: u64,
+    damaged: u64,
+    /// The calls that each trunk has dropped.
+    dropped_by_trunk: Vec<u64>,
     /// Submissions referred to a peer with free disk space.
     referred: u64,
     /// Faxes whose client was told that the outcome is unknown.
@@ -162,6 +165,8 @@ impl MetricsCollector {
             mirrored: 0,
             in_doubt: 0,
             accepted_with_one_copy: 0,
+            damaged: 0,
+            dropped_by_trunk: vec![0; scenario.trunks.len()],
             referred: 0,
             outcome_unknown: 0,
             adopted: 0,
@@ -293,6 +298,8 @@ impl Observer for MetricsCollector {
             | AnnotationKind::Call(..)
             | AnnotationKind::V34Call(_) => {}
             AnnotationKind::OneCopy => self.accepted_with_one_copy += 1,
+            AnnotationKind::Damaged => self.damaged += 1,
+            AnnotationKind::DroppedByTrunk(trunk) => self.dropped_by_trunk[trunk.index()] += 1,
             AnnotationKind::Referred => self.referred += 1,
             AnnotationKind::Unanswered(ref call) => self.blocking.record_unanswered(call),
             AnnotationKind::Duplicate { direction, is_result_only: is_result, failed_part } => {
@@ -486,6 +493,7 @@ impl ResourceMetrics {
             blocked: trunk.blocked,
             calls: CallStats::default(),
             incoming_calls: CallStats::default(),
+            dropped: 0,
         });
         let [in_system_mean, system_empty_fraction, waiting_mean] =
             simulation.faxes.stats().integrals(now).map(mean);
@@ -597,6 +605,7 @@ impl MetricsCollector {
         run_metrics.stored_time = self.stored_time.statistics();
         run_metrics.service = resources.service;
         run_metrics.arrived = self.delivered_or_stored;
+        run_metrics.damaged = self.damaged;
         (run_metrics.with_one_copy, run_metrics.referred) =
             (self.accepted_with_one_copy, self.referred);
         for (metrics, counts) in server_metrics.iter_mut().zip(&self.servers) {
@@ -604,6 +613,7 @@ impl MetricsCollector {
         }
         let record = self.record(resources, scenario, events, digest);
         run_metrics.findings = self.harm.findings(&record, &resources.downtimes, scenario);
+        run_metrics.findings.faxes.damaged = self.damaged;
         Results { record, run: run_metrics, servers: server_metrics, traffic: traffic_metrics }
     }
 
@@ -711,9 +721,11 @@ impl MetricsCollector {
             lans: resources.lans.clone(),
             bridges: resources.bridges.clone(),
             trunks: (resources.trunks.iter().cloned().zip(self.blocking.trunk_calls()))
-                .map(|(trunk, [calls, incoming_calls])| record::TrunkRecord {
+                .zip(&self.dropped_by_trunk)
+                .map(|((trunk, [calls, incoming_calls]), &dropped)| record::TrunkRecord {
                     calls,
                     incoming_calls,
+                    dropped,
                     ..trunk
                 })
                 .collect(),

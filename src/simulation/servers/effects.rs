@@ -2,7 +2,7 @@
 //! network models.
 
 use crate::ids::{self, JobId, ServerId};
-use crate::protocol::{Input, Medium, Message, Node, Output, Part, Request};
+use crate::protocol::{CallResult, Input, Medium, Message, Node, Output, Part, Request};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::SubmissionState;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
@@ -115,9 +115,11 @@ impl<O: Observer> Simulation<'_, O> {
         self.sites[server.index()].lost_documents.push(self.faxes.reference(id));
         let job = self.faxes.get_mut(id);
         let disk = Some(ids::Part::Storage(server));
-        job.attribution.affected_by = disk;
         if job.holders.iter().all(|&holder| holder == server) {
-            job.attribution.failed = disk;
+            (job.attribution.failed, job.attribution.affected_by) = (disk, disk);
+        } else if job.due <= self.now {
+            // A fax that is not due yet loses no time by moving to its other copy.
+            job.attribution.affected_by = disk;
         }
     }
 
@@ -241,6 +243,10 @@ impl<O: Observer> Simulation<'_, O> {
             }
             (Node::Server(peer), Message::State(_))
                 if medium == Medium::Lan && self.try_batch_announcement(from, peer, message) => {}
+            (Node::Terminal(_), Message::Result { job, round, result: CallResult::TimedOut }) => {
+                let result = self.result_of_expired_fax(job);
+                self.send_control_message(from, to, Message::Result { job, round, result }, medium);
+            }
             // A notice is a request for help.
             (_, Message::Notice { trouble: shortage, job, .. }) => {
                 self.record_help_request(from, job, shortage);

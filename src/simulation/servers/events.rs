@@ -331,6 +331,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.annotate(job, AnnotationKind::Call(job, CallFact::DialRequested));
                 if !self.postpone_if_outside_window(server, job)
                     && !self.wait_for_preceding_fax(server, job)
+                    && !self.wait_for_retry_time(server, job)
                 {
                     self.dispatch_event(server, Event::Output(output));
                 }

@@ -142,15 +142,10 @@ impl<O: Observer> Simulation<'_, O> {
         let Some(position) = position else { return };
         let handover = self.faxes.end_handover(id, position);
         let header = handover.header();
-        if header.purpose != HandoverPurpose::Mirror
-            && let Some((dialling_server, _)) = &mut self.faxes.get_mut(id).partial_send
-            && *dialling_server == from
-        {
-            // The helper continues with the pages that have not been sent yet.
-            *dialling_server = to;
-        }
         if header.purpose != HandoverPurpose::Mirror {
-            self.faxes.get_mut(id).attribution.server = to;
+            let job = self.faxes.get_mut(id);
+            job.calls.hand_over(from, to);
+            job.attribution.server = to;
         }
         if self.is_shared_queue(to) && self.faxes.get(id).due <= self.now {
             self.start_dial_wait(to, id);

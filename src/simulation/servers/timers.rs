@@ -60,20 +60,22 @@ impl<O: Observer> Simulation<'_, O> {
         }
         let key = self.queue.push_cancellable(at, SimEvent::Timer { server, timer });
         self.dispatch_event(server, station::Event::TimerArmed(timer, key));
-        if let Timer::Redial(job) = timer
-            && self.faxes.get(job).is_given_up
-        {
-            self.expire_given_up_fax(server, job);
+        if let Timer::Redial(job) = timer {
+            let calls = &mut self.faxes.get_mut(job).calls;
+            calls.retry_at = Some((server, at));
+            if calls.given_up.is_some() {
+                self.expire_given_up_fax(server, job);
+            }
         }
     }
 
-    /// Arms `timer` for its job's expiry or earliest send time, if the job has one. Both are
+    /// Arms `timer` for its job's expiry, or its earliest send time or stored retry time. All are
     /// wall-clock times on which all servers agree, so the server's clock rate does not apply.
     pub(crate) fn arm_job_time_timer(&mut self, server: ServerId, timer: Timer) {
         let Some(fax) = timer.job().map(|fax| self.faxes.get(fax)) else { return };
         let at = match timer {
             Timer::Expiry(_) => fax.expires,
-            _ => Some(fax.due),
+            _ => self.stored_retry_time(server, fax.id).max(Some(fax.due)),
         };
         if let Some(at) = at {
             self.arm_timer_at_rate(server, timer, at.max(self.now).since(self.now), 1.0);

@@ -4,7 +4,7 @@
 //! channels of the one before it without a dial. Until then, the fax waits in the station's queue
 //! for its destination. A failure ends the batch, and the faxes that were not tried stay queued.
 
-use super::calls::{Call, CallKind, RemoteEnd};
+use super::calls::{Call, CallKind, ChannelSource, RemoteEnd};
 use super::trunks::ChannelGrant;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::facsimile::V34Rate;
@@ -97,7 +97,7 @@ impl<O: Observer> Simulation<'_, O> {
             capabilities,
             near,
             remote,
-            Some(channels),
+            ChannelSource::Continued(channels),
         );
         let call = &mut self.telephony[call_id];
         call.batch = batch;

@@ -104,6 +104,7 @@ impl<O: Observer> Simulation<'_, O> {
             job.failure_reason = None;
             return job.attribution.record_call(None, None);
         }
+        job.calls.record_drop(call.dropped_by);
         job.attribution.record_call(call.failed_part, job.attribution.saturated);
         if call.kind != CallKind::Incoming {
             return;

@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 
 use super::batches::Batch;
-use super::call_drops::DropPoint;
+use super::call_drops::{DropCause, DropPoint};
 use super::trunks::{ChannelGrant, ChannelUse};
 use super::wrong_numbers::LISTENING_TIME;
 use crate::engine::EventKey;
@@ -54,8 +54,12 @@ pub(crate) struct Call {
     pub(crate) dialled_at: Time,
     pub(crate) answered_at: Option<Time>,
     pub(crate) stage: CallStage,
-    /// The point at which the call will drop at random, if it will.
+    /// The point at which the call will drop by itself, if it will.
     pub(crate) drop_point: Option<DropPoint>,
+    /// Set when the call drops by itself, rather than through a failed part.
+    pub(super) dropped_by: Option<DropCause>,
+    /// The event at which the trunk cuts the call.
+    pub(super) time_limit_event: Option<EventKey>,
     pub(crate) pages_confirmed: u32,
     /// For an answered incoming call, the number of pages in `pages_confirmed` that earlier calls
     /// transmitted. Always 0 for other calls.
@@ -148,6 +152,17 @@ pub(crate) enum RemoteEnd {
     Server(ServerId, Option<u32>),
 }
 
+/// Where a call gets its trunk channels.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum ChannelSource {
+    /// It seizes them.
+    New,
+    /// They have been held for its dial.
+    Held(ChannelGrant),
+    /// Nothing is dialled: the fax follows another in a call that already has these channels.
+    Continued([Option<ChannelGrant>; 2]),
+}
+
 /// The state of a facsimile, or of a group of identical ones.
 #[derive(Debug)]
 pub(crate) struct FacsimileState {
@@ -219,7 +234,7 @@ impl<O: Observer> Simulation<'_, O> {
         near: (ServerId, u32),
         remote: RemoteEnd,
     ) -> u32 {
-        self.start_or_continue_call(kind, job, capabilities, near, remote, None)
+        self.start_or_continue_call(kind, job, capabilities, near, remote, ChannelSource::New)
     }
 
     /// Returns the first stage of a newly dialled call, and its duration.
@@ -245,23 +260,24 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    /// Like [`Self::start_call`]. With `held_channels`, nothing is dialled: the fax follows another
-    /// in a call that already has those channels.
-    pub(super) fn start_or_continue_call(
+    /// Like [`Self::start_call`], with the channels from `source`.
+    pub(crate) fn start_or_continue_call(
         &mut self,
         kind: CallKind,
         job: Option<JobId>,
         capabilities: Capabilities,
         (server, line): (ServerId, u32),
         remote: RemoteEnd,
-        held_channels: Option<[Option<ChannelGrant>; 2]>,
+        source: ChannelSource,
     ) -> u32 {
-        let (stage, first_stage_time) = match held_channels {
-            Some(_) => (CallStage::Connecting, GAP_BETWEEN_FAXES),
-            None => self.first_stage((server, line), remote),
+        let is_dialled = !matches!(source, ChannelSource::Continued(_));
+        let (stage, first_stage_time) = if is_dialled {
+            self.first_stage((server, line), remote)
+        } else {
+            (CallStage::Connecting, GAP_BETWEEN_FAXES)
         };
         let pages_confirmed = match (kind, job) {
-            (CallKind::Outgoing, Some(job)) => self.faxes.get(job).pages_sent_by(server),
+            (CallKind::Outgoing, Some(job)) => self.faxes.get(job).calls.pages_sent_by(server),
             (CallKind::Incoming, Some(job)) => self.faxes.get(job).pages_received,
             _ => 0,
         };
@@ -277,26 +293,34 @@ impl<O: Observer> Simulation<'_, O> {
         let encoding = capabilities.coding;
         // Use the less compact of the document's encoding and the best that the call supports.
         let encoding = job.map_or(encoding, |job| self.faxes.get(job).coding.min(encoding));
-        let mut times = CallTimes::new(Capabilities { coding: encoding, ..capabilities });
+        let channels = match source {
+            ChannelSource::New => self.seize_call_channels(kind, job, server, remote),
+            ChannelSource::Held(grant) => [Some(grant), None],
+            ChannelSource::Continued(channels) => channels,
+        };
+        let v34 = self.negotiate_v34((kind, job), (server, remote), channels);
+        let mut times =
+            CallTimes::new(Capabilities { coding: encoding, ..capabilities }).with_v34(v34);
         if let (Some(total), Some(job)) = (holding_time, job) {
-            times = times.with_fixed_duration(Span::from_nanos(
-                total.as_nanos() - first_stage_time.as_nanos(),
-            ));
+            let pages = pages_confirmed..self.faxes.get(job).page_count();
+            let page_count = pages.end - pages.start;
+            let mut duration = total.saturating_sub(first_stage_time);
+            if self.logged_drop(job).is_none() {
+                duration += self.extra_trunk_time(channels[0], times, job, pages);
+            }
+            times = times.with_fixed_duration(duration);
             // A sender that resumes needs to know which pages got through, so divide the time among
             // the pages.
             if kind == CallKind::Incoming && self.caller_can_resume(job) {
-                times = times.spread_over_pages(self.faxes.get(job).page_count() - pages_confirmed);
+                times = times.spread_over_pages(page_count);
             }
         }
-        let channels =
-            held_channels.unwrap_or_else(|| self.seize_call_channels(kind, job, server, remote));
         let timing = match kind {
             CallKind::Incoming | CallKind::Outgoing => {
                 self.sites[server.index()].behaviour.call_timing
             }
             _ => CallTiming::Minimal,
         };
-        let times = times.with_v34(self.negotiate_v34((kind, job), (server, remote), channels));
         let call_id = self.telephony.calls.add(Call {
             kind,
             job: job.map(|job| self.faxes.reference(job)),
@@ -316,6 +340,8 @@ impl<O: Observer> Simulation<'_, O> {
             answered_at: None,
             stage,
             drop_point: None,
+            dropped_by: None,
+            time_limit_event: None,
             pages_confirmed,
             pages_from_earlier_calls: 0,
             is_duplicate: false,
@@ -324,7 +350,7 @@ impl<O: Observer> Simulation<'_, O> {
         });
         if let (CallKind::Incoming | CallKind::Outgoing, Some(job)) = (kind, job) {
             self.faxes.get_mut(job).call = Some(call_id);
-            if held_channels.is_none() {
+            if is_dialled {
                 self.emit_dial(job, server, remote.dial_outcome());
             }
             self.record_dial_obstacle(call_id);
@@ -340,22 +366,25 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(participants) = self.telephony.calls[call_id].participants() {
             self.emit_for_job(participants.job, TraceEvent::CallBegins(participants));
         }
-        // Two kinds of call do not delay the job: a control message, and the copying of an already
-        // accepted fax to a peer as a backup (a mirror).
-        let is_off_critical_path = |job| match kind {
-            CallKind::Handover(message) => {
-                self.faxes.get(job).accepted
-                    && message.header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror)
-            }
-            _ => matches!(kind, CallKind::Control(_) | CallKind::Held),
-        };
-        if let Some(job) = job.filter(|&job| !is_off_critical_path(job)) {
+        if let Some(job) = job.filter(|&job| self.delays_job(kind, job)) {
             self.charge_time_to(job, Cause::Call);
         }
         if kind != CallKind::Held {
             self.schedule_call_step(call_id, first_stage_time);
         }
         call_id
+    }
+
+    /// Returns whether `job` waits for a call of this `kind`. It does not for a control message, nor
+    /// for its second copy once it has been accepted.
+    fn delays_job(&self, kind: CallKind, job: JobId) -> bool {
+        match kind {
+            CallKind::Handover(message) => {
+                !self.faxes.get(job).accepted
+                    || message.header().is_none_or(|it| it.purpose != HandoverPurpose::Mirror)
+            }
+            _ => !matches!(kind, CallKind::Control(_) | CallKind::Held),
+        }
     }
 
     /// Seizes the trunk channels for a new call of `server`, and those of a called peer.
@@ -488,7 +517,7 @@ impl<O: Observer> Simulation<'_, O> {
             CallStage::Negotiating => self.start_first_page(call_id),
             CallStage::SendingPage => self.on_page_transmitted(call_id),
             CallStage::Closing { .. } => self.complete_fax(call_id),
-            CallStage::Dropping => self.drop_call(call_id, CallEnd::Broken),
+            CallStage::Dropping => self.on_drop_point(call_id),
             CallStage::Ringing | CallStage::AwaitingConfirmation | CallStage::AwaitingNextPage => {
                 unreachable!("these stages have no scheduled end")
             }
@@ -580,6 +609,9 @@ impl<O: Observer> Simulation<'_, O> {
         if let Some(key) = call.stage_event {
             self.queue.cancel(key);
         }
+        if let Some(key) = call.time_limit_event {
+            self.queue.cancel(key);
+        }
         if let Some(participants) = call.participants() {
             self.emit_for_job(participants.job, TraceEvent::CallEnds(participants));
         }
@@ -639,15 +671,20 @@ impl<O: Observer> Simulation<'_, O> {
             (CallKind::Incoming, CallEnd::Complete) => record.pages,
             (CallKind::Incoming, _) if call.answered_at.is_none() => 0,
             (CallKind::Incoming, _) => call.pages_confirmed - call.pages_from_earlier_calls,
-            (_, CallEnd::Complete) => record.pages - job.pages_sent_by(call.server),
+            (_, CallEnd::Complete) => record.pages - job.calls.pages_sent_by(call.server),
             _ => call
                 .pages_known_delivered(self.now, record.pages)
-                .saturating_sub(job.pages_sent_by(call.server)),
+                .saturating_sub(job.calls.pages_sent_by(call.server)),
         };
         let counted = job.counted;
+        let dropped_by = call.dropped_by.filter(|_| end != CallEnd::Complete);
+        if let Some(DropCause::Trunk(trunk) | DropCause::TimeLimit(trunk)) = dropped_by {
+            self.annotate(record.job, AnnotationKind::DroppedByTrunk(trunk));
+        }
+        let is_shortened = dropped_by == Some(DropCause::LostPosition);
         self.annotate(
             record.job,
-            AnnotationKind::CallSummary { pages, is_continued: call.is_continued },
+            AnnotationKind::CallSummary { pages, is_continued: call.is_continued, is_shortened },
         );
         if let Some(rate) = call.times.v34() {
             self.annotate(record.job, AnnotationKind::V34Call(rate));

@@ -16,7 +16,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Dials `job` on a line that is seized for the next call, or holds the line for it.
     pub(crate) fn dial_or_hold(&mut self, near: (ServerId, u32), job: JobId, batch: Option<Batch>) {
         if !self.assumptions.confirms_dials {
-            return self.dial_facsimile(near, job, batch);
+            return self.dial_facsimile(near, job, batch, None);
         }
         self.ask_to_confirm_dial(near.0, job);
         let capabilities = self.capabilities_for(near.0, job);
@@ -51,10 +51,6 @@ impl<O: Observer> Simulation<'_, O> {
             let call = Continuation { near, remote, channels, batch, v34: held.times.v34() };
             return self.continue_call(CallKind::Outgoing, job, call);
         }
-        // The dial takes these channels again at once.
-        for grant in channels.into_iter().flatten() {
-            self.telephony.trunks.release(self.now, grant);
-        }
-        self.dial_facsimile(near, job, batch);
+        self.dial_facsimile(near, job, batch, channels[0]);
     }
 }

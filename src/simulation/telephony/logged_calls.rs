@@ -1,7 +1,7 @@
 //! Makes the calls of a replayed fax go as they did in the log: its attempts fail in the same way,
 //! and faxes that shared a call do so again. The server's own rules still decide when it retries.
 
-use super::calls::{CallKind, CallStage, FarEndResponse};
+use super::calls::{CallKind, CallStage, ChannelSource, FarEndResponse};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, CallResult};
 use crate::record::causes::{Cause, FailureReason};
@@ -64,17 +64,6 @@ impl<O: Observer> Simulation<'_, O> {
         let calls = self.logged_calls(job)?;
         let is_over = calls.is_given_up && self.faxes.get(job).dials as usize >= calls.failed.len();
         calls.failed.last().filter(|_| is_over).map(|last| failure_reason_for(last.result))
-    }
-
-    /// Gives up `job` if its call, which ended with `end`, was its last attempt in the log. Returns
-    /// the end to report to the protocol. A fax is given up when its retry is scheduled, which a
-    /// protocol need not do after a dropped call, but must after an unanswered one.
-    pub(crate) fn give_up_as_logged(&mut self, job: JobId, end: CallEnd) -> CallEnd {
-        if end == CallEnd::Complete || self.logged_failure_reason(job).is_none() {
-            return end;
-        }
-        self.faxes.get_mut(job).is_given_up = true;
-        if end == CallEnd::Broken { CallEnd::NoAnswer } else { end }
     }
 
     /// Holds back the dial of `job` while the fax whose call it shares is still to be sent. Returns
@@ -147,7 +136,14 @@ impl<O: Observer> Simulation<'_, O> {
             (fax.dials, fax.home, fax.coding) = (1, server, capabilities.coding);
         }
         let near = (server, line);
-        self.start_or_continue_call(kind, Some(job), capabilities, near, remote, Some(channels));
+        self.start_or_continue_call(
+            kind,
+            Some(job),
+            capabilities,
+            near,
+            remote,
+            ChannelSource::Continued(channels),
+        );
         let call = &mut self.telephony[call_id];
         (call.batch, call.times) = (batch, call.times.with_v34(v34));
         true

@@ -3,9 +3,10 @@
 //!
 //! `calls` holds the call state machine, and `simulation::send_path` the handlers for its normal
 //! stages. `hunting` selects the server that answers, `trunks` the trunk that carries a call, `v34`
-//! whether it uses Super G3, and `call_drops` the point at which a call drops at random. A server's
+//! whether it uses Super G3, and `call_drops` the point at which a call drops. `call_rates` limits
+//! the new calls of a trunk, and `call_history` carries a fax's state to its next call. A server's
 //! behaviour adds `turnaround` of its lines, `batches`, `number_holds`, changes to its
-//! `dial_order`, and a retry limit for `wrong_numbers`.
+//! `dial_order`, and rules for `retries`, including those to `wrong_numbers`.
 //! `line_assignment` gives idle lines and channels to waiting faxes, within their `trunk_pools`.
 //! `load_balancing` orders the servers of a hunt group for each call.
 //! `logged_calls` repeats the failed and shared calls of a replayed log.
@@ -13,6 +14,8 @@
 pub(crate) mod batches;
 mod call_causes;
 pub(crate) mod call_drops;
+pub(crate) mod call_history;
+mod call_rates;
 pub(crate) mod calls;
 pub(crate) mod channel_waits;
 pub(crate) mod dial_order;
@@ -23,6 +26,7 @@ pub(crate) mod line_assignment;
 mod load_balancing;
 mod logged_calls;
 mod number_holds;
+mod retries;
 pub(crate) mod schedules;
 pub(crate) mod server_calls;
 mod trunk_pools;
@@ -38,6 +42,7 @@ use crate::engine::{Digest, DigestLevel, RandomStreams};
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::scenario::Scenario;
 use crate::units::Time;
+use call_drops::CallErrors;
 use calls::{Call, FacsimileState};
 use load_balancing::Balancers;
 use number_holds::NumberHolds;
@@ -53,6 +58,7 @@ pub(crate) struct Telephony {
     holds: NumberHolds,
     trunks: TrunkTable,
     v34: V34Support,
+    errors: CallErrors,
     facsimiles: Vec<FacsimileState>,
     postponed: PostponedDials,
     balancers: Option<Box<Balancers>>,
@@ -64,6 +70,7 @@ impl Telephony {
         let mut digest = Digest::default();
         self.trunks.background_streams().for_each(|stream| stream.fold_into(&mut digest));
         hasher.write_u64(digest.get(DigestLevel::Draws));
+        self.trunks.recent_call_starts(now).for_each(|start| hasher.write_u64(start.as_nanos()));
         if let Some(balancers) = &self.balancers {
             balancers.hash_state(now, hasher);
         }
@@ -80,6 +87,7 @@ impl Telephony {
             holds: NumberHolds::new(),
             trunks: TrunkTable::new(scenario, streams),
             v34: V34Support::new(scenario, streams),
+            errors: CallErrors::new(scenario, streams),
             facsimiles: facsimiles.collect(),
             postponed: PostponedDials::default(),
             balancers: Balancers::new(scenario, streams),

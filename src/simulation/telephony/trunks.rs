@@ -4,6 +4,7 @@
 //! A server "tracks channels" if it knows when its trunks are full and then waits. Otherwise it
 //! dials regardless, and the network rejects the call.
 
+use super::call_rates::CallRateLimit;
 use super::trunk_pools::TrunkPools;
 use crate::engine::{Distribution, RandomStream, RandomStreams};
 use crate::ids::{JobId, ServerId, TrunkId};
@@ -32,9 +33,15 @@ pub(crate) struct ChannelGrant {
     trunk: TrunkId,
     usage: ChannelUse,
     count: u32,
+    /// The time at which the carrier cuts the call, once that is answered.
+    pub(super) cut_at: Option<Time>,
 }
 
 impl ChannelGrant {
+    const fn new(trunk: TrunkId, usage: ChannelUse, count: u32) -> Self {
+        Self { trunk, usage, count, cut_at: None }
+    }
+
     pub(super) const fn trunk(self) -> TrunkId {
         self.trunk
     }
@@ -79,6 +86,9 @@ struct Trunk {
     /// Channels in use, indexed by [`ChannelUse`].
     used: [u32; 3],
     is_up: bool,
+    rate_limit: Option<CallRateLimit>,
+    /// Whether `rate_limit` admits no outgoing call at present.
+    is_throttled: bool,
     background: Option<BackgroundCalls>,
     /// The number of channels in use, over time.
     busy: TimeWeighted,
@@ -117,13 +127,16 @@ pub(crate) struct ChannelsInUse {
     pub(crate) incoming: u32,
     pub(crate) outgoing: u32,
     pub(crate) background: u32,
+    /// Whether the limit on new calls keeps outgoing ones from the idle channels.
+    pub(crate) is_throttled: bool,
 }
 
 impl Trunk {
     /// Returns the number of channels available for `usage`.
     #[inline]
     fn idle(&self, usage: ChannelUse) -> u32 {
-        self.idle_with(self.used, usage)
+        let is_barred = self.is_throttled && usage == ChannelUse::Outgoing;
+        if is_barred { 0 } else { self.idle_with(self.used, usage) }
     }
 
     /// Like [`Self::idle`], if the channels in use were `used`.
@@ -160,14 +173,22 @@ impl TrunkTable {
         self.trunks.iter().filter_map(|trunk| Some(&trunk.background.as_ref()?.stream))
     }
 
+    /// Returns the starts of the calls that still count towards a limit on new calls.
+    pub(super) fn recent_call_starts(&self, now: Time) -> impl Iterator<Item = Time> {
+        let limits = self.trunks.iter().filter_map(|trunk| trunk.rate_limit.as_ref());
+        limits.flat_map(move |limit| limit.recent_starts(now))
+    }
+
     pub(crate) fn new(scenario: &Scenario, streams: &RandomStreams) -> Self {
         let servers = || (0..scenario.servers.len()).map(ServerId::from);
-        let trunks = scenario.trunks.iter().map(|spec| Trunk {
+        let trunks = scenario.trunks.iter().enumerate().map(|(index, spec)| Trunk {
             channels: spec.channels,
             reserved: [spec.incoming_only, spec.outgoing_only],
             when_full: spec.when_full,
             used: [0; 3],
             is_up: true,
+            rate_limit: CallRateLimit::new(&scenario.call_limits(index.into())),
+            is_throttled: false,
             background: spec.background_stages(scenario.start).map(|(stages, period)| {
                 BackgroundCalls {
                     stages,
@@ -224,7 +245,8 @@ impl TrunkTable {
     /// Returns the number of idle channels of `server` that only incoming calls can use.
     pub(super) fn idle_inbound_only_channels(&self, server: ServerId) -> u32 {
         let inbound_only = |trunk: &Trunk| {
-            trunk.idle(ChannelUse::Incoming).saturating_sub(trunk.idle(ChannelUse::Outgoing))
+            let outgoing = trunk.idle_with(trunk.used, ChannelUse::Outgoing);
+            trunk.idle(ChannelUse::Incoming).saturating_sub(outgoing)
         };
         self.trunks_of(server).map(inbound_only).sum()
     }
@@ -269,7 +291,7 @@ impl TrunkTable {
         let Some(trunks) = self.by_server.get(server.index()) else { return TrunkRoute::NoTrunk };
         let has_capacity = |trunk: &&TrunkId| self.trunks[trunk.index()].idle(usage) >= count;
         match (trunks.iter().find(has_capacity), trunks.last()) {
-            (Some(&trunk), _) => TrunkRoute::Via(ChannelGrant { trunk, usage, count }),
+            (Some(&trunk), _) => TrunkRoute::Via(ChannelGrant::new(trunk, usage, count)),
             (None, None) => TrunkRoute::NoTrunk,
             (None, Some(_)) if self.tracks_channels(server) => TrunkRoute::Full,
             (None, Some(last)) => {
@@ -312,7 +334,7 @@ impl TrunkTable {
         pool.map_or(&[], |pool| &pool.servers)
     }
 
-    fn seize(&mut self, now: Time, ChannelGrant { trunk, usage, count }: ChannelGrant) {
+    fn seize(&mut self, now: Time, ChannelGrant { trunk, usage, count, .. }: ChannelGrant) {
         let trunk = &mut self.trunks[trunk.index()];
         trunk.set_used(now, usage, trunk.used[usage as usize] + count);
     }
@@ -321,7 +343,7 @@ impl TrunkTable {
     pub(super) fn release(
         &mut self,
         now: Time,
-        ChannelGrant { trunk, usage, count }: ChannelGrant,
+        ChannelGrant { trunk, usage, count, .. }: ChannelGrant,
     ) {
         let trunk = &mut self.trunks[trunk.index()];
         trunk.set_used(now, usage, trunk.used[usage as usize] - count);
@@ -329,8 +351,9 @@ impl TrunkTable {
 
     /// Returns the channels in use on trunk `id`, or `None` if it is down.
     pub(crate) fn channels_in_use(&self, id: TrunkId) -> Option<ChannelsInUse> {
-        let Trunk { is_up, used: [incoming, outgoing, background], .. } = self.trunks[id.index()];
-        is_up.then_some(ChannelsInUse { incoming, outgoing, background })
+        let Trunk { is_up, is_throttled, used: [incoming, outgoing, background], .. } =
+            self.trunks[id.index()];
+        is_up.then_some(ChannelsInUse { incoming, outgoing, background, is_throttled })
     }
 
     /// Returns the metrics of each trunk up to `now`.
@@ -431,7 +454,25 @@ impl<O: Observer> Simulation<'_, O> {
     ) -> Option<ChannelGrant> {
         let TrunkRoute::Via(grant) = self.find_trunk_route(server, usage, job) else { return None };
         self.telephony.trunks.seize(self.now, grant);
+        let trunk = &mut self.telephony.trunks.trunks[grant.trunk.index()];
+        if let (Some(limit), ChannelUse::Outgoing) = (&mut trunk.rate_limit, usage)
+            && let Some(until) = limit.admit(self.now)
+        {
+            trunk.is_throttled = true;
+            self.queue.push_first(until, SimEvent::TrunkAdmitsCalls { trunk: grant.trunk });
+        }
         Some(grant)
+    }
+
+    /// Gives the channels of trunk `id` to the faxes that its limit on new calls has held up.
+    pub(crate) fn on_trunk_admits_calls(&mut self, id: TrunkId) {
+        self.telephony.trunks.trunks[id.index()].is_throttled = false;
+        self.assign_channels_of(id);
+    }
+
+    fn assign_channels_of(&mut self, id: TrunkId) {
+        let pool = self.telephony.trunks.pools.of_trunk(id);
+        self.follow_ups.extend(pool.map(|pool| FollowUp::AssignLines(pool.servers[0])));
     }
 
     /// Recomputes `cut_off`: the servers whose trunks are all down while a peer can still call.
@@ -462,8 +503,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.telephony.trunks.trunks[id.index()].is_up = is_up;
         self.update_cut_off_servers();
         if is_up {
-            let pool = self.telephony.trunks.pools.of_trunk(id);
-            return self.follow_ups.extend(pool.map(|pool| FollowUp::AssignLines(pool.servers[0])));
+            return self.assign_channels_of(id);
         }
         for call in self
             .telephony
@@ -513,7 +553,7 @@ impl<O: Observer> Simulation<'_, O> {
         let mean = self.scenario.trunks[id.index()].other_call_time.as_secs_f64();
         let background = trunk.background.as_mut().expect("the trunk has background traffic");
         let holding_secs = Distribution::Exponential { mean }.sample(&mut background.stream);
-        let grant = ChannelGrant { trunk: id, usage: ChannelUse::Background, count: 1 };
+        let grant = ChannelGrant::new(id, ChannelUse::Background, 1);
         self.telephony.trunks.seize(self.now, grant);
         self.queue.push(
             self.now + Span::from_secs_f64(holding_secs),
@@ -522,9 +562,6 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     pub(crate) fn on_background_call_end(&mut self, id: TrunkId) {
-        self.release_channels([
-            Some(ChannelGrant { trunk: id, usage: ChannelUse::Background, count: 1 }),
-            None,
-        ]);
+        self.release_channels([Some(ChannelGrant::new(id, ChannelUse::Background, 1)), None]);
     }
 }

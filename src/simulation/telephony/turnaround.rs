@@ -36,6 +36,7 @@ pub(super) enum Purpose {
     /// Before the dial of whichever fax gets the next trunk channel.
     InAdvance,
     AfterReceiving,
+    AfterRestart,
 }
 
 /// A dial that follows when its line's turnaround ends.
@@ -123,6 +124,14 @@ impl<O: Observer> Simulation<'_, O> {
         is_needed
     }
 
+    /// Starts the turnaround of all lines of `server`, which is restarting.
+    pub(crate) fn start_turnarounds_after_restart(&mut self, server: ServerId) {
+        let duration = self.sites[server.index()].behaviour.turnaround_after_restart;
+        while duration > Span::ZERO && self.sites[server.index()].lines.idle() > 0 {
+            self.start_turnaround_on_idle_line(server, duration, Purpose::AfterRestart);
+        }
+    }
+
     pub(super) fn start_turnaround_on_idle_line(
         &mut self,
         server: ServerId,
@@ -158,7 +167,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.resume_dial_wait(dial.job.id(), self.now.since(started_at));
             }
             Purpose::InAdvance => self.sites[server.index()].dial_preparations.in_advance -= 1,
-            Purpose::AfterReceiving => {}
+            Purpose::AfterReceiving | Purpose::AfterRestart => {}
         }
         turnaround
     }
@@ -178,7 +187,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.release_destination(server, job);
             }
             Purpose::InAdvance => self.sites[server.index()].dial_preparations.credits += 1,
-            Purpose::AfterReceiving => {}
+            Purpose::AfterReceiving | Purpose::AfterRestart => {}
         }
         self.free_line(server, line, token);
     }

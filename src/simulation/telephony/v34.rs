@@ -51,6 +51,7 @@ impl<O: Observer> Simulation<'_, O> {
             return None;
         }
         let remote_rate = match (kind, remote) {
+            (CallKind::Outgoing, _) if self.retry_modem(server, job?).is_some() => None,
             (CallKind::Handover(_), RemoteEnd::Server(peer, _)) => support.of_server(peer),
             (_, RemoteEnd::Facsimile(facsimile, true)) => self.sample_machine(facsimile, job?),
             // A call without pages is over sooner if it skips V.34's line probing and training.

@@ -25,7 +25,7 @@ type AddSituation = fn(&mut SituationGenerator<'_>);
 
 /// For each situation: the name of its random stream, the probability that a run includes it, and
 /// its generator.
-const SITUATIONS: [(&str, f64, AddSituation); 14] = [
+const SITUATIONS: [(&str, f64, AddSituation); 16] = [
     ("trunks", 0.15, |it| it.add_trunk_failures()),
     ("shared trunks", 0.08, |it| it.add_shared_trunks()),
     ("large faxes", 0.1, |it| it.add_large_faxes()),
@@ -40,6 +40,8 @@ const SITUATIONS: [(&str, f64, AddSituation); 14] = [
     ("rare keys", 0.2, |it| it.vary_rare_settings_and_fail_facsimiles()),
     ("slow disk", 0.02, |it| it.add_slow_disk()),
     ("server behaviour", 0.2, |it| it.vary_server_behaviour()),
+    ("trunk errors", 0.1, |it| it.add_trunk_errors()),
+    ("retry rules", 0.1, |it| it.vary_retry_rules()),
 ];
 
 /// Adds situations to `actions`. The existing actions all start within the first `horizon` seconds
@@ -177,11 +179,7 @@ impl SituationGenerator<'_> {
                 ("dials-to-person", (1 + self.rng.below(3)).into()),
                 ("call-timing", self.rng.choose(&["minimal", "hylafax"]).into()),
             ];
-            for (key, value) in keys {
-                if self.rng.bernoulli(0.5) {
-                    self.set(&["servers", &server, key], value);
-                }
-            }
+            self.set_some(["servers", &server], keys);
         }
         for facsimile in names(&self.scenario.facsimiles) {
             if self.rng.bernoulli(0.3) {
@@ -192,6 +190,63 @@ impl SituationGenerator<'_> {
         let fax = self.random_fax(at, true);
         let burst_size = self.rng.below(6) as usize;
         self.actions.extend(std::iter::repeat_n(fax, burst_size));
+    }
+
+    /// Sets each of `keys` in the table at `path`, with even odds.
+    fn set_some(&mut self, path: [&str; 2], keys: impl IntoIterator<Item = (&'static str, Value)>) {
+        for (key, value) in keys {
+            if self.rng.bernoulli(0.5) {
+                self.set(&[path[0], path[1], key], value);
+            }
+        }
+    }
+
+    /// Gives trunks errors, packet loss and limits on their calls.
+    fn add_trunk_errors(&mut self) {
+        if self.trunks.is_empty() {
+            let name = format!("{NAME_PREFIX}-trunk0");
+            let channels = 3 + self.rng.below(6);
+            self.set(&["trunks", &name, "channels"], channels);
+            self.trunks.push(name);
+        }
+        for trunk in self.trunks.clone() {
+            let rng = &mut self.rng;
+            let keys = [
+                ("fails-before-page", (f64::from(rng.below(30)) / 100.0).into()),
+                ("fails-in-page", (f64::from(rng.below(30)) / 100.0).into()),
+                ("extra-time-per-page", format_seconds(rng.log_uniform(0.1, 20.0)).into()),
+                ("transport", rng.choose(&["t38", "g711"]).into()),
+                ("packet-loss", rng.choose(&[0.001, 0.005, 0.01, 0.03]).into()),
+                ("loss-burst", rng.choose(&["40 ms", "120 ms"]).into()),
+                ("redundancy", rng.below(3).into()),
+                ("concealment", rng.choose(&["repeat", "silence"]).into()),
+                ("max-call-time", format_seconds(rng.log_uniform(20.0, 300.0)).into()),
+                ("max-calls-per-second", (1 + rng.below(2)).into()),
+                ("max-calls-per-minute", (3 + rng.below(10)).into()),
+            ];
+            self.set_some(["trunks", &trunk], keys);
+        }
+    }
+
+    /// Varies how servers retry and recover from a crash, and makes calls fail so that they do.
+    fn vary_retry_rules(&mut self) {
+        for server in self.servers.clone() {
+            let rng = &mut self.rng;
+            let keys = [
+                ("dials-if-busy", (1 + rng.below(3)).into()),
+                ("dials-if-no-answer", (1 + rng.below(3)).into()),
+                ("resumes", false.into()),
+                ("retry-modem", rng.choose(&["9600 V.29", "4800 V.27ter"]).into()),
+                ("after-crash", rng.choose(&["restart", "hylafax"]).into()),
+                ("turnaround-after-restart", format_seconds(rng.log_uniform(0.1, 60.0)).into()),
+                ("keeps-retry-times", true.into()),
+            ];
+            self.set_some(["servers", &server], keys);
+        }
+        for facsimile in names(&self.scenario.facsimiles) {
+            let keys = [("fails-in-page", 0.3.into()), ("reliable-up-to", "4800 bit/s".into())];
+            self.set_some(["facsimiles", &facsimile], keys);
+        }
     }
 
     /// Adds up to three trunk failures, first creating trunks if the network has none.

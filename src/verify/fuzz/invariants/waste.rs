@@ -40,7 +40,9 @@ fn possible_calls(run: &ObservedRun<'_>, server: ServerId, channels_per_call: u3
     }
     let mut calls = 0;
     for trunk in scenario.trunks_of(server) {
-        let Some(used) = facts.channels_in_use(trunk) else { continue };
+        let Some(used) = facts.channels_in_use(trunk).filter(|it| !it.is_throttled) else {
+            continue;
+        };
         let spec = &scenario.trunks[trunk.index()];
         let taken = used.outgoing + used.background + used.incoming.max(spec.incoming_only);
         calls += spec.channels.saturating_sub(taken) / channels_per_call;

@@ -138,6 +138,15 @@ pub(super) fn rename_everything(site: &Site, _: &Scenario, _: &mut Sampler) -> O
     Some(rename(site, &kinds, Agreement::Statistical))
 }
 
+/// The keys of a trunk that limit its calls, apart from its channels.
+const SHARED_CAPACITY_KEYS: [&str; 5] = [
+    "other-traffic",
+    "incoming-only",
+    "outgoing-only",
+    "max-calls-per-second",
+    "max-calls-per-minute",
+];
+
 fn has_trunk_fault(site: &Site, scenario: &Scenario) -> bool {
     let domains = site.0.get("failure-domains").map(Value::to_string).unwrap_or_default();
     domains.contains("trunk-") || scenario.faults.iter().any(|it| matches!(it.part, Part::Trunk(_)))
@@ -147,8 +156,8 @@ fn max_channels_per_call(scenario: &Scenario) -> u32 {
     scenario.traffic.iter().map(|traffic| traffic.channels).max().unwrap_or(1)
 }
 
-/// Splits a trunk into two that serve the same servers. The trunk has no voice traffic and no
-/// reserved channels, no trunk fails, and no call takes several channels, which could be left on
+/// Splits a trunk into two that serve the same servers. The trunk has no voice traffic, reserved
+/// channels or limit on new calls, no trunk fails, and no call takes several channels, which could be left on
 /// different trunks. Only the metrics of trunks may differ.
 pub(super) fn split_trunk(site: &Site, scenario: &Scenario, rng: &mut Sampler) -> Option<SitePair> {
     if scenario.trunks.is_empty()
@@ -160,10 +169,7 @@ pub(super) fn split_trunk(site: &Site, scenario: &Scenario, rng: &mut Sampler) -
     let index = rng.below(scenario.trunks.len() as u32) as usize;
     let mut after = site.clone();
     let first = after.entries("trunks").swap_remove(index);
-    if ["other-traffic", "incoming-only", "outgoing-only"]
-        .iter()
-        .any(|key| first.contains_key(*key))
-    {
+    if SHARED_CAPACITY_KEYS.iter().any(|key| first.contains_key(*key)) {
         return None;
     }
     let channels = scenario.trunks[index].channels;
@@ -179,7 +185,7 @@ pub(super) fn split_trunk(site: &Site, scenario: &Scenario, rng: &mut Sampler) -
 }
 
 /// Gives each trunk `factor` times the channels that all lines of its servers can use at once, and
-/// removes its voice traffic and reservations.
+/// removes its voice traffic, reservations and limits on new calls.
 fn with_channels_for_all_lines(site: &Site, scenario: &Scenario, factor: u32) -> Site {
     let mut site = site.clone();
     for (index, trunk) in site.entries("trunks").into_iter().enumerate() {
@@ -189,7 +195,7 @@ fn with_channels_for_all_lines(site: &Site, scenario: &Scenario, factor: u32) ->
                 lines += spec.lines;
             }
         }
-        trunk.retain(|key, _| !["other-traffic", "incoming-only", "outgoing-only"].contains(&key));
+        trunk.retain(|key, _| !SHARED_CAPACITY_KEYS.contains(&key));
         trunk.insert("channels".into(), (lines * max_channels_per_call(scenario) * factor).into());
     }
     site
@@ -203,9 +209,20 @@ pub(super) fn add_channels(site: &Site, scenario: &Scenario, _: &mut Sampler) ->
     (!scenario.trunks.is_empty()).then_some(SitePair { ignored: &["trunk-", "events"], ..pair })
 }
 
-/// Removes trunks that have enough channels for all their lines, carry V.34 and never fail.
+/// Removes trunks that have enough channels for all their lines, carry V.34, cause no errors and
+/// never fail.
 pub(super) fn remove_trunks(site: &Site, scenario: &Scenario, _: &mut Sampler) -> Option<SitePair> {
     let mut before = with_channels_for_all_lines(site, scenario, 1);
+    for trunk in before.entries("trunks") {
+        let errors = [
+            "fails-before-page",
+            "fails-in-page",
+            "extra-time-per-page",
+            "packet-loss",
+            "max-call-time",
+        ];
+        trunk.retain(|key, _| !errors.contains(&key));
+    }
     let carries_v34 = before.entries("trunks").iter().all(|trunk| !trunk.contains_key("v34"));
     if !carries_v34 || has_trunk_fault(site, scenario) {
         return None;

@@ -122,6 +122,13 @@ const SERVER: Options = &[
     ("retry-changes-priority", "true"),
     ("dials-to-person", "1"),
     ("call-timing", "'hylafax'"),
+    ("dials-if-busy", "2"),
+    ("dials-if-no-answer", "1"),
+    ("resumes", "false"),
+    ("retry-modem", "'7200 V.29'"),
+    ("after-crash", "'restart' | 'hylafax'"),
+    ("turnaround-after-restart", "'20 s'"),
+    ("keeps-retry-times", "true"),
 ];
 
 const QUEUE: Options = &[("storage", "'10 MiB'"), ("imaging-rate", "'1 Mbit/s'")];
@@ -136,6 +143,17 @@ const TRUNK: Options = &[
     ("other-traffic", "'1.5 erlang' | [{ at = '30 min', load = '3 erlang' }]"),
     ("other-call-time", "'1 min'"),
     ("v34", "false"),
+    ("fails-before-page", "0.05"),
+    ("fails-in-page", "0.05"),
+    ("extra-time-per-page", "'5 s'"),
+    ("transport", "'t38' | 'g711'"),
+    ("packet-loss", "0.003 | 0.02"),
+    ("loss-burst", "'60 ms'"),
+    ("redundancy", "1"),
+    ("concealment", "'silence'"),
+    ("max-call-time", "'90 s'"),
+    ("max-calls-per-second", "1"),
+    ("max-calls-per-minute", "2"),
 ];
 
 const CLIENT: Options = &[
@@ -157,6 +175,7 @@ const REMOTE: Options = &[
     ("in-directory", "false"),
     ("v34-share", "0.5"),
     ("person-answers", "0.1"),
+    ("reliable-up-to", "'9600 bit/s'"),
 ];
 
 const DOCUMENT: Options = &[

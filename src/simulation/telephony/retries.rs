@@ -1,0 +1,102 @@
+//! Applies a server's retry rules to a call that has ended. The protocol decides on a retry by the
+//! limits that it knows. A server that gives up earlier does so by letting the fax expire, which
+//! every protocol supports.
+
+use super::call_history::EndedCall;
+use super::calls::{Call, RemoteEnd};
+use super::dial_order::priority_after_failure;
+use crate::ids::{JobId, ServerId};
+use crate::network::facsimile::Modem;
+use crate::protocol::{CallEnd, CallResult, Timer};
+use crate::record::causes::{Cause, FailureReason};
+use crate::scenario::CrashRecovery;
+use crate::simulation::Simulation;
+use crate::simulation::observer::Observer;
+use crate::units::Time;
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Prepares the next attempt after the outgoing `call`. Returns the end to report to the
+    /// protocol.
+    pub(crate) fn apply_retry_rules(&mut self, call: &Call, end: CallEnd) -> CallEnd {
+        let (server, id) = (call.server, call.job());
+        let site = &self.sites[server.index()];
+        let (behaviour, has_crashed) = (&site.behaviour, site.stopped_at.is_some());
+        if end == CallEnd::Complete && !has_crashed {
+            return end;
+        }
+        let logged_reason = self.logged_failure_reason(id);
+        let fax = self.faxes.get_mut(id);
+        let page_count = fax.page_count();
+        let pages_confirmed = call.pages_known_delivered(self.now, page_count);
+        let ended = EndedCall { server, end, pages_confirmed, page_count };
+        if has_crashed {
+            fax.calls.record_crash(ended, behaviour);
+        } else {
+            fax.calls.record_failure(ended, behaviour);
+        }
+        if end == CallEnd::Complete {
+            return end;
+        }
+        fax.retry_interval = self.scenario.servers[server.index()].pauses.after(end, fax.dials);
+        let is_unnoticed = has_crashed && behaviour.after_crash == CrashRecovery::Hylafax;
+        if behaviour.retry_changes_priority && end != CallEnd::UnitFailed && !is_unnoticed {
+            fax.dial_priority = priority_after_failure(fax.dial_priority);
+        }
+        if matches!(call.remote, RemoteEnd::Person) && end == CallEnd::NoAnswer {
+            // As in HylaFAX, earlier busy or unanswered calls count too.
+            let is_at_limit = behaviour.dials_to_person.is_some_and(|limit| fax.dials >= limit);
+            if is_at_limit || fax.calls.given_up.is_some() {
+                fax.calls.given_up = Some(FailureReason::WrongNumber);
+            }
+        }
+        fax.calls.given_up = logged_reason.or(fax.calls.given_up);
+        // A fax is given up when its retry is scheduled, which a protocol need not do after a
+        // dropped call, but must after an unanswered one.
+        if fax.calls.given_up.is_some() && end == CallEnd::Broken { CallEnd::NoAnswer } else { end }
+    }
+
+    /// Returns the slower modem that `server` uses for `job`, if one of its calls has dropped.
+    pub(crate) fn retry_modem(&self, server: ServerId, job: JobId) -> Option<Modem> {
+        let modem = self.sites[server.index()].behaviour.retry_modem;
+        modem.filter(|_| self.faxes.get(job).calls.has_dropped())
+    }
+
+    /// Lets `job` expire at `server`, which has just scheduled a retry that must not take place.
+    pub(crate) fn expire_given_up_fax(&mut self, server: ServerId, job: JobId) {
+        self.faxes.get_mut(job).expires = Some(self.now);
+        self.arm_job_time_timer(server, Timer::Expiry(job));
+    }
+
+    /// Returns the result to report for `job`, which has expired. If a retry rule let it expire, that
+    /// is the result of its last call.
+    pub(crate) fn result_of_expired_fax(&self, job: JobId) -> CallResult {
+        match self.faxes.get(job).calls.given_up.filter(|_| self.logged_calls(job).is_none()) {
+            Some(FailureReason::Busy) => CallResult::Busy,
+            Some(FailureReason::NoAnswer) => CallResult::NoAnswer,
+            Some(FailureReason::Shortened) => CallResult::Broken,
+            _ => CallResult::TimedOut,
+        }
+    }
+
+    /// Returns the time of the next attempt of `job`, if `server` knows it without a running timer:
+    /// from its disk, or from the record that the servers with a copy share.
+    pub(crate) fn stored_retry_time(&self, server: ServerId, job: JobId) -> Option<Time> {
+        let (scheduler, at) = self.faxes.get(job).calls.retry_at?;
+        let is_on_disk =
+            scheduler == server && self.sites[server.index()].behaviour.keeps_retry_times;
+        (is_on_disk || self.assumptions.copies > 1).then_some(at)
+    }
+
+    /// Holds back the dial of `job` until its stored retry time, whose timer a restart has lost.
+    /// Returns whether it did.
+    pub(crate) fn wait_for_retry_time(&mut self, server: ServerId, job: JobId) -> bool {
+        if !self.sites[server.index()].behaviour.keeps_retry_times {
+            return false;
+        }
+        let retry_time = self.stored_retry_time(server, job).filter(|&at| at > self.now);
+        if let Some(at) = retry_time {
+            self.postpone_dial(server, job, at, Cause::Pause);
+        }
+        retry_time.is_some()
+    }
+}
