@@ -44,6 +44,25 @@ fn assert_meets(scenario: &str, expectations: &[&str]) {
 }
 
 #[test]
+fn drains_that_overlap_on_all_servers_duplicate_nothing() {
+    for servers in [2, 3] {
+        for delay in [0, 1, 5, 20] {
+            let drain = |server: u32| {
+                let (at, length) = (12 + delay * (server - 1), 30 * server);
+                format!("[[drains]]\nserver = 's{server}'\nat = '{at} min'\nfor = '{length} min'\n")
+            };
+            let scenario = format!(
+                "rules = 'hardened'\nlength = '6 h'\nsettings.hardened.copies = 2\n\
+                 servers.s = {{ count = {servers}, lines = 2 }}\nterminals.pc.server = 's1'\n\
+                 facsimiles.far.lines = 200\n[[traffic]]\nat = '10 min'\nbatch = 30\n{}",
+                (1..=servers).map(drain).collect::<String>()
+            );
+            assert_meets(&scenario, &["delivered == 30", "doubled == 0"]);
+        }
+    }
+}
+
+#[test]
 fn each_scenario_meets_its_expectations() {
     let texts = fs::read_dir(FIXTURES)
         .unwrap()

@@ -67,8 +67,15 @@ impl<O: Outbox> StepContext<'_, O> {
     /// suspends it and queries a peer.
     fn recover_job(&mut self, id: JobId) {
         self.close_inquiry(id);
+        let has_uninformed_owner = self.server.takeover_notices.iter().any(|it| it.job == id);
         let Some(job) = self.job(id) else { return };
         job.armed_retry = None;
+        if let Some(outbound) =
+            job.as_outbound().filter(|it| !matches!(it.phase, SendPhase::Ended(_)))
+        {
+            // The former owner may have returned while this server was down, and sent the fax.
+            outbound.in_doubt |= has_uninformed_owner;
+        }
         // The send time or expiry time may have passed during the downtime. A job that can expire
         // is therefore treated as deferred. It then waits for the send-time timer, so that the
         // clock is checked before any call.

@@ -11,7 +11,7 @@
 use super::sessions::{Payload, Transfer, server_id};
 use crate::ids::{JobId, LanId, ServerId};
 use crate::network::transport::Direction;
-use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Request};
+use crate::protocol::{Input, Medium, Message, Node, Request};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::SubmissionState;
 use crate::simulation::observer::{Departure, Observer, TraceEvent};
@@ -175,8 +175,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// - A resubmission waits behind all other submissions. Otherwise faxes that no server can
     ///   accept would take the space that others need.
     ///
-    /// Two kinds of document skip the queue if they fit: second copies (replicas of a peer's
-    /// faxes), and faxes whose client a peer has referred to `server`.
+    /// Two kinds of document skip the queue if they fit: those from peers if faxes have second
+    /// copies, and faxes whose client a peer has referred to `server`.
     fn must_queue_behind_others(
         &self,
         token: u32,
@@ -193,10 +193,9 @@ impl<O: Observer> Simulation<'_, O> {
         let is_behind_others = queue.has_at_least_as_urgent(session_id, priority)
             || transfer.is_submission() && queue.has_submission_before((true, priority, 0))
             || self.is_resubmission(token) && queue.has_submission_before(last_rank);
-        // A second copy that fits does not wait behind a larger one, which may never fit.
-        let is_second_copy =
-            || transfer.message().header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror);
-        is_behind_others && !self.faxes.get(transfer.payload.job()).is_referred && !is_second_copy()
+        // A peer's document that fits does not wait behind a second copy, which may never fit.
+        let skips_copies = self.assumptions.copies > 1 && !transfer.is_submission();
+        is_behind_others && !self.faxes.get(transfer.payload.job()).is_referred && !skips_copies
     }
 
     fn is_resubmission(&self, token: u32) -> bool {

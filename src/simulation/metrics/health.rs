@@ -57,6 +57,11 @@ impl<O: Observer> Simulation<'_, O> {
             .is_none_or(|rate| rate.time_for(TYPICAL_PAGE_SIZE) < SLOW_WRITE)
     }
 
+    /// Returns whether `server` has stopped at some time in this run.
+    pub(crate) fn has_restarted(&self, server: ServerId) -> bool {
+        self.sites[server.index()].incarnation > 0
+    }
+
     /// Returns whether the server can make and answer calls: it is up and not paused, and its fax
     /// modem works.
     pub(crate) fn can_call(&self, server: ServerId) -> bool {

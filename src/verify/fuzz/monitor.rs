@@ -180,6 +180,11 @@ impl LivenessMonitor {
             let owner =
                 run.owner_of(job.id).or_else(|| holders().next().filter(|_| observer.may_doubt))?;
             let holder = holders().next()?;
+            // Under at-most-once delivery, a restarted owner does nothing but wait for a dead peer.
+            let has_dead_peer = !run.peers_of(owner).into_iter().all(|it| run.is_responsive(it));
+            if !observer.may_doubt && has_dead_peer && run.has_restarted(owner) {
+                return None;
+            }
             let could_take = |peer: ServerId| {
                 peer != holder
                     && run.are_connected(now, holder, peer)
@@ -257,6 +262,10 @@ impl LivenessMonitor {
                 .filter(|&it| run.is_responsive(it) && run.has_fast_disk(it))
                 // A former owner may have recorded the wait before it gave the job up.
                 .filter(|it| !job.accepted || job.whole_at.contains(it))
+                .filter(|&it| {
+                    run.observer().copies == 1
+                        || run.owner_of(job.id).is_none_or(|owner| owner == it)
+                })
             else {
                 continue;
             };
@@ -282,7 +291,7 @@ impl LivenessMonitor {
             let is_out_of_reach = |peer| {
                 run.is_responsive(peer)
                     && !run.are_connected(now, server, peer)
-                    && !(run.can_call(server) && run.can_call(peer))
+                    && !(run.can_probe_by_call(server, peer) && run.can_probe_by_call(peer, server))
             };
             let may_await_vote =
                 run.observer().copies > 1 && run.peers_of(server).into_iter().any(is_out_of_reach);

@@ -66,44 +66,36 @@
    185.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
    189.001 s  server15 declares server14 dead.
    189.003 s  server16 declares server14 dead.
+   246.954 s  server15 asks server16 to record job 2 as queued (N).
+   246.958 s  server16 confirms to server15 that it has job 2 as queued, with a copy (V).
+   249.008 s  server15 asks server16 to record job 2 as dialling (N).
+   249.011 s  server16 confirms to server15 that it has job 2 as dialling, with a copy (V).
+   262.783 s  server15 starts sending job 2 to fax57 (k).
+   279.926 s  Page 1 of job 2 is confirmed at server15.
+   298.220 s  Page 2 of job 2 is confirmed at server15.
+   298.220 s  Job 2 is delivered after 3 min 58 s.
    300.000 s  pc52 submits job 4 to server15, a fax for fax58 (a).
    300.447 s  server15 asks server16 to store a second copy of job 4 (S).
    300.451 s  server16 tells server15 that it has space for job 4 (V).
    300.454 s  server15 gives server16 a second copy of job 4 via the LAN (a).
+   300.903 s  server15 asks server16 to record job 2 as sent (N).
    300.903 s  server16 confirms to server15 that it has job 4 as queued, with a copy (V).
+   300.906 s  server16 confirms to server15 that it has job 2 as sent, without a copy (V).
    300.906 s  server15 accepts job 4.
+   300.910 s  server15 tells pc52 that job 2 has been sent (m).
+   300.911 s  server15 tells server16 to forget job 2 (R).
+   300.914 s  server16 tells server15 that it has dropped job 2 (D).
    302.960 s  server15 asks server16 to record job 4 as dialling (N).
    302.963 s  server16 confirms to server15 that it has job 4 as dialling, with a copy (V).
-   316.734 s  server15 starts sending job 4 to fax58 (k).
-   330.002 s  server15 asks server16 to record job 2 as queued (N).
-   330.005 s  server15 finds no idle line for job 2 and asks server16 (i, round 4).
-   330.005 s  server16 confirms to server15 that it has job 2 as queued, with a copy (V).
-   330.009 s  server16 reserves disk space and a line for server15's job 2.
-   330.009 s  server16 has an idle line and offers server15 a line for job 2 (j).
-   332.065 s  server15 hands job 2 over to server16 via the LAN (k).
-   332.101 s  server16 confirms to server15 that it has job 2 on disk (d).
-   332.104 s  server15 makes server16 the owner of job 2 (A).
-   332.107 s  server16 asks server15 to record job 2 as queued (N).
-   332.111 s  server15 confirms to server16 that it has job 2 as queued, with a copy (V).
-   332.114 s  server16 asks server15 to record job 2 as dialling (N).
-   332.117 s  server15 confirms to server16 that it has job 2 as dialling, with a copy (V).
+   316.735 s  server15 starts sending job 4 to fax58 (k).
    333.878 s  Page 1 of job 4 is confirmed at server15.
-   345.888 s  server16 starts sending job 2 to fax57 (k).
    352.172 s  Page 2 of job 4 is confirmed at server15.
    352.172 s  Job 4 is delivered after 52.2 s.
    354.500 s  server15 asks server16 to record job 4 as sent (N).
    354.503 s  server16 confirms to server15 that it has job 4 as sent, without a copy (V).
    354.506 s  server15 tells pc52 that job 4 has been sent (m).
-   354.507 s  server15 tells server16 to forget job 4 (R).
+   354.508 s  server15 tells server16 to forget job 4 (R).
    354.511 s  server16 tells server15 that it has dropped job 4 (D).
-   363.032 s  Page 1 of job 2 is confirmed at server16.
-   381.326 s  Page 2 of job 2 is confirmed at server16.
-   381.326 s  Job 2 is delivered after 5 min 21 s.
-   383.654 s  server16 asks server15 to record job 2 as sent (N).
-   383.657 s  server15 confirms to server16 that it has job 2 as sent, without a copy (V).
-   383.660 s  server16 tells pc52 that job 2 has been sent (m).
-   383.663 s  server16 tells server15 to forget job 2 (R).
-   383.666 s  server15 tells server16 that it has dropped job 2 (D).
    416.508 s  pc52 asks server15 for the image of job 1 (f).
    421.641 s  server15 sends pc52 the image of job 1 (a).
    422.758 s  Job 1 is delivered after 6 min 53 s.

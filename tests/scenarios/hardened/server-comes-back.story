@@ -41,22 +41,22 @@
    194.099 s  server15 gives server16 a second copy of job 2 via the LAN (a).
    194.099 s  server16 confirms to server15 that it has job 1 as queued, with a copy (V).
    195.218 s  server16 confirms to server15 that it has job 2 as to be retried, with a copy (V).
-   374.010 s  server15 asks server16 to record job 2 as queued (N).
-   374.013 s  server16 confirms to server15 that it has job 2 as queued, with a copy (V).
-   379.143 s  server15 asks server16 to record job 2 as dialling (N).
-   379.146 s  server16 confirms to server15 that it has job 2 as dialling, with a copy (V).
-   392.918 s  server15 starts sending job 2 to fax57 (k).
-   410.061 s  Page 1 of job 2 is confirmed at server15.
-   428.355 s  Page 2 of job 2 is confirmed at server15.
-   446.649 s  Page 3 of job 2 is confirmed at server15.
-   464.943 s  Page 4 of job 2 is confirmed at server15.
-   483.237 s  Page 5 of job 2 is confirmed at server15.
-   483.237 s  Job 2 is delivered after 7 min 03 s.
-   485.565 s  server15 asks server16 to record job 2 as sent (N).
-   485.568 s  server16 confirms to server15 that it has job 2 as sent, without a copy (V).
-   485.571 s  server15 tells pc52 that job 2 has been sent (m).
-   485.572 s  server15 asks server16 to record job 2 as closed (N).
-   485.575 s  server16 confirms to server15 that it has job 2 as closed, without a copy (V).
+   251.373 s  server15 asks server16 to record job 2 as queued (N).
+   251.376 s  server16 confirms to server15 that it has job 2 as queued, with a copy (V).
+   256.506 s  server15 asks server16 to record job 2 as dialling (N).
+   256.509 s  server16 confirms to server15 that it has job 2 as dialling, with a copy (V).
+   270.280 s  server15 starts sending job 2 to fax57 (k).
+   287.424 s  Page 1 of job 2 is confirmed at server15.
+   305.718 s  Page 2 of job 2 is confirmed at server15.
+   324.011 s  Page 3 of job 2 is confirmed at server15.
+   342.305 s  Page 4 of job 2 is confirmed at server15.
+   360.599 s  Page 5 of job 2 is confirmed at server15.
+   360.599 s  Job 2 is delivered after 5 min 01 s.
+   362.927 s  server15 asks server16 to record job 2 as sent (N).
+   362.930 s  server16 confirms to server15 that it has job 2 as sent, without a copy (V).
+   362.933 s  server15 tells pc52 that job 2 has been sent (m).
+   362.934 s  server15 asks server16 to record job 2 as closed (N).
+   362.938 s  server16 confirms to server15 that it has job 2 as closed, without a copy (V).
    600.000 s  server14 is up again.
    600.000 s  server14 asks server15 to record job 1 as queued (N).
    600.001 s  server15 reaches server14 via the LAN again.

@@ -41,40 +41,40 @@
    194.099 s  server15 gives server16 a second copy of job 2 via the LAN (a).
    194.099 s  server16 confirms to server15 that it has job 1 as queued, with a copy (V).
    195.218 s  server16 confirms to server15 that it has job 2 as to be retried, with a copy (V).
-   374.010 s  server15 asks server16 to record job 2 as queued (N).
-   374.013 s  server16 confirms to server15 that it has job 2 as queued, with a copy (V).
-   379.143 s  server15 asks server16 to record job 2 as dialling (N).
-   379.146 s  server16 confirms to server15 that it has job 2 as dialling, with a copy (V).
-   392.918 s  server15 starts sending job 2 to fax57 (k).
-   410.061 s  Page 1 of job 2 is confirmed at server15.
+   251.373 s  server15 asks server16 to record job 2 as queued (N).
+   251.376 s  server16 confirms to server15 that it has job 2 as queued, with a copy (V).
+   256.506 s  server15 asks server16 to record job 2 as dialling (N).
+   256.509 s  server16 confirms to server15 that it has job 2 as dialling, with a copy (V).
+   270.280 s  server15 starts sending job 2 to fax57 (k).
+   287.424 s  Page 1 of job 2 is confirmed at server15.
+   305.718 s  Page 2 of job 2 is confirmed at server15.
+   324.011 s  Page 3 of job 2 is confirmed at server15.
+   342.305 s  Page 4 of job 2 is confirmed at server15.
+   360.599 s  Page 5 of job 2 is confirmed at server15.
+   360.599 s  Job 2 is delivered after 5 min 01 s.
+   362.927 s  server15 asks server16 to record job 2 as sent (N).
+   362.930 s  server16 confirms to server15 that it has job 2 as sent, without a copy (V).
+   362.933 s  server15 tells pc52 that job 2 has been sent (m).
+   362.934 s  server15 asks server16 to record job 2 as closed (N).
+   362.938 s  server16 confirms to server15 that it has job 2 as closed, without a copy (V).
    416.508 s  pc52 asks server15 for the image of job 1 (f).
    421.641 s  server15 sends pc52 the image of job 1 (a).
    422.758 s  Job 1 is delivered after 6 min 53 s.
    422.758 s  server15 asks server16 to record job 1 as closed (N).
    422.761 s  server16 confirms to server15 that it has job 1 as closed, without a copy (V).
-   428.355 s  Page 2 of job 2 is confirmed at server15.
-   446.649 s  Page 3 of job 2 is confirmed at server15.
-   464.943 s  Page 4 of job 2 is confirmed at server15.
-   483.237 s  Page 5 of job 2 is confirmed at server15.
-   483.237 s  Job 2 is delivered after 7 min 03 s.
-   485.565 s  server15 asks server16 to record job 2 as sent (N).
-   485.568 s  server16 confirms to server15 that it has job 2 as sent, without a copy (V).
-   485.571 s  server15 tells pc52 that job 2 has been sent (m).
-   485.572 s  server15 asks server16 to record job 2 as closed (N).
-   485.575 s  server16 confirms to server15 that it has job 2 as closed, without a copy (V).
    794.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
    794.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
    794.004 s  The record timer for job 1 fires at server16.
    794.004 s  server16 asks server15 whether it is still needed for job 1 (P).
    794.007 s  The record timer for job 2 fires at server16.
    794.007 s  server16 asks server15 whether it is still needed for job 2 (P).
+   962.941 s  The record timer for job 2 fires at server15.
   1022.764 s  The record timer for job 1 fires at server15.
-  1085.578 s  The record timer for job 2 fires at server15.
   1394.004 s  The record timer for job 1 fires at server16.
   1394.004 s  server16 asks server15 whether it is still needed for job 1 (P).
   1394.007 s  The record timer for job 2 fires at server16.
   1394.007 s  server16 asks server15 whether it is still needed for job 2 (P).
   1398.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
   1398.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
+  1562.941 s  The record timer for job 2 fires at server15.
   1622.764 s  The record timer for job 1 fires at server15.
-  1685.578 s  The record timer for job 2 fires at server15.

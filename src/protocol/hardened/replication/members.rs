@@ -41,6 +41,8 @@ pub(super) struct Member {
     pub(super) voted: Option<u32>,
     pub(super) has_document: bool,
     pub(super) is_draining: bool,
+    /// The member has been allowed to finish its drain although it has the document.
+    may_leave_with_copy: bool,
     /// The release that the member has yet to confirm.
     release: Option<Release>,
     /// The request that is awaiting its reply, with the record's version at the time.
@@ -65,6 +67,7 @@ impl Member {
             voted,
             has_document: false,
             is_draining: false,
+            may_leave_with_copy: false,
             release,
             sent,
             unanswered,
@@ -147,6 +150,12 @@ impl Ownership {
                     || peers.iter().all(PeerState::is_dead)
             }
         }
+    }
+
+    /// Returns whether a drained member has left with a copy, and has not heard that the fax is
+    /// over. If it returned while this server was stopped, it would send the fax again.
+    pub(super) fn has_uninformed_drained_member(&self) -> bool {
+        self.members.iter().any(|it| it.may_leave_with_copy && !it.has_voted_for(self.settles_at))
     }
 
     /// Returns whether a request is awaiting its reply.
@@ -235,6 +244,7 @@ impl<O: Outbox> StepContext<'_, O> {
         member.voted = member.voted.max(Some(vote.record.version));
         // A member that has learnt of a later version would refuse the release.
         (member.is_draining, member.release) = (vote.is_draining, None);
+        member.may_leave_with_copy &= vote.is_draining;
         // An answer about the disk may be older than the copy that followed it.
         if matches!(vote.custody, Custody::Holds | Custody::Lacks) {
             member.has_document = vote.custody == Custody::Holds;
@@ -390,6 +400,7 @@ impl<O: Outbox> StepContext<'_, O> {
                     && member.is_draining
                     && ownership.search.candidate().is_none() =>
                 {
+                    member.may_leave_with_copy = true;
                     Some(Request::Update(Errand::Keep))
                 }
                 None => None,
@@ -415,7 +426,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 Request::Update(errand) => {
                     RecordMessage::Update { record, errand, is_verified, by_phone }
                 }
-                Request::Release(release) => RecordMessage::Release(release),
+                Request::Release(release) => RecordMessage::Release { release, by_phone },
             };
             self.send_record(peer, id, message);
         }

@@ -138,11 +138,15 @@ impl Replica {
     }
 
     /// Returns whether a draining server has to keep running for this replica.
-    const fn blocks_drain(&self) -> bool {
-        match self.role {
+    fn blocks_drain(&self) -> bool {
+        match &self.role {
             Role::Voter { may_stop } => self.has_document && !may_stop,
             Role::Claimant(_) | Role::Predecessor(..) => true,
-            Role::Owner(_) => self.has_document || matches!(self.phase(), Phase::Ended(_)),
+            Role::Owner(ownership) => {
+                self.has_document
+                    || matches!(self.phase(), Phase::Ended(_))
+                    || ownership.has_uninformed_drained_member()
+            }
         }
     }
 
@@ -181,9 +185,10 @@ impl Server {
     /// Adds the replicas that have no job to `view`.
     pub(super) fn count_replicas(&self, view: &mut NodeView) {
         for replica in self.replicas.iter().filter(|it| self.jobs.get(it.id).is_none()) {
-            let is_second_copy = matches!(replica.role, Role::Voter { .. }) && !self.draining;
+            let is_passive =
+                matches!(replica.role, Role::Voter { .. }) || replica.phase() == Phase::Closed;
             view.jobs += 1;
-            view.mirrored += usize::from(is_second_copy || !replica.blocks_drain());
+            view.mirrored += usize::from(is_passive && !self.draining || !replica.blocks_drain());
         }
     }
 

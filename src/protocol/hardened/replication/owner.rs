@@ -148,7 +148,7 @@ impl<O: Outbox> StepContext<'_, O> {
         for Member { id: peer, voted, .. } in std::mem::take(&mut ownership.members) {
             // A member that has not voted may have accepted the fax. Otherwise it will poll.
             if !self.is_dead(peer) && (voted.is_some() || release.term.number == FIRST_TERM) {
-                self.send_record(peer, id, RecordMessage::Release(release));
+                self.send_record(peer, id, RecordMessage::release(release));
             }
         }
         self.close_intent(id);
@@ -414,7 +414,7 @@ impl<O: Outbox> StepContext<'_, O> {
         self.server.jobs.insert(job);
         self.load_progress(id);
         self.arm_expiry_timer(id);
-        let (has_reservation, retries) = (self.has_used_reservation(id), self.server.setup.retries);
+        let has_reservation = self.has_used_reservation(id);
         let has_queue_slot = has_reservation && self.is_shortest_queue_enabled();
         let Some(job) = self.job(id) else { return };
         job.accepted = true;
@@ -431,8 +431,8 @@ impl<O: Outbox> StepContext<'_, O> {
             (Task::Send(outbound), Phase::Retrying(result)) => {
                 (outbound.phase, outbound.pending_retry) = (SendPhase::AwaitingDial, Some(result));
                 self.release_used_reservation(id);
-                let span = retries.delay_after(result);
-                self.out.put(Output::Arm { timer: Timer::Redial(id), span });
+                // Like the send time, the time of the retry is a wall-clock time of the fax.
+                self.out.put(Output::Await(Timer::Redial(id)));
             }
             // The parts were diagnosed and reserved for the offer.
             (Task::Send(outbound), _) if has_reservation && is_due => {

@@ -47,7 +47,9 @@ enum Setback {
     Unanswered,
     /// The answer came after the timeout. The peer is a last resort, like a full one.
     Late,
-    /// The transfer broke or never started, or the peer has left the LAN.
+    /// The peer has died, or left the LAN.
+    Unreachable,
+    /// The transfer broke or never started.
     Failed,
 }
 
@@ -156,7 +158,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 {
                     ownership.search.slow_transfers += 1;
                 }
-                self.end_attempt(id, Setback::Failed);
+                self.end_attempt(id, Setback::Unreachable);
                 self.place_copy(id);
             }
             return;
@@ -251,8 +253,15 @@ impl<O: Outbox> StepContext<'_, O> {
 
     pub(super) fn cancel_copy_search(&mut self, id: JobId) {
         self.end_attempt(id, Setback::Failed);
-        if let Some(ownership) = self.ownership(id) {
-            ownership.search = CopySearch::default();
+        let is_over = self.replica(id).is_some_and(|it| it.phase().is_over());
+        if let Some(CopySearch { setbacks, slow_transfers, .. }) =
+            self.ownership(id).map(|it| &mut it.search)
+        {
+            setbacks.clear();
+            // The sender may bring the fax again, and its copy will be no faster then.
+            if is_over {
+                *slow_transfers = 0;
+            }
         }
     }
 

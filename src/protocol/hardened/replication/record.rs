@@ -175,8 +175,15 @@ pub(crate) enum RecordMessage {
     Vote(Vote),
     Poll(Vote),
     Appoint(Appointment),
-    Release(Release),
+    Release { release: Release, by_phone: bool },
     Released(Release),
+}
+
+impl RecordMessage {
+    /// Returns a release whose reply takes the usual route.
+    pub(super) const fn release(release: Release) -> Self {
+        Self::Release { release, by_phone: false }
+    }
 }
 
 impl CustomValue for RecordMessage {
@@ -212,7 +219,7 @@ impl fmt::Debug for RecordMessage {
             Self::Vote(it) => write!(f, "Vote: {}", vote(it)),
             Self::Poll(it) => write!(f, "Poll: {}", vote(it)),
             Self::Appoint(it) => write!(f, "Appoint: {}", state(&it.record)),
-            Self::Release(it) => write!(f, "Release: {}", scope(it)),
+            Self::Release { release: it, .. } => write!(f, "Release: {}", scope(it)),
             Self::Released(it) => write!(f, "Done: {}", scope(it)),
         }
     }
@@ -280,10 +287,10 @@ impl RecordMessage {
             },
             Self::Poll(_) => format!("asks {receiver} whether it is still needed for job {job}"),
             Self::Appoint(_) => format!("makes {receiver} the owner of job {job}"),
-            Self::Release(Release { keeps_record: true, .. }) => {
+            Self::Release { release: Release { keeps_record: true, .. }, .. } => {
                 format!("tells {receiver} to delete its copy of job {job}")
             }
-            Self::Release(_) => format!("tells {receiver} to forget job {job}"),
+            Self::Release { .. } => format!("tells {receiver} to forget job {job}"),
             Self::Released(_) => format!("tells {receiver} that it has dropped job {job}"),
         }
     }

@@ -16,6 +16,8 @@ use crate::protocol::selection::Peers;
 
 /// The term number of a fax's first owner.
 pub(super) const FIRST_TERM: u32 = 2;
+/// The amount by which an appointment raises the term number.
+const APPOINTMENT_STEP: u32 = 2;
 
 /// A claim in progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -75,7 +77,8 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn start_record_claim(&mut self, id: JobId) {
         let server = self.server.setup.id;
         let Some(replica) = self.replica(id) else { return };
-        let number = (replica.promise.number.max(FIRST_TERM) + 1) | 1;
+        // The last known owner may have appointed another, whose term the claim has to exceed too.
+        let number = (replica.promise.number.max(FIRST_TERM) + APPOINTMENT_STEP + 1) | 1;
         (replica.promise, replica.role) = (Term { number, server }, Role::Claimant(Box::default()));
         self.send_claims(id, false);
     }
@@ -202,13 +205,13 @@ impl<O: Outbox> StepContext<'_, O> {
             if let Some(member) = replica.ownership_mut().and_then(|it| it.member(peer)) {
                 member.has_document = false;
             }
-            self.send_record(peer, id, RecordMessage::Release(release));
+            self.send_record(peer, id, RecordMessage::release(release));
         }
     }
 
     pub(super) fn release_former_mirror(&mut self, id: JobId) {
         if let Some((peer, release)) = self.replica(id).and_then(|it| it.former_mirror.take()) {
-            self.send_record(peer, id, RecordMessage::Release(release));
+            self.send_record(peer, id, RecordMessage::release(release));
         }
     }
 
@@ -250,7 +253,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         if matches!(replica.role, Role::Voter { .. }) {
             replica.infer_acceptance();
-            replica.start_term(record.term.number + 2, own_id, members);
+            replica.start_term(record.term.number + APPOINTMENT_STEP, own_id, members);
             if is_takeover {
                 self.out.put(Output::TakenOver(id));
             }

@@ -22,11 +22,12 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(sender) = self.peer(peer) else { return };
         sender.is_overdue = false;
         if let RecordMessage::Update { by_phone: true, .. }
-        | RecordMessage::Claim { by_phone: true, .. } = message
+        | RecordMessage::Claim { by_phone: true, .. }
+        | RecordMessage::Release { by_phone: true, .. } = message
         {
             self.pstn_fallback_peer = Some(peer);
         }
-        if let RecordMessage::Update { .. } | RecordMessage::Release(_) = message
+        if let RecordMessage::Update { .. } | RecordMessage::Release { .. } = message
             && let Some(replica) = self.replica(id)
         {
             replica.has_unreported_loss = false;
@@ -39,8 +40,8 @@ impl<O: Outbox> StepContext<'_, O> {
             RecordMessage::Vote(vote) => self.on_vote(peer, id, vote),
             RecordMessage::Poll(vote) => self.on_poll(peer, id, vote),
             RecordMessage::Appoint(appointment) => self.on_appointment(peer, id, &appointment),
-            RecordMessage::Release(_) if self.has_mutant(Mutant::VoidIgnored) => {}
-            RecordMessage::Release(release) => self.on_release(peer, id, release),
+            RecordMessage::Release { .. } if self.has_mutant(Mutant::VoidIgnored) => {}
+            RecordMessage::Release { release, .. } => self.on_release(peer, id, release),
             RecordMessage::Released(release) => self.on_released(peer, id, release),
         }
     }
@@ -151,7 +152,7 @@ impl<O: Outbox> StepContext<'_, O> {
             // A caller is bringing the fax again, and a late release would delete its new copy.
             let is_arriving = self.job(id).is_some();
             if !is_arriving && !self.has_mutant(Mutant::AskerDoesNotAnswer) {
-                self.send_record(peer, id, RecordMessage::Release(release));
+                self.send_record(peer, id, RecordMessage::release(release));
             }
             return;
         };
