@@ -14,6 +14,7 @@ use super::{Mutant, StepContext, TakeoverNotice};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{Message, Term};
+use crate::protocol::options::Delivery;
 
 impl<O: Outbox> StepContext<'_, O> {
     /// Takes the job over if this server is processing it for the dead `owner`, and continues it.
@@ -25,12 +26,14 @@ impl<O: Outbox> StepContext<'_, O> {
             return self.discard_job(id);
         }
         self.release_reservation(owner, id);
+        let resends = self.settings.delivery == Delivery::AtLeastOnce;
         let Some(job) = self.job(id) else { return };
         (job.is_owner, job.accepted, job.delegator) = (true, true, None);
         let was_suspended = std::mem::take(&mut job.suspended);
         if let Some(outbound) = job.as_outbound() {
-            // While this server was down, the owner may have given the fax to another.
-            outbound.in_doubt |= was_suspended;
+            // While this server was down, or paused without knowing it, the owner may have taken
+            // the fax back and sent it.
+            outbound.in_doubt |= was_suspended || resends;
         }
         self.start_new_term(id, owner);
         let Some(job) = self.job(id) else { return };

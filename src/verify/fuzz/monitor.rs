@@ -291,7 +291,9 @@ impl LivenessMonitor {
             let is_out_of_reach = |peer| {
                 run.is_responsive(peer)
                     && !run.are_connected(now, server, peer)
-                    && !(run.can_probe_by_call(server, peer) && run.can_probe_by_call(peer, server))
+                    && !(run.can_probe_by_call(server, peer)
+                        && run.can_probe_by_call(peer, server)
+                        && run.has_channels_between(server, peer))
             };
             let may_await_vote =
                 run.observer().copies > 1 && run.peers_of(server).into_iter().any(is_out_of_reach);

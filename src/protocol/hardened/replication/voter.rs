@@ -1,7 +1,7 @@
 //! Handles the messages about a fax's record, and the second copies that peers send.
 
 use super::Role;
-use super::record::{Custody, Errand, Record, RecordMessage, Release, Vote};
+use super::record::{Custody, Errand, Phase, Progress, Record, RecordMessage, Release, Vote};
 use super::takeover::FIRST_TERM;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::hardened::job::{HandoverLink, Job, ReceptionState};
@@ -219,8 +219,14 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(vote) = self.own_vote(id) else { return };
         let leader = vote.promise.server;
         if leader == self.server.setup.id {
-            // A peer has reminded this server of a fax that it had withdrawn.
-            self.remove_replica(id);
+            // A peer has reminded this server of a term that it had withdrawn. The sender may have
+            // brought the fax again since, under a lower term.
+            let Progress { is_accepted, phase, .. } = vote.record.progress;
+            if (is_accepted || vote.custody == Custody::Holds) && phase != Phase::Closed {
+                self.start_record_claim(id);
+            } else {
+                self.remove_replica(id);
+            }
         } else if self.peer(leader).is_none() {
             // Only the peers that this server shares with the leader can tell it more.
             for peer in self.live_peers().collect::<Vec<_>>() {
