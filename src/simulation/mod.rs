@@ -498,7 +498,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             SimEvent::FacsimileToggle { facsimile } => self.on_facsimile_toggle(facsimile),
             SimEvent::BackgroundCall { trunk } => self.on_background_call(trunk),
             SimEvent::BackgroundCallEnd { trunk } => self.on_background_call_end(trunk),
-            SimEvent::TrunkAdmitsCalls { trunk } => self.on_trunk_admits_calls(trunk),
+            SimEvent::TrunkAdmitsCalls { trunk } => self.review_call_rate(trunk),
             SimEvent::CallTimeLimit { call } => self.on_call_time_limit(call),
             SimEvent::Overdue { job } => self.on_client_expiry(job),
             SimEvent::HeartbeatsDue => self.on_heartbeats_due(),

@@ -302,7 +302,10 @@ impl<O: Observer> Simulation<'_, O> {
             self.emit_if_counted(counted, TraceEvent::FirstDialled { flow, waited });
         }
         let fax = self.faxes.get_mut(job);
-        (fax.dials, fax.was_queued) = (fax.dials + 1, false);
+        (fax.dials, fax.was_queued, fax.has_found_no_channel) = (fax.dials + 1, false, false);
+        if self.assumptions.has_queue || self.assumptions.one_dispatcher {
+            fax.calls.continue_from_queue(server, &self.sites[server.index()].behaviour);
+        }
     }
 
     /// Returns the settings that `server` negotiates with the facsimile of `job`.

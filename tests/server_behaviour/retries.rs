@@ -142,3 +142,22 @@ fn retry_times_travel_with_a_replicated_fax() {
         assert!(is_on_time, "{event}: {dials:?}, not {undisturbed:?}");
     }
 }
+
+#[test]
+fn loss_is_blamed_on_the_disks_in_whatever_order_a_domain_fails() {
+    let site = "rules = 'hardened'\nlength = '2 h'\nsettings.hardened.copies = 2\n[lans.lan]\n\
+        [servers.s]\ncount = 2\n[terminals.pc]\nserver = 's1'\nread-after = '20 min'\n[facsimiles.far]\n\
+        [documents.letter]\npages = ['itu1']\n[[traffic]]\nfrom = 'far'\nto = 'pc'\nat = '10 s'\n";
+    let (servers, disks) = ("'s1', 's2'", "'s1.storage', 's2.storage'");
+    for (first, second) in [(servers, disks), (disks, servers)] {
+        for repair in ["", "repair-after = '10 min'"] {
+            let text = format!(
+                "{site}[failure-domains.dc]\nparts = [{first}, {second}]\n\
+                 [[faults]]\npart = 'dc'\nat = '5 min'\n{repair}"
+            );
+            let (_, log) = simulate(&text, &[]);
+            let reasons: Vec<_> = log.breakdowns.iter().map(|it| it.end).collect();
+            assert_eq!(reasons, [Some(FailureReason::StorageFailed)], "{first} {repair}");
+        }
+    }
+}

@@ -139,3 +139,45 @@ fn carrier_that_rejects_calls_rejects_only_those_over_the_limit() {
     assert_eq!(results.record.outgoing.delivered, 25);
     assert_eq!(log.calls.iter().filter(|(call, _)| call.end == CallEnd::Busy).count(), 15 + 5);
 }
+
+/// Three servers on one trunk, with a LAN on which a commit takes noticeable time.
+const THREE_SERVERS: &str = "length = '12 h'\n[lans.lan]\nrate = '1 Mbit/s'\n\
+    [servers.s]\ncount = 3\nlines = 4\nstorage = '500 MiB'\nimaging-rate = '300 Mbit/s'\n\
+    [terminals.pc]\nserver = 's1'\n[facsimiles.far]\nlines = 100\n\
+    [documents.letter]\npages = ['itu1']\ncount = 4\n[trunks.sip]\nchannels = 30\n\
+    [[traffic]]\nname = 'out'\nfrom = 'pc'\nto = 'far'\nat = '10 s'\nbatch = 40\n";
+
+#[test]
+fn limit_on_new_calls_applies_to_the_dial_that_follows_a_commit() {
+    for (key, calls, seconds) in [("minute", 1, 60.0), ("minute", 3, 60.0), ("second", 1, 1.0)] {
+        let limit = format!("sip.max-calls-per-{key}={calls}");
+        let set = ["rules=hardened", "settings.hardened.copies=2", &limit];
+        let (results, log) = simulate(THREE_SERVERS, &set);
+        assert_eq!(results.record.outgoing.delivered, 40, "{limit}");
+        let mut dials: Vec<_> = log.calls.iter().map(|(call, _)| call.dialled).collect();
+        dials.sort_unstable();
+        for window in dials.windows(calls + 1) {
+            assert!(window[calls].since(window[0]).as_secs_f64() >= seconds, "{limit}");
+        }
+    }
+}
+
+#[test]
+fn retry_on_another_server_sends_only_the_remaining_pages() {
+    // A call has time for two of the four pages.
+    for policy in ["conventional", "shared-queue", "ideal-pool"] {
+        let set = [&format!("rules={policy}"), "sip.max-call-time=50 s"];
+        let (results, log) = simulate(THREE_SERVERS, &set);
+        assert_eq!((results.record.outgoing.delivered, log.calls.len()), (40, 80), "{policy}");
+    }
+}
+
+#[test]
+fn call_that_waits_for_a_channel_is_counted_once() {
+    for policy in ["conventional", "hardened", "shared-queue", "ideal-pool"] {
+        let set = [&format!("rules={policy}"), "sip.channels=1", "lan.rate=1 Gbit/s"];
+        let (results, _) = simulate(THREE_SERVERS, &set);
+        // All but the first fax find the channel taken.
+        assert_eq!(metric(&results, "sip.not_carried") as u32, 39, "{policy}");
+    }
+}

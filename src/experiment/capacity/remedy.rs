@@ -5,7 +5,6 @@
 use super::observer::Affected;
 use super::resource::SizedResource;
 use super::trial::{Situation, Trial};
-use crate::ids::TrunkId;
 use crate::record::capacity::{Bottleneck, Counter};
 use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
@@ -45,7 +44,7 @@ pub(super) fn find_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottle
     let seconds = |counter| runs.iter().map(|run| run.counts.get(counter)).sum::<f64>();
     let is_shortage =
         matches!(dominant, Obstacle::Lines(_) | Obstacle::Channels(_) | Obstacle::Disk(_));
-    let mut trunks = (0..scenario.trunks.len()).map(TrunkId::from);
+    let mut trunks = (0..scenario.trunks.len()).map(Into::into);
     if is_shortage
         && 3.0 * seconds(Counter::DroppedSeconds) >= seconds(Counter::CallSeconds)
         && let Some(trunk) = trunks.find(|&it| scenario.redundancy_options(it).is_some())

@@ -66,6 +66,10 @@ impl<O: Observer> Simulation<'_, O> {
         let channels = self.scenario.traffic[job.flow as usize].channels;
         let lacks_channel = self.sites[calling_server.index()].lines.spare() > 0
             && self.telephony.trunks_are_full(calling_server, channels);
+        // A central dispatcher knows better than to try the call.
+        if lacks_channel && self.assumptions.one_dispatcher {
+            self.record_blocked_call(calling_server, id, true);
+        }
         self.set_time_cause_at(
             server,
             id,

@@ -79,6 +79,8 @@ pub(crate) struct Job {
     pub(crate) dial_priority: u8,
     /// Whether the fax has found no line or channel since its last call.
     pub(crate) was_queued: bool,
+    /// Whether the fax's next call has been counted as one that a trunk could not carry.
+    pub(crate) has_found_no_channel: bool,
     /// Whether the wait for the first call is suspended because a line is in turnaround for it.
     pub(crate) is_wait_suspended: bool,
     /// The start of the wait for the first call: when the document was encoded or entered the
@@ -403,6 +405,7 @@ impl JobTable {
             retry_interval: None,
             dial_priority: new.options.priority,
             was_queued: false,
+            has_found_no_channel: false,
             log_row: None,
             is_wait_suspended: false,
             ready_at: None,

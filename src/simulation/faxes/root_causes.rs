@@ -18,6 +18,7 @@ use crate::record::causes::{Cause, FailureReason};
 use crate::record::findings::PartState;
 use crate::simulation::Simulation;
 use crate::simulation::observer::Observer;
+use crate::units::Octets;
 
 impl<O: Observer> Simulation<'_, O> {
     /// Records that `part` has failed, is paused or is being drained, and calls `apply_failure` to
@@ -250,6 +251,13 @@ impl<O: Observer> Simulation<'_, O> {
             .or_else(|| self.failed_hop(lan, lan))
     }
 
+    /// Returns whether no holder of the fax has it on disk. A server that is down stays a holder
+    /// until it notices the failure of its disk.
+    pub(crate) fn is_on_no_disk(&self, id: JobId) -> bool {
+        let holders = &self.faxes.get(id).holders;
+        holders.iter().all(|&holder| self.full_stored_size(holder, id) == Octets::ZERO)
+    }
+
     /// Returns a part whose failure may have caused the protocol to lose or duplicate this fax.
     pub(super) fn suspected_part(&self, job: &Job) -> Option<Part> {
         job.attribution.affected_by.or_else(|| self.outages.any_down_since(job.arrived))
@@ -268,8 +276,10 @@ impl<O: Observer> Simulation<'_, O> {
         let dropping_trunk = job.calls.dropping_trunk();
         let (reason, responsible_part) = match (outcome, job.failure_reason) {
             (Outcome::Lost, _) => match (job.holders.first(), failed_part) {
+                (_, Some(Part::Storage(_))) if self.is_on_no_disk(id) => {
+                    (Some(FailureReason::StorageFailed), failed_part)
+                }
                 (Some(&holder), _) => (Some(FailureReason::ServerDown), Some(Part::Server(holder))),
-                (None, Some(Part::Storage(_))) => (Some(FailureReason::StorageFailed), failed_part),
                 (None, _) => (None, self.suspected_part(job)),
             },
             (_, Some(FailureReason::Broken | FailureReason::CallerBroken))

@@ -113,9 +113,10 @@ impl<O: Observer> Simulation<'_, O> {
 
     fn on_document_lost_with_disk(&mut self, server: ServerId, id: JobId) {
         self.sites[server.index()].lost_documents.push(self.faxes.reference(id));
+        let was_last_copy = self.is_on_no_disk(id);
         let job = self.faxes.get_mut(id);
         let disk = Some(ids::Part::Storage(server));
-        if job.holders.iter().all(|&holder| holder == server) {
+        if was_last_copy {
             (job.attribution.failed, job.attribution.affected_by) = (disk, disk);
         } else if job.due <= self.now {
             // A fax that is not due yet loses no time by moving to its other copy.

@@ -12,6 +12,8 @@ use crate::units::Time;
 #[derive(Clone, Copy, Debug, Default, Hash)]
 pub(crate) struct CallHistory {
     progress: Option<SendProgress>,
+    /// The pages that were delivered when a server last reported a failed call.
+    reported_pages: u32,
     busy_calls: u32,
     unanswered_calls: u32,
     /// Whether a server has seen one of the fax's outgoing calls drop.
@@ -70,6 +72,15 @@ impl CallHistory {
         }
     }
 
+    /// Lets `server` continue with the pages that other servers have reported as unsent to their
+    /// common queue.
+    pub(crate) fn continue_from_queue(&mut self, server: ServerId, behaviour: &ServerBehaviour) {
+        if self.progress.is_some_and(|it| it.server != server) {
+            let pages_sent = if behaviour.resumes { self.reported_pages } else { 0 };
+            self.progress = Some(SendProgress { server, pages_sent, stops_after: None });
+        }
+    }
+
     /// Returns the server whose call for the fax was the last to fail.
     pub(crate) fn last_sender(&self) -> Option<ServerId> {
         Some(self.progress?.server)
@@ -83,6 +94,7 @@ impl CallHistory {
     pub(super) fn record_failure(&mut self, call: EndedCall, behaviour: &ServerBehaviour) {
         let pages_sent = if behaviour.resumes { call.pages_confirmed } else { 0 };
         let stops_after = self.stops_after(call.server);
+        self.reported_pages = call.pages_confirmed;
         self.progress = Some(SendProgress { server: call.server, pages_sent, stops_after });
         let (count, limit, reason) = match call.end {
             CallEnd::Busy => (&mut self.busy_calls, behaviour.dials_if_busy, FailureReason::Busy),

@@ -15,6 +15,17 @@ pub(super) struct CallRateLimit {
     limits: Vec<(usize, Span)>,
     /// The starts of the calls in the last minute, oldest first.
     starts: VecDeque<Time>,
+    /// The calls that have been admitted, but wait on a held line. They may start at any time.
+    held_calls: usize,
+}
+
+/// When a [`CallRateLimit`] admits its next call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum NextCall {
+    Now,
+    At(Time),
+    /// Not before a held call has started or been cancelled.
+    AfterHeldCall,
 }
 
 impl CallRateLimit {
@@ -24,21 +35,33 @@ impl CallRateLimit {
             [(limits.max_calls_per_second, SECOND), (limits.max_calls_per_minute, MINUTE)];
         let limits = windows.into_iter().filter_map(|(calls, span)| Some((calls? as usize, span)));
         let limits: Vec<_> = limits.collect();
-        (!limits.is_empty()).then(|| Self { limits, starts: VecDeque::new() })
+        (!limits.is_empty()).then(|| Self { limits, starts: VecDeque::new(), held_calls: 0 })
     }
 
-    /// Counts a call that starts at `now`. Returns the time before which no other may start, if it
-    /// was the last one that a limit admits.
-    pub(super) fn admit(&mut self, now: Time) -> Option<Time> {
+    pub(super) fn record_start(&mut self, now: Time) {
         while self.starts.pop_front_if(|start| *start + MINUTE <= now).is_some() {}
         self.starts.push_back(now);
+    }
+
+    pub(super) const fn begin_hold(&mut self) {
+        self.held_calls += 1;
+    }
+
+    pub(super) const fn end_hold(&mut self) {
+        self.held_calls -= 1;
+    }
+
+    pub(super) fn next_call(&self, now: Time) -> NextCall {
         let mut until = now;
         for &(calls, window) in &self.limits {
-            if let Some(first) = self.starts.len().checked_sub(calls) {
+            if self.held_calls >= calls {
+                return NextCall::AfterHeldCall;
+            }
+            if let Some(first) = self.starts.len().checked_sub(calls - self.held_calls) {
                 until = until.max(self.starts[first] + window);
             }
         }
-        (until > now).then_some(until)
+        if until > now { NextCall::At(until) } else { NextCall::Now }
     }
 
     /// Returns the starts that can still hold up a call.

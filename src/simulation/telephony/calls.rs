@@ -295,7 +295,7 @@ impl<O: Observer> Simulation<'_, O> {
         let encoding = job.map_or(encoding, |job| self.faxes.get(job).coding.min(encoding));
         let channels = match source {
             ChannelSource::New => self.seize_call_channels(kind, job, server, remote),
-            ChannelSource::Held(grant) => [Some(grant), None],
+            ChannelSource::Held(grant) => [Some(self.dial_on_held_channels(grant)), None],
             ChannelSource::Continued(channels) => channels,
         };
         let v34 = self.negotiate_v34((kind, job), (server, remote), channels);
@@ -404,6 +404,7 @@ impl<O: Observer> Simulation<'_, O> {
             _ if kind == CallKind::Incoming => {
                 [self.seize_channels(server, ChannelUse::Incoming, job), None]
             }
+            _ if kind == CallKind::Held => [self.hold_channels(server, job), None],
             _ => [self.seize_channels(server, ChannelUse::Outgoing, job), None],
         }
     }

@@ -94,6 +94,7 @@ impl<O: Observer> Simulation<'_, O> {
                 self.follow_ups.push_back(FollowUp::AssignLines(server));
             }
             self.telephony.trunks.release(self.now, grant);
+            self.cancel_hold(grant);
         }
     }
 

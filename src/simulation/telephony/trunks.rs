@@ -4,7 +4,7 @@
 //! A server "tracks channels" if it knows when its trunks are full and then waits. Otherwise it
 //! dials regardless, and the network rejects the call.
 
-use super::call_rates::CallRateLimit;
+use super::call_rates::{CallRateLimit, NextCall};
 use super::trunk_pools::TrunkPools;
 use crate::engine::{Distribution, RandomStream, RandomStreams};
 use crate::ids::{JobId, ServerId, TrunkId};
@@ -35,11 +35,13 @@ pub(crate) struct ChannelGrant {
     count: u32,
     /// The time at which the carrier cuts the call, once that is answered.
     pub(super) cut_at: Option<Time>,
+    /// Whether the channels are held for a call that has not been dialled yet.
+    is_held: bool,
 }
 
 impl ChannelGrant {
     const fn new(trunk: TrunkId, usage: ChannelUse, count: u32) -> Self {
-        Self { trunk, usage, count, cut_at: None }
+        Self { trunk, usage, count, cut_at: None, is_held: false }
     }
 
     pub(super) const fn trunk(self) -> TrunkId {
@@ -435,8 +437,11 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Records that no trunk of `server` could carry a call for `job`. `waits` is true if the job
-    /// waits for a channel instead of failing.
+    /// waits for a channel instead of failing. That is one call, however often the job looks for one.
     pub(crate) fn record_blocked_call(&mut self, server: ServerId, job: JobId, waits: bool) {
+        if waits && std::mem::replace(&mut self.faxes.get_mut(job).has_found_no_channel, true) {
+            return;
+        }
         // Count the call against the last trunk that it would have tried.
         let Some(&trunk) = self.telephony.trunks.by_server[server.index()].last() else { return };
         let last_trunk = &mut self.telephony.trunks.trunks[trunk.index()];
@@ -454,20 +459,62 @@ impl<O: Observer> Simulation<'_, O> {
     ) -> Option<ChannelGrant> {
         let TrunkRoute::Via(grant) = self.find_trunk_route(server, usage, job) else { return None };
         self.telephony.trunks.seize(self.now, grant);
-        let trunk = &mut self.telephony.trunks.trunks[grant.trunk.index()];
-        if let (Some(limit), ChannelUse::Outgoing) = (&mut trunk.rate_limit, usage)
-            && let Some(until) = limit.admit(self.now)
-        {
-            trunk.is_throttled = true;
-            self.queue.push_first(until, SimEvent::TrunkAdmitsCalls { trunk: grant.trunk });
+        if usage == ChannelUse::Outgoing {
+            let now = self.now;
+            self.update_call_rate(grant.trunk, &|limit| limit.record_start(now));
         }
         Some(grant)
     }
 
-    /// Gives the channels of trunk `id` to the faxes that its limit on new calls has held up.
-    pub(crate) fn on_trunk_admits_calls(&mut self, id: TrunkId) {
-        self.telephony.trunks.trunks[id.index()].is_throttled = false;
-        self.assign_channels_of(id);
+    /// Seizes the trunk channels for a call that `server` will dial once its node confirms it.
+    pub(super) fn hold_channels(
+        &mut self,
+        server: ServerId,
+        job: Option<JobId>,
+    ) -> Option<ChannelGrant> {
+        let route = self.find_trunk_route(server, ChannelUse::Outgoing, job);
+        let TrunkRoute::Via(grant) = route else { return None };
+        self.telephony.trunks.seize(self.now, grant);
+        self.update_call_rate(grant.trunk, &CallRateLimit::begin_hold);
+        Some(ChannelGrant { is_held: true, ..grant })
+    }
+
+    /// Starts the call for which `grant` was held.
+    pub(super) fn dial_on_held_channels(&mut self, grant: ChannelGrant) -> ChannelGrant {
+        let now = self.now;
+        self.update_call_rate(grant.trunk, &|limit| {
+            limit.end_hold();
+            limit.record_start(now);
+        });
+        ChannelGrant { is_held: false, ..grant }
+    }
+
+    /// Admits another call in place of the one for which `grant` was held, if it was.
+    pub(super) fn cancel_hold(&mut self, grant: ChannelGrant) {
+        if grant.is_held {
+            self.update_call_rate(grant.trunk, &CallRateLimit::end_hold);
+        }
+    }
+
+    /// Applies `change` to the limit on new calls of trunk `id`, if it has one.
+    fn update_call_rate(&mut self, id: TrunkId, change: &dyn Fn(&mut CallRateLimit)) {
+        let Some(limit) = &mut self.telephony.trunks.trunks[id.index()].rate_limit else { return };
+        change(limit);
+        if let NextCall::At(time) = limit.next_call(self.now) {
+            self.queue.push_first(time, SimEvent::TrunkAdmitsCalls { trunk: id });
+        }
+        self.review_call_rate(id);
+    }
+
+    /// Bars outgoing calls from trunk `id` while it is at its limit on new calls. Afterwards, gives
+    /// its channels to the faxes that were held up.
+    pub(crate) fn review_call_rate(&mut self, id: TrunkId) {
+        let trunk = &mut self.telephony.trunks.trunks[id.index()];
+        let next_call = trunk.rate_limit.as_ref().map(|limit| limit.next_call(self.now));
+        let is_throttled = next_call.is_some_and(|it| it != NextCall::Now);
+        if std::mem::replace(&mut trunk.is_throttled, is_throttled) && !is_throttled {
+            self.assign_channels_of(id);
+        }
     }
 
     fn assign_channels_of(&mut self, id: TrunkId) {

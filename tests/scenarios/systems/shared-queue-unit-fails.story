@@ -14,12 +14,11 @@
     50.003 s  queue acknowledges server14's message about job 1 (y).
     50.003 s  queue gives server15 job 1 to send (a).
     68.772 s  server15 starts sending job 1 to fax57 (k).
-    85.916 s  Page 1 of job 1 is confirmed at server15.
-   104.210 s  Page 2 of job 1 is confirmed at server15.
-   122.504 s  Page 3 of job 1 is confirmed at server15.
-   140.797 s  Page 4 of job 1 is confirmed at server15.
-   140.797 s  Job 1 is delivered after 2 min 11 s.
-   143.125 s  server15 tells queue that job 1 has been sent (m).
-   143.129 s  server15 can take a fax from queue (l).
-   143.129 s  queue acknowledges server15's message about job 1 (y).
-   143.129 s  queue tells pc52 that job 1 has been sent (m).
+    85.916 s  Page 2 of job 1 is confirmed at server15.
+   104.210 s  Page 3 of job 1 is confirmed at server15.
+   122.504 s  Page 4 of job 1 is confirmed at server15.
+   122.504 s  Job 1 is delivered after 1 min 53 s.
+   124.832 s  server15 tells queue that job 1 has been sent (m).
+   124.835 s  server15 can take a fax from queue (l).
+   124.835 s  queue acknowledges server15's message about job 1 (y).
+   124.835 s  queue tells pc52 that job 1 has been sent (m).
