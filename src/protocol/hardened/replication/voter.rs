@@ -1,7 +1,7 @@
 //! Handles the messages about a fax's record, and the second copies that peers send.
 
 use super::Role;
-use super::record::{Custody, Errand, Phase, Progress, Record, RecordMessage, Release, Vote};
+use super::record::{Custody, Errand, Phase, Record, RecordMessage, Release, Vote};
 use super::takeover::FIRST_TERM;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::hardened::job::{HandoverLink, Job, ReceptionState};
@@ -221,8 +221,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if leader == self.server.setup.id {
             // A peer has reminded this server of a term that it had withdrawn. The sender may have
             // brought the fax again since, under a lower term.
-            let Progress { is_accepted, phase, .. } = vote.record.progress;
-            if (is_accepted || vote.custody == Custody::Holds) && phase != Phase::Closed {
+            if vote.custody == Custody::Holds && vote.record.progress.phase != Phase::Closed {
                 self.start_record_claim(id);
             } else {
                 self.remove_replica(id);
