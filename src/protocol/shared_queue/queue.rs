@@ -91,6 +91,9 @@ struct OutboundJob {
     /// timer fires.
     #[serde(rename = "tried")]
     failed_servers: SmallVec<[ServerId; 4]>,
+    /// Whether a server fell silent while it had the fax, and so may have sent it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    in_doubt: bool,
     phase: SendPhase,
 }
 
@@ -265,6 +268,7 @@ impl<O: Outbox> QueueStep<'_, O> {
                 failures: FailedAttempts::default(),
                 is_stored: true,
                 failed_servers: SmallVec::new(),
+                in_doubt: false,
                 phase: SendPhase::Waiting,
             }),
             Request::Keep(_) => {
@@ -541,7 +545,9 @@ impl<O: Outbox> QueueStep<'_, O> {
     fn finish(&mut self, id: JobId, result: CallResult) {
         self.dequeue(id);
         let Some(outbound) = self.outbound_job_mut(id) else { return };
-        outbound.phase = SendPhase::Finished(result);
+        // A failure says nothing about a server that may have delivered the fax.
+        let is_unknown = std::mem::take(&mut outbound.in_doubt) && result != CallResult::Sent;
+        outbound.phase = SendPhase::Finished(if is_unknown { CallResult::Unknown } else { result });
         for timer in [Timer::Redial(id), Timer::Retry(id)] {
             self.out.put(Output::Disarm(timer));
         }
@@ -653,6 +659,9 @@ impl<O: Outbox> QueueStep<'_, O> {
         for job_id in self.queue.jobs.iter().filter_map(job_id_if_assigned).collect::<Vec<_>>() {
             self.out.put(Output::Abort { job: job_id, to: server_id });
             self.out.put(Output::InDoubt(job_id));
+            if let Some(outbound) = self.outbound_job_mut(job_id) {
+                outbound.in_doubt = true;
+            }
             self.requeue(job_id, server_id);
         }
     }
