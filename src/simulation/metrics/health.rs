@@ -151,8 +151,11 @@ impl<O: Observer> Simulation<'_, O> {
             // server cannot distinguish that rejection from one by the remote machine.
             Cause::Channel => job.attribution.saturated.is_none(),
             // A fax that is being retried because its trunk has failed counts as waiting for that
-            // trunk.
-            Cause::Pause | Cause::Call => matches!(job.attribution.failed, Some(Part::Trunk(_))),
+            // trunk, unless its server has another, which is then full.
+            Cause::Pause | Cause::Call => {
+                matches!(job.attribution.failed, Some(Part::Trunk(_)))
+                    && self.telephony.trunks().first_if_all_down(job.attribution.server).is_some()
+            }
             _ => false,
         };
         let is_from_client = job.direction == Direction::Outgoing

@@ -17,7 +17,12 @@ pub(super) fn find_violation(world: &World) -> Option<String> {
             reports.iter().map(|&(_, result)| result).collect_by_insertion();
         let allows_second_reporter = job.in_doubt || job.taken_over;
         let may_differ = job.in_doubt || world.calls().is_exempt(id);
-        if results.len() > 1 && !may_differ || reports.len() > 1 && !allows_second_reporter {
+        // After an outage, one server may know a result of which another can only say that it is
+        // unknown.
+        let has_unknown = results.contains(&CallResult::Unknown) && world.calls().is_disrupted();
+        if results.len() > 1 + usize::from(has_unknown) && !may_differ
+            || reports.len() > 1 && !allows_second_reporter
+        {
             let reports: Vec<_> = reports
                 .iter()
                 .map(|(server, result)| format!("{result:?} from s{}", server.0))

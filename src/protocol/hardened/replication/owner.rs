@@ -257,6 +257,10 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Closes a fax whose client has the image, or that has expired before that.
     pub(in super::super) fn close_replicated(&mut self, id: JobId) {
+        if self.replica(id).is_none() {
+            // A caller had brought the fax again while its closed record was being removed.
+            return self.discard_job(id);
+        }
         self.note_final_phase(id, Phase::Closed);
     }
 

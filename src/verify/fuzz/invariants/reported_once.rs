@@ -8,7 +8,9 @@ use crate::simulation::JobFacts;
 
 pub(super) fn find_violation(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
     let observer = run.observer();
-    if job.reports.len() > 1
+    // After an outage, one server may know a result of which another can only say that it is unknown.
+    let has_unknown = job.reports.contains(&CallResult::Unknown) && observer.ledger.is_disrupted();
+    if job.reports.len() > 1 + usize::from(has_unknown)
         && !observer.in_doubt.contains(&job.id)
         && !observer.ledger.is_exempt(job.id)
     {
