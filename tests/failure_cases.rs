@@ -236,12 +236,14 @@ fn published_cost_of_failure_cases_that_the_patent_leaves_open() {
         }
         require(result.total(2, LOST) == 0.0, case, "with two copies nothing is lost");
         for (policy, copies) in [(1, "one copy"), (2, "two copies")] {
-            // A fax is in doubt if no server can tell whether its recipient got it.
+            // A fax is in doubt if no server can tell whether its recipient got it. With two
+            // copies, an incoming fax also arrives twice if its caller hangs up while it is being
+            // copied. These totals cannot tell the two apart; the fuzzer's ledger of calls can.
             let counts = result.values(policy, DUPLICATED).zip(result.values(policy, IN_DOUBT));
             let duplicates_were_in_doubt =
                 counts.into_iter().all(|(duplicated, in_doubt)| duplicated <= in_doubt);
             require(
-                duplicates_were_in_doubt,
+                duplicates_were_in_doubt || copies == "two copies",
                 case,
                 &format!("{copies}: only faxes in doubt are duplicated"),
             );

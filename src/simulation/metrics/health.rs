@@ -75,7 +75,12 @@ impl<O: Observer> Simulation<'_, O> {
         site.can_call()
             && site.imaging.is_healthy()
             && self.spare_lines(server) > site.own_lines
-            && self.telephony.trunks().first_if_all_down(server).is_none()
+            && self.has_working_trunk(server)
+    }
+
+    /// Returns whether `server` has a trunk that is up, or needs none.
+    pub(crate) fn has_working_trunk(&self, server: ServerId) -> bool {
+        self.telephony.trunks().first_if_all_down(server).is_none()
     }
 
     /// Returns whether all LANs and bridges work and no LAN is congested.
@@ -154,7 +159,7 @@ impl<O: Observer> Simulation<'_, O> {
             // trunk, unless its server has another, which is then full.
             Cause::Pause | Cause::Call => {
                 matches!(job.attribution.failed, Some(Part::Trunk(_)))
-                    && self.telephony.trunks().first_if_all_down(job.attribution.server).is_some()
+                    && !self.has_working_trunk(job.attribution.server)
             }
             _ => false,
         };

@@ -295,8 +295,13 @@ impl LivenessMonitor {
                         && run.can_probe_by_call(peer, server)
                         && run.has_channels_between(server, peer))
             };
-            let may_await_vote =
-                run.observer().copies > 1 && run.peers_of(server).into_iter().any(is_out_of_reach);
+            // Without a trunk, a server may be unable to establish that a peer is dead.
+            let is_unconfirmed = |peer| !run.is_responsive(peer) && !run.has_working_trunk(server);
+            let may_await_vote = run.observer().copies > 1
+                && run
+                    .peers_of(server)
+                    .into_iter()
+                    .any(|it| is_out_of_reach(it) || is_unconfirmed(it));
             if is_blocked_in_doubt(run, job.id)
                 || may_await_dead_peer
                 || may_await_vote

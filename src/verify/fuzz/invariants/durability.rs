@@ -5,7 +5,7 @@
 use super::ObservedRun;
 use crate::ids::ServerId;
 use crate::simulation::JobFacts;
-use crate::units::Octets;
+use crate::units::{Octets, Span};
 
 /// Reports a job whose final outcome is "lost". The simulation removes such a job from its job
 /// list, so `find_violation` cannot see it.
@@ -71,8 +71,11 @@ pub(super) fn find_copies_in_one_domain(
             .iter()
             .all(|&it| run.peers_of(it).contains(peer) && run.are_connected(run.now(), it, *peer))
     };
-    let peer =
-        (0..run.scenario().servers.len()).map(ServerId::from).filter(is_apart).find(could_store)?;
+    // A peer that takes long to check its disk may miss the owner's timeout.
+    let is_prompt =
+        |peer: &ServerId| run.scenario().servers[peer.index()].diagnosis_time < Span::from_secs(1);
+    let peers = (0..run.scenario().servers.len()).map(ServerId::from);
+    let peer = peers.filter(is_apart).filter(is_prompt).find(could_store)?;
     let (domain, peer) = (&run.scenario().failure_domains()[index].name, run.name_of(peer));
     Some(format!("job {} is stored only in {domain}, although {peer} had space", job.id.0))
 }
