@@ -71,6 +71,10 @@ pub(crate) enum CallField {
     CalleeChannel,
     /// Panasonic's remote number, with marks for the direction.
     DialString,
+    /// FusionPBX's dial string, which only an outgoing call has.
+    DialledUri,
+    /// The path of a fax's file, whose folder gives the direction.
+    Folder,
     /// Panasonic's condition code.
     Condition,
     Modem,
@@ -118,7 +122,8 @@ impl CallField {
             Self::Context => "context",
             Self::CallerChannel => "caller's channel",
             Self::CalleeChannel => "callee's channel",
-            Self::DialString => "remote and direction",
+            Self::DialString | Self::DialledUri => "remote and direction",
+            Self::Folder => "direction, from the folder",
             Self::Condition => "condition",
             Self::TimedFrom => "timed from",
             _ => Self::ALL.into_iter().find(|(field, _)| *field == self).map_or("", |it| it.1),
@@ -134,7 +139,10 @@ impl CallField {
     }
 
     pub(super) fn is_party(self) -> bool {
-        matches!(self, Self::Caller | Self::Callee | Self::RemoteNumber | Self::DialString)
+        matches!(
+            self,
+            Self::Caller | Self::Callee | Self::RemoteNumber | Self::DialString | Self::DialledUri
+        )
     }
 
     /// Returns whether a table may have several columns for this field.
@@ -217,6 +225,18 @@ const VENDOR_NAMES: &[(&str, CallField)] = &[
     ("callid", CallField::CallId),
     ("uniqueid", CallField::CallId),
     ("linkedid", CallField::LinkedId),
+    // The lists of cloud fax services.
+    ("pagessubmitted", CallField::TotalPages),
+    ("recordingduration", CallField::Duration),
+    // The journals of printers.
+    ("dura", CallField::Duration),
+    ("usagetime", CallField::Duration),
+    ("pgs", CallField::Pages),
+    ("fromto", CallField::RemoteNumber),
+    ("tofrom", CallField::RemoteNumber),
+    ("fromortonumber", CallField::RemoteNumber),
+    ("faxnoname", CallField::RemoteNumber),
+    ("destinationaddress", CallField::RemoteNumber),
 ];
 
 /// A column whose name has one of these words is ignored, even if the name also matches
@@ -225,14 +245,14 @@ const IGNORED_KEYWORDS: &str = "name uuid price cost charge tariff rate preis ko
     coût precio coste costo amount currency währung codec ipaddr ip address mail email country \
     partition location port device gerät channel context node recording file size userid callid \
     ring wait queue hold precedence resolution onbehalfof conversationid fromtype totype \
-    finaltype callertype calleetype sourcetype desttype destinationtype numbertype";
+    finaltype callertype calleetype sourcetype desttype destinationtype numbertype updated modified header orientation";
 
 /// Words that identify each field, in English, German, French, Spanish, Italian, Dutch and
 /// Portuguese. The first entry with a word that occurs in the column name wins.
 const FIELD_KEYWORDS: [(CallField, &str); 16] = [
     (
         CallField::Direction,
-        "direction richtung sens dirección direccion direzione richting inout inbound sentreceived \
+        "direction richtung sens dirección direccion direzione richting sentido inout inbound sentreceived \
          type typ",
     ),
     (CallField::TotalPages, "totalpage pagecount pagetotal pagestotal seitengesamt gesamtseite"),
@@ -252,17 +272,17 @@ const FIELD_KEYWORDS: [(CallField, &str); 16] = [
     ),
     (
         CallField::Duration,
-        "duration duraction dauer durée duree duración duracion durata duração duur elapsed length \
+        "duration duraction dauer durée duree duración duracion durata duração duracao duur elapsed length \
          länge seconds sekunden secs calltime jobtime transmissiontime",
     ),
-    (CallField::End, "hangup disconnect end stop stopped finish"),
+    (CallField::End, "hangup disconnect end stop stopped finish completed completion"),
     (CallField::Answer, "answer connect connection established linktime pickup angenommen annahme"),
     (
         CallField::Start,
         "start begin beginn inizio inicio début debut date datum fecha data time zeit hora heure \
          stamp epoch tijd ora",
     ),
-    (CallField::LocalNumber, "own eigene local ddi did extension nebenstelle durchwahl"),
+    (CallField::LocalNumber, "own eigene local ddi did extension nebenstelle durchwahl ramal"),
     (
         CallField::Callee,
         "callee called callto dialed dialled dest destination destino destinatario destinataire \
@@ -273,11 +293,11 @@ const FIELD_KEYWORDS: [(CallField, &str); 16] = [
         CallField::Caller,
         "caller calling callfrom source origin origination originating originator anrufer anrufend \
          rufende quelle appelant llamante chiamante sender absender expéditeur anumber anummer \
-         anrufender rufender fromnumber fromfax cli",
+         anrufender rufender fromnumber fromfax cli initiator",
     ),
     (
         CallField::RemoteNumber,
-        "remote rufnummer number nummer numéro numero número gegenstelle partner tsi csi csid",
+        "remote rufnummer number nummer numéro numero número gegenstelle partner tsi csi csid identification phone telephone",
     ),
     (CallField::Job, "job faxid"),
     (CallField::Kind, "service dienst medium application kind"),
@@ -293,7 +313,11 @@ const ENDINGS: &str = "s e n d ed en ing";
 const MAX_NAME_BYTES: usize = 100;
 
 /// Short names that must match exactly, because they mean something else inside longer names.
-const EXACT_NAMES: [(&str, CallField); 21] = [
+const EXACT_NAMES: [(&str, CallField); 25] = [
+    ("sentat", CallField::Start),
+    ("receivedat", CallField::Start),
+    ("senton", CallField::Start),
+    ("receivedon", CallField::Start),
     ("from", CallField::Caller),
     ("von", CallField::Caller),
     ("de", CallField::Caller),
@@ -330,6 +354,13 @@ pub(super) fn field_for_name(name: &str) -> Option<(CallField, bool)> {
     }
     if let Some((_, field)) = EXACT_NAMES.iter().find(|(exact_name, _)| *exact_name == name) {
         return Some((*field, false));
+    }
+    // As in `from.phoneNumber`.
+    if let [party, rest @ ..] = &words[..]
+        && let Some(index) = ["from", "to"].iter().position(|it| it == party)
+        && rest.iter().all(|word| words::is_in("phone telephone tel fax number num no", word))
+    {
+        return Some(([CallField::Caller, CallField::Callee][index], false));
     }
     let mut is_boundary = Vec::new();
     for word in &words {

@@ -1,20 +1,25 @@
 //! Parses dates as people and spreadsheets write them: `2026-03-04 09:30`, `4.3.26 9:30`,
-//! `3/4/2026 9:30 AM`, `4 Mar 2026`. Where a format leaves the order of day and month ambiguous,
-//! the order is inferred from all dates in the file.
+//! `3/4/2026 9:30 AM`, `4 Mar 2026`. What a format leaves open is settled by `date_order`.
 
 use std::ops::RangeInclusive;
 
+use super::date_order::{DateOrder, DateRules};
+use super::words;
 use crate::units::{Date, Span};
 
-/// A date parsed from text, whose day and month order may still be ambiguous.
+/// A date parsed from text, whose order of day, month and year may still be ambiguous.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ParsedDate {
-    year: i32,
-    /// The day and the month, assuming day-first order where the format is ambiguous.
+    /// The year, the day and the month, assuming day-first order where the format is ambiguous.
+    year: Option<i32>,
     day: u32,
     month: u32,
     /// Whether the format leaves open which number is the day and which is the month.
-    has_ambiguous_format: bool,
+    pub(super) has_ambiguous_format: bool,
+    /// The year and the day if the text starts with the year, as `26/03/17` may.
+    year_first: Option<(i32, u32)>,
+    /// The weekday from 0 for Monday, if the text names it in English.
+    pub(super) weekday: Option<u64>,
     /// The time of day, if the text has one.
     time: Option<Span>,
     /// The offset from UTC in seconds, if the text has one.
@@ -59,50 +64,41 @@ const YEARS: RangeInclusive<i32> = 1970..=2199;
 const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 /// Filler words that may accompany a time of day.
 const FILLERS: [&str; 4] = ["uhr", "um", "at", "à"];
+/// Names of time zones by their offset from UTC in minutes, from RFC 5322 and the IANA database.
+const ZONES: [(i32, &str); 21] = [
+    (-600, "hst"),
+    (-540, "akst"),
+    (-480, "pst akdt"),
+    (-420, "mst pdt"),
+    (-360, "cst mdt"),
+    (-300, "est cdt"),
+    (-240, "ast edt"),
+    (-180, "adt brt"),
+    (0, "utc ut gmt z wet"),
+    (60, "cet mez bst west"),
+    (120, "cest mesz eet sast"),
+    (180, "eest msk"),
+    (330, "ist"),
+    (480, "awst hkt sgt"),
+    (540, "jst kst"),
+    (570, "acst"),
+    (600, "aest"),
+    (630, "acdt"),
+    (660, "aedt"),
+    (720, "nzst"),
+    (780, "nzdt"),
+];
 
 /// Parses `text` as a date, provided that its format fixes the order of day and month.
 pub(super) fn parse_unambiguous(text: &str) -> Option<Date> {
     let parsed = ParsedDate::parse(text)?;
-    let is_usable = !parsed.has_ambiguous_format && YEARS.contains(&parsed.year);
-    if is_usable { parsed.resolve(true) } else { None }
+    if parsed.has_ambiguous_format { None } else { parsed.resolve(true) }
 }
 
-/// Infers whether the day comes before the month in `dates`. The first rule that applies decides:
-///
-/// 1. A number above 12 is the day. If the dates disagree, the majority decides.
-/// 2. If only one of the two numbers varies, it is the day: a log is far more likely to cover
-///    several days of one month than the same day of several months.
-/// 3. The interpretation under which the records are closer to being sorted wins. On a tie, the one
-///    under which they span less time wins.
-///
-/// Returns `None` if no rule decides or no date has an ambiguous format.
-pub(super) fn infer_day_first(dates: &[ParsedDate]) -> Option<bool> {
-    let implied = || dates.iter().filter_map(|date| date.implied_day_first());
-    let balance: i64 = implied().map(|day_first| if day_first { 1 } else { -1 }).sum();
-    let by_value = if balance == 0 { implied().next() } else { Some(balance > 0) };
-    let mut ambiguous = dates.iter().filter(|date| date.has_ambiguous_format);
-    let first = ambiguous.next()?;
-    let varies =
-        |part: fn(&ParsedDate) -> u32| ambiguous.clone().any(|date| part(date) != part(first));
-    let by_variation = match (varies(|date| date.day), varies(|date| date.month)) {
-        (true, false) => Some(true),
-        (false, true) => Some(false),
-        _ => None,
-    };
-    // The number of out-of-order steps and the time spanned. Lower is more plausible.
-    let disorder = |day_first: bool| {
-        let plausible = dates.iter().filter(|date| YEARS.contains(&date.year));
-        let dates: Vec<_> = plausible.filter_map(|date| date.resolve(day_first)).collect();
-        let backward_steps =
-            dates.windows(2).filter(|pair| pair[1] + Span::from_secs(86_400) < pair[0]).count();
-        let range =
-            dates.iter().max().zip(dates.iter().min()).map(|(last, first)| last.since(*first));
-        // The log may be sorted in either direction.
-        (backward_steps.min(dates.len().saturating_sub(backward_steps)), range)
-    };
-    let [disorder_if_day_first, disorder_if_month_first] = [true, false].map(disorder);
-    by_value.or(by_variation).or((disorder_if_day_first != disorder_if_month_first)
-        .then_some(disorder_if_day_first < disorder_if_month_first))
+/// Returns whether `text` is a date without a year and without a time, such as `03/16`. Only a
+/// heading tells that from a fraction.
+pub(super) fn is_day_without_year(text: &str) -> bool {
+    ParsedDate::parse_any(text).is_some_and(|date| !date.has_year() && !date.has_time())
 }
 
 /// A timestamp in any of the formats that occur in logs.
@@ -119,7 +115,8 @@ impl Timestamp {
     pub(super) fn parse(text: &str) -> Option<Self> {
         let text = text.trim();
         if text.bytes().any(|octet| matches!(octet, b'-' | b':' | b'/' | b' ')) {
-            return ParsedDate::parse(text).map(Self::Text);
+            let is_timestamp = |date: &ParsedDate| date.has_year() || date.has_time();
+            return ParsedDate::parse_any(text).filter(is_timestamp).map(Self::Text);
         }
         let (integer, decimals) = text.split_once(['.', ',']).unwrap_or((text, "0"));
         let is_number = |text: &str| !text.is_empty() && text.bytes().all(|c| c.is_ascii_digit());
@@ -167,11 +164,10 @@ impl Timestamp {
     /// Returns the date and time without any time zone conversion and, if the timestamp has one,
     /// its offset from UTC in seconds. Returns `None` for an invalid date, and for any date before
     /// 3 January 1970, because programs write the Unix epoch in place of a missing date.
-    pub(super) fn resolve(self, day_first: bool) -> Option<(Date, Option<i32>)> {
+    pub(super) fn resolve(self, rules: DateRules) -> Option<(Date, Option<i32>)> {
         let epoch = Date::from_ymd(1970, 1, 1)?;
         let (date, utc_offset) = match self {
-            Self::Text(parsed) if !YEARS.contains(&parsed.year) => return None,
-            Self::Text(parsed) => (parsed.resolve(day_first)?, parsed.utc_offset),
+            Self::Text(parsed) => (parsed.resolve_by(rules)?, parsed.utc_offset),
             Self::Serial(date) => (date, None),
             Self::Epoch(seconds) => (epoch + Span::from_secs(seconds), Some(0)),
         };
@@ -189,6 +185,11 @@ fn parse_month(word: &str) -> Option<u32> {
 impl ParsedDate {
     /// Parses a date with an optional time of day.
     pub(crate) fn parse(text: &str) -> Option<Self> {
+        Self::parse_any(text).filter(|date| date.has_year())
+    }
+
+    /// Like [`Self::parse`], but the year may be missing.
+    fn parse_any(text: &str) -> Option<Self> {
         Self::parse_iso(text.as_bytes()).or_else(|| Self::parse_free_form(text))
     }
 
@@ -218,85 +219,68 @@ impl ParsedDate {
         }
         let time = Some(Span::from_secs(u64::from(hour * 3_600 + minute * 60 + second)));
         let (year, month, day) = (number(0, 4)? as i32, number(5, 7)?, number(8, 10)?);
-        Some(Self { year, day, month, has_ambiguous_format: false, time, utc_offset: None })
+        Some(Self { time, ..Self::new(Some(year), month, day) })
+    }
+
+    fn new(year: Option<i32>, month: u32, day: u32) -> Self {
+        let (year_first, weekday, time, utc_offset) = (None, None, None, None);
+        Self {
+            year,
+            day,
+            month,
+            has_ambiguous_format: false,
+            year_first,
+            weekday,
+            time,
+            utc_offset,
+        }
     }
 
     fn parse_free_form(text: &str) -> Option<Self> {
-        let (mut date_parts, mut time, mut is_pm) = (Vec::new(), None, None);
-        let (text, mut utc_offset) = match text.trim().strip_suffix('Z') {
-            Some(text) => (text, Some(0)),
-            None => (text.trim(), None),
+        let words = DateWords::parse(text)?;
+        let number = |word: &str| {
+            let digits = ["st", "nd", "rd", "th"].iter().find_map(|end| word.strip_suffix(end));
+            let digits = digits.unwrap_or(word);
+            digits.parse::<u32>().ok().filter(|_| digits.len() <= 2)
         };
-        // Spanish writes `9:30 a. m.`.
-        let text = text.replace("a. m.", "am").replace("p. m.", "pm").replace(".m.", "m");
-        // ISO 8601 has a T before the time.
-        let is_digit = |octet: Option<&u8>| octet.is_some_and(u8::is_ascii_digit);
-        let t_position = text.find('T').filter(|&at| {
-            is_digit(text.as_bytes().get(at.wrapping_sub(1)))
-                && is_digit(text.as_bytes().get(at + 1))
-        });
-        let (before_t, after_t) =
-            t_position.map_or((&*text, ""), |at| (&text[..at], &text[at + 1..]));
-        for word in [before_t, after_t]
-            .into_iter()
-            .flat_map(|part| part.split([' ', ',', '\u{a0}', '\u{202f}']))
+        let (first, second, third) = match &words.parts[..] {
+            [first, second, third] => (first, second, Some(third)),
+            // Without a final dot, `08.05` is a time of day or a number.
+            [first, second] if !words.is_dotted || words.ends_with_dot => (first, second, None),
+            _ => return None,
+        };
+        let month_second = || parse_month(second).or_else(|| number(second));
+        let mut date = if first.len() == 4
+            && first.starts_with(|c: char| c.is_ascii_digit())
+            && number(first).is_none()
         {
-            let lower = word.to_lowercase();
-            // A word that merely ends in these letters, such as French `sam` (Saturday), is no AM.
-            let meridiem_index = ["am", "pm"].into_iter().position(|suffix| {
-                lower.strip_suffix(suffix).is_some_and(|rest| !rest.ends_with(char::is_alphabetic))
-            });
-            let word =
-                if meridiem_index.is_some() { &lower[..lower.len() - 2] } else { lower.as_str() };
-            if let Some(meridiem_index) = meridiem_index {
-                is_pm = Some(meridiem_index == 1);
-            }
-            // Some countries write the time as 09.30. A word with dots is a time if the date is
-            // already complete.
-            let is_dotted_time = date_parts.len() == 3
-                && time.is_none()
-                && word.contains('.')
-                && !word.contains(':')
-                && word.starts_with(|c: char| c.is_ascii_digit());
-            if word.contains(':') || is_dotted_time {
-                let word = if is_dotted_time { word.replace('.', ":") } else { word.to_owned() };
-                time = Some(parse_time_of_day(&word)?);
-                utc_offset = utc_offset.or(parse_trailing_offset(&word));
-            } else if time.is_some() && parse_offset(word).is_some() {
-                utc_offset = parse_offset(word);
-            } else if !word.is_empty()
-                && !FILLERS.contains(&word)
-                && !WEEKDAYS.iter().any(|weekday| word.starts_with(weekday))
-            {
-                date_parts.extend(
-                    word.split(['-', '/', '.']).filter(|it| !it.is_empty()).map(str::to_owned),
-                );
-            }
-        }
-        // Drop a leading weekday name in another language.
-        if date_parts.len() == 4 && date_parts[0].chars().all(char::is_alphabetic) {
-            date_parts.remove(0);
-        }
-        // A date written with dots is taken to have the day before the month.
-        let is_dotted_date = text.split(' ').any(|word| word.contains('.') && !word.contains(':'));
-        let time = match (time, is_pm) {
-            (Some(time), _) => Some(to_24_hour(time, is_pm)?),
-            (None, Some(_)) => return None,
-            (None, None) => None,
-        };
-        let [first, second, third] = &date_parts[..] else { return None };
-        let number = |word: &str| word.parse::<u32>().ok().filter(|_| word.len() <= 2);
-        let (year, day, month, has_ambiguous_format) = if first.len() == 4 {
-            (first, number(third)?, parse_month(second).or_else(|| number(second))?, false)
-        } else if let Some(month) = parse_month(first) {
-            (third, number(second)?, month, false)
-        } else if let Some(month) = parse_month(second) {
-            (third, number(first)?, month, false)
+            Self::new(Some(parse_year(first)?), month_second()?, number(third?)?)
         } else {
-            let (first, second) = (number(first)?, number(second)?);
-            (third, first, second, !is_dotted_date && first != second)
+            let year = third.map_or(Some(None), |year| parse_year(year).map(Some))?;
+            match parse_month(first) {
+                Some(month) => Self::new(year, month, number(second)?),
+                None => Self::new(year, month_second()?, number(first)?),
+            }
         };
-        Some(Self { year: parse_year(year)?, day, month, has_ambiguous_format, time, utc_offset })
+        if first.len() <= 2 && number(second).is_some() {
+            // A date written with dots is taken to have the day before the month.
+            date.has_ambiguous_format = !words.is_dotted && date.day != date.month;
+            date.year_first = parse_year(first).zip(third.and_then(|day| number(day)));
+        }
+        Some(Self {
+            weekday: words.weekday,
+            time: words.time,
+            utc_offset: words.utc_offset,
+            ..date
+        })
+    }
+
+    pub(super) fn has_year(self) -> bool {
+        self.year.is_some()
+    }
+
+    pub(super) fn may_start_with_year(self) -> bool {
+        self.year_first.is_some()
     }
 
     pub(super) fn has_time(self) -> bool {
@@ -332,15 +316,129 @@ impl ParsedDate {
     /// Returns the date, or `None` if it is invalid. `day_first` applies only if the format is
     /// ambiguous.
     pub(crate) fn resolve(self, day_first: bool) -> Option<Date> {
-        let Self { year, day, month, has_ambiguous_format, time, .. } = self;
-        let (day, month) =
-            if has_ambiguous_format && !day_first { (month, day) } else { (day, month) };
-        Date::from_ymd(year, month, day).map(|date| date + time.unwrap_or_default())
+        self.resolve_by(DateRules::in_order(if day_first {
+            DateOrder::Day
+        } else {
+            DateOrder::Month
+        }))
+    }
+
+    /// Returns the date, or `None` if it is invalid. `rules` settle what the format leaves open.
+    pub(super) fn resolve_by(self, rules: DateRules) -> Option<Date> {
+        let (month, day) = self.month_and_day(rules.order);
+        let year = Some(self.year_by(rules)).filter(|year| YEARS.contains(year))?;
+        Date::from_ymd(year, month, day).map(|date| date + self.time.unwrap_or_default())
+    }
+
+    pub(super) fn year_by(self, rules: DateRules) -> i32 {
+        match (self.year_first, self.year) {
+            (Some((year, _)), _) if rules.order == DateOrder::Year => year,
+            (_, Some(year)) => year,
+            (_, None) => rules.year + i32::from(self.month_and_day(rules.order) < rules.first_day),
+        }
+    }
+
+    pub(super) fn month_and_day(self, order: DateOrder) -> (u32, u32) {
+        match (order, self.year_first) {
+            (DateOrder::Year, Some((_, day))) => (self.month, day),
+            (DateOrder::Month | DateOrder::Year, _) if self.has_ambiguous_format => {
+                (self.day, self.month)
+            }
+            _ => (self.month, self.day),
+        }
+    }
+}
+
+/// The words of a date in free form, sorted by their roles.
+#[derive(Default)]
+struct DateWords {
+    /// The day, the month and the year, in the order in which they are written.
+    parts: Vec<String>,
+    /// Whether dots separate numbers among `parts`.
+    is_dotted: bool,
+    ends_with_dot: bool,
+    weekday: Option<u64>,
+    time: Option<Span>,
+    utc_offset: Option<i32>,
+}
+
+impl DateWords {
+    fn parse(text: &str) -> Option<Self> {
+        // JavaScript ends a date with the name of its zone in brackets.
+        let text = text
+            .trim()
+            .split_once(" (")
+            .filter(|it| it.1.ends_with(')') && it.0.contains(':'))
+            .map_or(text, |it| it.0);
+        let text = text.trim().to_lowercase().replace("a. m.", "am").replace("p. m.", "pm");
+        let text = text.replace(".m.", "m").replace(['年', '月'], "-").replace('日', " ");
+        // ISO 8601 has a T before the time.
+        let is_digit_at = |at: usize| text.as_bytes().get(at).is_some_and(u8::is_ascii_digit);
+        let mut letters = text.match_indices('t').map(|(at, _)| at);
+        let t_position = letters.find(|at| is_digit_at(at.wrapping_sub(1)) && is_digit_at(at + 1));
+        let halves = t_position.map_or([&*text, ""], |at| [&text[..at], &text[at + 1..]]);
+        let (mut words, mut is_pm) = (Self::default(), None);
+        for word in halves.into_iter().flat_map(|part| part.split([' ', ',', '\u{a0}', '\u{202f}']))
+        {
+            // A word that merely ends in these letters, such as French `sam` (Saturday), is no AM.
+            let meridiem = ["am", "pm"].into_iter().position(|suffix| {
+                word.strip_suffix(suffix).is_some_and(|rest| !rest.ends_with(char::is_alphabetic))
+            });
+            is_pm = meridiem.map(|index| index == 1).or(is_pm);
+            words.add(if meridiem.is_some() { &word[..word.len() - 2] } else { word })?;
+        }
+        // Drop a leading weekday name in another language.
+        let starts_with_name =
+            words.parts.first().is_some_and(|it| it.chars().all(char::is_alphabetic));
+        if starts_with_name && (words.parts.len() == 4 || parse_month(&words.parts[0]).is_none()) {
+            words.parts.remove(0);
+        }
+        words.time = match (words.time, is_pm) {
+            (Some(time), _) => Some(to_24_hour(time, is_pm)?),
+            (None, Some(_)) => return None,
+            (None, None) => None,
+        };
+        Some(words)
+    }
+
+    /// Returns `None` if `word` is an invalid time.
+    fn add(&mut self, word: &str) -> Option<()> {
+        let starts_with_digit = word.starts_with(|c: char| c.is_ascii_digit());
+        // Some countries write the time as 09.30. A word with dots is a time if the date is
+        // already complete.
+        let is_dotted_time = self.parts.len() == 3
+            && self.time.is_none()
+            && word.contains('.')
+            && !word.contains(':')
+            && starts_with_digit;
+        let weekday = (0..).zip(WEEKDAYS).find(|it| word.trim_start_matches('(').starts_with(it.1));
+        if let Some(offset) = parse_offset(word).filter(|_| self.time.is_some()) {
+            self.utc_offset = Some(offset);
+        } else if word.contains(':') || is_dotted_time {
+            let mut word = if is_dotted_time { word.replace('.', ":") } else { word.to_owned() };
+            // A spreadsheet writes 17.30 as 17.3.
+            if is_dotted_time && word.split_once(':').is_some_and(|(_, minutes)| minutes.len() == 1)
+            {
+                word.push('0');
+            }
+            self.time = Some(parse_time_of_day(word.trim_end_matches('z'))?);
+            let offset = word.rfind(['+', '-', 'z']).and_then(|at| parse_offset(&word[at..]));
+            self.utc_offset = self.utc_offset.or(offset);
+        } else if let Some((weekday, _)) = weekday {
+            self.weekday = Some(weekday);
+        } else if !FILLERS.contains(&word) {
+            if starts_with_digit && word.contains('.') {
+                (self.is_dotted, self.ends_with_dot) = (true, word.ends_with('.'));
+            }
+            let parts = word.split(['-', '/', '.']).filter(|it| !it.is_empty());
+            self.parts.extend(parts.map(str::to_owned));
+        }
+        Some(())
     }
 }
 
 /// Parses a year of four or two digits. Two digits mean 1970 to 2069, as in HylaFAX logs.
-fn parse_year(text: &str) -> Option<i32> {
+pub(super) fn parse_year(text: &str) -> Option<i32> {
     let year: i32 = text.parse().ok()?;
     match text.len() {
         4 => Some(year),
@@ -362,22 +460,17 @@ fn parse_time_of_day(text: &str) -> Option<Span> {
     is_valid.then(|| Span::from_secs(hour * 3_600 + minute * 60 + second))
 }
 
-/// Parses the UTC offset at the end of a time such as `09:30+02:00`, and returns it in seconds.
-fn parse_trailing_offset(time: &str) -> Option<i32> {
-    let at = time.rfind(['+', '-'])?;
-    parse_offset(&time[at..])
-}
-
-/// Parses a UTC offset such as `+02:00`, `+0200` or `utc`, and returns it in seconds.
+/// Parses a UTC offset such as `+02:00`, `+0200`, `gmt+2` or `cet`, and returns it in seconds.
 fn parse_offset(text: &str) -> Option<i32> {
-    if ["utc", "gmt", "z"].contains(&text) {
-        return Some(0);
+    if let Some((minutes, _)) = ZONES.iter().find(|(_, names)| words::is_in(names, text)) {
+        return Some(minutes * 60);
     }
+    let text = text.strip_prefix("utc").or_else(|| text.strip_prefix("gmt")).unwrap_or(text);
     let sign = if text.starts_with('-') { -1 } else { 1 };
     let digits: String = text.strip_prefix(['+', '-'])?.chars().filter(|c| *c != ':').collect();
-    let number: i32 = digits.parse().ok().filter(|_| matches!(digits.len(), 2 | 4))?;
+    let number: i32 = digits.parse().ok().filter(|_| digits.len() <= 4)?;
     let (hours, minutes) =
-        if digits.len() == 2 { (number, 0) } else { (number / 100, number % 100) };
+        if digits.len() <= 2 { (number, 0) } else { (number / 100, number % 100) };
     (hours <= 14 && minutes < 60).then_some(sign * (hours * 3_600 + minutes * 60))
 }
 
@@ -410,51 +503,14 @@ pub(super) fn second_of_minute(date: Date) -> u64 {
     date.since_monday().as_nanos() / Span::from_secs(1).as_nanos() % 60
 }
 
-/// The order of the parts in a date without separators, such as `260317` or `20260317`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum DigitOrder {
-    Year,
-    Day,
-    Month,
-}
-
-impl DigitOrder {
-    /// Returns the order under which most of `cells` are dates. On a tie, the order that
-    /// `day_first` asks for wins, then the one under which they span the least time, and then the
-    /// year comes first. Returns `None` unless at least half of the cells are dates.
-    pub(super) fn infer(cells: &[&str], day_first: Option<bool>) -> Option<Self> {
-        let wanted = day_first.map(|day_first| if day_first { Self::Day } else { Self::Month });
-        let rated = [Self::Year, Self::Day, Self::Month].into_iter().filter_map(|order| {
-            let dates = cells.iter().filter_map(|cell| parse_unambiguous(&order.to_iso(cell)?));
-            let dates: Vec<_> = dates.collect();
-            let range = dates.iter().max()?.since(*dates.iter().min()?);
-            let rating = (cells.len() - dates.len(), Some(order) != wanted, range);
-            (dates.len() * 2 >= cells.len()).then_some((rating, order))
-        });
-        rated.min_by_key(|(rating, _)| *rating).map(|(_, order)| order)
-    }
-
-    /// Rewrites six or eight digits as `YYYY-MM-DD`.
-    pub(super) fn to_iso(self, text: &str) -> Option<String> {
-        if !matches!(text.len(), 6 | 8) || !text.bytes().all(|byte| byte.is_ascii_digit()) {
-            return None;
-        }
-        let year_len = text.len() - 4;
-        let (year, month, day) = match self {
-            Self::Year => (&text[..year_len], &text[year_len..][..2], &text[year_len + 2..]),
-            Self::Day => (&text[4..], &text[2..4], &text[..2]),
-            Self::Month => (&text[4..], &text[..2], &text[2..4]),
-        };
-        Some(format!("{:04}-{month}-{day}", parse_year(year)?))
-    }
-
-    pub(super) fn description(self) -> &'static str {
-        match self {
-            Self::Year => "year, month, day",
-            Self::Day => "day, month, year",
-            Self::Month => "month, day, year",
-        }
-    }
+/// Rewrites a serial day number of a workbook whose dates count from 1904, so that it counts from
+/// 1900.
+pub(super) fn serial_from_1904(text: &str) -> Option<String> {
+    /// From Microsoft's "Date systems in Excel".
+    const DAYS_BETWEEN_SYSTEMS: u32 = 1_462;
+    let Timestamp::Serial(_) = Timestamp::parse(text)? else { return None };
+    let (days, fraction) = text.split_at_checked(5)?;
+    Some(format!("{}{fraction}", days.parse::<u32>().ok()? + DAYS_BETWEEN_SYSTEMS))
 }
 
 pub(super) fn add_seconds(date: Date, seconds: i32) -> Date {
@@ -491,12 +547,22 @@ mod tests {
             " 24-03-2026  15:05 ",
             "2026/03/24 15:05:00",
             "sam 24/03/2026 15:05",
+            "2026-03-24 15:05:00 CET",
+            "03/24/2026 03:05:00 P.M. EDT",
+            "Tue. 03/24/2026 3:05 PM",
+            "Di., 24.03.2026 15:05",
+            "Tue Mar 24 15:05:00 PST 2026",
+            "Tue Mar 24 2026 15:05:00 GMT+0100 (Central European Standard Time)",
+            "March 24th, 2026 at 3:05 pm",
+            "2026年3月24日 15:05",
+            "24.03.2026 15.05",
         ] {
             let parsed = ParsedDate::parse(text).unwrap_or_else(|| panic!("{text}"));
             let date = parsed.resolve(parsed.implied_day_first().unwrap_or(true));
             assert_eq!(date, Some(expected), "{text}");
             assert!(!parsed.is_ambiguous(), "{text}");
         }
+        assert_eq!(parse_unambiguous("2026-03-24 17.3"), parse_unambiguous("2026-03-24 17:30"));
         assert_eq!(parse_unambiguous("2026-03-24"), Date::from_ymd(2026, 3, 24));
         assert_eq!(
             parse_unambiguous("12.1.2026 12:10 AM"),

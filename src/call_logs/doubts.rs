@@ -8,8 +8,10 @@ use super::duration_unit::{self, DurationUnit};
 use super::layout::TableLayout;
 use super::leg::Leg;
 use super::reading::{FaxRule, tolerated_count};
+use super::sides::CallSides;
+use super::values::{INCOMING, OUTGOING};
 use super::words::shorten;
-use super::{CallLog, CallLogError, CallOutcome};
+use super::{CallLog, CallLogError, CallOutcome, Direction};
 use crate::units::Span;
 
 /// The median length of completed fax calls, in seconds, outside which there is a warning.
@@ -27,7 +29,14 @@ impl CallLog {
         layouts: &[TableLayout],
     ) -> Result<(), CallLogError> {
         let completed = || calls.iter().filter(|it| it.outcome() == CallOutcome::Completed);
-        let mut untimed = completed().filter(|it| it.duration.is_none());
+        // If no call in a direction has a duration, all of them get one from their pages.
+        let is_timed = [INCOMING, OUTGOING].map(|direction| {
+            completed()
+                .any(|it| it.duration.is_some() && it.direction.is_none_or(|it| it == direction))
+        });
+        let mut untimed = completed().filter(|it| {
+            it.duration.is_none() && is_timed[usize::from(it.direction != Some(INCOMING))]
+        });
         if let Some(first) = untimed.next().filter(|_| self.capabilities.has_durations) {
             let warning = format!(
                 "completed calls without a duration add no line time, so the load is understated: {} of {}, \
@@ -72,6 +81,36 @@ impl CallLog {
         }
         self.reading_mut().warnings.push(message);
         Ok(())
+    }
+
+    /// Returns an error if the direction column divides many of `calls` by a few unknown words, whereas
+    /// their numbers have given them all one direction.
+    pub(super) fn check_directions(
+        &self,
+        calls: &[Leg],
+        sides: &[Option<CallSides>],
+    ) -> Result<(), CallLogError> {
+        let with_word = calls.iter().zip(sides).filter_map(|(call, sides)| {
+            Some((call, call.unknown_direction?, (*sides)?.direction?))
+        });
+        let guessed: Vec<_> = with_word.collect();
+        let mut words: Vec<_> = guessed.iter().map(|it| shorten(self.resolve(it.1))).collect();
+        words.sort_unstable();
+        words.dedup();
+        let outgoing = guessed.iter().filter(|it| it.2 == Direction::Outgoing).count();
+        let is_one_way = outgoing.min(guessed.len() - outgoing) <= tolerated_count(guessed.len());
+        if !(is_one_way
+            && (2..=3).contains(&words.len())
+            && guessed.len() > tolerated_count(calls.len()))
+        {
+            return Ok(());
+        }
+        let message = format!(
+            "the directions `{}` are not known, and the numbers do not tell them apart; give their meaning with \
+             `results`, as WORD=incoming, WORD=outgoing or WORD=internal",
+            words.join("`, `")
+        );
+        Err(self.error_at(guessed[0].0.file, guessed[0].0.line, 1, &message))
     }
 
     /// Warns if a direction column was of no use, or if the call types mark hardly any faxes.

@@ -4,9 +4,9 @@
 use super::call::Direction::{self, Incoming, Outgoing};
 use super::columns::CallField::{
     self, Answer, CallId, Callee, CalleeChannel, CalleeName, CalleeType, Caller, CallerChannel,
-    CallerName, CallerType, Condition, Context, DialString, Did, Duration, End, FinalCallee,
-    HoldTime, Internal, Job, Kind, Label, LinkedId, LocalNumber, Modem, Pages, Reason,
-    RemoteNumber, Result, RingTime, Start, Submitted, TalkTime, TimedFrom, TotalPages,
+    CallerName, CallerType, Condition, Context, DialString, DialledUri, Did, Duration, End,
+    FinalCallee, Folder, HoldTime, Internal, Job, Kind, Label, LinkedId, LocalNumber, Modem, Pages,
+    Reason, RemoteNumber, Result, RingTime, Start, Submitted, TalkTime, TimedFrom, TotalPages,
 };
 use super::duration_unit::DurationUnit;
 use super::results::CallStatus;
@@ -20,6 +20,8 @@ pub(super) enum LegRule {
     Timed,
     /// The legs of a call follow each other, but all have the start of the first.
     Consecutive,
+    /// A row without a call type is a leg of the call above it, whose row covers the whole call.
+    Untyped,
 }
 
 type CellCheck = fn(&str) -> bool;
@@ -75,18 +77,19 @@ impl Format {
 }
 
 /// The known formats. The first one that matches is used.
-pub(super) static FORMATS: [Format; 17] = [
+pub(super) static FORMATS: [Format; 19] = [
     CALL_LIST,
     ASTERISK_MASTER,
     ASTERISK_TABLE,
     Format { name: "FusionPBX CDR export", signature: &["xmlcdruuid"], orders: &[], ..FREESWITCH },
-    // The tables `v_fax_files` and `v_fax_logs` leave many columns empty, so their cells decide
-    // which ones are used.
+    FUSIONPBX_FAX_LOG,
+    // The table `v_fax_files` leaves many columns empty, so its cells decide which ones are used.
     Format { name: "FusionPBX fax list", signature: &["faxfileuuid"], ..UNKNOWN_TABLE },
     FREESWITCH,
     CISCO,
     THREE_CX_CDR,
     THREE_CX_REPORT,
+    RINGCENTRAL,
     AVAYA,
     PANASONIC,
     OLD_FRITZ_BOX,
@@ -238,6 +241,7 @@ const FREESWITCH: Format = Format {
         ("faxsuccess", Result),
         ("faxresulttext", Result),
         ("lastapp", Kind),
+        ("context", Context),
         ("calleridname", CallerName),
         ("accountcode", Label),
         ("uuid", CallId),
@@ -246,6 +250,46 @@ const FREESWITCH: Format = Format {
         ("signalbond", LinkedId),
         ("bridgeuuid", LinkedId),
     ],
+    ..UNKNOWN_TABLE
+};
+
+/// FusionPBX's table `v_fax_logs`, which its scripts `hangup_rx.lua` and `hangup_tx.lua` write at the
+/// end of a call. Only the latter gives a dial string, and a duration from the answer.
+const FUSIONPBX_FAX_LOG: Format = Format {
+    name: "FusionPBX fax log",
+    signature: &["faxsuccess", "faxfile", "faxuri"],
+    columns: &[
+        ("faxdate", End),
+        ("faxepoch", End),
+        ("faxduration", TalkTime),
+        ("faxuri", DialledUri),
+        ("faxfile", Folder),
+        ("faxlocalstationid", LocalNumber),
+        ("faxsuccess", Result),
+        ("faxresulttext", Result),
+        ("faxdocumenttransferredpages", Pages),
+        ("faxdocumenttotalpages", TotalPages),
+    ],
+    legs: LegRule::None,
+    ..UNKNOWN_TABLE
+};
+
+/// The call log that RingCentral's portal exports. Its detailed view lists the legs below a call.
+const RINGCENTRAL: Format = Format {
+    name: "RingCentral call log",
+    signature: &["type", "direction", "action", "actionresult"],
+    columns: &[
+        ("date", Start),
+        ("duration", Duration),
+        ("length", Duration),
+        ("from", Caller),
+        ("to", Callee),
+        ("phonenumber", RemoteNumber),
+        ("direction", CallField::Direction),
+        ("type", Kind),
+        ("actionresult", Result),
+    ],
+    legs: LegRule::Untyped,
     ..UNKNOWN_TABLE
 };
 

@@ -2,21 +2,30 @@
 //! the headings leave open.
 
 use super::columns::{self, CallField};
-use super::dates::{DigitOrder, ParsedDate, Timestamp};
+use super::date_order::DateOrder;
+use super::dates::{self, ParsedDate, Timestamp};
 use super::duration_unit::{self, DurationUnit};
 use super::layout::Column;
 use super::results::{self, CallStatus};
 use super::rows::{LineStart, Row, RowReader, Splitter};
-use super::values::{self, CallDirection, DirectionWord, OUTGOING};
+use super::values::{self, CallDirection, DirectionWord, INCOMING, OUTGOING};
 use super::words;
 use crate::ordering::StableSort as _;
+use crate::units::Span;
 
 /// How many rows are sampled at each end of a table.
 const SAMPLE_ROWS: usize = 200;
 /// If this many timestamps or more are all at midnight, they are dates without a time of day.
 const MIN_MIDNIGHTS: usize = 3;
+const MAX_CALL_LENGTH: Span = Span::from_secs(3 * 3_600);
 /// Unlike `type`, these headings can only mean a direction.
-const DIRECTION_HEADINGS: &str = "direction richtung sens dirección direccion direzione richting";
+const DIRECTION_HEADINGS: &str =
+    "direction richtung sens dirección direccion direzione richting sentido";
+/// The words of a heading that may stand for the direction, unlike `customer type`.
+const TYPE_HEADINGS: &str = "type typ mode call fax job comm communication transmission of de";
+/// Words in a column such as `Mode` or `Type` that show that it is not about the direction.
+const CALL_PROPERTIES: &str = "ecm ec g sg v fine standard std normal voice data sms video landline \
+    fixed festnetz peak offpeak am pm";
 
 /// The first and the last rows of a table.
 pub(super) struct Sample {
@@ -68,6 +77,13 @@ impl Sample {
             .filter(|it| !it.is_empty())
     }
 
+    fn distinct_cells(&self, index: usize) -> Vec<&str> {
+        let mut cells: Vec<_> = self.cells(index).collect();
+        cells.sort_unstable();
+        cells.dedup();
+        cells
+    }
+
     /// Returns whether a column has non-empty cells and at least half of them satisfy `predicate`.
     fn mostly(&self, index: usize, predicate: &dyn Fn(&str) -> bool) -> bool {
         let matching = self.cells(index).filter(|cell| predicate(cell)).count();
@@ -79,7 +95,8 @@ impl Sample {
         let is_date_only = |cell: &str| match Timestamp::parse(cell) {
             Some(Timestamp::Text(date)) => !date.has_time(),
             Some(Timestamp::Serial(_)) => cell.len() == 5,
-            _ => false,
+            Some(Timestamp::Epoch(_)) => false,
+            None => dates::is_day_without_year(cell),
         };
         let mut timestamps = self.cells(column.index).filter_map(ParsedDate::parse);
         let midnights =
@@ -89,8 +106,8 @@ impl Sample {
             || midnights >= Some(MIN_MIDNIGHTS)
     }
 
-    fn digit_order(&self, index: usize, day_first: Option<bool>) -> Option<DigitOrder> {
-        DigitOrder::infer(&self.cells(index).collect::<Vec<_>>(), day_first)
+    fn digit_order(&self, index: usize, date_order: Option<DateOrder>) -> Option<DateOrder> {
+        DateOrder::of_digits(&self.cells(index).collect::<Vec<_>>(), date_order)
     }
 
     fn is_epoch(&self, column: &Column) -> bool {
@@ -102,8 +119,13 @@ impl Sample {
     }
 }
 
-fn is_date(cell: &str) -> bool {
-    Timestamp::parse(cell).is_some()
+/// Returns whether `cell` is a date, given that its column is meant to hold dates.
+pub(super) fn is_date(cell: &str) -> bool {
+    Timestamp::parse(cell).is_some() || dates::is_day_without_year(cell)
+}
+
+fn has_digits(cell: &str) -> bool {
+    cell.bytes().any(|octet| octet.is_ascii_digit())
 }
 
 /// Returns whether `cell` is a time of day without a date.
@@ -129,9 +151,9 @@ pub(super) fn choose_columns(
     header: &[String],
     suggestions: Vec<Suggestion>,
     sample: &Sample,
-    day_first: Option<bool>,
+    date_order: Option<DateOrder>,
 ) -> Vec<Column> {
-    let (mut found, mut vendor_indices) = (Vec::new(), Vec::new());
+    let (mut found, mut vendor_indices, mut rejected) = (Vec::new(), Vec::new(), Vec::new());
     for Suggestion { index, field, is_vendor } in suggestions {
         let column = Column::new(field, index, &header[index]);
         // A direction in unknown words must be reported, not ignored.
@@ -140,18 +162,42 @@ pub(super) fn choose_columns(
             && sample.cells(index).next().is_some();
         let checked = check_field(&column, sample).or(is_direction.then_some(field));
         found.extend(checked.map(|field| Column { field, ..column }));
+        rejected.extend(checked.is_none().then_some(column));
         vendor_indices.extend(is_vendor.then_some(index));
     }
-    inspect_cells(&mut found, header, sample, day_first);
+    // If a fax has no other time, it is taken to have started when it was submitted.
+    if !found.iter().any(|it| it.field.is_timestamp() && it.field != CallField::Submitted) {
+        for column in found.iter_mut().filter(|it| it.field == CallField::Submitted) {
+            column.field = CallField::Start;
+        }
+    }
+    found.extend(find_direction_column(&found, header, sample));
+    inspect_cells(&mut found, header, sample, date_order);
     let time_indices: Vec<_> = found.iter().filter_map(|column| column.time_index).collect();
     found.retain(|column| !time_indices.contains(&column.index));
+    borrow_dates(&mut found, sample);
     let is_vendor = |column: &Column| vendor_indices.contains(&column.index);
     // Among several columns for one field, prefer a vendor-specific name, then a date that has a
     // time, and then local time over Unix time.
     let rank = |it: &Column| {
         let is_timestamp = it.field.is_timestamp();
         let lacks_time = is_timestamp && it.time_index.is_none() && sample.has_only_dates(it);
-        (it.field, !is_vendor(it), lacks_time, is_timestamp && sample.is_epoch(it), it.index)
+        // The site has fewer numbers than its partners, and a count that is always 0 is something else.
+        let sameness = match it.field {
+            CallField::RemoteNumber => usize::MAX - sample.distinct_cells(it.index).len(),
+            CallField::Pages | CallField::TotalPages => {
+                usize::from(sample.distinct_cells(it.index) == ["0"])
+            }
+            _ => 0,
+        };
+        (
+            it.field,
+            !is_vendor(it),
+            lacks_time,
+            is_timestamp && sample.is_epoch(it),
+            sameness,
+            it.index,
+        )
     };
     let mut ranked: Vec<_> = found.into_iter().map(|column| (rank(&column), column)).collect();
     ranked.stable_sort_by_key(|(rank, _)| *rank);
@@ -174,7 +220,98 @@ pub(super) fn choose_columns(
     }
     drop_unrelated_statuses(&mut columns, sample);
     drop_unusable_timestamps(&mut columns, sample);
+    keep_unreadable_columns(&mut columns, rejected, sample);
     columns
+}
+
+/// Pairs each answer or end column that has only times of day with the date of the start.
+fn borrow_dates(columns: &mut [Column], sample: &Sample) {
+    let Some(start) = find(columns, CallField::Start) else { return };
+    for column in
+        columns.iter_mut().filter(|it| matches!(it.field, CallField::Answer | CallField::End))
+    {
+        if sample.mostly(column.index, &is_time_only) {
+            *column = Column {
+                field: column.field,
+                time_index: Some(column.index),
+                meridiem_index: None,
+                ..start
+            };
+        }
+    }
+}
+
+/// Adds those of the `rejected` columns that alone can give the time, the length or the pages of a
+/// call. Their cells are then reported as invalid, instead of being ignored.
+fn keep_unreadable_columns(columns: &mut Vec<Column>, rejected: Vec<Column>, sample: &Sample) {
+    use CallField::{Answer, Duration, End, Pages, Start, TalkTime, TotalPages};
+    for column in rejected {
+        let substitutes: &[CallField] = match column.field {
+            Start => &[Start, Answer, End],
+            Duration | TalkTime if find(columns, Start).is_some() => &[Duration, TalkTime, End],
+            Duration | TalkTime => &[Duration, TalkTime],
+            Pages | TotalPages => &[Pages, TotalPages],
+            _ => continue,
+        };
+        let is_used = columns.iter().any(|it| it.time_index == Some(column.index));
+        if !is_used
+            && sample.mostly(column.index, &has_digits)
+            && !sample.mostly(column.index, &is_time_only)
+            && substitutes.iter().all(|field| find(columns, *field).is_none())
+        {
+            columns.push(column);
+        }
+    }
+}
+
+/// Finds the column with the direction, if the headings of `found` name neither that nor both ends
+/// of a call. It may be one whose words are not known, which are then reported.
+fn find_direction_column(found: &[Column], header: &[String], sample: &Sample) -> Option<Column> {
+    let has = |field| find(found, field).is_some();
+    if has(CallField::Direction) || has(CallField::Caller) && has(CallField::Callee) {
+        return None;
+    }
+    let field_at = |index: usize| found.iter().find(|it| it.index == index).map(|it| it.field);
+    let direction_of = |cell: &str| match values::parse_direction(cell, false) {
+        Some(DirectionWord::Direction(direction)) => Some(direction),
+        _ => None,
+    };
+    let is_known = |index: &usize| match field_at(*index) {
+        None | Some(CallField::Kind) => {
+            sample.mostly(*index, &|it| direction_of(it).is_some())
+                && sample.cells(*index).any(|it| direction_of(it) == Some(INCOMING))
+        }
+        // A list of sent faxes has `Received` only as another word for delivered.
+        Some(CallField::Result) => [INCOMING, OUTGOING]
+            .iter()
+            .all(|wanted| sample.cells(*index).any(|it| direction_of(it) == Some(*wanted))),
+        Some(_) => false,
+    };
+    let is_possible = |index: &usize| {
+        let cells = sample.distinct_cells(*index);
+        let is_unexplained = |cell: &&str| {
+            values::parse_direction(cell, false).is_none()
+                && !words::split(cell).iter().any(|word| words::is_in(CALL_PROPERTIES, word))
+        };
+        let is_code = |cell: &&str| {
+            cell.chars().count() <= 2 && values::parse_bool(cell).is_none() && !has_digits(cell)
+        };
+        let suggested = columns::field_for_name(&header[*index]).map(|it| it.0);
+        field_at(*index).is_none()
+            && cells.iter().all(is_unexplained)
+            && match suggested {
+                Some(CallField::Direction) => {
+                    (2..=3).contains(&cells.len())
+                        && words::split(&header[*index])
+                            .iter()
+                            .all(|it| words::is_in(TYPE_HEADINGS, it))
+                }
+                Some(_) => false,
+                None => cells.len() == 2 && cells.iter().all(is_code),
+            }
+    };
+    let index = (0..header.len()).find(is_known).or_else(|| (0..header.len()).find(is_possible))?;
+    Some(Column::new(CallField::Direction, index, ""))
 }
 
 fn find(columns: &[Column], field: CallField) -> Option<Column> {
@@ -184,12 +321,21 @@ fn find(columns: &[Column], field: CallField) -> Option<Column> {
 /// Returns the field that the cells of `column` hold, if they fit its heading.
 fn check_field(column: &Column, sample: &Sample) -> Option<CallField> {
     let mostly = |predicate: &dyn Fn(&str) -> bool| sample.mostly(column.index, predicate);
-    let has_digits = |cell: &str| cell.bytes().any(|octet| octet.is_ascii_digit());
     let is_duration = |cell: &str| column.unit.parse(cell).is_some();
+    let is_result = |cell: &str| {
+        !has_digits(cell) && results::parse_status(cell, false) > Some(CallStatus::Unknown)
+    };
     let field = column.field;
     match field {
         _ if field.is_timestamp() && mostly(&is_date) => Some(field),
         CallField::Start if sample.digit_order(column.index, None).is_some() => Some(field),
+        // Such a time of day gets the date of the start. No call lasts that long.
+        CallField::End if mostly(&is_time_only) => Some(field),
+        CallField::Answer
+            if mostly(&|it| is_time_only(it) && column.unit.parse(it) > Some(MAX_CALL_LENGTH)) =>
+        {
+            Some(field)
+        }
         // A name such as `Call time` can mean a timestamp or a duration, so the cells decide.
         CallField::Start if mostly(&is_duration) && !mostly(&is_time_only) => {
             Some(CallField::Duration)
@@ -197,6 +343,7 @@ fn check_field(column: &Column, sample: &Sample) -> Option<CallField> {
         CallField::Answer | CallField::TalkTime if mostly(&is_duration) => {
             Some(CallField::TalkTime)
         }
+        CallField::Duration if sample.is_epoch(column) => Some(CallField::Start),
         CallField::Duration | CallField::RingTime if mostly(&is_duration) => Some(field),
         CallField::Duration if mostly(&is_date) => Some(CallField::Start),
         CallField::TalkTime if mostly(&is_date) => Some(CallField::Answer),
@@ -206,7 +353,19 @@ fn check_field(column: &Column, sample: &Sample) -> Option<CallField> {
         | CallField::LocalNumber
         | CallField::RemoteNumber => mostly(&has_digits).then_some(field),
         CallField::Pages | CallField::TotalPages => {
-            mostly(&|it| values::parse_number(it).is_some()).then_some(field)
+            mostly(&|it| values::parse_pages(it).is_some()).then_some(field)
+        }
+        // A `type` column may hold results, such as `answered` and `missed`.
+        CallField::Direction
+            if mostly(&is_result)
+                && !sample
+                    .direction_words(column)
+                    .any(|it| it == DirectionWord::Direction(OUTGOING))
+                && sample
+                    .cells(column.index)
+                    .any(|it| is_result(it) && values::parse_direction(it, false).is_none()) =>
+        {
+            Some(CallField::Result)
         }
         CallField::Direction
             if mostly(&|it| values::parse_direction(it, column.is_boolean).is_some())
@@ -217,7 +376,15 @@ fn check_field(column: &Column, sample: &Sample) -> Option<CallField> {
             Some(field)
         }
         // A `type` column may instead tell whether a call is a fax.
-        CallField::Direction if sample.cells(column.index).any(words::mentions_fax) => {
+        CallField::Direction
+            if sample.cells(column.index).any(|it| {
+                words::mentions_fax(it)
+                    || values::is_message_type(it)
+                        && !sample
+                            .direction_words(column)
+                            .any(|it| matches!(it, DirectionWord::Direction(_)))
+            }) =>
+        {
             Some(CallField::Kind)
         }
         CallField::Direction => sample
@@ -237,14 +404,14 @@ pub(super) fn inspect_cells(
     columns: &mut [Column],
     header: &[String],
     sample: &Sample,
-    day_first: Option<bool>,
+    date_order: Option<DateOrder>,
 ) {
     let durations = columns.iter().filter(|column| column.field.is_duration());
     let duration_indices: Vec<_> = durations.map(|column| column.index).collect();
     for column in columns {
         match column.field {
             field if field.is_timestamp() => {
-                column.digit_order = sample.digit_order(column.index, day_first);
+                column.digit_order = sample.digit_order(column.index, date_order);
                 if column.time_index.is_none() && sample.has_only_dates(column) {
                     column.time_index = find_time_column(column, header, &duration_indices, sample);
                 }
@@ -257,6 +424,10 @@ pub(super) fn inspect_cells(
                     sample.cells(column.index).any(|it| it == "16" || it == "200");
             }
             CallField::Direction => {
+                column.has_own_letters = sample.cells(column.index).any(|it| {
+                    values::is_letter(it)
+                        && values::parse_direction(it, column.is_boolean).is_none()
+                });
                 let has = |word| sample.direction_words(column).any(|it| it == word);
                 column.is_local_internal =
                     has(DirectionWord::Direction(OUTGOING)) && !has(DirectionWord::Tariff);

@@ -175,11 +175,12 @@ fn merge(legs: &[Leg]) -> Leg {
     call.final_callee = last.final_callee.or((last.callee != call.callee).then_some(last.callee));
     call.start = legs.iter().map(|leg| leg.start).fold(call.start, Date::min);
     let ends = legs.iter().filter_map(|leg| Some(leg.start.since(call.start) + leg.duration?));
-    let duration = if is_consecutive { ends.reduce(|a, b| a + b) } else { ends.max() };
-    call.duration = duration;
+    let sum = legs.iter().filter_map(|leg| leg.duration).reduce(|a, b| a + b);
+    call.duration = ends.max().max(sum.filter(|_| is_consecutive));
     for leg in legs {
         call.did = call.did.or(leg.did);
         call.is_fax |= leg.is_fax;
+        call.routing.stays_in_pbx &= leg.routing.stays_in_pbx;
         call.pages = call.pages.max(leg.pages);
         call.total_pages = call.total_pages.max(leg.total_pages);
     }

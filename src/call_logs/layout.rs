@@ -8,11 +8,13 @@
 use std::borrow::Cow;
 
 use super::columns::CallField;
-use super::dates::{self, DigitOrder, Timestamp};
+use super::date_order::DateOrder;
+use super::dates::{self, Timestamp};
 use super::duration_unit::{self, DurationUnit};
 use super::formats::{FORMATS, Format, PANASONIC_COLUMN_STARTS, UNKNOWN_TABLE};
 use super::guess::{self, Sample};
 use super::rows::{LineStart, Row, RowReader, Splitter};
+use super::values::{DirectionWord, INCOMING};
 use super::{ReadOptions, fixed_width, values, words};
 
 /// Candidate field delimiters.
@@ -24,7 +26,7 @@ const MAX_COLUMNS: usize = 500;
 
 /// The error message for a file in none of the supported formats.
 const UNRECOGNISED_FORMAT: &str = "unrecognised call log format. faxsim reads the logs of HylaFAX, Asterisk, FreeSWITCH, Cisco, 3CX, Avaya, \
-     Panasonic and FRITZ!Box, and tables whose header has columns such as start, duration, caller and callee. \
+     Panasonic and FRITZ!Box, and tables or JSON lists whose header has columns such as start, duration, caller and callee. \
      For other tables, map the columns with `columns`: start=1,duration=2,caller=3,callee=4";
 
 /// A recognised column of a table.
@@ -40,7 +42,7 @@ pub(super) struct Column {
     /// The index of the column with `AM` or `PM`, if the time of day lacks it.
     pub(super) meridiem_index: Option<usize>,
     /// The order of year, month and day, if the dates have no separators.
-    pub(super) digit_order: Option<DigitOrder>,
+    pub(super) digit_order: Option<DateOrder>,
     pub(super) unit: DurationUnit,
     /// Whether the user gave the unit.
     pub(super) is_unit_given: bool,
@@ -48,12 +50,16 @@ pub(super) struct Column {
     pub(super) groups_digits: bool,
     /// Whether the column is a yes/no flag, such as `incoming` or `fax_success`.
     pub(super) is_boolean: bool,
+    /// Whether serial day numbers count from 1904, as in some workbooks.
+    pub(super) counts_from_1904: bool,
     /// Whether the column name marks its timestamps as UTC.
     pub(super) is_utc: bool,
     /// Whether the numbers in a result column are standard cause codes.
     pub(super) has_cause_codes: bool,
     /// Whether `Local` in a direction column means an internal call rather than a tariff zone.
     pub(super) is_local_internal: bool,
+    /// Whether a direction column has unknown letters, so that `I` need not mean incoming.
+    pub(super) has_own_letters: bool,
 }
 
 /// The layout of a CDR table.
@@ -116,6 +122,12 @@ impl TableLayout {
         self.columns.iter().any(|column| column.field == field)
     }
 
+    /// Returns whether the heading of the time says that all calls were received.
+    pub(super) fn lists_received_calls(&self) -> bool {
+        let heading = self.header.get(self.start_column().index).map_or("", String::as_str);
+        values::parse_direction(heading, false) == Some(DirectionWord::Direction(INCOMING))
+    }
+
     /// Returns a reader for the rows of `text` below the header.
     pub(super) fn rows<'t>(&'t self, text: &'t str) -> RowReader<'t> {
         RowReader::new(text, self.data_start, &self.splitter, Some(self.width))
@@ -140,17 +152,27 @@ impl Column {
             unit: DurationUnit::of_heading(heading),
             is_unit_given: false,
             groups_digits: false,
+            counts_from_1904: false,
             is_boolean: name.contains("success") || words::is_in("incoming fax isfax", &name),
             is_utc: has("utc gmt") || name.ends_with("utc") || name.ends_with("gmt"),
             has_cause_codes: has("sip q isdn error errorcode release") || name.contains("cause"),
             is_local_internal: false,
+            has_own_letters: false,
         }
     }
 
     /// Returns the column's text in a row, together with the parts that other columns hold. `cell`
     /// returns the row's cell at an index.
     pub(super) fn text<'r>(&self, cell: impl Fn(usize) -> &'r str) -> Cow<'r, str> {
-        let text = cell(self.index);
+        if self.counts_from_1904
+            && let Some(serial) = dates::serial_from_1904(cell(self.index))
+        {
+            return self.join_parts(&serial, |index| cell(index)).into_owned().into();
+        }
+        self.join_parts(cell(self.index), cell)
+    }
+
+    fn join_parts<'r>(&self, text: &'r str, cell: impl Fn(usize) -> &'r str) -> Cow<'r, str> {
         let whole: Cow<'r, str> = match self.time_index.map(&cell) {
             None if self.groups_digits && duration_unit::has_digit_groups(text) => {
                 text.replace([',', '.'], "").into()
@@ -163,6 +185,7 @@ impl Column {
                 _ => format!("{text} min {seconds} s").into(),
             },
             Some(_) if text.is_empty() => text.into(),
+            Some(time) if self.field != CallField::Start && values::is_blank(time) => "".into(),
             Some(time) => {
                 // Databases add midnight to a date.
                 let own_time = text.find(':').and_then(|colon| text[..colon].rfind([' ', 'T']));
@@ -248,9 +271,9 @@ impl Detector<'_> {
         let format = formats
             .find(|format| format.some_row.is_none_or(|check| sample.rows().any(check)))
             .unwrap_or(&UNKNOWN_TABLE);
-        let guessed = guess::choose_columns(header, suggestions, &sample, self.options.day_first);
+        let guessed = guess::choose_columns(header, suggestions, &sample, self.options.date_order);
         let mut columns = known_columns(format, &names, header);
-        guess::inspect_cells(&mut columns, header, &sample, self.options.day_first);
+        guess::inspect_cells(&mut columns, header, &sample, self.options.date_order);
         guess::drop_unusable_timestamps(&mut columns, &sample);
         if missing_field(&columns).is_some() {
             columns = guessed;
@@ -303,7 +326,7 @@ impl Detector<'_> {
         })?;
         // The rows above the candidate may be damaged calls, which must be accounted for.
         let sample = Sample::new(self.text, LineStart::FIRST, &candidate.splitter, cells.len());
-        guess::inspect_cells(&mut columns, &[], &sample, self.options.day_first);
+        guess::inspect_cells(&mut columns, &[], &sample, self.options.date_order);
         Some(TableLayout {
             format,
             splitter: candidate.splitter.clone(),
@@ -360,7 +383,7 @@ impl Detector<'_> {
     fn correct(&self, mut layout: TableLayout) -> Option<TableLayout> {
         let mut mapped = self.mapped_columns(&layout.header, layout.width)?;
         let sample = layout.sample(self.text);
-        guess::inspect_cells(&mut mapped, &layout.header, &sample, self.options.day_first);
+        guess::inspect_cells(&mut mapped, &layout.header, &sample, self.options.date_order);
         layout.columns.retain(|old| {
             let is_taken =
                 |new: &Column| new.index == old.index || new.time_index == Some(old.index);
@@ -376,7 +399,7 @@ impl Detector<'_> {
         let columns = self.mapped_columns(cells, cells.len())?;
         let is_data = |it: &Column| {
             let cell = &cells[it.index];
-            it.field.is_timestamp() && Timestamp::parse(cell).is_some()
+            it.field.is_timestamp() && guess::is_date(cell)
                 || it.field.is_party() && values::is_phone_number(cell)
         };
         let (header, data_start) = if columns.iter().any(is_data) {
@@ -386,10 +409,15 @@ impl Detector<'_> {
         };
         let mut columns = self.mapped_columns(&header, cells.len())?;
         let sample = Sample::new(self.text, data_start, &candidate.splitter, cells.len());
-        guess::inspect_cells(&mut columns, &header, &sample, self.options.day_first);
+        guess::inspect_cells(&mut columns, &header, &sample, self.options.date_order);
         let start = find_start_column(&columns)?;
-        let has_dates = start.digit_order.is_some()
-            || sample.rows().any(|row| Timestamp::parse(&row[start.index]).is_some());
+        // A column that the user names by its heading is reported cell by cell if it is unreadable.
+        let is_named = header.get(start.index).is_some_and(|heading| {
+            self.options.columns.iter().any(|(_, name)| name.eq_ignore_ascii_case(heading))
+        });
+        let has_dates = is_named
+            || start.digit_order.is_some()
+            || sample.rows().any(|row| guess::is_date(&row[start.index]));
         has_dates.then(|| TableLayout {
             format: &UNKNOWN_TABLE,
             splitter: candidate.splitter.clone(),
@@ -478,7 +506,10 @@ fn missing_field(columns: &[Column]) -> Option<&'static str> {
             || has(&[CallField::End]) && has(&[CallField::Start, CallField::Answer]);
     if find_start_column(columns).is_none() {
         Some("the start time (`start`)")
-    } else if !columns.iter().any(|column| column.field.is_party()) {
+    // A printer's journal may have only the names of the remote parties.
+    } else if !(columns.iter().any(|column| column.field.is_party())
+        || has(&[CallField::Direction]) && has_duration_or_pages)
+    {
         Some("the calling or called number (`caller`, `callee`)")
     // A table with a direction column is accepted even without durations or pages.
     } else if !has_duration_or_pages && !has(&[CallField::Direction]) {

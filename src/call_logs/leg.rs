@@ -7,7 +7,8 @@ use std::collections::HashMap;
 use super::ReadOptions;
 use super::call::CallOutcome;
 use super::columns::CallField;
-use super::dates::{self, ParsedDate, Timestamp, to_utc};
+use super::date_order::{DateOrder, DateRules, DayCount};
+use super::dates::{self, Timestamp, to_utc};
 use super::formats::LegRule;
 use super::interner::{StringId, StringInterner};
 use super::layout::{Column, TableLayout};
@@ -21,11 +22,10 @@ use crate::units::{Date, Span};
 
 /// The amount by which clocks change for daylight saving time (DST).
 const DST_SHIFT: Span = Span::from_secs(3_600);
+/// The hours of the day that are repeated somewhere when DST ends.
+const DST_HOURS: [u64; 5] = [23, 0, 1, 2, 3];
 /// The tolerated difference between a call's stated duration and the time between its timestamps.
 const DURATION_TOLERANCE: Span = Span::from_secs(60);
-/// Larger page counts are clamped to this value.
-const MAX_PAGES: f64 = 10_000.0;
-
 /// Longer durations are clamped to this value, so that sums of dates and durations cannot overflow.
 const MAX_DURATION: Span = Span::from_secs(100 * 365 * 86_400);
 
@@ -56,6 +56,8 @@ pub(super) struct Leg {
     pub(super) final_callee: Option<StringId>,
     /// The direction that the row states.
     pub(super) direction: Option<CallDirection>,
+    /// The text of the direction, if it is not known.
+    pub(super) unknown_direction: Option<StringId>,
     /// Whether the row has a remote number but no direction, and is therefore taken as outgoing.
     pub(super) is_assumed_outgoing: bool,
     pub(super) routing: Routing,
@@ -66,6 +68,8 @@ pub(super) struct Leg {
     pub(super) is_guessed: bool,
     /// Whether the call type column marks the call as a fax.
     pub(super) is_fax: bool,
+    /// Whether the row is no call at all, but a text message or a data session.
+    pub(super) is_message: bool,
     /// Whether the names of the caller and the callee mention fax.
     pub(super) has_fax_name: [bool; 2],
     /// Whether another label in the row, such as a device's or an account's name, mentions fax.
@@ -106,7 +110,11 @@ pub(super) struct LegParser<'l> {
     empty: StringId,
     /// The time zone of the site (the organisation that keeps the log), if known.
     time_zone: Option<SiteTimeZone>,
-    day_first: bool,
+    date_rules: DateRules,
+    /// The first date, if the dates have no year and the user gave none.
+    pub(super) assumed_first_day: Option<Date>,
+    /// The direction of all calls, if the headings give it.
+    listed_direction: Option<CallDirection>,
     /// Whether all start times are whole minutes.
     is_minute_precision: bool,
     /// The number of cells that a row needs for its times and numbers.
@@ -151,9 +159,9 @@ impl<'l> LegParser<'l> {
         interner: &mut StringInterner,
     ) -> Result<Self, (CellError, u32, &'l str)> {
         let date_column = layout.start_column();
-        let mut dates: Vec<ParsedDate> = Vec::new();
+        let mut days: Vec<DayCount> = Vec::new();
         let (mut reader, mut row) = (layout.rows(text), Row::default());
-        let (mut is_minute_precision, mut first_ambiguous) = (true, None);
+        let (mut is_minute_precision, mut first_rows) = (true, Vec::new());
         let mut statuses = vec![HashMap::new(); layout.width];
         let mut names_success = vec![false; layout.width];
         let is_guessed_result =
@@ -171,23 +179,24 @@ impl<'l> LegParser<'l> {
             }
             is_minute_precision &= timestamp.is_whole_minute();
             let Timestamp::Text(parsed) = timestamp else { continue };
-            if parsed.is_ambiguous() && first_ambiguous.is_none() {
-                first_ambiguous = Some((shorten(&cell), parsed, row.line, row.source));
-            }
-            if dates.last().is_none_or(|last| !last.is_same_day(parsed)) {
-                dates.push(parsed);
+            match days.last_mut() {
+                Some((day, rows)) if day.is_same_day(parsed) => *rows += 1,
+                _ => {
+                    days.push((parsed, 1));
+                    first_rows.push((shorten(&cell), row.line, row.source));
+                }
             }
         }
-        let day_first = options.day_first.or_else(|| dates::infer_day_first(&dates));
-        if let (None, Some((text, parsed, line, source))) = (day_first, first_ambiguous) {
-            let [if_day_first, if_month_first] = [true, false]
-                .map(|day_first| parsed.resolve(day_first).map_or(String::new(), Date::format_day));
-            let message = format!(
-                "`{text}` could be {if_day_first} or {if_month_first}, and no other date settles the order; set `date-order` to \
-                 `day-first` or `month-first`"
-            );
-            return Err((CellError { index: date_column.index, message }, line, source));
-        }
+        let order =
+            options.date_order.map_or_else(|| DateOrder::infer(&days), Ok).map_err(|orders| {
+                let (index, doubt) = describe_ambiguity(&days, orders);
+                let (text, line, source) = &first_rows[index];
+                let message = format!("`{text}` {doubt}");
+                (CellError { index: date_column.index, message }, *line, *source)
+            })?;
+        let date_rules = DateRules::new(&days, order, options.year);
+        let yearless = days.iter().filter(|(day, _)| !day.has_year() && options.year.is_none());
+        let assumed_first_day = yearless.filter_map(|(day, _)| day.resolve_by(date_rules)).min();
         let is_needed = |field| {
             matches!(field, CallField::Start | CallField::Duration | CallField::TalkTime)
                 || field.is_party()
@@ -199,7 +208,9 @@ impl<'l> LegParser<'l> {
             file,
             empty: interner.intern(""),
             time_zone: options.site_time_zone(),
-            day_first: day_first.unwrap_or(true),
+            date_rules,
+            assumed_first_day,
+            listed_direction: layout.lists_received_calls().then_some(INCOMING),
             is_minute_precision,
             min_width: needed.map(|column| column.index + 1).max().unwrap_or(0),
             statuses,
@@ -217,6 +228,13 @@ impl<'l> LegParser<'l> {
     ) -> Result<Option<Leg>, CellError> {
         let layout = self.layout;
         self.check_shape(row)?;
+        let names_message = |column: &Column| {
+            matches!(column.field, CallField::Kind | CallField::Direction)
+                && values::is_message_type(row.cell(column.index))
+        };
+        if layout.format.is_unknown() && layout.columns.iter().any(names_message) {
+            return Ok(Some(Leg { is_message: true, ..self.blank_leg(row.line) }));
+        }
         let (mut leg, mut cells) = (self.blank_leg(row.line), CellValues::default());
         for column in &layout.columns {
             self.parse_cell((&mut leg, &mut cells), column, &cell_text(row, column), interner)?;
@@ -227,10 +245,33 @@ impl<'l> LegParser<'l> {
             let column = layout.start_column();
             return Err(invalid_cell(column, &cell_text(row, column), "date"));
         };
+        // An end that has the date of the start may be after midnight.
+        let shares_date =
+            |it: &Column| it.field == CallField::End && it.index == layout.start_column().index;
+        if let Some((end, _)) = cells.end.as_mut().filter(|it| it.0 + DST_SHIFT < timestamp.0)
+            && layout.columns.iter().any(shares_date)
+        {
+            *end = *end + super::DAY;
+        }
         (leg.start, leg.utc_offset) = self.to_local_time(timestamp);
         leg.duration = cells.call_duration(self.is_minute_precision).map(|it| it.min(MAX_DURATION));
+        let is_reversed =
+            cells.start.or(cells.answer).zip(cells.end).is_some_and(|(start, end)| end.0 < start.0);
+        if is_reversed && leg.duration.is_none() {
+            let column = layout.columns.iter().find(|it| it.field == CallField::End);
+            let message = "this call ends before it starts".to_owned();
+            return Err(CellError { index: column.map_or(0, |it| it.index), message });
+        }
         if cells.start.or(cells.answer).is_none() {
             leg.start = self.start_before(leg.start, leg.duration.unwrap_or_default());
+        }
+        // A service that does not time its calls may write 0.
+        if leg.status == Some(CallStatus::Success)
+            && leg.pages.max(leg.total_pages) > Some(0)
+            && leg.is_guessed
+        {
+            leg.duration.take_if(|duration| *duration == Span::ZERO);
+            cells.talk_time.take_if(|duration| *duration == Span::ZERO);
         }
         let is_unreached = matches!(leg.status, Some(CallStatus::Busy | CallStatus::NotReached));
         leg.is_answered =
@@ -247,6 +288,7 @@ impl<'l> LegParser<'l> {
         }
         // Without both ends, the numbers cannot stand in for the direction.
         if let Some(column) = cells.unknown_direction
+            && !cells.is_event
             && leg.direction.is_none()
             && self.has_parties.contains(&false)
         {
@@ -256,6 +298,12 @@ impl<'l> LegParser<'l> {
                  {word}=outgoing"
             );
             return Err(CellError { index: column.index, message });
+        }
+        let unknown_word = cells.unknown_direction.map(|column| row.cell(column.index));
+        leg.unknown_direction =
+            unknown_word.filter(|it| !it.is_empty()).map(|it| interner.intern(it));
+        if self.has_parties.contains(&false) {
+            leg.direction = leg.direction.or(self.listed_direction);
         }
         leg.is_assumed_outgoing = leg.direction.is_none() && !self.has_parties[CALLER];
         // In a table with local and remote numbers, the direction decides which is the caller.
@@ -324,12 +372,14 @@ impl<'l> LegParser<'l> {
             did: None,
             final_callee: None,
             direction: None,
+            unknown_direction: None,
             is_assumed_outgoing: false,
             routing: Routing::default(),
             rule: self.layout.format.legs,
             is_interpreted: self.layout.format.is_interpreted,
             is_guessed: self.layout.format.is_unknown(),
             is_fax: false,
+            is_message: false,
             has_fax_name: [false; 2],
             has_fax_label: false,
             pages: None,
@@ -351,8 +401,8 @@ impl<'l> LegParser<'l> {
     ) -> Result<(), CellError> {
         let text = if leg.is_interpreted { text.strip_prefix('\'').unwrap_or(text) } else { text };
         let date = || self.parse_date(text, column);
+        let optional_date = || self.parse_optional_date(text, column);
         let duration = || parse_duration_cell(column, text);
-        let pages = || values::parse_number(text).map(|it| it.clamp(0.0, MAX_PAGES) as u32);
         let is_verbatim = leg.is_interpreted;
         let mut number = || {
             if is_verbatim {
@@ -365,9 +415,11 @@ impl<'l> LegParser<'l> {
             CallField::Start => {
                 cells.start = Some(date().ok_or_else(|| invalid_cell(column, text, "date"))?);
             }
-            CallField::Answer => (cells.has_answer_column, cells.answer) = (true, date()),
-            CallField::End => cells.end = date(),
-            CallField::Submitted => leg.submitted = date().map(|it| self.to_local_time(it).0),
+            CallField::Answer => (cells.has_answer_column, cells.answer) = (true, optional_date()?),
+            CallField::End => cells.end = optional_date()?,
+            CallField::Submitted => {
+                leg.submitted = optional_date()?.map(|it| self.to_local_time(it).0);
+            }
             CallField::Duration => cells.duration = duration()?,
             CallField::TalkTime => cells.talk_time = duration()?,
             CallField::RingTime => cells.ring_time = duration()?,
@@ -386,6 +438,11 @@ impl<'l> LegParser<'l> {
             CallField::Did => leg.did = intern_if_number(text, interner),
             CallField::FinalCallee => leg.final_callee = intern_if_number(text, interner),
             CallField::DialString => parse_dial_string(leg, cells, text, interner),
+            CallField::DialledUri => {
+                cells.remote_number = Some(number()?);
+                leg.direction = Some(if values::is_blank(text) { INCOMING } else { OUTGOING });
+            }
+            CallField::Folder => leg.direction = direction_of_path(text).or(leg.direction),
             // Panasonic can print a row when a call is received (`RC`) and when it is answered.
             CallField::Condition => match text {
                 "RC" | "AN" => cells.is_event = true,
@@ -407,11 +464,11 @@ impl<'l> LegParser<'l> {
                         (status == Some(CallStatus::Unknown)).then(|| interner.intern(text));
                 }
             }
-            CallField::Pages => leg.pages = pages(),
-            CallField::TotalPages => leg.total_pages = pages(),
+            CallField::Pages | CallField::TotalPages => parse_pages_cell(leg, column, text)?,
             CallField::Job => leg.job = interner.intern(text),
             CallField::Modem => leg.modem = interner.intern(text),
             CallField::Kind => {
+                cells.is_event |= text.is_empty() && leg.rule == LegRule::Untyped;
                 leg.is_fax |= mentions_fax(text)
                     || column.is_boolean && values::parse_bool(text) == Some(true);
             }
@@ -446,11 +503,18 @@ impl<'l> LegParser<'l> {
         match cached(&mut self.directions, text, || {
             let key = words::lookup_key(text);
             let given = self.options.directions.iter().find(|it| it.0 == key);
-            given
-                .map(|it| DirectionWord::Direction(it.1))
-                .or_else(|| values::parse_direction(text, column.is_boolean))
+            given.map(|it| DirectionWord::Direction(it.1)).or_else(|| {
+                values::parse_direction(text, column.is_boolean)
+                    .filter(|_| !(column.has_own_letters && values::is_letter(text)))
+            })
         }) {
-            Some(DirectionWord::Direction(direction)) => leg.direction = Some(direction),
+            Some(DirectionWord::Direction(direction)) => {
+                leg.direction = Some(direction);
+                // Such as `Missed`, whose duration is that of the ringing.
+                let parse = || parse_status(self.layout, self.options, column, text);
+                let status = cached(&mut self.statuses[column.index], text, parse);
+                leg.status = leg.status.max(status.filter(|it| *it > CallStatus::Success));
+            }
             Some(DirectionWord::Local) if column.is_local_internal => {
                 leg.direction = Some(CallDirection::Internal);
             }
@@ -473,8 +537,22 @@ impl<'l> LegParser<'l> {
         likely_start - Span::from_secs(dates::second_of_minute(likely_start))
     }
 
+    /// Parses the time of an event for which programs write zeros or their epoch if it did not happen.
+    fn parse_optional_date(
+        &self,
+        text: &str,
+        column: &Column,
+    ) -> Result<Option<ZonedDate>, CellError> {
+        let date = self.parse_date(text, column);
+        let is_placeholder = || text == "-1" || !text.contains(|c| ('1'..='9').contains(&c));
+        if date.is_none() && Timestamp::parse(text).is_none() && !is_placeholder() {
+            return Err(invalid_cell(column, text, "date"));
+        }
+        Ok(date)
+    }
+
     fn parse_date(&self, text: &str, column: &Column) -> Option<ZonedDate> {
-        let (date, utc_offset) = Timestamp::parse(text)?.resolve(self.day_first)?;
+        let (date, utc_offset) = Timestamp::parse(text)?.resolve(self.date_rules)?;
         Some((date, utc_offset.or(column.is_utc.then_some(0))))
     }
 
@@ -489,7 +567,7 @@ impl<'l> LegParser<'l> {
 
 impl CellValues {
     /// Returns the length of the call. Uses the start and end timestamps if both exist and the
-    /// table's timestamps have seconds. Otherwise uses the longest duration that the row states.
+    /// table's timestamps have seconds. Otherwise uses the longest duration that the row states, if any.
     fn call_duration(&self, is_minute_precision: bool) -> Option<Span> {
         let start = self.start.or(self.answer);
         let from_timestamps =
@@ -506,7 +584,7 @@ impl CellValues {
             {
                 Some(elapsed.saturating_sub(DST_SHIFT))
             }
-            (elapsed, stated) => elapsed.or(stated),
+            (elapsed, stated) => elapsed.or(stated).or(from_timestamps),
         }
     }
 
@@ -520,6 +598,23 @@ impl CellValues {
         }
         self.duration != Some(Span::ZERO) && !is_unreached
     }
+}
+
+/// Returns the index of the first of `days` that `orders` read differently, and what to say of it.
+fn describe_ambiguity(days: &[DayCount], orders: [DateOrder; 2]) -> (usize, String) {
+    let readings = |index: usize| {
+        let read = |order| days[index].0.resolve_by(DateRules::in_order(order));
+        let pattern = if days[index].0.has_year() { "%Y-%m-%d" } else { "%-d %B" };
+        orders.map(|order| read(order).map_or(String::new(), |date| date.format(pattern)))
+    };
+    let index =
+        (0..days.len()).find(|index| readings(*index)[0] != readings(*index)[1]).unwrap_or(0);
+    let ([first, second], [one, other]) = (readings(index), orders.map(DateOrder::name));
+    let message = format!(
+        "could be {first} or {second}, and no other date settles the order; set `date-order` to \
+         `{one}` or `{other}`"
+    );
+    (index, message)
 }
 
 fn parse_status(
@@ -559,15 +654,16 @@ fn cached<T: Copy>(cache: &mut HashMap<Box<str>, T>, text: &str, compute: impl F
     value
 }
 
-/// Parses Panasonic's dial number. An incoming call has `<I>` before the caller's number and name,
-/// and may have `<D>` and the dialled number before that. An intercom call has `EXT`.
+/// Parses Panasonic's dial number. An incoming call has `<I>` or `<INCOMING>` before the caller's
+/// number and name, and may have `<D>` and the dialled number before that. An intercom call has `EXT`.
 fn parse_dial_string(
     leg: &mut Leg,
     cells: &mut CellValues,
     text: &str,
     interner: &mut StringInterner,
 ) {
-    let remote = if let Some((before, caller)) = text.split_once("<I>") {
+    let mut markers = ["<I>", "<INCOMING>", "<incoming>"].into_iter();
+    let remote = if let Some((before, caller)) = markers.find_map(|it| text.split_once(it)) {
         leg.direction = Some(INCOMING);
         leg.did = before.strip_prefix("<D>").and_then(|did| intern_if_number(did, interner));
         caller.split_whitespace().next().unwrap_or_default()
@@ -596,8 +692,7 @@ fn invalid_cell(column: &Column, text: &str, expected: &str) -> CellError {
 
 fn parse_duration_cell(column: &Column, text: &str) -> Result<Option<Span>, CellError> {
     let span = column.unit.parse(text);
-    // An empty cell, a dash or a placeholder such as `unknown` or `null` means no duration.
-    if span.is_none() && !text.is_empty() && text != "-" && !values::is_unknown_party(text) {
+    if span.is_none() && !values::is_blank(text) {
         return Err(invalid_cell(
             column,
             text,
@@ -605,6 +700,32 @@ fn parse_duration_cell(column: &Column, text: &str) -> Result<Option<Span>, Cell
         ));
     }
     Ok(span)
+}
+
+fn parse_pages_cell(leg: &mut Leg, column: &Column, text: &str) -> Result<(), CellError> {
+    match values::parse_pages(text) {
+        Some((sent, Some(total))) => (leg.pages, leg.total_pages) = (Some(sent), Some(total)),
+        Some((sent, None)) if column.field == CallField::Pages => leg.pages = Some(sent),
+        Some((total, None)) => leg.total_pages = Some(total),
+        None if values::is_blank(text) => {}
+        None => {
+            return Err(invalid_cell(
+                column,
+                text,
+                "page count; expected a value such as 3 or 2/3",
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// Returns the direction of a fax whose file in FusionPBX is at `path`.
+fn direction_of_path(path: &str) -> Option<CallDirection> {
+    match path.rsplit('/').nth(1)? {
+        "inbox" => Some(INCOMING),
+        "temp" | "sent" => Some(OUTGOING),
+        _ => None,
+    }
 }
 
 fn parse_phone_cell(
@@ -627,7 +748,7 @@ fn cell_text<'r>(row: &'r Row<'_>, column: &Column) -> Cow<'r, str> {
     column.text(|index| row.cell(index))
 }
 
-/// Returns the time from `from` to `to`. If `to` is up to an hour before `from`, assumes that the
+/// Returns the time from `from` to `to`. If `to` is up to an hour before `from`, at night, assumes that the
 /// clock was put back for DST. Returns `None` if `to` is even earlier, or if only one timestamp has
 /// a UTC offset.
 fn elapsed_between(from: ZonedDate, to: ZonedDate) -> Option<Span> {
@@ -640,5 +761,6 @@ fn elapsed_between(from: ZonedDate, to: ZonedDate) -> Option<Span> {
         return Some(to.since(from));
     }
     let corrected_end = to + DST_SHIFT;
-    (corrected_end >= from).then(|| corrected_end.since(from))
+    let hour = from.since_monday().as_nanos() / DST_SHIFT.as_nanos() % 24;
+    (corrected_end >= from && DST_HOURS.contains(&hour)).then(|| corrected_end.since(from))
 }

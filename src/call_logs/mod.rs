@@ -3,13 +3,13 @@
 //!
 //! - `call` defines calls, `interner` stores their strings, `options` holds the user's options, and
 //!   `error` reports invalid logs.
-//! - `text` decompresses and decodes files, and `workbook` converts spreadsheets to text.
+//! - `text` decompresses and decodes files, and `workbook` and `json` convert other forms to text.
 //! - `hylafax` parses HylaFAX's `xferfaxlog`, and `sessions` joins the rows of one call.
 //! - Any other log is a table of call detail records (CDRs), which `table` takes through these
 //!   stages:
 //!   1. Rows: `rows` and `fixed_width` split lines into cells. `layout` finds the meaning of the
 //!      columns, from the known `formats` or else by guessing (`columns`, `guess`).
-//!   2. Legs: `leg` parses each row, with the help of `dates`, `duration_unit`, `values`,
+//!   2. Legs: `leg` parses each row, with the help of `dates`, `date_order`, `duration_unit`, `values`,
 //!      `results`, `routing` and `words`.
 //!   3. Calls: `join` merges the legs of a call. `sides` determines which party is the site, and
 //!      which calls are faxes. `doubts` checks that the outcome is plausible.
@@ -28,6 +28,7 @@ use std::sync::Arc;
 
 mod call;
 mod columns;
+mod date_order;
 mod dates;
 mod doubts;
 mod duration_unit;
@@ -40,6 +41,7 @@ mod guess;
 mod hylafax;
 mod interner;
 mod join;
+mod json;
 mod layout;
 mod leg;
 mod options;

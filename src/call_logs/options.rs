@@ -3,6 +3,7 @@
 use tz::{LocalTimeType, TimeZone};
 
 use super::columns::CallField;
+use super::date_order::DateOrder;
 use super::dates::to_utc;
 use super::results::{CallStatus, STATUS_NAMES};
 use super::values::{CallDirection, INCOMING, OUTGOING};
@@ -20,8 +21,10 @@ pub(crate) struct ReadOptions {
     pub(super) directions: Vec<(String, CallDirection)>,
     /// The fax numbers of the site (the organisation that keeps the log).
     pub(crate) fax_numbers: Vec<String>,
-    /// Whether the day comes before the month in dates. If `None`, the order is inferred.
-    pub(super) day_first: Option<bool>,
+    /// If `None`, the order is inferred.
+    pub(super) date_order: Option<DateOrder>,
+    /// The year of the first call, for dates that have none. If `None`, the year is inferred.
+    pub(crate) year: Option<i32>,
     /// The name of the site's time zone. If it is set, all timestamps in tables of call detail
     /// records are converted to this zone, and those without a UTC offset are taken to be in UTC.
     pub(super) time_zone: Option<&'static str>,
@@ -72,17 +75,12 @@ impl ReadOptions {
         Ok(())
     }
 
-    /// Sets the date order from `day-first` or `month-first`.
+    /// Sets the date order from a name such as `day-first`.
     pub(crate) fn set_date_order(&mut self, text: &str) -> Result<(), String> {
-        self.day_first = match text {
-            "day-first" => Some(true),
-            "month-first" => Some(false),
-            _ => {
-                return Err(format!(
-                    "`{text}` is not a date order; use `day-first` or `month-first`"
-                ));
-            }
-        };
+        let entry = DateOrder::NAMES.iter().find(|(name, _)| *name == text).ok_or_else(|| {
+            format!("`{text}` is not a date order; use `day-first`, `month-first` or `year-first`")
+        })?;
+        self.date_order = Some(entry.1);
         Ok(())
     }
 

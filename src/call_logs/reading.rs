@@ -12,6 +12,8 @@ pub(super) const TRUNCATED_ROW: &str = "cut off";
 pub(super) const TRAILING_ROWS: &str = "other rows";
 /// A further row of a call.
 pub(super) const EXTRA_LEGS: &str = "legs";
+/// A row for a text message or a data session, as mobile carriers list them.
+pub(super) const MESSAGES: &str = "messages";
 pub(super) const INTERNAL_CALLS: &str = "inside";
 /// A call that is not a fax.
 pub(super) const OTHER_CALLS: &str = "other calls";
@@ -116,10 +118,32 @@ impl CallLog {
         BAD_ROW_REASONS.iter().filter_map(|reason| self.skipped_rows.get(reason)).sum()
     }
 
+    /// Returns the number of bad rows or calls, their total, and which of the two they are. An
+    /// invalid row may be any leg of any call, so it counts among the rows. The other reasons apply to
+    /// whole calls, and an unclear call would have been a fax.
+    fn bad_share(&self) -> (u32, u32, &'static str) {
+        let skipped = |reasons: &[&str]| -> u32 {
+            reasons.iter().filter_map(|reason| self.skipped_rows.get(reason)).sum()
+        };
+        let (invalid, unclear) = (skipped(&[INVALID_ROWS]), skipped(&[UNCLEAR_CALLS]));
+        let rows = self.reading.rows - skipped(&[DUPLICATE_ROWS]);
+        let bad_calls = self.bad_row_count() - invalid;
+        if bad_calls == 0 {
+            return (invalid, rows, "rows");
+        }
+        let faxes = self.calls.len() as u32 + unclear;
+        if unclear as usize > tolerated_count(faxes as usize) {
+            return (unclear, faxes, "fax calls");
+        }
+        let calls = self.calls.len() as u32 + bad_calls + invalid + skipped(&[OTHER_CALLS]);
+        let invalid_calls = (u64::from(invalid) * u64::from(calls)).div_ceil(rows.into()) as u32;
+        (bad_calls + invalid_calls, calls, "calls")
+    }
+
     /// Returns an error if too many rows are bad for the others to stand for the whole log.
     pub(super) fn check_bad_rows(&self) -> Result<(), CallLogError> {
-        let (count, rows) = (self.bad_row_count(), self.reading.rows);
-        let is_tolerated = count as usize <= tolerated_count(rows as usize);
+        let (count, total, unit) = self.bad_share();
+        let is_tolerated = count as usize <= tolerated_count(total as usize);
         let bad_rows = self.reading.bad_rows.iter().rev();
         let example = bad_rows.max_by_key(|row| self.skipped_rows[row.reason]);
         let Some(BadRow { reason, place, message }) = example.filter(|_| !is_tolerated) else {
@@ -128,6 +152,7 @@ impl CallLog {
         let remedy = match *reason {
             UNCLEAR_CALLS => "list your fax numbers in `fax-numbers`",
             _ if self.reading.layouts.is_empty() => "correct or remove them",
+            _ if message.contains("`results`") => "each unknown word needs one",
             STRAY_DATES => "correct or remove them, or set `date-order`",
             _ => "correct or remove them, or map the columns with `columns`",
         };
@@ -135,7 +160,7 @@ impl CallLog {
             message.clone()
         } else {
             format!(
-                "{message}. {count} of {rows} rows are unusable, and the limit is 5 %; {remedy}"
+                "{message}. {count} of {total} {unit} are unusable, and the limit is 5 %; {remedy}"
             )
         };
         Err(self.error_at(place.0, place.1, place.2, &message))

@@ -40,7 +40,7 @@ const FAILURES: [(CallStatus, &str); 3] = [
         "no answer,noanswer,unanswered,not answered,missed,not connected,no user,cancel,\
          unallocated,unavailable,chanunavail,unreachable,verpasst,nicht angenommen,keine antwort,\
          nicht erreich,not registered,no route,congestion,rejected,sans réponse,sin respuesta,\
-         abandon,invalid number",
+         abandon,invalid number,voicemail",
     ),
     (
         CallStatus::Failed,
@@ -94,6 +94,8 @@ pub(super) fn parse_status(text: &str, is_success_flag: bool) -> Option<CallStat
     let is_known =
         |word: &&str| [SUCCESS_WORDS, NEUTRAL_WORDS].iter().any(|it| words::is_in(it, word));
     Some(match has_any(SUCCESS_WORDS) {
+        // Printers write NG for "no good".
+        _ if has_any("ng") => CallStatus::Failed,
         true if has_any(NEGATIONS) => CallStatus::Failed,
         true if words.iter().all(is_known) => CallStatus::Success,
         _ => CallStatus::Unknown,

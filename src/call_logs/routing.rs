@@ -8,6 +8,7 @@ use super::columns::CallField;
 use super::layout::Column;
 use super::leg::Leg;
 use super::rows::Row;
+use super::sides::is_extension_number;
 use super::words;
 
 /// Indices of the two ends of a call.
@@ -26,6 +27,10 @@ const TRUNK_CONTEXTS: [&str; 8] = [
     "from-dahdi",
     "from-zaptel",
 ];
+/// The context for calls from outside in the sample configurations of FreeSWITCH and Asterisk.
+const PUBLIC_CONTEXT: &str = "public";
+/// The most characters of a feature code such as `*97`, or of an extension's device name.
+const MAX_CODE_LENGTH: usize = 6;
 /// FreePBX's context for calls from an extension.
 const EXTENSION_CONTEXT: &str = "from-internal";
 
@@ -47,6 +52,8 @@ pub(super) struct Routing {
     /// Whether the leg starts at one of Asterisk's `Local` channels, which pass a call on within
     /// the PBX.
     pub(super) is_passed_on: bool,
+    /// Whether an extension made the call, and the PBX connected it to no other channel.
+    pub(super) stays_in_pbx: bool,
     /// The places of the caller and the callee, as far as the row shows them.
     pub(super) ends: [Option<Side>; 2],
     /// The devices or trunks of the caller and the callee.
@@ -76,12 +83,18 @@ impl Routing {
                 CallField::LinkedId if is_id(text) => linked_id = hash((0_u64, text)),
                 CallField::CallerChannel => channels[CALLER] = text,
                 CallField::CalleeChannel => channels[CALLEE] = text,
+                // A fax server on the PBX's external profile calls in that context too.
+                CallField::Context if text == PUBLIC_CONTEXT => {
+                    context_side = (!is_extension_number(numbers[CALLER])).then_some(Side::Outside);
+                }
                 CallField::Context => context_side = side_of_context(text),
                 CallField::CallerType => place(CALLER, side_of_device(text)),
                 CallField::CalleeType => place(CALLEE, side_of_device(text)),
                 // 3CX marks its own numbers.
                 CallField::Caller if text.starts_with("Ext.") => place(CALLER, Some(Side::Inside)),
-                CallField::Callee if text.starts_with("Ext.") => place(CALLEE, Some(Side::Inside)),
+                CallField::Callee if text.starts_with("Ext.") || is_service_code(text) => {
+                    place(CALLEE, Some(Side::Inside));
+                }
                 _ => {}
             }
         }
@@ -102,6 +115,12 @@ impl Routing {
                 self.ends[end] = self.ends[end].or(Some(Side::Outside));
             }
         }
+        let is_extension = |(technology, peer): (&str, &str)| {
+            technology != "DAHDI" && peer.len() <= MAX_CODE_LENGTH && peer.parse::<u32>().is_ok()
+        };
+        self.stays_in_pbx = channels[CALLEE].is_empty()
+            && self.ends[CALLER] == Some(Side::Inside)
+            && parse_channel(channels[CALLER]).is_some_and(is_extension);
         if call_id == 0 && !channels[CALLER].is_empty() {
             call_id = hash(channels[CALLER]);
         }
@@ -140,6 +159,17 @@ pub(super) fn mark_trunks(legs: &mut [Leg]) {
             }
         }
     }
+}
+
+/// Returns whether any of `legs` names the channel of its callee. Only then does a missing one mean
+/// something.
+pub(super) fn names_callee_channels(legs: &[Leg]) -> bool {
+    legs.iter().any(|leg| leg.routing.peers[CALLEE] != 0)
+}
+
+/// Returns whether `number` is that of the operator, or a feature code of the PBX.
+fn is_service_code(number: &str) -> bool {
+    number == "0" || number.starts_with(['*', '#']) && number.len() <= MAX_CODE_LENGTH
 }
 
 fn hash(value: impl Hash) -> u64 {

@@ -103,6 +103,12 @@ pub(super) fn classify(
     Ok(Classification { sides, directions, fax_rule })
 }
 
+/// Returns whether `text` is an extension, or a feature code such as `*97`.
+pub(super) fn is_extension_number(text: &str) -> bool {
+    (1..=MAX_EXTENSION_DIGITS).contains(&text.len())
+        && text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'*')
+}
+
 pub(super) fn is_subscriber_number(text: &str) -> bool {
     text.len() >= MIN_SUBSCRIBER_DIGITS && text.bytes().all(|byte| byte.is_ascii_digit())
 }
@@ -134,12 +140,16 @@ struct Numbers<'i> {
     facts: Vec<NumberFacts>,
     /// The site's blocks for direct inward dialling, each as the digits that its numbers share.
     site_blocks: HashSet<&'i str>,
+    /// Whether any number is a subscriber's. Otherwise short numbers need not be extensions.
+    has_subscribers: bool,
 }
 
 impl<'i> Numbers<'i> {
     fn new(calls: &[Leg], interner: &'i StringInterner) -> Self {
         let facts = vec![NumberFacts::default(); interner.strings.len()];
-        let mut numbers = Self { interner, facts, site_blocks: HashSet::new() };
+        let mut parties = calls.iter().flat_map(|call| [call.caller, call.callee]);
+        let has_subscribers = parties.any(|party| is_subscriber_number(interner.resolve(party)));
+        let mut numbers = Self { interner, facts, site_blocks: HashSet::new(), has_subscribers };
         let mut pairs: Vec<_> =
             calls.iter().flat_map(|it| [(it.caller, it.callee), (it.callee, it.caller)]).collect();
         pairs.sort_unstable();
@@ -166,11 +176,8 @@ impl<'i> Numbers<'i> {
         self.facts[number.index()]
     }
 
-    /// Returns whether `number` is an extension, or a feature code such as `*97`.
     fn is_extension(&self, number: StringId) -> bool {
-        let text = self.interner.resolve(number);
-        (1..=MAX_EXTENSION_DIGITS).contains(&text.len())
-            && text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'*')
+        is_extension_number(self.interner.resolve(number))
     }
 
     fn is_subscriber(&self, number: StringId) -> bool {
@@ -264,6 +271,9 @@ impl<'i> Numbers<'i> {
     /// Returns the direction of a call whose record does not give it, as far as its numbers do.
     fn direction(&self, call: &Leg, ends: [Option<Side>; 2]) -> Option<CallDirection> {
         let parties = [call.caller, call.callee];
+        if self.has_subscribers && parties.iter().all(|party| self.is_extension(*party)) {
+            return Some(CallDirection::Internal);
+        }
         let at_site = self.site_ends(call);
         let is_inside = [CALLER, CALLEE].map(|end| {
             at_site[end]

@@ -4,21 +4,23 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::call::{Call, CallOutcome, CallParty, Direction, LogCapabilities};
 use super::columns::CallField;
-use super::dates::{DigitOrder, Timestamp, add_seconds, second_of_minute, to_utc};
+use super::date_order::DateOrder;
+use super::dates::{Timestamp, add_seconds, second_of_minute, to_utc};
 use super::error::CallLogError;
 use super::layout::{Column, TableLayout};
 use super::leg::{CellError, Leg, LegParser};
 use super::reading::{
-    ColumnUse, DUPLICATE_ROWS, EXTRA_LEGS, FaxRule, INTERNAL_CALLS, INVALID_ROWS, TRAILING_ROWS,
-    TRUNCATED_ROW, UNCLEAR_CALLS, tolerated_count,
+    ColumnUse, DUPLICATE_ROWS, EXTRA_LEGS, FaxRule, INTERNAL_CALLS, INVALID_ROWS, MESSAGES,
+    TRAILING_ROWS, TRUNCATED_ROW, UNCLEAR_CALLS, tolerated_count,
 };
+use super::results::CallStatus;
 use super::rows::Row;
 use super::sides::{self, CallSides};
 use super::values::{CallDirection, is_phone_number};
 use super::words::shorten;
 use super::{CallLog, LogText, ReadOptions, StringId, join, routing};
 use crate::ordering::{CollectByInsertion as _, StableSort as _};
-use crate::units::Span;
+use crate::units::{Date, Span};
 
 /// How many rows without a date may follow the last call as totals or remarks.
 const MAX_TRAILING_ROWS: usize = 3;
@@ -45,11 +47,15 @@ impl CallLog {
         mut is_new: impl FnMut(&str) -> bool,
     ) -> Result<(), CallLogError> {
         let (file, text) = (self.files.len() as u32 - 1, log_text.contents());
-        let layout = TableLayout::detect(&text, options)
+        let mut layout = TableLayout::detect(&text, options)
             .map_err(|reason| CallLogError::in_file(&self.files[file as usize], reason))?;
+        for column in layout.columns.iter_mut().filter(|it| it.field.is_timestamp()) {
+            column.counts_from_1904 = log_text.counts_from_1904();
+        }
         let place = |error: &CellError, line: u32, source: &str| {
-            let in_line = || layout.splitter.start_column(source, error.index);
-            (file, line, if log_text.is_workbook { error.index + 1 } else { in_line() } as u32)
+            let in_line = || layout.splitter.start_column(source, error.index) as u32;
+            let (line, column) = log_text.place_of(line, error.index);
+            (file, line, column.unwrap_or_else(in_line))
         };
         let mut parser = match LegParser::new(&layout, (file, &text), options, &mut self.interner) {
             Ok(parser) => parser,
@@ -58,6 +64,7 @@ impl CallLog {
                 return Err(self.error_at(file, line, column, &error.message));
             }
         };
+        self.note_assumptions(log_text, parser.assumed_first_day);
         let (mut reader, mut row) = (layout.rows(&text), Row::default());
         let (mut rows, mut is_below_heading) = (0, true);
         // Rows without a date since the last call. They are bad unless they end the file.
@@ -77,7 +84,10 @@ impl CallLog {
                     continue;
                 }
                 _ if !is_new(row.source) => self.count_skipped(DUPLICATE_ROWS, 1),
-                Ok(Some(leg)) => table.legs.push(leg),
+                Ok(Some(leg)) if leg.is_message => self.count_skipped(MESSAGES, 1),
+                Ok(Some(leg)) => {
+                    table.legs.push(Leg { line: log_text.place_of(leg.line, 0).0, ..leg });
+                }
                 Ok(None) => self.count_skipped(EXTRA_LEGS, 1),
                 Err(_) if is_last && log_text.is_truncated() && row.len() < layout.width => {
                     self.count_skipped(TRUNCATED_ROW, 1);
@@ -108,6 +118,25 @@ impl CallLog {
         Ok(())
     }
 
+    /// Notes which sheet of the latest file was read, and which year its dates were given.
+    fn note_assumptions(&mut self, log_text: &LogText, assumed_first_day: Option<Date>) {
+        let file = self.files.last().cloned().unwrap_or_default();
+        let warnings = &mut self.reading_mut().warnings;
+        if let Some(sheet) = log_text.chosen_sheet() {
+            warnings.push(format!(
+                "only the sheet `{}` of {file} was read, because no calls were found in the others",
+                shorten(sheet)
+            ));
+        }
+        if let Some(day) = assumed_first_day {
+            warnings.push(format!(
+                "the dates in {file} have no year, so the first is taken to be {}, which leaves the fewest \
+                 calls on weekends; set `year` if that is wrong",
+                day.format("%A %Y-%m-%d")
+            ));
+        }
+    }
+
     /// Records the format of a table and the meaning of its columns.
     fn describe_layout(&mut self, layout: &TableLayout) {
         let name = |index: usize| match layout.header.get(index).filter(|it| !it.is_empty()) {
@@ -116,7 +145,7 @@ impl CallLog {
         };
         let describe = |column: &Column| {
             let unit = column.unit.description().filter(|_| column.field.is_duration());
-            let detail = unit.or(column.digit_order.map(DigitOrder::description));
+            let detail = unit.or(column.digit_order.map(DateOrder::description));
             let indices = [Some(column.index), column.time_index, column.meridiem_index];
             let names: Vec<_> = indices.into_iter().flatten().map(name).collect();
             let detail = detail.map(|detail| format!(" ({detail})"));
@@ -146,7 +175,14 @@ impl CallLog {
         let leg_count = table.legs.len();
         let has_seconds = table.has_seconds();
         routing::mark_trunks(&mut table.legs);
+        let names_callee_channels = routing::names_callee_channels(&table.legs);
         join::join_legs(&mut table.legs, has_seconds, &self.interner);
+        // A fax application on the PBX may send through a device that is named like an extension.
+        for call in table.legs.iter_mut().filter(|it| it.routing.stays_in_pbx && !it.is_fax) {
+            call.direction =
+                call.direction.or(names_callee_channels.then_some(CallDirection::Internal));
+        }
+        table.mark_failures();
         self.count_skipped(EXTRA_LEGS, (leg_count - table.legs.len()) as u32);
         let capabilities = table.capabilities();
         self.capabilities =
@@ -187,6 +223,7 @@ impl CallLog {
         let is_fax = |sides: &Option<CallSides>| sides.is_some_and(|it| it.is_fax);
         let fax_calls = table.legs.iter().zip(&classes.sides).filter(|it| is_fax(it.1));
         let fax_calls: Vec<_> = fax_calls.map(|it| it.0).collect();
+        self.check_directions(&table.legs, &classes.sides)?;
         self.check_results(&fax_calls)?;
         self.check_durations(&fax_calls, &table.layouts)?;
         self.warn_of_doubtful_classes(fax_calls.len(), &table.layouts);
@@ -251,6 +288,12 @@ impl CallLog {
     pub(super) fn describe_empty_table(&self) -> &'static str {
         match self.reading.fax_rule {
             None => "this table contains no calls; use one that does",
+            Some(_)
+                if self.reading.voice_calls.is_empty()
+                    && self.skipped_rows.contains_key(INTERNAL_CALLS) =>
+            {
+                "all calls in this log are internal, so none needs a line; if some of its short numbers are outside the site, list your own in `fax-numbers`"
+            }
             Some(FaxRule::Numbers) => {
                 "no call of the numbers in `fax-numbers` leaves or enters the site; list the numbers that use the trunk"
             }
@@ -308,6 +351,29 @@ impl CdrTable {
         self.legs.iter().any(|leg| second_of_minute(leg.start) > 0)
     }
 
+    /// Marks the calls without a result that transferred nothing as failed, if other calls have
+    /// page counts.
+    fn mark_failures(&mut self) {
+        let has_pages = |call: &Leg| call.pages.max(call.total_pages) > Some(0);
+        let files_where = |is_shown: &dyn Fn(&Leg) -> bool| -> BTreeSet<u32> {
+            self.legs.iter().filter(|it| is_shown(it)).map(|it| it.file).collect_by_insertion()
+        };
+        let (paged, timed) = (files_where(&has_pages), files_where(&|it| it.duration.is_some()));
+        let counts_sent = files_where(&|it| it.pages > Some(0));
+        for call in self.legs.iter_mut().filter(|it| it.status.is_none() && !it.is_interpreted) {
+            let is_empty = paged.contains(&call.file)
+                && !has_pages(call)
+                && timed.contains(&call.file)
+                && call.duration.is_none();
+            let is_short = counts_sent.contains(&call.file)
+                && call.pages.is_some_and(|sent| sent < call.total_pages.unwrap_or(0).max(1));
+            if is_empty || is_short {
+                call.status = Some(CallStatus::Failed);
+                call.is_answered &= call.duration > Some(Span::ZERO) || call.pages > Some(0);
+            }
+        }
+    }
+
     /// Returns the information that all the tables provide.
     fn capabilities(&self) -> LogCapabilities {
         let has = |fields: &[CallField]| {
@@ -334,7 +400,7 @@ impl CdrTable {
             has_durations: has_durations(true) || has_durations(false),
             has_pages: has(&[CallField::Pages, CallField::TotalPages]),
             has_failures: has(&[CallField::Answer, CallField::TalkTime, CallField::Result])
-                || self.legs.iter().any(|call| !call.is_answered),
+                || self.legs.iter().any(|call| call.outcome() != CallOutcome::Completed),
             includes_dialling: stated_setup(Direction::Outgoing).unwrap_or(includes_setup),
             includes_ringing: stated_setup(Direction::Incoming).unwrap_or(
                 includes_setup || has(&[CallField::RingTime]) && has(&[CallField::TalkTime]),

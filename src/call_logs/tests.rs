@@ -5,6 +5,7 @@ use std::fs;
 use super::*;
 
 mod ambiguity;
+mod exports;
 mod generated;
 mod mutation;
 mod rules;

@@ -1,4 +1,4 @@
-//! Loads the text of a log file: plain, gzipped or a workbook, in UTF-8, UTF-16 or Latin-1, with
+//! Loads the text of a log file: plain, gzipped, JSON or a workbook, in UTF-8, UTF-16 or Latin-1, with
 //! any style of line ending.
 
 use std::borrow::Cow;
@@ -8,6 +8,7 @@ use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
 
+use super::json;
 use super::words::shorten;
 
 /// The maximum size of a log after decompression.
@@ -29,8 +30,24 @@ const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 /// The text of a log, with `\n` line endings. Each line is in either UTF-8 or Latin-1.
 pub(crate) struct LogText {
     bytes: Vec<u8>,
-    /// Whether the text was converted from a sheet, in which a place is a cell, not a character.
-    pub(super) is_workbook: bool,
+    origin: Origin,
+}
+
+/// The form that a log had before it became lines of text.
+enum Origin {
+    Text,
+    /// JSON, with the place that each line of the text comes from.
+    Json(Vec<json::Place>),
+    #[cfg_attr(not(feature = "cli"), expect(dead_code, reason = "workbooks need that feature"))]
+    Sheet(Sheet),
+}
+
+/// The sheet of a workbook that was read.
+pub(super) struct Sheet {
+    /// The name, if the workbook has other sheets with content.
+    pub(super) name: Option<String>,
+    /// Whether the workbook's serial day numbers count from 1904.
+    pub(super) counts_from_1904: bool,
 }
 
 impl LogText {
@@ -58,10 +75,11 @@ impl LogText {
         if content.len() as u64 > MAX_BYTES {
             return Err("the file contains more than 8 GiB of text; split it".to_owned());
         }
-        let is_workbook = content.starts_with(ZIP_MAGIC);
+        let mut origin = Origin::Text;
         #[cfg(feature = "cli")]
-        if is_workbook {
-            content = super::workbook::to_csv(&content)?;
+        if content.starts_with(ZIP_MAGIC) {
+            let (text, sheet) = super::workbook::to_csv(&content)?;
+            (content, origin) = (text.into_bytes(), Origin::Sheet(sheet));
         }
         if let Some((_, message)) =
             UNSUPPORTED_FORMATS.iter().find(|(magic, _)| content.starts_with(magic))
@@ -90,8 +108,34 @@ impl LogText {
                 is_crlf
             });
         }
+        if json::is_json(&content) {
+            let (text, places) = json::to_csv(&decode_line(&content))?;
+            (content, origin) = (text, Origin::Json(places));
+        }
         check_line_lengths(&content)?;
-        Ok(Self { bytes: content, is_workbook })
+        Ok(Self { bytes: content, origin })
+    }
+
+    /// Returns the line in the file that the cell with `index` in `line` of the text comes from. Also
+    /// returns its column, unless the file is plain text.
+    pub(super) fn place_of(&self, line: u32, index: usize) -> (u32, Option<u32>) {
+        match &self.origin {
+            Origin::Text => (line, None),
+            Origin::Json(places) => {
+                places.get(line as usize - 1).map_or((line, None), |it| (it.0, Some(it.1)))
+            }
+            Origin::Sheet(_) => (line, Some(index as u32 + 1)),
+        }
+    }
+
+    /// Returns the name of the sheet that was read, if it is one of several.
+    pub(super) fn chosen_sheet(&self) -> Option<&str> {
+        let Origin::Sheet(sheet) = &self.origin else { return None };
+        sheet.name.as_deref()
+    }
+
+    pub(super) fn counts_from_1904(&self) -> bool {
+        matches!(&self.origin, Origin::Sheet(sheet) if sheet.counts_from_1904)
     }
 
     /// Returns the non-blank lines with their 1-based line numbers.

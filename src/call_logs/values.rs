@@ -15,10 +15,12 @@ pub(crate) fn parse_duration(text: &str, unit_secs: f64) -> Option<Span> {
     if let Ok(count) = text.parse::<u32>() {
         return Some(Span::from_secs_f64(f64::from(count) * unit_secs));
     }
-    // Panasonic writes an apostrophe before the seconds.
-    if text.contains([':', '\'']) {
+    // Panasonic writes an apostrophe before the seconds, and printers add a double one after them.
+    if text.contains([':', '\'', '′', '’', '"', '″']) {
         let mut seconds = 0.0;
-        let parts = text.split([':', '\'']).map(|part| parse_number(part).filter(|it| *it >= 0.0));
+        let digits = text.strip_suffix("''").or_else(|| text.strip_suffix(['"', '″', '”']));
+        let parts = digits.unwrap_or(text).split([':', '\'', '′', '’']);
+        let parts = parts.map(|part| parse_number(part).filter(|it| *it >= 0.0));
         let parts = parts.collect::<Option<Vec<_>>>().filter(|parts| parts.len() <= 3)?;
         for part in &parts {
             seconds = seconds * 60.0 + part;
@@ -47,6 +49,39 @@ pub(crate) fn parse_duration(text: &str, unit_secs: f64) -> Option<Span> {
         rest = after[unit_len..].trim_start_matches(['.', ',', ' ']);
     }
     (!lower.is_empty()).then(|| Span::from_secs_f64(seconds))
+}
+
+/// Parses a page count such as `3`, `3 pages`, or `2/3` for two pages of three. Returns the count
+/// and the total, if there is one.
+pub(super) fn parse_pages(text: &str) -> Option<(u32, Option<u32>)> {
+    /// Larger page counts are clamped to this value.
+    const MAX_PAGES: f64 = 10_000.0;
+    let count = |text: &str| {
+        let number = text.trim_matches(|c: char| c.is_alphabetic() || " ().".contains(c));
+        parse_number(number).map(|it| it.clamp(0.0, MAX_PAGES) as u32)
+    };
+    match text.split_once('/').or_else(|| text.split_once(" of ")) {
+        Some((sent, total)) => Some((count(sent)?, Some(count(total)?))),
+        None => Some((count(text)?, None)),
+    }
+}
+
+/// Returns whether the type of a row is a text message or mobile data rather than a call.
+pub(super) fn is_message_type(text: &str) -> bool {
+    text.eq_ignore_ascii_case("data")
+        || words::split(text).iter().any(|it| words::is_in("sms mms gprs ussd", it))
+}
+
+pub(super) fn is_letter(text: &str) -> bool {
+    text.len() == 1 && text.starts_with(char::is_alphabetic)
+}
+
+/// Returns whether `text` stands for a missing value.
+pub(super) fn is_blank(text: &str) -> bool {
+    !text.contains(char::is_alphanumeric)
+        || is_unknown_party(text)
+        || text == "\\N"
+        || text.eq_ignore_ascii_case("n/a")
 }
 
 /// Parses a number with a decimal point or comma.
@@ -88,13 +123,13 @@ pub(super) fn parse_direction(text: &str, is_incoming_flag: bool) -> Option<Dire
             DirectionWord::Direction(INCOMING),
             "in i rx mt inbound incoming inc rec recv receive received receiving reception eingehend \
              eingehender eingang ankommend empfang empfangen entrant entrante entrada entrata reçu \
-             arrivée recibido recibida inkomend missed",
+             arrivée recibido recibida inkomend missed voicemail inbox rcv rcvd réception reçus",
         ),
         (
             DirectionWord::Direction(OUTGOING),
             "out o tx mo outbound outgoing send sent sending ausgehend ausgehender ausgang abgehend \
              senden gesendet sortant sortante envoi envoyé saliente salida enviado enviada uscita \
-             uscente uitgaand dialed dialled placed",
+             uscente uitgaand dialed dialled placed outbox émission émis",
         ),
         (
             DirectionWord::Direction(CallDirection::Internal),
@@ -232,6 +267,10 @@ mod tests {
             ("4 min 8 s", 248.0),
             ("PT4M8S", 248.0),
             ("4m8s", 248.0),
+            ("4'08\"", 248.0),
+            ("04'08''", 248.0),
+            ("4′08″", 248.0),
+            ("48\"", 48.0),
         ] {
             assert_eq!(parse_duration(text, 1.0), Some(Span::from_secs_f64(seconds)), "{text}");
         }

@@ -1,11 +1,13 @@
-//! Converts an Excel workbook (`.xlsx`) to CSV, with one line for each row of its sheet.
+//! Converts an Excel workbook (`.xlsx`) to CSV, with one line for each row of its sheet of calls.
 
 use std::io::Cursor;
 
-use calamine::{DataRef, ExcelDateTime, Reader as _, Xlsx, XlsxError};
+use calamine::{DataRef, ExcelDateTime, Reader as _, SheetVisible, Xlsx, XlsxError};
 
-use super::dates;
+use super::layout::TableLayout;
+use super::text::Sheet;
 use super::words::shorten;
+use super::{ReadOptions, dates};
 use crate::units::{Date, Span};
 
 /// The size of a sheet, from Microsoft's "Excel specifications and limits".
@@ -16,27 +18,38 @@ const MAX_BYTES: usize = 1 << 30;
 
 type Workbook<'c> = Xlsx<Cursor<&'c [u8]>>;
 
-/// Returns the only sheet that has content. The error is a message for the user.
-pub(super) fn to_csv(content: &[u8]) -> Result<Vec<u8>, String> {
+/// Returns the only sheet that has calls. If none is recognised as a table of calls, returns the only
+/// visible one that has content. The error is a message for the user.
+pub(super) fn to_csv(content: &[u8]) -> Result<(String, Sheet), String> {
     let mut workbook = Xlsx::new(Cursor::new(content)).map_err(
         |_| "the file is a zip archive or a damaged workbook; extract it, or save the sheet as CSV",
     )?;
-    let mut found: Option<(String, String)> = None;
-    for name in workbook.sheet_names() {
-        let text = sheet_to_csv(&mut workbook, &name)?;
-        if text.is_empty() {
-            continue;
-        }
-        if let Some((first, _)) = &found {
-            return Err(format!(
-                "the workbook has several sheets, such as `{}` and `{}`; save each sheet of calls as CSV",
-                shorten(first),
-                shorten(&name)
-            ));
-        }
-        found = Some((name, text));
+    let mut sheets = Vec::new();
+    for sheet in workbook.sheets_metadata().to_vec() {
+        let text = sheet_to_csv(&mut workbook, &sheet.name)?;
+        sheets.extend((!text.is_empty()).then_some((sheet, text)));
     }
-    Ok(found.unwrap_or_default().1.into_bytes())
+    let has_several = sheets.len() > 1;
+    if has_several {
+        let has_calls = |text: &str| TableLayout::detect(text, &ReadOptions::default()).is_ok();
+        if sheets.iter().any(|(_, text)| has_calls(text)) {
+            sheets.retain(|(_, text)| has_calls(text));
+        } else {
+            sheets.retain(|(sheet, _)| sheet.visible == SheetVisible::Visible);
+        }
+    }
+    if let [(first, _), (second, _), ..] = &sheets[..] {
+        return Err(format!(
+            "the workbook has several sheets that may hold calls, such as `{}` and `{}`; save each sheet of \
+             calls as CSV",
+            shorten(&first.name),
+            shorten(&second.name)
+        ));
+    }
+    let (name, text) = sheets.pop().map(|(sheet, text)| (sheet.name, text)).unwrap_or_default();
+    let sheet =
+        Sheet { name: has_several.then_some(name), counts_from_1904: workbook.has_1904_epoch() };
+    Ok((text, sheet))
 }
 
 fn sheet_to_csv(workbook: &mut Workbook<'_>, name: &str) -> Result<String, String> {

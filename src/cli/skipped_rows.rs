@@ -23,6 +23,7 @@ pub(super) fn describe(kind: &str, plural: &str) -> String {
         "other calls" => {
             format!("other call{plural} (on the site's other numbers, or not logged as fax)")
         }
+        "messages" => format!("row{plural} of text messages or mobile data (not calls)"),
         "other rows" => format!("trailing row{plural} (after the last call)"),
         "legs" => format!("extra call leg{plural} (of calls already counted)"),
         "doubles" => format!("duplicate row{plural} (present in two files)"),

@@ -33,7 +33,6 @@ impl Date {
     }
 
     /// Formats the date with a `strftime` pattern.
-    #[cfg(test)]
     pub(crate) fn format(self, pattern: &str) -> String {
         self.0.format(pattern).to_string()
     }
