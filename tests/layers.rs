@@ -48,7 +48,19 @@ const LAYERS: [(&str, &[&str]); 27] = [
             "scenario",
         ],
     ),
-    ("experiment", &["units", "engine", "statistics", "record", "scenario", "simulation"]),
+    (
+        "experiment",
+        &[
+            "units",
+            "engine",
+            "protocol",
+            "statistics",
+            "record",
+            "call_logs",
+            "scenario",
+            "simulation",
+        ],
+    ),
     (
         "verify",
         &[

@@ -7,7 +7,6 @@ mod from_log;
 mod protocol;
 mod reading;
 mod site;
-mod statistic;
 mod validation;
 
 use std::io::Write;
@@ -90,7 +89,7 @@ impl New {
         if let Some(next_steps) = self.protocol.create_project(self.file.as_deref())? {
             return screen::print(&next_steps);
         }
-        if let Some(fitted) = self.from_log.fit()? {
+        if let Some(fitted) = self.from_log.fit(self.file.as_deref())? {
             return self.write_fitted_scenario(&fitted);
         }
         let site = self.site.resolve()?;
@@ -116,9 +115,13 @@ impl New {
         write_new(path, &fitted.text)?;
         fitted.write_calls()?;
         let file = format::path_argument(path);
-        let next_steps = format!(
-            "\nWrote {file}. To simulate twice the traffic: `faxsim run {file} --set load=2`\n"
-        );
+        let next_steps = if fitted.is_replay {
+            format!("Wrote {file}. To replay the log: `faxsim run {file}`\n")
+        } else {
+            format!(
+                "\nWrote {file}. To simulate twice the traffic: `faxsim run {file} --set load=2`\n"
+            )
+        };
         screen::print(&(fitted.format_report() + &next_steps))
     }
 }

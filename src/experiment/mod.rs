@@ -13,6 +13,7 @@ mod error;
 mod excerpts;
 pub(crate) mod failover;
 pub mod findings;
+pub(crate) mod holdout;
 pub mod in_order;
 pub(crate) mod lan_load;
 pub mod offered;

@@ -25,7 +25,7 @@ const ARRIVAL_KEYS: [&str; 7] =
 /// log, whose rows supply the senders and recipients and, in a table of faxes, the documents too.
 const MIX_KEYS: [&str; 3] = ["from", "to", "documents"];
 /// The keys that apply only to traffic replayed from a log.
-pub(super) const LOG_ONLY_KEYS: [&str; 8] = [
+pub(super) const LOG_ONLY_KEYS: [&str; 9] = [
     "terminals",
     "facsimiles",
     "logged-call-times",
@@ -33,6 +33,7 @@ pub(super) const LOG_ONLY_KEYS: [&str; 8] = [
     "results",
     "fax-numbers",
     "date-order",
+    "year",
     "time-zone",
 ];
 /// The keys that apply only to faxes that terminals submit.

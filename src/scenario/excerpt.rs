@@ -13,6 +13,14 @@ use crate::units::Time;
 /// Batches with this mean size can leave a backlog that outlasts the lead-in of an excerpt.
 const LARGE_BATCH: f64 = 10.0;
 
+/// Returns the mean size of a batch. Listed sizes are weighted by their faxes, so that many single
+/// faxes do not hide a few large batches.
+fn typical_batch(batch: &Distribution) -> f64 {
+    let Distribution::Empirical { values } = batch else { return batch.mean() };
+    let faxes: f64 = values.iter().map(|(size, weight)| size * weight).sum();
+    values.iter().map(|(size, weight)| size * size * weight).sum::<f64>() / faxes
+}
+
 impl Scenario {
     /// Returns whether faxes can be left out without changing the others. Each must arrive
     /// independently of what the servers do, be one job, and be due on arrival.
@@ -36,7 +44,7 @@ impl Scenario {
         let is_surge = |traffic: &Traffic| {
             let is_fixed = matches!(traffic.arrivals, Arrivals::At { .. })
                 && matches!(traffic.batch, Distribution::Constant(_));
-            traffic.active && traffic.batch.mean() >= LARGE_BATCH && !is_fixed
+            traffic.active && typical_batch(&traffic.batch) >= LARGE_BATCH && !is_fixed
         };
         self.traffic.iter().any(is_surge)
     }

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
+use super::batch_spacing::BatchSpacing;
 use super::caveats::FitWarnings;
 use super::day_variation::DayVariation;
 use super::error::ScenarioError;
@@ -70,6 +71,7 @@ pub(crate) struct Extensions {
     pub(super) trunk_quality: BTreeMap<String, TrunkQuality>,
     pub(super) call_limits: BTreeMap<String, CallLimits>,
     pub(super) day_variation: BTreeMap<String, DayVariation>,
+    pub(super) batch_spacing: BTreeMap<String, BatchSpacing>,
     pub(super) load_balancers: LoadBalancers,
     /// Has entries only for the servers that are standbys.
     pub(super) standbys: BTreeMap<String, Standby>,
@@ -89,6 +91,7 @@ impl Extensions {
     ) -> Result<Self, ScenarioError> {
         let traffic_names = scenario.traffic.iter().map(|traffic| traffic.name.as_str());
         let traffic_tables = traffic_names.zip(root.tables(EntityKind::Traffic.key()));
+        let traffic_tables = traffic_tables.collect::<Vec<_>>().into_iter();
         let mut replays = BTreeMap::new();
         for (traffic, table) in scenario.traffic.iter().zip(root.tables(EntityKind::Traffic.key()))
         {
@@ -113,7 +116,8 @@ impl Extensions {
             trunk_v34: read_each(named_tables(root, EntityKind::Trunk), reader)?,
             trunk_quality: read_each(named_tables(root, EntityKind::Trunk), reader)?,
             call_limits: read_each(named_tables(root, EntityKind::Trunk), reader)?,
-            day_variation: read_each(traffic_tables, reader)?,
+            day_variation: read_each(traffic_tables.clone(), reader)?,
+            batch_spacing: read_each(traffic_tables, reader)?,
             excerpt: Vec::new(),
             notes: Notes::default(),
         })

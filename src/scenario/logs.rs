@@ -330,6 +330,9 @@ fn parse_options(traffic: &Table, source: &ScenarioSource) -> Result<ReadOptions
     apply_key("results", &mut |options, text| options.add_result(text))?;
     apply_key("date-order", &mut |options, text| options.set_date_order(text))?;
     apply_key("time-zone", &mut |options, text| options.set_time_zone(text))?;
+    if let Some(Value::Integer(year)) = traffic.get("year").map(|node| &node.value) {
+        options.year = i32::try_from(*year).ok().filter(|year| (1970..2199).contains(year));
+    }
     Ok(options)
 }
 

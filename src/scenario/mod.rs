@@ -6,7 +6,7 @@
 //!   `traffic`, `faults`, `drains`, `disturbances`, `study` and `expect` declare the sections of a
 //!   file. Each key is declared once; parsing, printing and the schema all derive from that
 //!   declaration.
-//! - `extensions` adds the keys of `server_behaviour`, `v34`, `day_variation`, `load_balancers`,
+//! - `extensions` adds the keys of `server_behaviour`, `v34`, `day_variation`, `batch_spacing`, `load_balancers`,
 //!   `standby` and `failure_domains` to tables whose public types cannot gain fields.
 //! - `tree` holds the file as TOML values with their source locations. `overrides` applies
 //!   command-line overrides to the tree, and `groups` expands each table with a `count` into its
@@ -47,6 +47,7 @@ mod tests;
 mod action_log;
 mod arrivals;
 mod availability_warning;
+mod batch_spacing;
 pub(crate) mod busy_hour;
 mod busy_metric;
 pub mod calendar;
@@ -125,7 +126,7 @@ pub use error::ScenarioError;
 pub use expect::{Comparison, Expectation, FullTestOverrides, MetricClaim};
 pub use faults::{Fault, FaultSchedule, Part};
 pub(crate) use file::is_device;
-pub(crate) use from_log::{SiteLog, SiteSummary};
+pub(crate) use from_log::{BlockingCurve, SiteLog, SiteSummary};
 pub(crate) use hints::{hint, quoted_list};
 pub use keys::{ScenarioKey, keys};
 pub(crate) use load_balancers::{LoadBalancer, Routing};

@@ -1,5 +1,6 @@
 //! The top-level section of a scenario file.
 
+use super::batch_spacing::BatchSpacing;
 use super::calendar::Clock;
 use super::caveats::FitWarnings;
 use super::custom_strategies::PolicyKeys;
@@ -40,7 +41,7 @@ type ServerTable =
 pub(super) type HuntGroupTable = Extended<HuntGroupSpec, LoadBalancer>;
 type TrunkTable = Extended<Extended<Extended<TrunkSpec, TrunkV34>, TrunkQuality>, CallLimits>;
 type FacsimileTable = Extended<Extended<FacsimileSpec, FacsimileV34>, RemoteBehaviour>;
-type TrafficTable = Extended<TrafficKeys, DayVariation>;
+type TrafficTable = Extended<Extended<TrafficKeys, BatchSpacing>, DayVariation>;
 
 section! {
     /// A fax network with its traffic, faults and drains.

@@ -88,9 +88,12 @@ section! {
         results: Option<Vec<String>> = one_or_many(text()), optional;
         /// The site's fax numbers in a log; other calls are skipped. Default: detected.
         fax_numbers: Option<Vec<String>> = one_or_many(text()), optional;
-        /// Whether log dates such as 03/04/2026 are `day-first` or `month-first`. Default:
-        /// detected.
+        /// Whether log dates such as 03/04/26 are `day-first`, `month-first` or `year-first`.
+        /// Default: detected.
         date_order: Option<String> = text(), optional;
+        /// The year of a log's first call, if its dates have none. Default: the latest year up to
+        /// 2026 that leaves the fewest calls on weekends.
+        year: Option<u32> = integer(1970, 2198), optional;
         /// The site's time zone, such as "Europe/Berlin", for logs in UTC.
         time_zone: Option<String> = text(), optional;
         /// Whether replayed calls keep their logged duration instead of one computed from their

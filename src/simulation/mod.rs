@@ -96,6 +96,8 @@ use telephony::Telephony;
 enum SimEvent {
     /// The next batch of jobs arrives from a traffic source, called a flow here.
     Arrival { flow: u32 },
+    /// A further job of a batch with `batch-spacing` arrives.
+    SpacedArrival { flow: u32 },
     /// A wake-up requested by the LAN model.
     Lan(LanEvent),
     /// The background traffic on a LAN enters its next stage.
@@ -478,6 +480,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
     fn handle_event(&mut self, event: SimEvent) {
         match event {
             SimEvent::Arrival { flow } => self.on_flow_arrival(flow),
+            SimEvent::SpacedArrival { flow } => self.generate_document(flow),
             SimEvent::Lan(event) => {
                 self.with_lan_model(|lans, now, sink| lans.handle(now, event, sink));
             }

@@ -4,6 +4,7 @@
 //! A "model" is the scenario that `faxsim new --from-log` fits to a log. A facsimile is a remote
 //! fax machine.
 
+use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::fs;
 
@@ -493,6 +494,79 @@ fn records_of_other_systems_give_their_known_figures() {
         assert!(peak.contains(&logged(&stdout, "peak concurrent calls")), "{context}");
         assert!(!stdout.contains("that failed before"), "{context}");
     }
+}
+
+/// Each case has the calls sent, received and failed, their pages and their minutes, as counted in
+/// the list that `--write-calls` writes.
+#[test]
+fn exports_of_fax_systems_give_their_known_calls() {
+    let directions = "mode-column.csv --results SF=outgoing,RF=incoming";
+    for (arguments, expected, minutes) in [
+        ("fusionpbx-fax-logs.csv", [15, 15, 2, 69], Some(23)),
+        ("freeswitch-public-Master.csv", [0, 40, 0, 0], Some(74)),
+        (directions, [17, 23, 0, 0], None),
+        ("never-reached-a-trunk.csv", [10, 0, 0, 0], None),
+        ("star-codes.csv", [10, 0, 0, 0], None),
+        ("ringcentral-legs.csv", [8, 27, 0, 0], None),
+        ("no-pages-no-duration.csv", [40, 0, 8, 78], None),
+        ("pages-as-fraction.csv", [30, 0, 0, 74], None),
+        ("duration-with-primes.csv", [16, 14, 0, 74], Some(52)),
+        ("journal-without-year.csv", [11, 19, 0, 93], Some(60)),
+        ("cloud-list.json", [3, 9, 0, 31], Some(21)),
+        ("cloud-list.csv", [3, 9, 0, 31], Some(21)),
+        ("printer-activity-log.csv", [4, 16, 0, 47], Some(33)),
+        ("panasonic-incoming.txt", [10, 20, 0, 0], None),
+    ] {
+        let name = arguments.split(' ').next().unwrap();
+        let dir = TestDir::new("");
+        fs::copy(record_fixture(name), dir.path(name)).unwrap();
+        let output =
+            dir.faxsim(&format!("new site.toml --write-calls list.csv --from-log {arguments}"));
+        assert!(output.code == 0 && !output.stdout.contains("Warning"), "{name}: {output:?}");
+        let mut reader = csv::Reader::from_path(dir.path("list.csv")).unwrap();
+        let rows: Vec<BTreeMap<String, String>> =
+            reader.deserialize().map(Result::unwrap).collect();
+        let cells = |column: &'static str| rows.iter().filter_map(move |row| row.get(column));
+        let count = |column, word: &str| cells(column).filter(|cell| *cell == word).count();
+        let sum = |column| cells(column).filter_map(|cell| cell.parse::<f64>().ok()).sum::<f64>();
+        let failed = cells("result").count() - count("result", "completed");
+        let pages = if expected[3] > 0 { sum("pages") as usize } else { 0 };
+        assert_eq!(
+            [count("direction", "outgoing"), count("direction", "incoming"), failed, pages],
+            expected,
+            "{name}"
+        );
+        assert!(minutes.is_none_or(|it| (sum("duration") / 60.0).round() as u32 == it), "{name}");
+    }
+}
+
+#[test]
+fn dates_with_the_year_first_or_in_workbooks_are_right() {
+    for name in ["year-first.csv", "serial-1904.xlsx", "hidden-sheet.xlsx", "notes-sheet.xlsx"] {
+        let (stdout, stderr) = read_fixture(name);
+        let row = stdout.lines().find(|line| line.contains("30 fax calls")).unwrap();
+        assert!(
+            row.contains("on 2026-03-17") || row.contains("from 2026-03-17 to 2026-03-21"),
+            "{name}: {row}"
+        );
+        assert_eq!(stderr.contains("only the sheet `Calls`"), name.contains("sheet"), "{stderr}");
+    }
+}
+
+#[test]
+fn limit_on_bad_input_counts_calls() {
+    let dir = TestDir::new("");
+    fs::copy(record_fixture("limit-diluted.csv"), dir.path("calls.csv")).unwrap();
+    let stderr = dir.faxsim("new site.toml --from-log calls.csv").stderr;
+    assert!(stderr.contains("10 of 50 fax calls") && !dir.path("site.toml").exists(), "{stderr}");
+}
+
+#[test]
+fn comparison_has_only_what_the_log_records_and_in_its_form() {
+    let (stdout, _) = read_fixture("failures-last-0-s.csv");
+    assert!(!stdout.contains("differs") && !stdout.contains("Warning"), "{stdout}");
+    let (stdout, _) = read_fixture("no-durations.csv");
+    assert!(!stdout.contains("line minutes") && !stdout.contains("delivered within"), "{stdout}");
 }
 
 #[test]

@@ -6,6 +6,7 @@
 //! interrupted.
 
 mod availability;
+mod bursts;
 mod busy_days;
 mod call_records;
 mod check;

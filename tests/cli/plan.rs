@@ -363,3 +363,19 @@ fn verdict_on_present_capacity_precedes_the_answer() {
     assert!(output.stderr.starts_with("In the baseline, 6 lines are not enough."), "{output:?}");
     assert!(output.stdout.starts_with("6 lines are too few"), "{output:?}");
 }
+
+#[test]
+fn formulas_size_a_group_for_its_busiest_server() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '1 d'\n[servers.fax]\ncount = 3\nwaiting-room = 0\n[terminals.office]\n\
+         server = 'fax1'\n[documents.letter]\npages = ['itu1']\nholding-time = '6 min'\n[facsimiles.far]\nlines = 100\n\
+         [[traffic]]\nfrom = 'office'\nrate = '100 /h'\n",
+    );
+    let arguments =
+        ["plan", "office.toml", "--target", "blocked < 1 %", "--choose", "fax.lines=30..30"];
+    let stdout = dir.run(arguments).stdout;
+    let row = stdout.lines().find(|line| line.starts_with("Erlang B") && line.contains("alone"));
+    let lines: u32 = row.and_then(|row| row.rsplit(' ').next()?.parse().ok()).expect(&stdout);
+    // 10 erlangs need 18 lines, and the load is measured.
+    assert!(stdout.contains("the busiest server of fax") && lines.abs_diff(18) <= 1, "{stdout}");
+}

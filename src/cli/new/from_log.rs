@@ -1,22 +1,25 @@
 //! `faxsim new --from-log`: fits a scenario to a site's call log, summarizes the log and reports
 //! the quality of the fit.
 
-use std::path::PathBuf;
+use std::fmt::Write as _;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
+use toml::{Table, Value};
 
 use super::super::exit::Failure;
 use super::super::scenario_notes;
 use super::file::check_new;
 use super::{reading, validation};
 use crate::call_logs::ReadOptions;
+use crate::report::format;
 use crate::scenario::SiteLog;
 use crate::study_store::manifest::write_atomically;
 
 #[derive(Debug, Args)]
 pub(super) struct FromLogArguments {
     /// Fit the scenario to call detail records (CDRs) and report how well it fits. Reads the logs of HylaFAX,
-    /// Asterisk, FreeSWITCH, Cisco, 3CX, Avaya, Panasonic and FRITZ!Box, and any table of call times and numbers
+    /// Asterisk, FreeSWITCH, Cisco, 3CX, Avaya, Panasonic and FRITZ!Box, and any table or JSON list of call times and numbers
     #[arg(
         long = "from-log",
         value_name = "LOG",
@@ -24,6 +27,9 @@ pub(super) struct FromLogArguments {
         conflicts_with_all = ["servers", "lines", "faxes", "pages"]
     )]
     logs: Vec<PathBuf>,
+    /// Replay exactly the logged faxes, instead of fitting rates and distributions to them
+    #[arg(long, requires = "logs")]
+    replay: bool,
     /// Keep the server names from the logs instead of numbering the servers
     #[arg(long, requires = "logs")]
     keep_names: bool,
@@ -38,9 +44,12 @@ pub(super) struct FromLogArguments {
     /// Your fax numbers, if the log does not distinguish fax calls from voice calls
     #[arg(long, requires = "logs", value_name = "NUMBER", value_delimiter = ',')]
     fax_numbers: Vec<String>,
-    /// Order of ambiguous dates such as 03/04/2026: day-first or month-first
+    /// Order of ambiguous dates such as 03/04/26: day-first, month-first or year-first
     #[arg(long, requires = "logs", value_name = "ORDER")]
     date_order: Option<String>,
+    /// Year of the first call, for logs whose dates have none
+    #[arg(long, requires = "logs", value_parser = clap::value_parser!(i32).range(1970..2199))]
+    year: Option<i32>,
     /// Local time zone, such as Europe/Berlin, for logs with UTC timestamps
     #[arg(long, requires = "logs", value_name = "ZONE")]
     time_zone: Option<String>,
@@ -58,31 +67,107 @@ pub(super) struct FittedScenario {
     calls_path: Option<PathBuf>,
     /// The scenario as TOML.
     pub(super) text: String,
+    /// Whether it has the logged faxes instead of fitted ones.
+    pub(super) is_replay: bool,
 }
 
 impl FromLogArguments {
-    /// Fits a scenario to the logs, if any were given. Prints notes about bad rows.
-    pub(super) fn fit(&self) -> Result<Option<FittedScenario>, Failure> {
+    /// Fits a scenario to the logs, if any were given. It will be written to `file`. Prints notes
+    /// about bad rows.
+    pub(super) fn fit(&self, file: Option<&Path>) -> Result<Option<FittedScenario>, Failure> {
         if self.logs.is_empty() {
             return Ok(None);
         }
         self.write_calls.iter().try_for_each(|path| check_new(path))?;
         let site_log = SiteLog::open(&self.logs, &self.log_options()?)?;
         scenario_notes::print_new(&site_log.log.notes());
-        let validation::Validation { report: comparison, warnings } =
-            validation::compare(&site_log)?;
-        let text = site_log.fit_scenario(self.keep_names, &warnings);
+        let (text, comparison) = if self.replay {
+            (site_log.replay_scenario(self.traffic_keys(file)), String::new())
+        } else {
+            let validation = validation::compare(&site_log, &self.replay_command(&site_log))?;
+            (
+                site_log.fit_scenario(self.keep_names, &validation.warnings),
+                validation.report + &self.server_legend(&site_log),
+            )
+        };
         Ok(Some(FittedScenario {
             site_log,
             comparison,
             calls_path: self.write_calls.clone(),
             text,
+            is_replay: self.replay,
         }))
+    }
+
+    /// Says which server of the log has which number in the model, if there are several.
+    fn server_legend(&self, site_log: &SiteLog) -> String {
+        let names = site_log.logged_server_names();
+        if self.keep_names || names.len() < 2 {
+            return String::new();
+        }
+        let entries = (1..)
+            .zip(names)
+            .map(|(number, name)| format!("server{number} is `{}`", name.escape_debug()));
+        format!("In the model, {}.\n", entries.collect::<Vec<_>>().join(", "))
+    }
+
+    /// Returns the options for reading the log that were given, by the names that they share with the
+    /// keys of a traffic source.
+    fn reading_options(&self) -> Vec<(&'static str, Value)> {
+        let lists = [
+            ("columns", &self.columns),
+            ("results", &self.results),
+            ("fax-numbers", &self.fax_numbers),
+        ];
+        let lists =
+            lists.map(|(name, list)| (name, (!list.is_empty()).then(|| list.clone().into())));
+        let values = [
+            ("date-order", self.date_order.clone().map(Value::from)),
+            ("year", self.year.map(Value::from)),
+            ("time-zone", self.time_zone.clone().map(Value::from)),
+        ];
+        lists.into_iter().chain(values).filter_map(|(name, value)| Some((name, value?))).collect()
+    }
+
+    /// Returns the keys of a traffic source in `file` that replays the logs.
+    fn traffic_keys(&self, file: Option<&Path>) -> Table {
+        // A scenario's paths are relative to its own folder.
+        let is_elsewhere = file.and_then(Path::parent).is_some_and(|it| it != "" && it != ".");
+        let path = |log: &PathBuf| {
+            let absolute = std::path::absolute(log).ok().filter(|_| is_elsewhere);
+            absolute.as_ref().unwrap_or(log).to_string_lossy().into_owned()
+        };
+        let logs = ("log", Value::from(self.logs.iter().map(path).collect::<Vec<_>>()));
+        let keys = [logs].into_iter().chain(self.reading_options());
+        keys.map(|(name, value)| (name.to_owned(), value)).collect()
+    }
+
+    /// Returns this command with `--replay`. It goes into the model, so it has placeholders for
+    /// telephone numbers, and for paths that name servers.
+    fn replay_command(&self, site_log: &SiteLog) -> String {
+        let paths: Vec<_> = self.logs.iter().map(format::path_argument).collect();
+        let hides_paths = !self.keep_names && site_log.replay_server_names().len() > 1;
+        let logs = if hides_paths { "LOGS".to_owned() } else { paths.join(" ") };
+        let mut command =
+            format!("faxsim new {} --replay --from-log {logs}", validation::REPLAY_FILE);
+        for (name, value) in self.reading_options() {
+            let text = match value {
+                _ if name == "fax-numbers" => "NUMBERS".to_owned(),
+                Value::Array(items) => {
+                    items.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(",")
+                }
+                Value::String(text) => text,
+                value => value.to_string(),
+            };
+            let _ = write!(command, " --{name} {}", format::shell_quote(&text));
+        }
+        command
     }
 
     fn log_options(&self) -> Result<ReadOptions, Failure> {
         let mut options = ReadOptions::default();
         options.fax_numbers.clone_from(&self.fax_numbers);
+        options.year = self.year;
         let usage_error = |reason: String| Failure::new(super::Exit::Usage, reason);
         self.columns
             .iter()

@@ -1,25 +1,22 @@
-//! Validates a scenario fitted to a call log: fits a model to the log's first days and compares it
-//! with the last days. Also summarizes what the log contains and lacks.
+//! Describes what a call log contains and lacks, and how the model fitted to it did in its holdout
+//! test.
 
-use std::collections::HashMap;
 use std::fmt::Write;
 
 use super::super::exit::Failure;
 use super::super::runner;
-use super::statistic::{Scale, Statistic};
-use crate::call_logs::{CallOutcome, Direction, LogCapabilities, ObservedCall};
-use crate::protocol::CallEnd;
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::call_logs::{CallOutcome, Direction};
+use crate::experiment::holdout::{
+    Comparison, HoldoutTest, MarginCheck, SEEDS, Shortfall, Statistic, TARGET_BLOCKING, Unit,
+    Verdict,
+};
 use crate::report::capacity::verdict;
-use crate::report::tables;
-use crate::scenario::{Overrides, SiteLog, SiteSummary, parse};
-use crate::simulation::{self, Observer, Simulation, TraceEvent};
-use crate::units::{Span, Time};
+use crate::report::{format, tables};
+use crate::scenario::{SiteLog, SiteSummary};
+use crate::units::Time;
 
-/// The number of runs of the model.
-const RUNS: u64 = 10;
-/// The time by which a run outlasts the period that it is compared with.
-const RUN_EXTENSION: Span = Span::from_secs(3_600);
+/// The name that advice gives to a scenario that replays the log.
+pub(super) const REPLAY_FILE: &str = "replay.toml";
 
 /// Summarizes the contents of a log and lists the information that it lacks. A log's capabilities
 /// are the details that it records.
@@ -68,12 +65,30 @@ pub(super) fn summarize_log(site: &SiteLog) -> String {
     if capabilities.is_utc {
         text += "The log's times are in UTC. For local time, add an option such as --time-zone Europe/Berlin.\n";
     }
+    let is_timed = |direction| {
+        let mut completed = log.calls.iter().filter(|it| it.outcome == CallOutcome::Completed);
+        !capabilities.has_durations
+            || site.is_timed(direction)
+            || completed.all(|it| it.direction != direction)
+    };
     // Each entry is (whether the log records this detail, its description). No log records the last
     // one.
     let details = [
         (capabilities.has_failures, "busy calls and delivery times (it has only answered calls)"),
-        (capabilities.has_pages, "page counts (call durations are used instead)"),
-        (capabilities.has_durations, "call durations (estimated from page counts)"),
+        (
+            capabilities.has_pages || !capabilities.has_durations,
+            "page counts (call durations are used instead)",
+        ),
+        (
+            capabilities.has_durations || !capabilities.has_pages,
+            "call durations (estimated from page counts)",
+        ),
+        (
+            capabilities.has_durations || capabilities.has_pages,
+            "page counts and call durations (each fax counts as one page)",
+        ),
+        (is_timed(Direction::Outgoing), "durations of outgoing calls (estimated from page counts)"),
+        (is_timed(Direction::Incoming), "durations of incoming calls (estimated from page counts)"),
         (capabilities.has_submissions, "queueing time before the first attempt"),
         (false, "incoming calls blocked because all lines were busy"),
     ];
@@ -91,35 +106,32 @@ pub(super) struct Validation {
     pub(super) warnings: Vec<String>,
 }
 
-/// Compares the log's statistics with those of the model. If the log is long enough, the model is
-/// fitted to its first days and compared with its last days.
-pub(super) fn compare(site: &SiteLog) -> Result<Validation, Failure> {
-    let split = site.split_holdout();
-    let (training, tested) = split.as_ref().map_or((site, site), |(early, late)| (early, late));
-    let runs = simulate(training, tested, split.is_some())?;
-    let (overall, observed) = (site.summary(), tested.summary_of_included_hours());
-    // A model cannot miss the data that it was fitted to because of an unlucky sample.
-    let fit_variance = split.as_ref().map_or(0.0, |_| {
-        let model_faxes = runs.iter().map(SiteSummary::transmissions).sum::<f64>() / RUNS as f64;
-        model_faxes / training.summary_of_included_hours().transmissions().max(1.0)
-    });
+/// Runs the holdout test. `replay_command` writes a scenario that replays the log.
+pub(super) fn compare(site: &SiteLog, replay_command: &str) -> Result<Validation, Failure> {
+    let test = HoldoutTest::new(site)?;
+    let run = |&seed: &u64, progress: &mut dyn FnMut(Time) -> bool| test.run(seed, progress);
+    let runs = runner::run_parallel(&SEEDS, None, "runs", run)?;
+    let (overall, holdout) = (site.summary(), test.holdout());
+    let comparisons = test.compare(&overall, &runs);
     let (mut rows, mut failures) = (Vec::new(), Vec::new());
-    for statistic in statistics(site, &overall) {
-        let comparison = statistic.compare(&observed, &runs, fit_variance);
-        let [logged, simulated] =
-            [comparison.logged, comparison.simulated].map(|value| statistic.format(value));
-        if comparison.is_failure {
-            failures.push(format!("{}: {simulated} instead of {logged}", statistic.label));
+    for comparison in &comparisons {
+        let (statistic, label) = (comparison.statistic, label(comparison.statistic, site));
+        let [whole, logged, simulated] =
+            [statistic.value(&overall), comparison.logged, comparison.simulated]
+                .map(|value| format_value(statistic, value));
+        if comparison.verdict == Verdict::Fails {
+            failures.push(format!("{label}: {simulated} instead of {logged}"));
         }
-        let mut row = vec![statistic.label.clone(), statistic.format((statistic.value)(&overall))];
-        row.extend(split.is_some().then_some(logged));
-        row.extend([simulated, comparison.verdict]);
+        let mut row = vec![label, whole];
+        row.extend(holdout.map(|_| logged));
+        row.extend([simulated, describe_verdict(comparison)]);
         rows.push(row);
     }
+    let tested = holdout.unwrap_or(site);
     let days = (tested.start_and_length().1.as_secs_f64() / 86_400.0).ceil();
     let last_days = if days > 1.0 { format!("last {days} days") } else { "last day".to_owned() };
     let mut header = vec!["", "log"];
-    header.extend(split.is_some().then_some(last_days.as_str()));
+    header.extend(holdout.is_some().then_some(last_days.as_str()));
     header.extend(["model", ""]);
     let column_count = header.len();
     // Right-align the numeric columns, which are all but the first and the last.
@@ -127,7 +139,7 @@ pub(super) fn compare(site: &SiteLog) -> Result<Validation, Failure> {
         tables::render_table(header, |column| column > 0 && column + 1 < column_count, rows, None);
     let mut warnings = site.fit_warnings();
     if !failures.is_empty() {
-        let verdict = if split.is_some() {
+        let verdict = if holdout.is_some() {
             format!(
                 "failed its holdout test. Fitted to the earlier days, it missed the {last_days}"
             )
@@ -136,56 +148,111 @@ pub(super) fn compare(site: &SiteLog) -> Result<Validation, Failure> {
         };
         warnings.insert(0, format!("The model {verdict} ({}).", failures.join("; ")));
     }
-    let notes = comparison_notes(site, split.is_some().then_some(tested), &overall);
+    let misses_lines =
+        comparisons.iter().any(|it| it.verdict == Verdict::Fails && it.statistic.concerns_lines());
+    let shortfall = find_shortfall(site)?;
+    if let Some(Shortfall { model_lines, max_lines }) = shortfall {
+        warnings.push(format!(
+            "The model needs {} for {} % blocking, but the days of the log are consistent with up to \
+             {max_lines}. Allow a margin, or use a longer log.",
+            count_lines(model_lines),
+            TARGET_BLOCKING * 100.0
+        ));
+    }
+    if misses_lines || shortfall.is_some() || site.has_unmodelled_rushes() {
+        warnings.push(replay_advice(site, &overall, replay_command));
+    }
+    let notes = comparison_notes(site, holdout, &overall);
     for line in notes.into_iter().chain(warnings.iter().map(|it| verdict::warning(it))) {
         let _ = writeln!(report, "{line}");
     }
     Ok(Validation { report, warnings })
 }
 
-/// Returns the statistics that `site`, whose summary is `overall`, can be compared by.
-fn statistics(site: &SiteLog, overall: &SiteSummary) -> Vec<Statistic> {
-    let capabilities = site.recorded_details();
-    let all_busy_label = match site.total_lines {
-        1 => "time with the line busy".to_owned(),
-        lines => format!("time with all {lines} lines busy"),
+fn find_shortfall(site: &SiteLog) -> Result<Option<Shortfall>, Failure> {
+    let Some(check) = MarginCheck::new(site)? else { return Ok(None) };
+    let run = |&seed: &u64, progress: &mut dyn FnMut(Time) -> bool| check.run(seed, progress);
+    Ok(check.shortfall(&runner::run_parallel(&check.seeds(), None, "runs", run)?))
+}
+
+/// Gives the lines that the logged calls need, and the commands that size by replay.
+fn replay_advice(site: &SiteLog, overall: &SiteSummary, replay_command: &str) -> String {
+    let (lines, percent) = (overall.blocking.lines_for(TARGET_BLOCKING), TARGET_BLOCKING * 100.0);
+    let names = site.replay_server_names();
+    // Calls that are spread evenly over their minute overlap differently than they did.
+    let about = if site.recorded_details().has_seconds { "" } else { "about " };
+    let (sharing, options) = match &names[..] {
+        [name] => {
+            let no_waiting = (overall.sent > 0.0).then(|| format!(" --set {name}.waiting-room=0"));
+            let max_lines = site.total_lines().max(lines as u32) + 1;
+            ("", format!(" --choose {name}.lines=1..{max_lines}{}", no_waiting.unwrap_or_default()))
+        }
+        _ => (", if all servers share them", String::new()),
     };
-    let mut statistics = vec![
-        Statistic::new("faxes", Scale::Count, SiteSummary::total_faxes),
-        Statistic::new("sent", Scale::Count, |it| it.sent + it.further_faxes[0]),
-        Statistic::new("received", Scale::Count, |it| it.received + it.further_faxes[1]),
-    ];
-    if overall.total_faxes() > overall.transmissions() {
-        statistics = statistics.into_iter().map(Statistic::not_modelled).collect();
-        statistics.push(Statistic::new("transmissions", Scale::Count, SiteSummary::transmissions));
+    format!(
+        "The logged calls need {about}{} for {percent} % blocking{sharing}. To size by replay, run `{replay_command}`, \
+         then `faxsim plan {REPLAY_FILE} --target \"blocked < {percent} %\"{options}`.",
+        count_lines(lines)
+    )
+}
+
+fn count_lines(lines: usize) -> String {
+    format!("{lines} line{}", if lines == 1 { "" } else { "s" })
+}
+
+fn label(statistic: Statistic, site: &SiteLog) -> String {
+    let has_submissions = site.recorded_details().has_submissions;
+    match statistic {
+        Statistic::Faxes => "faxes",
+        Statistic::Sent => "sent",
+        Statistic::Received => "received",
+        Statistic::Transmissions => "transmissions",
+        Statistic::Pages => "pages",
+        Statistic::LineMinutes => "line minutes",
+        Statistic::BusyHourFaxes => "faxes in the busy hour",
+        Statistic::PeakCalls => "peak concurrent calls",
+        Statistic::AllBusyTime if site.total_lines() == 1 => "time with the line busy",
+        Statistic::AllBusyTime => {
+            return format!("time with all {} lines busy", site.total_lines());
+        }
+        Statistic::BlockedOn(lines) => return format!("blocked on {}", count_lines(lines)),
+        Statistic::LinesNeeded => {
+            return format!("lines for {} % blocking", TARGET_BLOCKING * 100.0);
+        }
+        Statistic::FarEndBusy => "far-end busy",
+        Statistic::OnTime if has_submissions => "delivered within 5 min",
+        Statistic::OnTime => "delivered within 5 min of first attempt",
+        Statistic::MedianDelivery if has_submissions => "submission to delivery, median",
+        Statistic::MedianDelivery => "first attempt to delivery, median",
+        Statistic::SlowDelivery => "95th percentile",
     }
-    if capabilities.has_pages {
-        statistics.push(Statistic::new("pages", Scale::Total, |it| it.pages));
+    .to_owned()
+}
+
+fn format_value(statistic: Statistic, value: f64) -> String {
+    match statistic.unit() {
+        _ if value.is_nan() => "-".to_owned(),
+        Unit::Count | Unit::Total | Unit::Lines => format::count(value),
+        Unit::Fraction => format::percentage(value),
+        Unit::Seconds => format::span(value),
     }
-    statistics.extend([
-        Statistic::new("line minutes", Scale::Total, |it| it.line_minutes),
-        Statistic::new("faxes in the busy hour", Scale::Count, |it| it.busy_hour_faxes),
-        // These two depend on rare events and vary too much for a significance test.
-        Statistic::new("peak concurrent calls", Scale::Count, |it| it.peak_calls).untested(),
-        Statistic::new(&all_busy_label, Scale::Time, |it| it.all_busy_minutes * 60.0).untested(),
-    ]);
-    if capabilities.has_failures && overall.sent > 0.0 {
-        let (since, on_time_label) = if capabilities.has_submissions {
-            ("submission", "delivered within 5 min")
-        } else {
-            ("first attempt", "delivered within 5 min of first attempt")
-        };
-        let median_label = format!("{since} to delivery, median");
-        statistics.extend([
-            Statistic::new("far-end busy", Scale::Fraction(|it| it.outgoing_calls), |it| {
-                it.busy_fraction
-            }),
-            Statistic::new(on_time_label, Scale::Fraction(|it| it.sent), |it| it.on_time_fraction),
-            Statistic::new(&median_label, Scale::Time, |it| it.delivery_percentiles[0]),
-            Statistic::new("95th percentile", Scale::Time, |it| it.delivery_percentiles[1]),
-        ]);
+}
+
+fn describe_verdict(comparison: &Comparison) -> String {
+    let difference = comparison.simulated - comparison.logged;
+    match comparison.verdict {
+        Verdict::Untested => String::new(),
+        Verdict::Agrees => "no significant difference".to_owned(),
+        Verdict::Inconclusive => "too little data to tell".to_owned(),
+        _ if comparison.statistic.unit() == Unit::Fraction => {
+            format!("differs by {:+.1} points", difference * 100.0)
+        }
+        _ if comparison.logged == 0.0 => "differs".to_owned(),
+        Verdict::Differs | Verdict::Fails => {
+            let percent = difference / comparison.logged * 100.0;
+            format!("differs by {percent:+.*} %", usize::from(percent.abs() < 1.0))
+        }
     }
-    statistics
 }
 
 /// Says what the comparison covers. `holdout` is the part of `site` that was held back, if any.
@@ -227,102 +294,4 @@ fn comparison_notes(
     notes.extend(site.quiet_days_note());
     notes.extend(site.turnaround_notes());
     notes
-}
-
-/// Fits a model to `training`, runs it [`RUNS`] times over the period of `tested`, and returns the
-/// statistics of each run.
-fn simulate(
-    training: &SiteLog,
-    tested: &SiteLog,
-    is_holdout: bool,
-) -> Result<Vec<SiteSummary>, Failure> {
-    let (start, length) = tested.start_and_length();
-    // A call is recorded when it ends, so leave time for the last ones.
-    let overrides = vec![format!("start={start}"), format!("length={}", length + RUN_EXTENSION)];
-    let loaded = parse(
-        "model.toml",
-        &training.fit_scenario(false, &[]),
-        &Overrides { set: overrides, ..Overrides::default() },
-    )?;
-    // Rates that were fitted to the last hour already allow for an early end of the log.
-    let end = tested.early_end().filter(|_| is_holdout);
-    let is_logged = |call: &ObservedCall| end.is_none_or(|end| call.start <= end);
-    let seeds: Vec<u64> = (1..=RUNS).collect();
-    runner::run_parallel(&seeds, None, "runs", |&seed, progress: &mut dyn FnMut(Time) -> bool| {
-        let mut scenario = loaded.scenario.clone();
-        scenario.seed = seed;
-        let mut recorder = CallRecorder::new(tested);
-        Simulation::new(&scenario, &mut recorder as &mut dyn Observer).run(progress)?;
-        let calls = recorder.calls.into_iter().filter(is_logged);
-        Some(tested.with_simulated_calls(calls).summary_of_included_hours())
-    })
-}
-
-/// Records the calls of a run as the site's log would: details that the log lacks are omitted.
-struct CallRecorder<'r> {
-    site: &'r SiteLog,
-    capabilities: LogCapabilities,
-    /// The submission time of each job, by job number.
-    submitted: HashMap<u32, Time>,
-    /// The pages of the call that is about to be reported.
-    pages: u32,
-    calls: Vec<ObservedCall>,
-}
-
-impl<'r> CallRecorder<'r> {
-    fn new(site: &'r SiteLog) -> Self {
-        Self {
-            site,
-            capabilities: site.recorded_details(),
-            submitted: HashMap::new(),
-            pages: 0,
-            calls: Vec::new(),
-        }
-    }
-}
-
-impl Observer for CallRecorder<'_> {
-    fn annotate(&mut self, _: Time, annotation: &Annotation) {
-        if let AnnotationKind::CallSummary { pages, .. } = annotation.0 {
-            self.pages = pages;
-        }
-    }
-
-    fn see(&mut self, now: Time, event: &TraceEvent) {
-        match event {
-            TraceEvent::Offered { job, .. } if self.capabilities.has_submissions => {
-                self.submitted.insert(job.0, now);
-            }
-            TraceEvent::CallOver(call) => {
-                let is_outgoing = call.direction == simulation::Direction::Outgoing;
-                let includes_call_setup = if is_outgoing {
-                    self.capabilities.includes_dialling
-                } else {
-                    self.capabilities.includes_ringing
-                };
-                let Some(start) =
-                    (if includes_call_setup { Some(call.dialled) } else { call.answered })
-                else {
-                    return;
-                };
-                let date = |at: Time| self.site.date_at(at);
-                self.calls.push(ObservedCall {
-                    start: date(start),
-                    submitted: self.submitted.get(&call.job.0).map(|at| date(*at)),
-                    duration: self.capabilities.has_durations.then(|| now.since(start)),
-                    direction: if is_outgoing { Direction::Outgoing } else { Direction::Incoming },
-                    outcome: match call.end {
-                        CallEnd::Complete => CallOutcome::Completed,
-                        CallEnd::Busy => CallOutcome::Busy,
-                        CallEnd::Broken | CallEnd::Unconfirmed => CallOutcome::Dropped,
-                        _ => CallOutcome::NoAnswer,
-                    },
-                    pages: self.pages,
-                    job: call.job.0,
-                    server_and_line: (call.server.0, call.line),
-                });
-            }
-            _ => {}
-        }
-    }
 }

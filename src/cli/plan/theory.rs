@@ -17,6 +17,8 @@ use crate::scenario::{
 
 /// The busy hour gets its own estimate if its traffic is more than this multiple of the mean.
 const MIN_BUSY_HOUR_RATIO: f64 = 1.05;
+/// The servers of a group count as equally loaded if none has more than this multiple of their mean.
+const MAX_EVEN_RATIO: f64 = 1.1;
 
 /// Returns the estimates of formulas and rules of thumb. Returns `None` if `axis` varies anything
 /// other than the lines of a server or server group, or the channels of a trunk.
@@ -50,11 +52,18 @@ pub(super) fn estimates(
     let server_loads = server_loads.ok_or_else(Failure::interrupted)?;
     let sized_load =
         sum(&sized_servers.iter().map(|server| server_loads[*server]).collect::<Vec<_>>());
-    let (erlangs_per_group, total_erlangs) =
-        (sized_load.erlang / f64::from(line_groups), sum(&server_loads).erlang);
+    let total_erlangs = sum(&server_loads).erlang;
+    // All servers of a group get the lines of the busiest.
+    let loads = sized_servers.iter().map(|server| server_loads[*server]);
+    let busiest = loads.max_by(|a, b| a.erlang.total_cmp(&b.erlang)).filter(|busiest| {
+        busiest.erlang > MAX_EVEN_RATIO * sized_load.erlang / f64::from(line_groups)
+    });
+    let erlangs_per_group =
+        busiest.map_or(sized_load.erlang / f64::from(line_groups), |it| it.erlang);
     let holding_time =
         if sized_load.calls > 0.0 { sized_load.erlang / sized_load.calls } else { 0.0 };
-    let pages_per_minute = sized_load.pages * 60.0 / f64::from(line_groups);
+    let pages_per_minute =
+        busiest.map_or(sized_load.pages * 60.0 / f64::from(line_groups), |it| it.pages * 60.0);
     let other_servers =
         scenario.servers.iter().enumerate().filter(|(it, _)| !sized_servers.contains(it));
     let other_lines = match trunk {
@@ -63,6 +72,7 @@ pub(super) fn estimates(
     };
     let resource_name = match (trunk, axis.path.strip_suffix(".lines")) {
         (Some(trunk), _) => scenario.trunks[trunk].name.clone(),
+        (None, Some(group)) if busiest.is_some() => format!("the busiest server of {group}"),
         (None, Some(group)) if line_groups > 1 => format!("each server of {group}"),
         _ => scenario.servers[*first_server].name.clone(),
     };
@@ -129,6 +139,9 @@ fn ignored_effects(scenario: &Scenario, takeover_fraction: f64) -> Vec<String> {
     }
     if scenario.has_day_variation() {
         effects.push("busy days, except for the Erlang formulas".to_owned());
+    }
+    if scenario.traffic.iter().any(|traffic| traffic.active && traffic.batch.mean() > 1.0) {
+        effects.push("faxes that arrive in batches".to_owned());
     }
     let may_be_unreachable =
         |facsimile: &Named<FacsimileSpec>| facsimile.busy + facsimile.no_answer > 0.0;

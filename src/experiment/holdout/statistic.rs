@@ -1,6 +1,6 @@
 //! Tests whether a statistic of a log could have come from a run of the model fitted to it.
 
-use crate::report::format;
+use super::TARGET_BLOCKING;
 use crate::scenario::SiteSummary;
 use crate::statistics::interval;
 
@@ -12,150 +12,197 @@ const NORMAL_MARGIN: f64 = 2.576;
 /// Logs have times in whole seconds at best, so a smaller difference means nothing.
 const TIME_RESOLUTION_SECS: f64 = 1.0;
 
+/// A figure by which a log and a model are compared.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Statistic {
+    Faxes,
+    Sent,
+    Received,
+    /// Faxes, if those that shared a call count as one.
+    Transmissions,
+    Pages,
+    LineMinutes,
+    BusyHourFaxes,
+    PeakCalls,
+    AllBusyTime,
+    /// The fraction of calls that this many lines would block.
+    BlockedOn(usize),
+    /// The fewest lines that block less than [`TARGET_BLOCKING`].
+    LinesNeeded,
+    FarEndBusy,
+    OnTime,
+    MedianDelivery,
+    /// The 95th percentile of the delivery time.
+    SlowDelivery,
+}
+
 /// The kind of value that a statistic has.
-#[derive(Clone, Copy)]
-pub(super) enum Scale {
-    /// A number of faxes or calls.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Unit {
+    /// A number of faxes.
     Count,
     /// A sum over all faxes.
     Total,
-    /// A fraction. The function returns its denominator.
-    Fraction(fn(&SiteSummary) -> f64),
-    /// Seconds.
-    Time,
+    Lines,
+    Fraction,
+    Seconds,
 }
 
-impl Scale {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Verdict {
+    Untested,
+    Agrees,
+    /// The difference is large, but not significant.
+    Inconclusive,
+    /// The difference is significant, but too small to matter.
+    Differs,
+    Fails,
+}
+
+/// The result of comparing one statistic.
+pub(crate) struct Comparison {
+    pub(crate) statistic: Statistic,
+    pub(crate) logged: f64,
+    /// The mean of the runs that have a value, or NaN if none has.
+    pub(crate) simulated: f64,
+    pub(crate) verdict: Verdict,
+}
+
+/// Returns by how many lines an answer may differ from `lines`: one, or 10 %.
+pub(super) fn line_tolerance(lines: f64) -> f64 {
+    (0.1 * lines).max(1.0)
+}
+
+impl Statistic {
+    /// Returns NaN if there is no value, as for a fraction of no faxes.
+    pub(crate) fn value(self, summary: &SiteSummary) -> f64 {
+        match self {
+            Self::Faxes => summary.total_faxes(),
+            Self::Sent => summary.sent + summary.further_faxes[0],
+            Self::Received => summary.received + summary.further_faxes[1],
+            Self::Transmissions => summary.transmissions(),
+            Self::Pages => summary.pages,
+            Self::LineMinutes => summary.line_minutes,
+            Self::BusyHourFaxes => summary.busy_hour_faxes,
+            Self::PeakCalls => summary.peak_calls,
+            Self::AllBusyTime => summary.all_busy_minutes * 60.0,
+            Self::BlockedOn(lines) => summary.blocking.on(lines),
+            Self::LinesNeeded => summary.blocking.lines_for(TARGET_BLOCKING) as f64,
+            Self::FarEndBusy => summary.busy_fraction,
+            Self::OnTime => summary.on_time_fraction,
+            Self::MedianDelivery => summary.delivery_percentiles[0],
+            Self::SlowDelivery => summary.delivery_percentiles[1],
+        }
+    }
+
+    pub(crate) fn unit(self) -> Unit {
+        match self {
+            Self::Faxes
+            | Self::Sent
+            | Self::Received
+            | Self::Transmissions
+            | Self::BusyHourFaxes => Unit::Count,
+            Self::Pages | Self::LineMinutes => Unit::Total,
+            Self::PeakCalls | Self::LinesNeeded => Unit::Lines,
+            Self::BlockedOn(_) | Self::FarEndBusy | Self::OnTime => Unit::Fraction,
+            Self::AllBusyTime | Self::MedianDelivery | Self::SlowDelivery => Unit::Seconds,
+        }
+    }
+
+    /// Returns whether the statistic measures the need for lines.
+    pub(crate) fn concerns_lines(self) -> bool {
+        matches!(self, Self::PeakCalls | Self::BlockedOn(_) | Self::LinesNeeded)
+    }
+
     /// Maps a value to a scale on which its variance hardly depends on its mean.
     fn stabilize(self, value: f64) -> f64 {
-        match self {
-            Self::Fraction(_) => libm::asin(value.sqrt()),
-            Self::Count | Self::Total | Self::Time => value.sqrt(),
-        }
+        if self.unit() == Unit::Fraction { libm::asin(value.sqrt()) } else { value.sqrt() }
     }
 
     /// Returns the standard deviation that independent arrivals alone give a stabilized value. A
     /// model in which something never happens has runs without any scatter, although the log may
     /// just have been too short to show it.
-    fn min_deviation(self, value: f64, summary: &SiteSummary) -> f64 {
-        match self {
-            Self::Count => 0.5,
-            Self::Total => 0.5 * (value / summary.transmissions().max(1.0)).sqrt(),
-            Self::Fraction(denominator) => 0.5 / denominator(summary).max(1.0).sqrt(),
-            Self::Time => 0.0,
+    fn min_deviation(self, summary: &SiteSummary) -> f64 {
+        let (value, of_fraction) = (self.value(summary), |total: f64| 0.5 / total.max(1.0).sqrt());
+        match (self, self.unit()) {
+            (Self::BlockedOn(_), _) => of_fraction(summary.blocking.calls()),
+            (Self::FarEndBusy, _) => of_fraction(summary.outgoing_calls),
+            (_, Unit::Fraction) => of_fraction(summary.sent),
+            (_, Unit::Count) => 0.5,
+            (_, Unit::Total) => 0.5 * (value / summary.transmissions().max(1.0)).sqrt(),
+            // That is half a line.
+            (_, Unit::Lines) => 0.25 / value.max(1.0).sqrt(),
+            (_, Unit::Seconds) => 0.0,
         }
     }
 
-    /// Returns two sizes of a difference from `logged`. Above the first, a significant difference
-    /// makes the model fail. Above the second, an insignificant one does not count as agreement.
-    fn tolerances(self, logged: f64) -> [f64; 2] {
-        match self {
-            Self::Fraction(_) => [0.02, 0.1],
-            Self::Count | Self::Total | Self::Time => [0.1 * logged, (0.25 * logged).max(1.0)],
-        }
-    }
-}
-
-/// A figure by which a log and a model are compared.
-pub(super) struct Statistic {
-    pub(super) label: String,
-    /// Returns NaN if there is no value, as for a fraction of no faxes.
-    pub(super) value: fn(&SiteSummary) -> f64,
-    scale: Scale,
-    is_tested: bool,
-    is_modelled: bool,
-}
-
-/// The result of comparing one statistic.
-pub(super) struct Comparison {
-    pub(super) logged: f64,
-    /// The mean of the runs that have a value, or NaN if none has.
-    pub(super) simulated: f64,
-    /// Empty if there was no test.
-    pub(super) verdict: String,
-    /// Whether the difference is both significant and large enough to matter.
-    pub(super) is_failure: bool,
-}
-
-impl Statistic {
-    pub(super) fn new(label: &str, scale: Scale, value: fn(&SiteSummary) -> f64) -> Self {
-        Self { label: label.to_owned(), value, scale, is_tested: true, is_modelled: true }
-    }
-
-    /// Makes this a statistic that is shown without a verdict.
-    pub(super) fn untested(self) -> Self {
-        Self { is_tested: false, ..self }
-    }
-
-    /// Makes this a statistic that has no counterpart in the model.
-    pub(super) fn not_modelled(self) -> Self {
-        Self { is_modelled: false, ..self }
-    }
-
-    pub(super) fn format(&self, value: f64) -> String {
-        match self.scale {
-            _ if value.is_nan() => "-".to_owned(),
-            Scale::Count | Scale::Total => format::count(value),
-            Scale::Fraction(_) => format::percentage(value),
-            Scale::Time => format::span(value),
-        }
+    /// Returns whether `simulated` is close enough to the value of `observed` to pass if the
+    /// difference is significant, and to count as agreement if it is not.
+    fn tolerates(self, observed: &SiteSummary, simulated: f64) -> [bool; 2] {
+        let logged = self.value(observed);
+        let limits = match (self, self.unit()) {
+            (Self::BlockedOn(lines), _) => {
+                let is_within = |shift: f64| {
+                    let shift = shift as usize;
+                    let fewer = lines.saturating_sub(shift);
+                    (observed.blocking.on(lines + shift)..=observed.blocking.on(fewer))
+                        .contains(&simulated)
+                };
+                let tolerance = line_tolerance(lines as f64);
+                return [is_within(tolerance), is_within(2.0 * tolerance)];
+            }
+            (Self::PeakCalls, _) => [(0.25 * logged).max(2.0); 2],
+            (_, Unit::Lines) => [line_tolerance(logged), (0.25 * logged).max(1.0)],
+            (_, Unit::Fraction) => [0.02, 0.1],
+            _ => [0.1 * logged, (0.25 * logged).max(1.0)],
+        };
+        limits.map(|limit| (simulated - logged).abs() <= limit)
     }
 
     /// Compares the log's summary `observed` with the summaries of the model's `runs`.
     /// `fit_variance` is the variance that comes from fitting the model to a finite sample, in
     /// units of the variance of one run.
     pub(super) fn compare(
-        &self,
+        self,
         observed: &SiteSummary,
         runs: &[SiteSummary],
         fit_variance: f64,
     ) -> Comparison {
-        let runs = if self.is_modelled { runs } else { &[] };
-        let sample: Vec<f64> = runs.iter().map(self.value).filter(|it| !it.is_nan()).collect();
-        let logged = (self.value)(observed);
+        // The model has one long fax for those that shared a call.
+        let is_modelled = !matches!(self, Self::Faxes | Self::Sent | Self::Received)
+            || observed.total_faxes() <= observed.transmissions();
+        let values = runs.iter().filter(|_| is_modelled).map(|run| self.value(run));
+        let sample: Vec<f64> = values.filter(|it| !it.is_nan()).collect();
+        let logged = self.value(observed);
         let simulated = sample.iter().sum::<f64>() / sample.len() as f64;
-        let difference = simulated - logged;
-        if !self.is_tested || difference.is_nan() {
-            return Comparison { logged, simulated, verdict: String::new(), is_failure: false };
-        }
-        let is_negligible =
-            matches!(self.scale, Scale::Time) && difference.abs() <= TIME_RESOLUTION_SECS;
-        let is_significant = !is_negligible && self.is_outlier(observed, &sample, fit_variance);
-        let [failure_tolerance, agreement_tolerance] = self.scale.tolerances(logged);
-        let verdict = if is_significant {
-            self.describe_difference(logged, difference)
-        } else if is_negligible || difference.abs() <= agreement_tolerance {
-            "no significant difference".to_owned()
-        } else {
-            "too little data to tell".to_owned()
+        let difference = (simulated - logged).abs();
+        let is_significant = || self.is_outlier(observed, &sample, fit_variance);
+        let verdict = match self.tolerates(observed, simulated) {
+            // That time depends on rare events and varies too much for a significance test.
+            _ if self == Self::AllBusyTime || difference.is_nan() => Verdict::Untested,
+            _ if self.unit() == Unit::Seconds && difference <= TIME_RESOLUTION_SECS => {
+                Verdict::Agrees
+            }
+            [true, _] if is_significant() => Verdict::Differs,
+            [false, _] if is_significant() => Verdict::Fails,
+            [_, true] => Verdict::Agrees,
+            [_, false] => Verdict::Inconclusive,
         };
-        let is_failure = is_significant && difference.abs() > failure_tolerance;
-        Comparison { logged, simulated, verdict, is_failure }
+        Comparison { statistic: self, logged, simulated, verdict }
     }
 
     /// Returns whether the value of `observed` lies outside the prediction interval of `sample`.
-    fn is_outlier(&self, observed: &SiteSummary, sample: &[f64], fit_variance: f64) -> bool {
-        let stabilized: Vec<f64> = sample.iter().map(|it| self.scale.stabilize(*it)).collect();
+    fn is_outlier(self, observed: &SiteSummary, sample: &[f64], fit_variance: f64) -> bool {
+        let stabilized: Vec<f64> = sample.iter().map(|it| self.stabilize(*it)).collect();
         let Some(mean) = interval::mean(&stabilized, CONFIDENCE_LEVEL) else { return false };
         let Some(bounds) = mean.interval else { return false };
-        let (logged, count) = ((self.value)(observed), sample.len() as f64);
+        let count = sample.len() as f64;
         let run_margin = ((bounds.high - bounds.low) / 2.0 * count.sqrt())
-            .max(NORMAL_MARGIN * self.scale.min_deviation(logged, observed));
+            .max(NORMAL_MARGIN * self.min_deviation(observed));
         // In units of one run's variance, the log contributes 1 and the mean of the runs
         // `1 / count`.
         let margin = run_margin * (1.0 + 1.0 / count + fit_variance).sqrt();
-        (self.scale.stabilize(logged) - mean.value).abs() > margin.max(1e-9)
-    }
-
-    fn describe_difference(&self, logged: f64, difference: f64) -> String {
-        match self.scale {
-            Scale::Fraction(_) => format!("differs by {:+.1} points", difference * 100.0),
-            _ if logged == 0.0 => "differs".to_owned(),
-            _ => {
-                let percent = difference / logged * 100.0;
-                format!("differs by {percent:+.*} %", usize::from(percent.abs() < 1.0))
-            }
-        }
+        (self.stabilize(self.value(observed)) - mean.value).abs() > margin.max(1e-9)
     }
 }
 
@@ -163,43 +210,37 @@ impl Statistic {
 mod tests {
     use super::*;
 
-    /// Compares on-time fractions of `faxes` faxes, and returns the verdict and whether it fails.
-    fn compare_fractions(faxes: f64, logged: f64, runs: &[f64]) -> (String, bool) {
+    /// Compares on-time fractions of `faxes` faxes.
+    fn compare_fractions(faxes: f64, logged: f64, runs: &[f64]) -> Verdict {
         let summary = |on_time_fraction| SiteSummary {
             sent: faxes,
             on_time_fraction,
             ..SiteSummary::default()
         };
         let runs: Vec<_> = runs.iter().copied().cycle().take(10).map(summary).collect();
-        let statistic = Statistic::new("", Scale::Fraction(|it| it.sent), |it| it.on_time_fraction);
-        let comparison = statistic.compare(&summary(logged), &runs, 0.0);
-        (comparison.verdict, comparison.is_failure)
+        Statistic::OnTime.compare(&summary(logged), &runs, 0.0).verdict
     }
 
     #[test]
     fn none_against_half_is_never_agreement() {
         for faxes in [1.0, 3.0, 30.0, 3_000.0] {
             for scatter in [0.0, 0.1, 0.3, 0.5] {
-                let (verdict, _) = compare_fractions(faxes, 0.0, &[0.5 - scatter, 0.5 + scatter]);
-                assert!(!verdict.contains("no significant"), "{faxes} {scatter}: {verdict}");
+                let verdict = compare_fractions(faxes, 0.0, &[0.5 - scatter, 0.5 + scatter]);
+                assert_ne!(verdict, Verdict::Agrees, "{faxes} {scatter}");
             }
         }
-        let expected = ("differs by +50.0 points".to_owned(), true);
-        assert_eq!(compare_fractions(30.0, 0.0, &[0.4, 0.6]), expected);
+        assert_eq!(compare_fractions(30.0, 0.0, &[0.4, 0.6]), Verdict::Fails);
     }
 
     #[test]
     fn one_event_that_the_model_lacks_is_chance_and_a_tiny_difference_is_no_failure() {
-        assert_eq!(compare_fractions(100.0, 0.99, &[1.0]).0, "no significant difference");
-        assert_eq!(
-            compare_fractions(1e6, 0.99, &[1.0]),
-            ("differs by +1.0 points".to_owned(), false)
-        );
+        assert_eq!(compare_fractions(100.0, 0.99, &[1.0]), Verdict::Agrees);
+        assert_eq!(compare_fractions(1e6, 0.99, &[1.0]), Verdict::Differs);
     }
 
     #[test]
     fn missing_value_has_no_verdict() {
-        assert_eq!(compare_fractions(0.0, f64::NAN, &[0.5]), (String::new(), false));
-        assert_eq!(compare_fractions(5.0, 0.5, &[f64::NAN]), (String::new(), false));
+        assert_eq!(compare_fractions(0.0, f64::NAN, &[0.5]), Verdict::Untested);
+        assert_eq!(compare_fractions(5.0, 0.5, &[f64::NAN]), Verdict::Untested);
     }
 }

@@ -92,6 +92,20 @@ impl HourlyCounts {
         Self { first_hour: self.first_hour, counts: counts.collect() }
     }
 
+    /// Returns the counts divided by `dispersion`. If that is the ratio of their variance to their
+    /// mean, the results scatter like Poisson counts.
+    pub(super) fn divided_by(&self, dispersion: f64) -> Self {
+        let counts = self.counts.iter().map(|count| count.map(|it| it / dispersion));
+        Self { first_hour: self.first_hour, counts: counts.collect() }
+    }
+
+    /// Adds `other`, which covers the same hours.
+    pub(super) fn add(&mut self, other: &Self) {
+        for (count, other) in self.counts.iter_mut().zip(&other.counts) {
+            *count = count.zip(*other).map(|(count, other)| count + other);
+        }
+    }
+
     /// Returns whether the log is long enough for each weekday to have rates of its own.
     pub(super) fn separates_weekdays(&self) -> bool {
         // A holiday is part of its week, but a gap of whole weeks is no time in the log.

@@ -1,29 +1,40 @@
-//! Analyses the call log of a site (a real installation of fax servers). `summary` computes its
-//! metrics, and `model` fits a scenario to it, replacing the records with arrival rates (`rates`),
-//! their variation from day to day (`variation`) and size distributions (`sizes`). `unusual` finds
-//! the periods that the model leaves out, and `notes` names them. `turnaround` estimates the time
-//! between the calls of a HylaFAX modem.
+//! Analyses the call log of a site (a real installation of fax servers). `summary` and
+//! `blocking` compute its metrics, and `model` fits a scenario to it, replacing the records with arrival rates (`rates`),
+//! their variation from day to day (`variation`), bursts (`bursts`, `bunching`, `arrivals`, `backlogs`) and size
+//! distributions (`sizes`), which `traffic` combines into sources. `unusual` finds the periods that
+//! the model leaves out, and `notes` names them. `turnaround` estimates the time between the calls of
+//! a HylaFAX modem. `replay` writes a scenario with the logged faxes instead of the fitted ones.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use smallvec::SmallVec;
 
+mod arrivals;
+mod backlogs;
+mod blocking;
+mod bunching;
+mod bursts;
 mod hours;
+mod lines;
 mod model;
 mod notes;
 mod rates;
+mod replay;
 mod sizes;
 mod summary;
 #[cfg(test)]
 mod tests;
+mod traffic;
 mod turnaround;
 mod unusual;
 mod variation;
 
+pub(crate) use blocking::BlockingCurve;
 pub(crate) use summary::SiteSummary;
 
 use self::hours::{HourlyCounts, pool_business_days};
+use self::lines::fewest_lines;
 use self::unusual::UnusualPeriods;
 use super::calendar::Clock;
 use super::error::ScenarioError;
@@ -32,6 +43,7 @@ use crate::call_logs::{
     Call, CallLog, CallOutcome, LogCapabilities, LogServers, LoggedFax, ObservedCall, ReadOptions,
     StringId,
 };
+use crate::ordering::StableSort as _;
 use crate::units::{Date, Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
@@ -59,8 +71,10 @@ pub(crate) struct SiteLog {
     is_included: Vec<bool>,
     /// Empty for a part of a log.
     unusual: UnusualPeriods,
-    /// The number of lines of all servers together.
-    pub(crate) total_lines: u32,
+    /// The number of lines of each server.
+    lines: Vec<u32>,
+    /// Whether any outgoing call has a duration, and whether any incoming one has.
+    is_timed: [bool; 2],
 }
 
 impl SiteLog {
@@ -73,23 +87,37 @@ impl SiteLog {
             - Span::from_nanos(first_arrival.since_monday().as_nanos() % HOUR.as_nanos());
         let last_call_start = log.calls[log.calls.len() - 1].start;
         let hours = last_call_start.since(start).as_nanos() / HOUR.as_nanos() + 1;
-        let mut site = Self::new(log, start, vec![true; hours as usize], 0);
-        site.total_lines = site.lines_per_server().iter().sum();
-        site.unusual = UnusualPeriods::find(&site.hourly_batches(site.faxes.iter()));
-        for hour in site.unusual.left_out() {
-            site.is_included[hour] = false;
+        let mut site = Self::new(log, start, vec![true; hours as usize], Vec::new());
+        site.lines = site.lines_per_server();
+        let counts = site.hourly_batches(site.faxes.iter());
+        site.leave_out(UnusualPeriods::find(&counts));
+        // An hour with a burst is no rush if the other hours have such bursts too.
+        if site.has_unmodelled_rushes() {
+            site.leave_out(UnusualPeriods::find_among_bursts(&counts, site.dispersion()));
         }
         Ok(site)
     }
 
+    fn leave_out(&mut self, unusual: UnusualPeriods) {
+        self.is_included.fill(true);
+        for hour in unusual.left_out() {
+            self.is_included[hour] = false;
+        }
+        self.unusual = unusual;
+    }
+
     /// Groups the calls of `log` into faxes, and separates these from the failed receptions.
-    fn new(log: CallLog, start: Date, is_included: Vec<bool>, total_lines: u32) -> Self {
+    fn new(log: CallLog, start: Date, is_included: Vec<bool>, lines: Vec<u32>) -> Self {
         let is_fax = |fax: &LoggedFax| {
             let first = &log.calls[fax.first_call()];
             first.direction == Direction::Outgoing || fax.is_completed || fax.pages.is_some()
         };
         let (faxes, failed) = log.transmissions().into_iter().partition(is_fax);
+        let is_timed = [Direction::Outgoing, Direction::Incoming].map(|direction| {
+            log.calls.iter().any(|it| it.direction == direction && it.duration > Some(Span::ZERO))
+        });
         Self {
+            is_timed,
             faxes,
             failed_receptions: failed,
             servers: LogServers::new(&log),
@@ -98,7 +126,7 @@ impl SiteLog {
             hours: is_included.len() as u64,
             is_included,
             unusual: UnusualPeriods::default(),
-            total_lines,
+            lines,
         }
     }
 
@@ -134,7 +162,10 @@ impl SiteLog {
         };
         let (early, late) = (part(true)?, part(false)?);
         let (in_early, in_late) = self.is_included.split_at(early_hours as usize);
-        let early = Self::new(early, self.start, in_early.to_vec(), self.total_lines);
+        let mut early = Self::new(early, self.start, in_early.to_vec(), self.lines.clone());
+        if early.servers.names != self.servers.names {
+            early.lines = early.lines_per_server();
+        }
         let early_counts = early.hourly_counts([].into_iter());
         let slot = |hour: usize| pool_business_days(early_counts.hour_of_week(hour));
         let covered: BTreeSet<usize> =
@@ -144,7 +175,7 @@ impl SiteLog {
         let in_late: Vec<_> = (in_early.len()..).zip(in_late).map(is_compared).collect();
         in_late
             .contains(&true)
-            .then(|| (early, Self::new(late, split_date, in_late, self.total_lines)))
+            .then(|| (early, Self::new(late, split_date, in_late, self.lines.clone())))
     }
 
     /// Builds a log from the calls of a simulated run. The new log has the hours and the line count
@@ -154,8 +185,28 @@ impl SiteLog {
         let is_recorded = |call: &ObservedCall| {
             self.log.capabilities.has_failures || call.outcome == CallOutcome::Completed
         };
-        let log = CallLog::from_observed(calls.filter(is_recorded), self.log.capabilities);
-        Self::new(log, self.start, self.is_included.clone(), self.total_lines)
+        let as_logged = |call: ObservedCall| ObservedCall {
+            duration: call.duration.filter(|_| self.is_timed(call.direction)),
+            ..call
+        };
+        let log =
+            CallLog::from_observed(calls.filter(is_recorded).map(as_logged), self.log.capabilities);
+        Self::new(log, self.start, self.is_included.clone(), self.lines.clone())
+    }
+
+    /// Returns the name of each server in the log, which is empty if it has none.
+    pub(crate) fn logged_server_names(&self) -> &[String] {
+        &self.servers.names
+    }
+
+    /// Returns the number of lines of all servers together.
+    pub(crate) fn total_lines(&self) -> u32 {
+        self.lines.iter().sum()
+    }
+
+    /// Returns whether the log has durations for calls in `direction`.
+    pub(crate) fn is_timed(&self, direction: Direction) -> bool {
+        self.is_timed[usize::from(direction == Direction::Incoming)]
     }
 
     /// Returns the number of hours that count in a model and in a comparison with one.
@@ -271,23 +322,18 @@ impl SiteLog {
     /// resolution, a peak is the fewest lines with which every call could start within its minute.
     fn lines_per_server(&self) -> Vec<u32> {
         let slack = self.start_slack();
-        let mut per_modem =
-            vec![BTreeMap::<StringId, LineAllocator>::new(); self.servers.names.len()];
-        let mut per_server = vec![LineAllocator::default(); self.servers.names.len()];
+        let mut per_modem = vec![BTreeMap::<StringId, Vec<_>>::new(); self.servers.names.len()];
+        let mut per_server = vec![Vec::new(); self.servers.names.len()];
         for call in &self.log.calls {
-            let server = self.servers.index_of(call);
-            let duration = call.duration.or(self.estimated_duration(call)).unwrap_or_default();
-            per_modem[server]
-                .entry(call.modem)
-                .or_default()
-                .assign_call(call.start, duration, slack);
-            per_server[server].assign_call(call.start, duration, slack);
+            let (server, times) = (self.servers.index_of(call), (call.start, self.line_time(call)));
+            per_modem[server].entry(call.modem).or_default().push(times);
+            per_server[server].push(times);
         }
         let lines = per_modem.into_iter().zip(per_server).map(|(modems, whole_server)| {
-            let server_peak = whole_server.lines_needed.max(1);
+            let server_peak = fewest_lines(&whole_server, slack).max(1);
             // Some programs log a different modem name for every call.
             let has_real_modems = modems.len() <= server_peak as usize * MAX_MODEMS_PER_LINE;
-            let modem_lines = modems.into_values().map(|allocator| allocator.lines_needed).sum();
+            let modem_lines = modems.values().map(|calls| fewest_lines(calls, slack)).sum();
             if has_real_modems { modem_lines } else { server_peak }
         });
         lines.collect()
@@ -303,56 +349,20 @@ impl SiteLog {
         let fax_calls =
             self.log.calls.iter().map(|call| (call.start, call.duration.unwrap_or_default()));
         let mut calls: Vec<_> = self.log.other_calls.iter().copied().chain(fax_calls).collect();
-        calls.sort_unstable();
-        let mut channels = LineAllocator::default();
-        for (start, duration) in calls {
-            channels.assign_call(start, duration, self.start_slack());
-        }
-        channels.lines_needed
+        calls.stable_sort_by_key(|(start, _)| *start);
+        fewest_lines(&calls, self.start_slack())
     }
 
-    /// Estimates the duration of `call` as 30 s per page plus 30 s of overhead. Returns `None` if
-    /// the log records durations.
-    fn estimated_duration(&self, call: &Call) -> Option<Span> {
+    /// Returns the duration of `call`. If the log has none in its direction, that is estimated as 30 s
+    /// per page plus 30 s of overhead.
+    fn line_time(&self, call: &Call) -> Span {
         let half_minute = Span::from_secs(30);
-        (!self.recorded_details().has_durations)
-            .then(|| half_minute + half_minute * u64::from(call.pages.max(1)))
+        let estimate = half_minute + half_minute * u64::from(call.pages.max(1));
+        call.duration.or((!self.is_timed(call.direction)).then_some(estimate)).unwrap_or_default()
     }
 }
 
 /// Returns when the fax of `call` was submitted, or the start of the call if that is unknown.
 fn call_arrival(call: &Call) -> Date {
     call.submitted.unwrap_or(call.start)
-}
-
-/// Assigns calls to lines in chronological order, to count how many lines they need.
-#[derive(Clone, Default)]
-struct LineAllocator {
-    /// The number of lines needed so far.
-    lines_needed: u32,
-    /// For each date, the number of lines that become free then.
-    free_from: BTreeMap<Date, u32>,
-}
-
-impl LineAllocator {
-    /// Assigns a line to a call that may start at any time from `date` to `date + slack`. Uses a
-    /// line that is free by `date + slack`, or adds a line if there is none. Of the free lines, it
-    /// takes the one that became free last, which leaves the others for calls that must start
-    /// sooner.
-    fn assign_call(&mut self, date: Date, duration: Span, slack: Span) {
-        let latest_free = self.free_from.range(..=date + slack).next_back().map(|(free, _)| *free);
-        let start = if let Some(free_at) = latest_free {
-            let lines =
-                self.free_from.get_mut(&free_at).expect("the key was just found in the map");
-            *lines -= 1;
-            if *lines == 0 {
-                self.free_from.remove(&free_at);
-            }
-            free_at.max(date)
-        } else {
-            self.lines_needed += 1;
-            date
-        };
-        *self.free_from.entry(start + duration).or_default() += 1;
-    }
 }

@@ -5,11 +5,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 
-use toml::{Table, Value};
+use toml::Value;
 
 use super::rates::{self, FittedStage, fit_stages};
 use super::sizes::{self, SizeClass};
-use super::variation::{FittedDays, fit_days};
+use super::variation::FittedDays;
 use super::{HOUR, HOURS_PER_DAY, HOURS_PER_WEEK, SiteLog};
 use crate::call_logs::{Call, CallOutcome, LoggedFax, StringId};
 use crate::ordering::CollectByInsertion as _;
@@ -24,25 +24,18 @@ const DEFAULT_SETUP_TIME: Span = Span::from_secs(4);
 const MIN_RETRY_SAMPLES: usize = 5;
 /// A phone number is considered dead if it was called at least this often and never answered.
 const DEAD_NUMBER_MIN_CALLS: usize = 3;
-/// The minimum number of redials that the fitted scenario allows a caller who does not get through.
-const MIN_REDIALS: u32 = 20;
-/// Callers get enough redials that the probability of a caller giving up because of random call
-/// failures is at most this.
-const MAX_GIVE_UP_PROBABILITY: f64 = 1e-3;
-/// A batch of at least this many faxes from one sender counts as a bulk mailing.
-const MIN_MAILING_SIZE: usize = 5;
 /// The name of the facsimile that represents most remote fax machines. Dead numbers have their own
 /// facsimile, and callers may have one too ([`CALLERS_NAME`]).
-const REMOTE_NAME: &str = "others";
+pub(super) const REMOTE_NAME: &str = "others";
 /// The name of the separate facsimile for incoming calls. It is used when each direction needs its
 /// own failure rate.
 const CALLERS_NAME: &str = "callers";
 /// Each direction with the label used for it in the names of documents and traffic.
-const DIRECTIONS: [(Direction, &str); 2] =
+pub(super) const DIRECTIONS: [(Direction, &str); 2] =
     [(Direction::Outgoing, "sent"), (Direction::Incoming, "received")];
 
 /// Size classes, keyed by direction label and class index.
-type SizeClasses = BTreeMap<(&'static str, usize), SizeClass>;
+pub(super) type SizeClasses = BTreeMap<(&'static str, usize), SizeClass>;
 
 impl SiteLog {
     /// Returns the text of the fitted scenario. If `keep_names` is set, servers are named as in the
@@ -66,13 +59,27 @@ impl SiteLog {
         if !warnings.is_empty() {
             writer.list("fit-warnings", warnings.iter().map(|it| Value::from(it.as_str())), "");
         }
+        Self::write_policy(&mut writer);
+        writer.key("start", start.to_string()).key("length", length);
+        writer.key_with_note("load", 1.0, "traffic multiplier: 2 doubles the fax volume");
+        self.write_equipment(&names, &mut writer);
+        let dead_numbers = self.dead_numbers();
+        self.write_facsimiles(&dead_numbers, &mut writer);
+        let classes = self.write_documents(&mut writer);
+        self.write_traffic(&names, &dead_numbers, &classes, &mut writer);
+        writer.finish()
+    }
+
+    pub(super) fn write_policy(writer: &mut ScenarioWriter) {
         writer.key_with_note(
             "rules",
             "conventional",
             "standalone servers; \"hardened\" adds load sharing",
         );
-        writer.key("start", start.to_string()).key("length", length);
-        writer.key_with_note("load", 1.0, "traffic multiplier: 2 doubles the fax volume");
+    }
+
+    /// Writes the LAN, the servers with `names`, and the trunk.
+    pub(super) fn write_equipment(&self, names: &[String], writer: &mut ScenarioWriter) {
         if names.len() > 1 {
             writer.table(&["settings", "hardened"]).key_with_note(
                 "ask-in-turn",
@@ -81,17 +88,12 @@ impl SiteLog {
             );
         }
         writer.table(&["lans", "lan"]).key_with_note("rate", "1 Gbit/s", "assumed");
-        self.write_servers(&names, &mut writer);
-        self.write_trunk(&mut writer);
-        let dead_numbers = self.dead_numbers();
-        self.write_facsimiles(&dead_numbers, &mut writer);
-        let classes = self.write_documents(&mut writer);
-        self.write_traffic(&names, &dead_numbers, &classes, &mut writer);
-        writer.finish()
+        self.write_servers(names, writer);
+        self.write_trunk(writer);
     }
 
     /// Returns a valid, unique scenario name for each server.
-    fn server_names(&self, keep_names: bool) -> Vec<String> {
+    pub(super) fn server_names(&self, keep_names: bool) -> Vec<String> {
         let mut names: Vec<String> = Vec::new();
         for name in &self.servers.names {
             let sanitize = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
@@ -128,7 +130,7 @@ impl SiteLog {
         let intervals = retry_keys.map(|(key, outcome)| (key, self.retry_interval(outcome)));
         let note = "peak concurrent calls, or the modems named in the log";
         let turnarounds = self.fit_turnarounds();
-        for (index, (name, lines)) in names.iter().zip(self.lines_per_server()).enumerate() {
+        for (index, (name, lines)) in names.iter().zip(self.lines.iter().copied()).enumerate() {
             writer.table(&["servers", name]).key("lan", "lan");
             writer.key_with_note("lines", i64::from(lines), note);
             writer.key_with_note("storage", "1000 GiB", "assumed").key_with_note(
@@ -260,7 +262,7 @@ impl SiteLog {
     }
 
     /// Returns the numbers that were called repeatedly and never answered.
-    fn dead_numbers(&self) -> BTreeSet<StringId> {
+    pub(super) fn dead_numbers(&self) -> BTreeSet<StringId> {
         // For each dialled number: how often it was called, and whether it ever answered.
         let mut calls: BTreeMap<StringId, (usize, bool)> = BTreeMap::new();
         for call in self.outgoing_calls().filter(|it| !self.log.resolve(it.far.name).is_empty()) {
@@ -346,7 +348,7 @@ impl SiteLog {
     /// Returns the name of the facsimile that originates incoming calls. It differs from the one
     /// that receives outgoing calls if the log has failed receptions or dropped outgoing calls, so
     /// that each direction has its own failure rate.
-    fn caller_name(&self) -> &'static str {
+    pub(super) fn caller_name(&self) -> &'static str {
         let has_incoming = self.faxes(Direction::Incoming).next().is_some();
         let has_failures = !self.failed_receptions.is_empty()
             || self.outgoing_calls().any(|it| it.outcome == CallOutcome::Dropped);
@@ -358,7 +360,7 @@ impl SiteLog {
     /// In the simulation, such a call takes on average half as long as a successful one, whereas
     /// the logged ones may be shorter or longer. The probability is therefore fitted to the total
     /// line time of the failed calls, not to their number.
-    fn reception_failure_probability(&self) -> Option<f64> {
+    pub(super) fn reception_failure_probability(&self) -> Option<f64> {
         let failed_calls = self.failed_receptions.len() as f64;
         let duration_of = |fax: &LoggedFax| self.first_call(fax).duration;
         let received = self.faxes(Direction::Incoming);
@@ -419,11 +421,11 @@ impl SiteLog {
 
     /// Returns the size class for a page count. All faxes share one class if the log has no page
     /// counts.
-    fn class_index(&self, pages: u32) -> usize {
+    pub(super) fn class_index(&self, pages: u32) -> usize {
         if self.recorded_details().has_pages { sizes::class_index(pages) } else { 0 }
     }
 
-    fn class_name(&self, label: &str, class: usize) -> String {
+    pub(super) fn class_name(&self, label: &str, class: usize) -> String {
         if self.recorded_details().has_pages {
             sizes::class_name(label, class)
         } else {
@@ -433,7 +435,7 @@ impl SiteLog {
 
     /// Returns the page count of `fax` and, if known, the total duration of the calls that carried
     /// its pages. Returns `None` for an outgoing fax that was not delivered.
-    fn pages_and_duration(&self, fax: &LoggedFax) -> Option<(u32, Option<Span>)> {
+    pub(super) fn pages_and_duration(&self, fax: &LoggedFax) -> Option<(u32, Option<Span>)> {
         let is_incoming = self.first_call(fax).direction == Direction::Incoming;
         if !fax.is_completed && !is_incoming {
             return None;
@@ -451,161 +453,20 @@ impl SiteLog {
         let time = duration.filter(|time| *time > Span::ZERO).map(|time| time + setup);
         Some((fax.pages.unwrap_or(1), time))
     }
-
-    /// Writes the traffic sources of each server: regular faxes in each direction, bulk mailings,
-    /// and faxes to dead numbers.
-    fn write_traffic(
-        &self,
-        server_names: &[String],
-        dead: &BTreeSet<StringId>,
-        classes: &SizeClasses,
-        writer: &mut ScenarioWriter,
-    ) {
-        let callers = self.caller_name();
-        for (server_index, server) in server_names.iter().enumerate() {
-            let faxes = DIRECTIONS.map(|(direction, _)| {
-                let is_at_server =
-                    |it: &&LoggedFax| self.servers.index_of(self.first_call(it)) == server_index;
-                self.included_faxes(direction).filter(is_at_server).collect::<Vec<_>>()
-            });
-            let days = fit_days(
-                &self.hourly_batches(faxes.iter().flatten().copied()),
-                &faxes.each_ref().map(|faxes| self.hourly_batches(faxes.iter().copied())),
-            );
-            for (((direction, label), faxes), days) in DIRECTIONS.into_iter().zip(faxes).zip(days) {
-                let (to_dead, faxes): (Vec<_>, Vec<_>) =
-                    faxes.into_iter().partition(|it| dead.contains(&self.first_call(it).far.name));
-                let is_outgoing = direction == Direction::Outgoing;
-                let remote = if is_outgoing { REMOTE_NAME } else { callers };
-                let (mailings, faxes) = self.split_mailings(&faxes);
-                let mut write = |name: &str, remote: &str, faxes: &[&LoggedFax]| {
-                    let source = format!("{name}-{server}");
-                    self.write_source(
-                        &source,
-                        (label, server, remote),
-                        (faxes, days),
-                        classes,
-                        writer,
-                    );
-                };
-                write(label, remote, &faxes);
-                write("mailings", remote, &mailings);
-                if is_outgoing {
-                    write("to-dead-numbers", "dead", &to_dead);
-                }
-            }
-        }
-    }
-
-    /// Splits `faxes` into those that belong to bulk mailings and the rest.
-    fn split_mailings<'f>(
-        &self,
-        faxes: &[&'f LoggedFax],
-    ) -> (Vec<&'f LoggedFax>, Vec<&'f LoggedFax>) {
-        let batches = self.group_into_batches(faxes);
-        let (mailings, regular): (Vec<_>, Vec<_>) =
-            batches.into_iter().partition(|it| it.len() >= MIN_MAILING_SIZE);
-        (mailings.concat(), regular.concat())
-    }
-
-    /// Returns the number of batches of each size.
-    fn batch_sizes(&self, faxes: &[&LoggedFax]) -> BTreeMap<i64, i64> {
-        let mut sizes = BTreeMap::new();
-        for batch in self.group_into_batches(faxes) {
-            *sizes.entry(batch.len() as i64).or_default() += 1;
-        }
-        sizes
-    }
-
-    /// Writes the traffic source called `source`, fitted to `faxes`. The tuple holds the direction
-    /// label (`sent` or `received`), the name of the server and the name of the remote fax machine.
-    fn write_source(
-        &self,
-        source: &str,
-        (label, server, remote): (&str, &str, &str),
-        (faxes, days): (&[&LoggedFax], FittedDays),
-        classes: &SizeClasses,
-        writer: &mut ScenarioWriter,
-    ) {
-        if faxes.is_empty() {
-            return;
-        }
-        let is_outgoing = label == DIRECTIONS[0].1;
-        let (clients, remote) = (clients_name(server), remote.to_owned());
-        let (from, to) = if is_outgoing { (clients, remote) } else { (remote, clients) };
-        writer.array_table("traffic").key("name", source);
-        writer.key("from", from).key("to", to);
-        // The number of faxes in each size class.
-        let mut weights: BTreeMap<usize, i64> = BTreeMap::new();
-        for (pages, _) in faxes.iter().filter_map(|it| self.pages_and_duration(it)) {
-            *weights.entry(self.class_index(pages)).or_default() += 1;
-        }
-        if weights.is_empty() {
-            // No fax of this source was delivered, so use the size distribution of all faxes in
-            // this direction.
-            let same_direction =
-                classes.iter().filter(|((class_label, _), _)| *class_label == label);
-            weights = same_direction
-                .map(|((_, class), it)| {
-                    (*class, it.page_histogram.values().copied().map(i64::from).sum())
-                })
-                .collect_by_insertion();
-        }
-        if !weights.is_empty() {
-            let weights = weights
-                .into_iter()
-                .map(|(class, count)| (self.class_name(label, class), Value::from(count)));
-            writer.key("documents", weights.collect::<Table>());
-        }
-        if !is_outgoing {
-            // Allow enough redials that nearly every fax eventually gets through: solve
-            // `probability ^ redials = MAX_GIVE_UP_PROBABILITY`.
-            let needed_redials = self.reception_failure_probability().map_or(0.0, |probability| {
-                libm::log(MAX_GIVE_UP_PROBABILITY) / libm::log(probability)
-            });
-            let redials = i64::from(MIN_REDIALS).max(needed_redials.ceil().min(1e3) as i64);
-            writer.key_with_note(
-                "redials",
-                redials,
-                "retries per caller; blocked calls do not appear in the log",
-            );
-        }
-        let sizes = self.batch_sizes(faxes);
-        if sizes.keys().any(|size| *size > 1) {
-            let sizes = sizes.iter().map(|(size, count)| vec![*size, *count]);
-            writer.key_with_note(
-                "batch",
-                empirical_distribution(sizes),
-                "faxes that one sender submits at a time",
-            );
-        }
-        let variation = (days.variation * 100.0).round() / 100.0;
-        if variation > 0.0 {
-            let note = "standard deviation of a day's volume, as a fraction of its mean";
-            writer.key_with_note("day-variation", variation, note);
-        }
-        let every = period_name(self.hours);
-        let stages = fit_stages(&self.hourly_batches(faxes.iter().copied()), days.weekday_excess);
-        writer.key("every", every);
-        let rate_stage = |it: FittedStage| {
-            stage_table(it, every, ("rate", format!("{} /h", (it.rate() * 1e3).round() / 1e3)))
-        };
-        writer.key("stages", stages.into_iter().map(rate_stage).collect::<Vec<_>>());
-    }
 }
 
 /// Returns the name of the terminal that represents the clients of `server`.
-fn clients_name(server: &str) -> String {
+pub(super) fn clients_name(server: &str) -> String {
     format!("clients-of-{server}")
 }
 
 /// Formats a duration in seconds, rounded to a tenth.
-fn format_seconds(seconds: f64) -> String {
+pub(super) fn format_seconds(seconds: f64) -> String {
     format!("{} s", (seconds * 10.0).round() / 10.0)
 }
 
 /// Returns the TOML table for an empirical distribution over `values`.
-fn empirical_distribution<V: Into<Value>>(values: impl Iterator<Item = V>) -> Value {
+pub(super) fn empirical_distribution<V: Into<Value>>(values: impl Iterator<Item = V>) -> Value {
     let values = Value::Array(values.map(Into::into).collect());
     Value::Table(iter::once(("empirical".to_owned(), values)).collect())
 }
@@ -618,13 +479,13 @@ fn mean_secs(times: impl Iterator<Item = Span>) -> Option<f64> {
 }
 
 /// Returns the value of the `every` key for a log of `hours` hours.
-fn period_name(hours: u64) -> &'static str {
+pub(super) fn period_name(hours: u64) -> &'static str {
     if rates::period_hours(hours) == HOURS_PER_DAY { "day" } else { "week" }
 }
 
 /// Returns the TOML table for a stage: its start time and `key = value`. `every` is the period with
 /// which the stages repeat, `day` or `week`.
-fn stage_table(stage: FittedStage, every: &str, (key, value): (&str, String)) -> Value {
+pub(super) fn stage_table(stage: FittedStage, every: &str, (key, value): (&str, String)) -> Value {
     let clock = Clock::default().after(Time::ZERO + HOUR * stage.start_hour).to_string();
     // `clock` has the form "Mon 08:00". Daily stages omit the weekday.
     let at = if every == "day" { clock[4..].to_owned() } else { clock };

@@ -14,7 +14,7 @@ const SHORT_LOG_HOURS: u64 = 4;
 const MIN_FILLED_FRACTION: f64 = 0.75;
 
 impl SiteLog {
-    /// Returns the reasons why the model may have less load at its peak than the site had.
+    /// Returns the reasons why the model may have another load at its peak than the site had.
     pub(crate) fn fit_warnings(&self) -> Vec<String> {
         let describe_rush = |hours: &Range<usize>| {
             let [from, until] = [hours.start, hours.end].map(|it| self.start + HOUR * it as u64);
@@ -37,6 +37,14 @@ impl SiteLog {
                  {list}. To size for such rushes, replay the log."
             ));
         }
+        if self.has_queued_bursts() {
+            warnings.push(
+                "Outgoing bursts queued for the site's own lines, so their sizes and spacing are \
+                 estimates. Neither the holdout test nor a replay can confirm an answer with more \
+                 lines than the site has."
+                    .to_owned(),
+            );
+        }
         warnings.extend(self.volume_warnings());
         let length = self.log.last_date().since(self.start.max(self.date_range().0));
         let clock_length: Span = HOUR * self.hours;
@@ -50,6 +58,11 @@ impl SiteLog {
             ));
         }
         warnings
+    }
+
+    /// Returns whether the log has rushes that the model leaves out or averages.
+    pub(crate) fn has_unmodelled_rushes(&self) -> bool {
+        !(self.unusual.one_off_rushes.is_empty() && self.unusual.frequent_rushes.is_empty())
     }
 
     /// Returns the reasons why the model's daily volume may not be the site's.

@@ -61,6 +61,15 @@ pub(super) fn period_hours(hours: u64) -> u64 {
 /// day but less than two weeks, Monday to Friday share one rate for each hour of the day. So does
 /// any hour of those days that the log does not cover. Any other such hour has a rate of zero.
 pub(super) fn fit_stages(counts: &HourlyCounts, weekday_excess: [f64; 7]) -> Vec<FittedStage> {
+    fit(counts, weekday_excess, !counts.separates_weekdays())
+}
+
+/// Like [`fit_stages`], but Monday to Friday always share their rates.
+pub(super) fn fit_pooled_stages(counts: &HourlyCounts) -> Vec<FittedStage> {
+    fit(counts, [1.0; 7], true)
+}
+
+fn fit(counts: &HourlyCounts, weekday_excess: [f64; 7], is_pooled: bool) -> Vec<FittedStage> {
     let period = period_hours(counts.len() as u64);
     let mut stages: Vec<_> = (0..period)
         .map(|start_hour| FittedStage { start_hour, arrivals: 0.0, observed_hours: 0.0 })
@@ -76,7 +85,7 @@ pub(super) fn fit_stages(counts: &HourlyCounts, weekday_excess: [f64; 7]) -> Vec
         }
     }
     for (index, stage) in stages.iter_mut().enumerate() {
-        if !counts.separates_weekdays() || stage.observed_hours == 0.0 {
+        if is_pooled || stage.observed_hours == 0.0 {
             *stage =
                 FittedStage { start_hour: stage.start_hour, ..pooled[pool_business_days(index)] };
         }

@@ -2,8 +2,11 @@
 //! from a real call log and from a run of the scenario fitted to it, so that the two can be
 //! compared.
 
-use super::{HOUR, SiteLog};
+use super::blocking::{BlockingCurve, assign_lines};
+use super::{HOUR, HOURS_PER_DAY, SiteLog};
 use crate::call_logs::{Call, CallOutcome};
+use crate::ordering::StableSort as _;
+use crate::scenario::replay::start_offsets;
 use crate::scenario::traffic::Direction;
 use crate::units::{Date, Span};
 
@@ -13,7 +16,7 @@ const ON_TIME_LIMIT: Span = Span::from_secs(300);
 
 /// Summary metrics of a site. The fractions and percentiles of outgoing faxes are NaN if there are
 /// no such faxes.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct SiteSummary {
     /// Outgoing faxes, including those that failed.
     pub(crate) sent: f64,
@@ -39,6 +42,10 @@ pub(crate) struct SiteSummary {
     pub(crate) peak_calls: f64,
     /// Minutes in which all lines were busy.
     pub(crate) all_busy_minutes: f64,
+    /// The blocking of the calls that took line time, if all servers shared their lines.
+    pub(crate) blocking: BlockingCurve,
+    /// The same for each day that has calls.
+    pub(crate) daily_blocking: Vec<BlockingCurve>,
 }
 
 impl SiteLog {
@@ -99,7 +106,10 @@ impl SiteLog {
         };
         let on_time = delivery_secs.partition_point(|secs| *secs <= ON_TIME_LIMIT.as_secs_f64());
         let (peak_calls, all_busy_minutes) = self.line_occupancy(&starts, is_selected);
+        let daily_blocking = self.daily_blocking(is_selected);
         SiteSummary {
+            blocking: BlockingCurve::sum(daily_blocking.iter()),
+            daily_blocking,
             sent: sent as f64,
             received: (faxes().count() - sent) as f64,
             further_faxes,
@@ -125,12 +135,26 @@ impl SiteLog {
         calls.map(|(call, window)| call.start + middle(window)).collect()
     }
 
+    fn daily_blocking(&self, is_selected: &dyn Fn(Date) -> bool) -> Vec<BlockingCurve> {
+        let calls = self.log.calls.iter().zip(start_offsets(&self.log));
+        let calls = calls.filter(|(call, _)| is_selected(call.start));
+        let mut calls: Vec<_> =
+            calls.map(|(call, offset)| (call.start + offset, self.line_time(call))).collect();
+        calls.retain(|(_, duration)| *duration > Span::ZERO);
+        calls.stable_sort_by_key(|(start, _)| *start);
+        let weekday =
+            |date: Date| date.since_monday().as_nanos() / (HOUR * HOURS_PER_DAY).as_nanos();
+        let mut lines = assign_lines(calls.iter().copied()).into_iter();
+        let days = calls.chunk_by(|a, b| weekday(a.0) == weekday(b.0));
+        days.map(|day| BlockingCurve::new(lines.by_ref().take(day.len()))).collect()
+    }
+
     /// Returns the peak number of concurrent calls, and the minutes during which all lines were
     /// busy. `starts` holds the start time of each call. Only selected calls count.
     fn line_occupancy(&self, starts: &[Date], is_selected: &dyn Fn(Date) -> bool) -> (f64, f64) {
         let mut changes = Vec::with_capacity(2 * self.log.calls.len());
         for (call, &start) in self.log.calls.iter().zip(starts) {
-            let duration = call.duration.or(self.estimated_duration(call)).unwrap_or_default();
+            let duration = self.line_time(call);
             if duration > Span::ZERO && is_selected(call.start) {
                 changes.extend([(start, 1), (start + duration, -1)]);
             }
@@ -141,7 +165,7 @@ impl SiteLog {
         for (index, (date, change)) in changes.iter().enumerate() {
             active_calls += change;
             peak = peak.max(active_calls);
-            if active_calls >= self.total_lines as i32
+            if active_calls >= self.total_lines() as i32
                 && let Some((next, _)) = changes.get(index + 1)
             {
                 all_busy += next.since(*date);
@@ -149,7 +173,7 @@ impl SiteLog {
         }
         // Starts that are cut to the minute make calls overlap that one line carried in turn.
         if !self.recorded_details().has_seconds {
-            peak = peak.min(self.total_lines as i32);
+            peak = peak.min(self.total_lines() as i32);
         }
         (f64::from(peak), all_busy.as_secs_f64() / 60.0)
     }

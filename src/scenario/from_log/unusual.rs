@@ -46,13 +46,18 @@ pub(super) struct UnusualPeriods {
 
 impl UnusualPeriods {
     pub(super) fn find(counts: &HourlyCounts) -> Self {
+        Self::find_among_bursts(counts, 1.0)
+    }
+
+    /// Finds the periods if bursts make the variance of a count `dispersion` times its mean.
+    pub(super) fn find_among_bursts(counts: &HourlyCounts, dispersion: f64) -> Self {
         let gaps = find_gaps(counts);
         let counts = &counts.filter(|hour| !gaps.iter().any(|gap| gap.contains(&hour)));
         let active_days = counts.days().filter(|day| counts.sum(day.clone()) > 0.0).count();
         if active_days < MIN_ACTIVE_DAYS {
             return Self { gaps, ..Self::default() };
         }
-        let rushes = find_rushes(counts);
+        let rushes = find_rushes(&counts.divided_by(dispersion));
         let has_rush =
             |day: &Range<usize>| rushes.iter().any(|it| it.start < day.end && day.start < it.end);
         let complete_days = counts.days().filter(|day| counts.is_whole_day(day));

@@ -64,7 +64,7 @@ fn fit_alone(counts: &HourlyCounts) -> FittedDays {
 }
 
 /// Returns whether Monday to Friday differ by more than days of the same weekday do (an F test).
-fn business_days_differ(counts: &HourlyCounts) -> bool {
+pub(super) fn business_days_differ(counts: &HourlyCounts) -> bool {
     let counts = counts.filter(|hour| is_business_day(weekday(counts.hour_of_week(hour))));
     let (within, all) =
         (Dispersion::new(&counts, identity), Dispersion::new(&counts, pool_business_days));

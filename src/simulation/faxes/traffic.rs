@@ -225,11 +225,18 @@ impl<O: Observer> Simulation<'_, O> {
         let batch_size = sampled_size.min(remaining_quota);
         flow.document_count += batch_size;
         self.check_room_for_documents(spec, batch_size);
-        for _ in 0..batch_size {
+        let (spacing, mut at) = (self.scenario.batch_spacing(spec), self.now);
+        for index in 0..batch_size {
             if self.is_past_limit() {
                 return;
             }
-            self.generate_document(flow_index);
+            if let Some(spacing) = spacing.filter(|_| index > 0) {
+                let stream = &mut self.faxes.flows[flow_index as usize].stream;
+                at = at + Span::from_secs_f64(spacing.sample(stream));
+                self.queue.push(at, SimEvent::SpacedArrival { flow: flow_index });
+            } else {
+                self.generate_document(flow_index);
+            }
         }
         self.faxes.flows[flow_index as usize].arrival_count += 1;
         if batch_size < remaining_quota {
@@ -237,7 +244,7 @@ impl<O: Observer> Simulation<'_, O> {
         }
     }
 
-    fn generate_document(&mut self, flow_index: u32) {
+    pub(crate) fn generate_document(&mut self, flow_index: u32) {
         let flow = &mut self.faxes.flows[flow_index as usize];
         let Some(mix) = self.scenario.traffic[flow_index as usize].mix() else {
             let row = flow.arrival_count;

@@ -98,7 +98,9 @@ impl<O: Observer> Simulation<'_, O> {
             return self.now;
         }
         let next = self.queue.next_time_matching(|event| match *event {
-            SimEvent::AnnouncementReceived { .. } | SimEvent::Arrival { .. } => false,
+            SimEvent::AnnouncementReceived { .. }
+            | SimEvent::Arrival { .. }
+            | SimEvent::SpacedArrival { .. } => false,
             SimEvent::Timer { server, timer: Timer::State } => server == from,
             SimEvent::DiagnosisDone { server, diagnosis } => {
                 let (request, ..) = &self.diagnoses[diagnosis as usize];

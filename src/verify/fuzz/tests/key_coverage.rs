@@ -44,12 +44,12 @@ const EXEMPT: &[Exemption] = &[
     ("[[traffic]]", "name active", REPORTS),
     (
         "[[traffic]]",
-        "rate stages every day-variation interval sources think-time at-most redial-chance",
+        "rate stages every day-variation batch-spacing interval sources think-time at-most redial-chance",
         ARRIVAL_PROCESS,
     ),
     (
         "[[traffic]]",
-        "log xferfaxlog columns results fax-numbers date-order time-zone logged-call-times terminals facsimiles",
+        "log xferfaxlog columns results fax-numbers date-order year time-zone logged-call-times terminals facsimiles",
         ARRIVAL_PROCESS,
     ),
     ("[[traffic]]", "channels other-numbers", TOPOLOGY),

@@ -23,7 +23,7 @@ const EXEMPT: &[Exemption] = &[
     ("[pages.NAME]", "file", "gives the four sizes that are generated directly"),
     (
         "[[traffic]]",
-        "log xferfaxlog columns results fax-numbers date-order time-zone logged-call-times terminals facsimiles",
+        "log xferfaxlog columns results fax-numbers date-order year time-zone logged-call-times terminals facsimiles",
         "reads a log, whose names and dates would have to change with the site",
     ),
 ];
@@ -204,7 +204,7 @@ const INBOUND: Options = &[
 
 /// Arrival processes, as TOML. `RATE` stands for a number of arrivals per hour.
 const ARRIVALS: [&str; 12] = [
-    "rate = 'RATE /h'",
+    "rate = '6 /h'\nbatch = { geometric = 6 }\nbatch-spacing = { exponential = '20 s' }",
     "rate = 'RATE /h'",
     "rate = 'RATE /h'",
     "rate = 'RATE /h'",

@@ -1,0 +1,35 @@
+//! Writes a scenario that replays a log on the servers of the model that is fitted to it.
+
+use toml::Table;
+
+use super::SiteLog;
+use crate::scenario::ScenarioWriter;
+
+impl SiteLog {
+    /// Returns the text of the scenario. `log_keys` are the keys of its traffic: the files of the log
+    /// and the options for reading them.
+    pub(crate) fn replay_scenario(&self, log_keys: Table) -> String {
+        let mut writer = ScenarioWriter::default();
+        writer.comment("A fax site with exactly the faxes of its call log. The run covers the time of the log.");
+        writer.key("title", "Site that replays its call records");
+        let names = self.replay_server_names();
+        Self::write_policy(&mut writer);
+        self.write_equipment(&names, &mut writer);
+        writer.table(&["facsimiles", "others"]).key_with_note(
+            "lines",
+            1_000,
+            "all remote fax machines, as one group",
+        );
+        writer.array_table("traffic");
+        for (key, value) in log_keys {
+            writer.key(&key, value);
+        }
+        writer.key("logged-call-times", true);
+        writer.finish()
+    }
+
+    /// Returns the names of the servers in that scenario. A replay finds several by their names.
+    pub(crate) fn replay_server_names(&self) -> Vec<String> {
+        self.server_names(self.servers.names.len() > 1)
+    }
+}
