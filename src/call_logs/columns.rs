@@ -173,6 +173,8 @@ impl CallField {
 const VENDOR_NAMES: &[(&str, CallField)] = &[
     ("src", CallField::Caller),
     ("dst", CallField::Callee),
+    ("srcnum", CallField::Caller),
+    ("dstnum", CallField::Callee),
     ("ani", CallField::Caller),
     ("dnis", CallField::Callee),
     ("clid", CallField::CallerName),

@@ -276,6 +276,21 @@ fn find_direction_column(found: &[Column], header: &[String], sample: &Sample) -
         Some(DirectionWord::Direction(direction)) => Some(direction),
         _ => None,
     };
+    // A yes/no column such as `incoming_call`. The values of one for outgoing calls are asked about.
+    let as_flag = |(index, heading): (usize, &String)| {
+        let is_result = results::parse_status(heading, false) > Some(CallStatus::Success);
+        let is_flag = field_at(index).is_none()
+            && sample.mostly(index, &|it| values::parse_bool(it).is_some());
+        let direction = direction_of(heading)
+            .filter(|it| is_flag && !is_result && *it != CallDirection::Internal)?;
+        Some(Column {
+            is_boolean: direction == INCOMING,
+            ..Column::new(CallField::Direction, index, "")
+        })
+    };
+    if let Some(column) = header.iter().enumerate().find_map(as_flag) {
+        return Some(column);
+    }
     let is_known = |index: &usize| match field_at(*index) {
         None | Some(CallField::Kind) => {
             sample.mostly(*index, &|it| direction_of(it).is_some())

@@ -104,8 +104,8 @@ impl TableLayout {
         let start = layout.start_column();
         if start.time_index.is_none() && layout.sample(text).has_only_dates(start) {
             return Err(format!(
-                "column {} has dates, but no column has their time of day; map both with `columns`, such as \
-                 start=1+2",
+                "column {} has dates, but no column seems to have their time of day, which sizing needs; if one has, map \
+                 both with `columns`, such as start=1+2",
                 start.index + 1
             ));
         }

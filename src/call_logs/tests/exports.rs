@@ -107,9 +107,12 @@ fn column_that_may_hold_the_direction_is_used_or_asked_about() {
             format!("60,{},{}", 5_550_100 + index, words[usize::from(index % 3 == 0)])
         })
     };
-    for (heading, words) in
-        [("Folder", ["Inbox", "Sent"]), ("Comm.", ["RX", "TX"]), ("Status", ["Received", "Sent"])]
-    {
+    for (heading, words) in [
+        ("Folder", ["Inbox", "Sent"]),
+        ("Comm.", ["RX", "TX"]),
+        ("Status", ["Received", "Sent"]),
+        ("incoming_call", ["true", "false"]),
+    ] {
         assert_eq!(outgoing_count(&read(&with_words(heading, words))), 10, "{heading}");
     }
     for (heading, words) in
