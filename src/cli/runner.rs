@@ -146,13 +146,16 @@ pub(super) fn try_run_parallel<T: Sync, A, R: Send>(
 }
 
 /// Runs `work` with panic messages suppressed, for callers that catch panics and report them as
-/// invariant violations.
+/// invariant violations. A panic that `work` does not catch is still printed.
 pub(super) fn with_silent_panics<T>(work: impl FnOnce() -> T) -> T {
     let previous_hook = panic::take_hook();
     panic::set_hook(Box::new(|_| {}));
-    let result = work();
+    let result = panic::catch_unwind(panic::AssertUnwindSafe(work));
     panic::set_hook(previous_hook);
-    result
+    result.unwrap_or_else(|payload| {
+        let text = payload.downcast_ref::<String>().map(String::as_str);
+        panic!("{}", text.or(payload.downcast_ref::<&str>().copied()).unwrap_or("unknown cause"))
+    })
 }
 
 /// A progress bar that counts finished items. Shown on standard error if that is a terminal.
