@@ -85,7 +85,12 @@ pub fn run(
         && (!only_first || results.broken.is_empty())
     {
         let first_seed = seed + results.runs;
-        let count = (runs - results.runs).min((RUNS_PER_THREAD_PER_BATCH * threads.get()) as u64);
+        let mut count =
+            (runs - results.runs).min((RUNS_PER_THREAD_PER_BATCH * threads.get()) as u64);
+        if only_first {
+            // If most runs fail, a whole batch is wasted, and a run that never settles is slow.
+            count = count.min(results.runs + 1);
+        }
         let seeds: Vec<u64> = (first_seed..first_seed + count).collect();
         let batch = in_order::map(&seeds, threads, |&seed| run_and_verify(network, seed));
         for (seed, run_result) in seeds.into_iter().zip(batch) {
