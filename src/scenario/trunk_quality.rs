@@ -86,7 +86,8 @@ impl TrunkQuality {
         }
     }
 
-    /// Returns the keys that are set in vain under this transport, each with the transport it needs.
+    /// Returns the keys that are set but have no effect under this transport, each with the
+    /// transport that it needs.
     fn ineffective_keys(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
         let is_circuit = self.transport == Transport::Circuit;
         let keys = [

@@ -1,4 +1,4 @@
-//! What the commands say about a trunk that loses packets.
+//! Tests of the commands' output for a trunk with packet loss.
 
 use super::TestDir;
 

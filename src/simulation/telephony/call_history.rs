@@ -1,5 +1,5 @@
-//! What the earlier calls of a fax mean for its next one: the pages that remain, the time and the
-//! mode of the retry, and whether there is a retry at all.
+//! Decides from a fax's earlier calls whether and when it is retried, in which mode, and from which
+//! page.
 
 use super::call_drops::DropCause;
 use crate::ids::{ServerId, TrunkId};

@@ -155,7 +155,7 @@ pub(crate) enum RemoteEnd {
 /// Where a call gets its trunk channels.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum ChannelSource {
-    /// It seizes them.
+    /// The call takes idle channels.
     New,
     /// They have been held for its dial.
     Held(ChannelGrant),
