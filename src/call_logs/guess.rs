@@ -362,13 +362,19 @@ fn check_field(column: &Column, sample: &Sample) -> Option<CallField> {
         CallField::Duration | CallField::RingTime if mostly(&is_duration) => Some(field),
         CallField::Duration if mostly(&is_date) => Some(CallField::Start),
         CallField::TalkTime if mostly(&is_date) => Some(CallField::Answer),
+        CallField::End if column.is_boolean && mostly(&|it| values::parse_bool(it).is_some()) => {
+            Some(CallField::Result)
+        }
         _ if field.is_timestamp() || field.is_duration() => None,
         CallField::Caller
         | CallField::Callee
         | CallField::LocalNumber
         | CallField::RemoteNumber => mostly(&has_digits).then_some(field),
         CallField::Pages | CallField::TotalPages => {
-            mostly(&|it| values::parse_pages(it).is_some()).then_some(field)
+            let is_count = |cell: &str| values::parse_pages(cell).is_some();
+            (sample.cells(column.index).any(is_count)
+                && mostly(&|it| is_count(it) || values::is_blank(it)))
+            .then_some(field)
         }
         // A `type` column may hold results, such as `answered` and `missed`.
         CallField::Direction

@@ -153,7 +153,8 @@ impl Column {
             is_unit_given: false,
             groups_digits: false,
             counts_from_1904: false,
-            is_boolean: name.contains("success") || words::is_in("incoming fax isfax", &name),
+            is_boolean: name.contains("success")
+                || words::is_in("incoming fax isfax completed iscompleted", &name),
             is_utc: has("utc gmt") || name.ends_with("utc") || name.ends_with("gmt"),
             has_cause_codes: has("sip q isdn error errorcode release") || name.contains("cause"),
             is_local_internal: false,

@@ -140,16 +140,19 @@ struct Numbers<'i> {
     facts: Vec<NumberFacts>,
     /// The site's blocks for direct inward dialling, each as the digits that its numbers share.
     site_blocks: HashSet<&'i str>,
-    /// Whether any number is a subscriber's. Otherwise short numbers need not be extensions.
-    has_subscribers: bool,
+    /// Whether every short number is an extension. That is assumed if the log also has subscribers'
+    /// numbers, unless the user has listed the site's own.
+    are_short_numbers_internal: bool,
 }
 
 impl<'i> Numbers<'i> {
     fn new(calls: &[Leg], interner: &'i StringInterner) -> Self {
         let facts = vec![NumberFacts::default(); interner.strings.len()];
         let mut parties = calls.iter().flat_map(|call| [call.caller, call.callee]);
-        let has_subscribers = parties.any(|party| is_subscriber_number(interner.resolve(party)));
-        let mut numbers = Self { interner, facts, site_blocks: HashSet::new(), has_subscribers };
+        let are_short_numbers_internal =
+            parties.any(|party| is_subscriber_number(interner.resolve(party)));
+        let mut numbers =
+            Self { interner, facts, site_blocks: HashSet::new(), are_short_numbers_internal };
         let mut pairs: Vec<_> =
             calls.iter().flat_map(|it| [(it.caller, it.callee), (it.callee, it.caller)]).collect();
         pairs.sort_unstable();
@@ -214,6 +217,7 @@ impl<'i> Numbers<'i> {
 
     /// Marks the numbers that match one of `fax_numbers`, with or without a country code.
     fn match_site(&mut self, fax_numbers: &[String]) {
+        self.are_short_numbers_internal = false;
         let fax_numbers: Vec<_> =
             fax_numbers.iter().map(|it| values::normalize_phone(it)).collect();
         let is_same = |text: &str, number: &str| {
@@ -271,7 +275,8 @@ impl<'i> Numbers<'i> {
     /// Returns the direction of a call whose record does not give it, as far as its numbers do.
     fn direction(&self, call: &Leg, ends: [Option<Side>; 2]) -> Option<CallDirection> {
         let parties = [call.caller, call.callee];
-        if self.has_subscribers && parties.iter().all(|party| self.is_extension(*party)) {
+        if self.are_short_numbers_internal && parties.iter().all(|party| self.is_extension(*party))
+        {
             return Some(CallDirection::Internal);
         }
         let at_site = self.site_ends(call);

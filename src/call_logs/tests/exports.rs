@@ -269,3 +269,22 @@ fn type_column_may_hold_results_or_be_about_something_else() {
     }));
     assert_eq!(log.calls.len(), 10);
 }
+
+#[test]
+fn short_numbers_are_outside_if_the_sites_own_are_listed() {
+    let text = table("caller,callee,duration", 20, |index| {
+        format!("201,{},60", if index == 0 { 2_025_550_100 } else { 3_000 + index })
+    });
+    assert_eq!(read(&text).calls.len(), 1);
+    let options = ReadOptions { fax_numbers: vec!["201".to_owned()], ..ReadOptions::default() };
+    assert_eq!(outgoing_count(&read_with(&[text.as_bytes()], &options).unwrap()), 20);
+}
+
+#[test]
+fn flag_for_completion_and_sparse_page_counts_are_read() {
+    let log = read(&table("number,duration,completed,pages", 12, |index| {
+        format!("55501{index:02},60,{},{}", index % 2, ["2", "n/a", "-"][index as usize % 3])
+    }));
+    assert_eq!(log.calls.iter().filter(|it| it.outcome == CallOutcome::Completed).count(), 6);
+    assert_eq!(log.calls.iter().map(|it| it.pages).sum::<u32>(), 8);
+}
