@@ -57,6 +57,14 @@ impl<O: Observer> WaitFacts<'_, '_, O> {
         self.0.node(self.0.scenario.queue_id()).view().waiting_for_line
     }
 
+    /// Returns the size, as bitmaps, of the largest outgoing fax that the shared queue holds.
+    pub(crate) fn largest_fax_in_shared_queue(&self) -> Octets {
+        let scenario = self.0.scenario;
+        let held = self.0.faxes.iter().filter(|job| job.holders.contains(&scenario.queue_id()));
+        let outgoing = held.filter(|job| job.direction == Direction::Outgoing);
+        outgoing.map(|job| job.raw_size(&scenario.documents)).max().unwrap_or(Octets::ZERO)
+    }
+
     /// Returns the number of outbound faxes that `server` holds but is not sending.
     pub(crate) fn undialled_faxes(&self, server: ServerId) -> u32 {
         let held = self.0.faxes.iter().filter(|job| job.holders.contains(&server));

@@ -10,6 +10,7 @@
 //! - It is not in the queue for a line, because it is not due, not rendered, waiting for a retry or
 //!   being offered to peers. A custom protocol shows its queue through `waits_for_line`.
 //! - The fax is in a pool or a shared queue, and the line's server is drained or an idle standby.
+//! - The shared queue holds a fax that does not fit on the server's disk. Each refusal takes time.
 //!
 //! A shared queue learns of idle lines through messages, so `SharedQueueMonitor` gives it time.
 
@@ -164,4 +165,5 @@ fn could_fetch_fax(run: &ObservedRun<'_>, server: ServerId) -> bool {
         && !facts.has_transfers(server)
         && run.are_connected(run.now(), server, scenario.queue_id())
         && possible_calls(run, server, widest) > facts.undialled_faxes(server)
+        && facts.has_space(server, facts.largest_fax_in_shared_queue())
 }
