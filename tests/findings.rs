@@ -35,7 +35,7 @@ fn published_findings_for_the_office() {
     let output = command.arg(folder.path()).output();
     let study: Value = serde_json::from_slice(&output.expect("faxsim runs").stdout).expect("JSON");
     showcase::publish(folder.path(), "reports/office-1993-study");
-    browser::assert_printed_sheets(folder.path(), 2);
+    browser::assert_printed_sheets(folder.path(), 3);
     let row_for = |policy, load, metric| find_row(&study, [load, policy, metric]);
     // Returns how many faxes standalone servers (the policy `conventional`) reject, and how many
     // fewer `hardened` rejects. A row's `difference` compares it with standalone servers.
@@ -45,7 +45,6 @@ fn published_findings_for_the_office() {
         [row_for("conventional", load, "refused"), &row["difference"]].map(format_estimate)
     };
     let [rejected_standalone, fewer_rejected] = format_rejections("load=1.0");
-    let [rejected_standalone_2x, fewer_rejected_2x] = format_rejections("load=2.0");
     let delivery_p95 = row_for("hardened", "load=2.0", "outgoing.delivery_time.p95");
     assert_eq!(delivery_p95["difference"]["verdict"], "better");
     let ideal = row_for("ideal-pool", "load=2.0", "refused");
@@ -55,13 +54,8 @@ fn published_findings_for_the_office() {
         "the ideal pool is a lower bound"
     );
     let text = format!(
-        "In the example office, three standalone servers reject {rejected_standalone} faxes a day, and `hardened` rejects {fewer_rejected} fewer. \
-         At twice the load they reject {rejected_standalone_2x}, and `hardened` {fewer_rejected_2x} fewer. The 95th percentile of outgoing \
-         delivery time is then {} s under `hardened`, and {} s longer standalone. Even `ideal-pool` rejects {} at that \
-         load. (± is a 95 % confidence interval.)",
-        format_estimate(delivery_p95),
-        format_estimate(&delivery_p95["difference"]),
-        format_estimate(ideal),
+        "At the office's usual load, its three standalone servers reject {rejected_standalone} faxes a day. With load sharing under \
+         `hardened`, rejections fall by {fewer_rejected} a day ([40 runs](reports/office-1993-study), with 95 % confidence intervals)."
     );
     doc_figures::check_section("README.md", "findings", &text);
 }

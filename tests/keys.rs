@@ -35,7 +35,12 @@ fn keywords_filter_the_list() {
 #[test]
 fn published_reference_lists_every_key_and_metric() {
     let as_code = |text: &str| if text.is_empty() { String::new() } else { format!("`{text}`") };
-    let escape = |text: &str| text.replace('|', "\\|").replace('<', "\\<");
+    let escape = |text: &str| {
+        // A backslash in a code span would be shown.
+        let parts = text.split('`').enumerate();
+        let parts = parts.map(|(index, part)| part.replace('<', ["\\<", "<"][index % 2]));
+        parts.collect::<Vec<_>>().join("`").replace('|', "\\|")
+    };
     let mut text = String::new();
     // The columns are: TOML table, key, default, type of value, and meaning.
     let keys = list_rows(&["keys"]);

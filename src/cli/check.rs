@@ -50,6 +50,7 @@ const MAX_NAME_CHARS: usize = 60;
 /// invariant is violated, prints the shortest counterexample.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
+#[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 pub(super) struct Check {
     /// Number of servers, each with one line, one client and a disk. With several faxes, two lines are also
     /// tried [default: 2]
@@ -79,7 +80,7 @@ pub(super) struct Check {
     #[arg(long, value_name = "N")]
     losses: Option<u8>,
     /// Policy of all servers
-    #[arg(long, visible_alias = "policy", value_name = "POLICY", default_value = "hardened", value_parser = PolicyNameParser)]
+    #[arg(long = "policy", alias = "rules", value_name = "POLICY", default_value = "hardened", value_parser = PolicyNameParser)]
     rules: String,
     /// Scenario file that defines the selection strategy named in `--policy`
     #[arg(long, value_name = "FILE")]
@@ -107,6 +108,9 @@ pub(super) struct Check {
     out: Option<PathBuf>,
     #[command(flatten)]
     report: ReportArguments,
+    /// On a terminal, print every counterexample and what the search did not cover, as piped output does
+    #[arg(long)]
+    all: bool,
     /// Number of threads; does not affect the result
     #[arg(long, value_name = "J")]
     jobs: Option<NonZeroUsize>,
@@ -225,10 +229,13 @@ impl Check {
         }
         let log_paths =
             self.out.as_ref().map_or(Ok(Vec::new()), |folder| self.write_logs(&report, folder));
-        let mut text = format_counterexamples(&report, log_paths.as_deref().unwrap_or_default())?;
+        let is_brief = screen::is_brief(self.all);
+        let told = if is_brief { 1 } else { usize::MAX };
+        let mut text =
+            format_counterexamples(&report, log_paths.as_deref().unwrap_or_default(), told)?;
         text += &format_summary(&report, &system.rules, elapsed);
         if self.mutant.is_none() && !runner::is_interrupted() {
-            text += &format_coverage(&report, &system.rules);
+            text += &format_coverage(&report, &system.rules, is_brief);
         }
         screen::print(&text)?;
         // A failure to write the logs is reported only now, so that the result is still printed.
@@ -389,26 +396,29 @@ fn format_log(counterexample: &check::CounterexampleTrace) -> String {
     counterexample_files::node_comment(&counterexample.setting.rules) + &counterexample.log()
 }
 
-/// Formats the jobs, the event log and the violation of each counterexample.
+/// Formats the violation of each counterexample, and the jobs and event log of the first `told`.
 fn format_counterexamples(
     report: &check::Report,
     log_paths: &[PathBuf],
+    told: usize,
 ) -> Result<String, Failure> {
     let mut text = String::new();
     for (index, counterexample) in report.broken.iter().enumerate() {
-        for (number, job) in (1..).zip(&counterexample.setting.jobs) {
-            let _ = writeln!(text, "job {number}: {job}");
-        }
-        for line in replay::events(&counterexample.log())? {
-            let _ = writeln!(text, "{line}");
-        }
         let Violation { law, what } = &counterexample.violation;
-        if [EVERY_JOB_COMPLETES, NO_RESOURCE_LEAKED].contains(law) {
-            text +=
-                "        then  All faults are repaired, and the system runs until it is idle.\n";
+        if index < told {
+            for (number, job) in (1..).zip(&counterexample.setting.jobs) {
+                let _ = writeln!(text, "job {number}: {job}");
+            }
+            for line in replay::events(&counterexample.log())? {
+                let _ = writeln!(text, "{line}");
+            }
+            if [EVERY_JOB_COMPLETES, NO_RESOURCE_LEAKED].contains(law) {
+                text += "        then  All faults are repaired, and the system runs until it is idle.\n";
+            }
         }
         let verdict = invariants::format_verdict(law, what);
-        let _ = writeln!(text, "{verdict}\n{}.", format_length(counterexample));
+        let hint = if index < told { "" } else { " (`--all` shows them)" };
+        let _ = writeln!(text, "{verdict}\n{}{hint}.", format_length(counterexample));
         if let Some(log) = log_paths.get(index) {
             let _ = writeln!(text, "{} {}", format::command("replay"), format::path_argument(log));
         }
@@ -439,7 +449,7 @@ fn format_summary(report: &check::Report, policy: &Rules, elapsed: Duration) -> 
 }
 
 /// Lists the kinds of messages, timers and faults that the search never encountered.
-fn format_coverage(report: &check::Report, policy: &Rules) -> String {
+fn format_coverage(report: &check::Report, policy: &Rules, is_brief: bool) -> String {
     let missing: Vec<_> = report.reached.missing(policy).collect();
     let (tracked, note) = match policy {
         Rules::Registered(_) => {
@@ -449,6 +459,12 @@ fn format_coverage(report: &check::Report, policy: &Rules) -> String {
     };
     if missing.is_empty() {
         return format!("The search covered every kind of {tracked}.\n{note}");
+    }
+    if is_brief {
+        let kinds = pluralise(missing.len() as u64, "kind", "kinds");
+        return format!(
+            "Not covered by this search: {kinds} of event (`--all` lists them).\n{note}"
+        );
     }
     let lines = missing.iter().map(|kind| format!("  {kind}\n"));
     format!("Not covered by this search:\n{}{note}", lines.collect::<String>())

@@ -11,11 +11,12 @@ use clap::{Args, ValueEnum, value_parser};
 
 use super::busy_signals::BusySignalMetrics;
 use super::exit::{Exit, Failure};
+use super::output_file::OutputFile;
 use super::policy_names::resolve;
 use super::study::figure_options::FigureArguments;
 use super::study::{
-    StudyArguments, StudyDir, StudyRunner, check_replications, output, shard, to_failure,
-    units_between,
+    StudyArguments, StudyDir, StudyRunner, check_replications, fax_records, output, shard,
+    to_failure, units_between,
 };
 use super::{file_name, help_footer, load, option_args, queue_warning, runner, screen};
 use crate::experiment::Source;
@@ -23,6 +24,7 @@ use crate::experiment::design::{Design, path_of, variations};
 use crate::experiment::stopping::{Precision, StoppingRule};
 use crate::experiment::warm_up::WarmUp;
 use crate::record::metrics::canonical_name;
+use crate::record::revision::REVISION;
 use crate::record::study::{Finding, StudyPlan, Variation};
 use crate::report::format;
 use crate::report::origin::Command;
@@ -31,6 +33,7 @@ use crate::report::{comparison, json};
 use crate::scenario::{Axis, Combine, Constraint, LoadedScenario, Overrides, Scenario, Study};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::manifest::{self, StudyManifest};
+use crate::study_store::results::ReportContext;
 use crate::study_store::shard::Shard;
 use crate::units::Span;
 
@@ -86,7 +89,7 @@ pub(super) struct Compare {
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<String>,
     /// The policies to compare, separated by commas
-    #[arg(long, visible_alias = "policy", value_name = "POLICY", value_delimiter = ',')]
+    #[arg(long = "policy", alias = "rules", value_name = "POLICY", value_delimiter = ',')]
     rules: Vec<String>,
     /// The policy that the others are compared with [default: the first]
     #[arg(long, value_name = "POLICY")]
@@ -101,7 +104,7 @@ pub(super) struct Compare {
     /// Run only the combinations that satisfy this, such as "server1.lines <= server2.lines"; repeatable
     #[arg(long, value_name = "COMPARISON")]
     only: Vec<String>,
-    /// The metrics to show, separated by commas; `faxsim metrics` lists them
+    /// The metrics to show, separated by commas; `faxsim metrics` lists them. SERVER stands for every server
     #[arg(long = "metric", value_name = "NAME", value_delimiter = ',')]
     metrics: Vec<String>,
     /// Exclude a warm-up period from every run: a duration, or `mser-5` to estimate it from pilot runs
@@ -123,6 +126,9 @@ pub(super) struct Compare {
     report: Option<PathBuf>,
     #[command(flatten)]
     figures: FigureArguments,
+    /// Write one CSV row for each fax of each run to this file, for a notebook. The runs are simulated a second time
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["shard", "list"])]
+    fax_records: Option<PathBuf>,
     /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
@@ -215,21 +221,9 @@ impl Compare {
         let study_dir =
             self.study.open_dir(self.report.as_deref(), study_manifest.clone(), &loaded)?;
         let mut runner = StudyRunner::new(&design, &study_dir, self.shard, self.study.jobs)?;
+        let fax_file = self.create_fax_file(plan, runner.journal.revision())?;
         if let Some(shard) = self.shard {
-            let variation_count = design.plan.variations.len();
-            // A work unit is one replication of one variation under all policies.
-            let units =
-                units_between(&vec![0; variation_count], &vec![stopping.most; variation_count]);
-            let units = (0_u64..).zip(units).filter(|(index, _)| shard.contains(*index));
-            let units: Vec<_> = units.map(|(_, unit)| unit).collect();
-            runner.run_units(&units)?;
-            return screen::print(&format!(
-                "shard {} of {} is done ({} replications); combine the shards with `faxsim merge {}`\n",
-                shard.number,
-                shard.count,
-                units.len(),
-                format::path_argument(study_dir.path()),
-            ));
+            return run_shard(&mut runner, shard, stopping.most, &study_dir);
         }
         let (accumulated_results, replications) = runner.run_to_completion(&stopping)?;
         let (plan, revision) = (&design.plan, runner.journal.revision());
@@ -247,10 +241,11 @@ impl Compare {
                 folder,
                 (plan, &summaries),
                 (&mut runner.journal, &replications),
-                (
-                    &study_manifest.provenance(plan, &replications, revision),
-                    &study_manifest.warnings,
-                ),
+                &ReportContext {
+                    provenance: study_manifest.provenance(plan, &replications, revision),
+                    warnings: &study_manifest.warnings,
+                    design: Some(&design),
+                },
                 chart_options,
             )?;
             if self.open {
@@ -278,6 +273,9 @@ impl Compare {
             }
         }
         screen::print(&text)?;
+        if let Some(file) = fax_file {
+            fax_records::write(file, &design, &replications, self.study.jobs)?;
+        }
         if stopping.is_met(&accumulated_results, DEFAULT_CONFIDENCE) {
             return Ok(());
         }
@@ -286,6 +284,23 @@ impl Compare {
             stopping.most
         );
         Err(Failure::new(Exit::Undecided, message))
+    }
+
+    /// Prepares the file of `--fax-records`, for a study whose runs are from this model `revision`.
+    fn create_fax_file(
+        &self,
+        plan: &StudyPlan,
+        revision: u32,
+    ) -> Result<Option<OutputFile>, Failure> {
+        let Some(path) = &self.fax_records else { return Ok(None) };
+        let refusal = if plan.batches > 1 {
+            "--fax-records cannot assign faxes to batches; use --replications instead"
+        } else if revision != REVISION {
+            "--fax-records would not match the stored runs of another model revision; add --force"
+        } else {
+            return fax_records::create(path).map(Some);
+        };
+        Err(Failure::new(Exit::Usage, refusal))
     }
 
     /// Returns the command line that defines the study, without the options for storage and output
@@ -351,8 +366,9 @@ impl Compare {
                 "the baseline `{baseline}` is not among the policies; add it to --policy"
             ))
         })?;
-        let metrics: Vec<&str> = if !self.metrics.is_empty() {
-            self.metrics.iter().map(String::as_str).collect()
+        let requested = for_each_server(&self.metrics, &loaded.scenario);
+        let metrics: Vec<&str> = if !requested.is_empty() {
+            requested.iter().map(String::as_str).collect()
         } else if let Some(metrics) = &study.metrics {
             metrics.iter().map(String::as_str).collect()
         } else {
@@ -490,6 +506,42 @@ impl Compare {
         );
         text
     }
+}
+
+/// Runs the part of a study with this many `replications` that belongs to `shard`.
+fn run_shard(
+    runner: &mut StudyRunner<'_>,
+    shard: Shard,
+    replications: u32,
+    study_dir: &StudyDir,
+) -> Result<(), Failure> {
+    let variation_count = runner.design.plan.variations.len();
+    // A work unit is one replication of one variation under all policies.
+    let units = units_between(&vec![0; variation_count], &vec![replications; variation_count]);
+    let units = (0_u64..).zip(units).filter(|(index, _)| shard.contains(*index));
+    let units: Vec<_> = units.map(|(_, unit)| unit).collect();
+    runner.run_units(&units)?;
+    screen::print(&format!(
+        "shard {} of {} is done ({} replications); combine the shards with `faxsim merge {}`\n",
+        shard.number,
+        shard.count,
+        units.len(),
+        format::path_argument(study_dir.path()),
+    ))
+}
+
+/// Replaces each of `metrics` that starts with `SERVER.` with that metric of every server.
+fn for_each_server(metrics: &[String], scenario: &Scenario) -> Vec<String> {
+    let mut expanded = Vec::new();
+    for metric in metrics {
+        match metric.strip_prefix("SERVER.") {
+            Some(rest) => {
+                expanded.extend(scenario.servers.iter().map(|it| format!("{}.{rest}", it.name)));
+            }
+            None => expanded.push(metric.clone()),
+        }
+    }
+    expanded
 }
 
 /// Selects the variations that `--list` loads to validate the study. A variation is selected if it

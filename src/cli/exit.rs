@@ -97,6 +97,17 @@ impl Failure {
         Self { exit, message: shorten_message(format!("error: {message}")) }
     }
 
+    /// Like [`Self::new`], for an answer that has an exit status but is no error, such as a missed
+    /// target.
+    pub(super) fn result(exit: Exit, message: impl std::fmt::Display) -> Self {
+        Self { exit, message: format!("result: {message}") }
+    }
+
+    /// Names the option that the user `typed` instead of the one that it `stands_for`.
+    pub(super) fn with_option_name(self, stands_for: &str, typed: &str) -> Self {
+        Self { message: self.message.replace(stands_for, typed), ..self }
+    }
+
     /// Like [`Self::new`], for a message that limits its own quotations.
     pub(super) fn unshortened(exit: Exit, message: impl std::fmt::Display) -> Self {
         Self { exit, message: format!("error: {message}") }

@@ -38,8 +38,8 @@ use crate::verify::log::format_comment;
 use crate::verify::mutants;
 
 const EXAMPLES: &str = "  faxsim fuzz office.toml
-  faxsim fuzz office.toml --set rules=hardened --runs 100000
-  faxsim fuzz office.toml --for \"10 min\" --set rules=hardened --require-marks
+  faxsim fuzz office.toml --policy hardened --runs 100000
+  faxsim fuzz office.toml --for \"10 min\" --policy hardened --require-marks
   faxsim fuzz office.toml --seed 100001 --runs 100000
   faxsim fuzz office.toml --report random --open";
 
@@ -80,9 +80,9 @@ pub(super) struct Fuzz {
     /// Inject this bug into `hardened`, and stop when it is found; `faxsim mutants` lists the names
     #[arg(long, value_name = "NAME", value_parser = super::mutants::name_parser(), hide_possible_values = true)]
     mutant: Option<AnyMutant>,
-    /// Override a scenario value, such as `rules=hardened`; can be repeated
+    /// Override a scenario value, such as `server1.lines=6`; can be repeated
     #[arg(long, value_name = "PATH=VALUE")]
-    set: Vec<String>,
+    pub(super) set: Vec<String>,
     /// Folder for counterexamples; with --report they go to the report's folder
     #[arg(long, value_name = "DIR", default_value = "found", conflicts_with = "report")]
     out: PathBuf,
@@ -132,9 +132,12 @@ impl Fuzz {
         })?;
         let written_paths: Result<Vec<_>, _> = match (report_writer, self.report.folder()) {
             (Some(report_writer), Some(folder)) => {
-                let title = &loaded.scenario.title;
-                let write_result =
-                    self.write_report(report_writer, title, &campaign_result, &counterexamples);
+                let write_result = self.write_report(
+                    report_writer,
+                    &loaded.scenario,
+                    &campaign_result,
+                    &counterexamples,
+                );
                 let paths_of = |counterexample: &ViolationReport| {
                     counterexample
                         .files
@@ -313,10 +316,11 @@ impl Fuzz {
     fn write_report(
         &self,
         mut report_writer: ReportWriter<'_>,
-        title: &str,
+        scenario: &Scenario,
         campaign_result: &CampaignResult,
         counterexamples: &[ViolationReport],
     ) -> Result<(), Failure> {
+        let (title, diagram) = (&scenario.title, report_writer.add_diagram(scenario)?);
         let &CampaignResult { runs, twice: repeated_runs, ref marks, broken: ref failures } =
             campaign_result;
         let marks = marks.counts().collect();
@@ -338,7 +342,13 @@ impl Fuzz {
         }
         let figures = page::figures(&campaign);
         report_writer.finish(&figures, |provenance| {
-            page::html(&campaign, counterexamples, &figures, provenance)
+            page::html_with_diagram(
+                &campaign,
+                counterexamples,
+                &figures,
+                Some(&diagram),
+                provenance,
+            )
         })
     }
 

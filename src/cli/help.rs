@@ -1,10 +1,9 @@
-//! Customises clap's help and error messages. The overview in `faxsim --help` groups the commands
+//! Customises clap's help. The overview in `faxsim --help` groups the commands
 //! by task, where clap would put them all in one list.
 
 use std::fmt::Write as _;
 
-use clap::error::{ContextKind, ContextValue, ErrorKind};
-use clap::{Command, Error};
+use clap::Command;
 
 use super::exit::Exit;
 use crate::report::format::wrap;
@@ -43,19 +42,6 @@ pub(super) fn with_grouped_help(program: Command) -> Command {
     let _ =
         write!(template, "\n{heading_style}Options:{heading_style:#}\n{{options}}{{after-help}}");
     program.help_template(template)
-}
-
-/// Adds a tip to `error` if it reports `--policy` or `--rules` as an unknown argument. The tip
-/// shows how to override the scenario's policy instead.
-pub(super) fn with_policy_tip(mut error: Error) -> Error {
-    let is_policy_option = |it: &ContextValue| ["--policy", "--rules"].contains(&&*it.to_string());
-    if error.kind() == ErrorKind::UnknownArgument
-        && error.get(ContextKind::InvalidArg).is_some_and(is_policy_option)
-    {
-        let tip = "to override the scenario's policy, use '--set rules=NAME'";
-        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
-    }
-    error
 }
 
 /// Formats the end of a command's help: examples, then the exit codes.

@@ -26,7 +26,7 @@ static INTERRUPTED: AtomicBool = AtomicBool::new(false);
 static STATE: Mutex<State> = Mutex::new(State {
     deferrals: 0,
     is_finishing: false,
-    temporary_folders: Vec::new(),
+    temporary_paths: Vec::new(),
     limit_error: None,
 });
 
@@ -35,7 +35,7 @@ struct State {
     deferrals: usize,
     /// Whether the command may take as long as it needs.
     is_finishing: bool,
-    temporary_folders: Vec<PathBuf>,
+    temporary_paths: Vec<PathBuf>,
     /// The reason why the first run that exceeded a limit stopped.
     limit_error: Option<ScenarioError>,
 }
@@ -87,8 +87,8 @@ pub(super) fn exit_with(failure: Failure) -> ! {
 impl State {
     /// The caller holds the lock, so the command can neither write more nor report an error.
     fn exit(&self, failure: Failure) -> ! {
-        for folder in &self.temporary_folders {
-            let _ = fs::remove_dir_all(folder);
+        for path in &self.temporary_paths {
+            let _ = fs::remove_dir_all(path).or_else(|_| fs::remove_file(path));
         }
         if io::stderr().is_terminal() {
             // Leave the line of any progress bar.
@@ -136,9 +136,9 @@ pub(super) fn allow_finishing() {
     state().is_finishing = true;
 }
 
-/// Registers a folder to be removed if the process exits without dropping its owner.
-pub(super) fn remove_on_exit(folder: &Path) {
-    state().temporary_folders.push(folder.to_owned());
+/// Registers a folder or file to be removed if the process exits without dropping its owner.
+pub(super) fn remove_on_exit(path: &Path) {
+    state().temporary_paths.push(path.to_owned());
 }
 
 /// Keeps Ctrl-C from ending the process for as long as it exists.

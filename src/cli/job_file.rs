@@ -41,52 +41,53 @@ impl<'r> JobCsvWriter<'r> {
     pub(super) fn finish(self) -> Result<(), Failure> {
         self.writer.finish().map_err(|error| Failure::writing(&self.path, error))
     }
+}
 
-    /// Writes a job's row. `settlement` is its final record, and `breakdown` splits its latency by
-    /// cause.
-    fn write(
-        &mut self,
-        now: Time,
-        settlement: &Settlement,
-        breakdown: &LatencyBreakdown,
-    ) -> ::csv::Result<()> {
-        let component_path = |part| self.scenario.component(part).path();
-        // `harm` is set, with its reason, if the fax was lost, failed or late.
-        let harm = classify_harm(settlement, breakdown, self.scenario.late_after);
-        let causes = JobCauses {
-            due_s: breakdown.due.as_secs_f64(),
-            stored_s: settlement.stored.map(Time::as_secs_f64),
-            reason: harm.map(|(_, reason)| reason.name()),
-            failed_part: harm.and(breakdown.failed_part).map(component_path),
-            outage_delay_s: breakdown.spent.on(Cause::Down).as_secs_f64(),
-            delayed_by: breakdown.outage.map(|outage| component_path(outage.part)),
-        };
-        let row = JobRow {
-            job: settlement.job.0,
-            direction: settlement.direction.name(),
-            terminal: &self.scenario.terminals[settlement.terminal.index()].name,
-            server: &self.scenario.servers[settlement.home.index()].name,
-            pages: settlement.pages,
-            arrived_s: settlement.arrived.as_secs_f64(),
-            ended_s: settlement.outcome.map(|_| now.as_secs_f64()),
-            outcome: match settlement.outcome {
-                Some(Outcome::Delivered) => "delivered",
-                Some(Outcome::Refused) => "refused",
-                Some(Outcome::Abandoned) => "abandoned",
-                Some(Outcome::Lost) => "lost",
-                None => "in_flight",
-            },
-            dials: settlement.dials,
-        };
-        self.writer.write_with_causes(&row, &causes)
-    }
+/// Returns a job's row. `settlement` is its final record, and `breakdown` splits its latency by
+/// cause.
+pub(super) fn job_row<'s>(
+    scenario: &'s Scenario,
+    now: Time,
+    settlement: &Settlement,
+    breakdown: &LatencyBreakdown,
+) -> (JobRow<'s>, JobCauses<'s>) {
+    let component_path = |part| scenario.component(part).path();
+    // `harm` is set, with its reason, if the fax was lost, failed or late.
+    let harm = classify_harm(settlement, breakdown, scenario.late_after);
+    let causes = JobCauses {
+        due_s: breakdown.due.as_secs_f64(),
+        stored_s: settlement.stored.map(Time::as_secs_f64),
+        reason: harm.map(|(_, reason)| reason.name()),
+        failed_part: harm.and(breakdown.failed_part).map(component_path),
+        outage_delay_s: breakdown.spent.on(Cause::Down).as_secs_f64(),
+        delayed_by: breakdown.outage.map(|outage| component_path(outage.part)),
+    };
+    let row = JobRow {
+        job: settlement.job.0,
+        direction: settlement.direction.name(),
+        terminal: &scenario.terminals[settlement.terminal.index()].name,
+        server: &scenario.servers[settlement.home.index()].name,
+        pages: settlement.pages,
+        arrived_s: settlement.arrived.as_secs_f64(),
+        ended_s: settlement.outcome.map(|_| now.as_secs_f64()),
+        outcome: match settlement.outcome {
+            Some(Outcome::Delivered) => "delivered",
+            Some(Outcome::Refused) => "refused",
+            Some(Outcome::Abandoned) => "abandoned",
+            Some(Outcome::Lost) => "lost",
+            None => "in_flight",
+        },
+        dials: settlement.dials,
+    };
+    (row, causes)
 }
 
 impl Observer for JobCsvWriter<'_> {
     fn see(&mut self, _: Time, _: &TraceEvent) {}
 
     fn reckon(&mut self, now: Time, settlement: &Settlement, breakdown: &LatencyBreakdown) {
-        if let Err(error) = self.write(now, settlement, breakdown) {
+        let (row, causes) = job_row(self.scenario, now, settlement, breakdown);
+        if let Err(error) = self.writer.write_with_causes(&row, &causes) {
             let failure = Failure::writing(&self.path, error);
             self.error_slot.borrow_mut().get_or_insert(failure);
         }

@@ -59,7 +59,7 @@ const RESTART_DELAY: &str = "30 s";
 #[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Live {
     #[command(flatten)]
-    scenario: ScenarioArguments,
+    pub(super) scenario: ScenarioArguments,
     /// Kill a server before its Nth output (`server1:25`), or before each output in a range (`server1:10-40`).
     /// Messages, calls and timers count as outputs; heartbeats do not. The server restarts after 30 s; can be
     /// repeated

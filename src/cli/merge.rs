@@ -16,6 +16,7 @@ use crate::report::{comparison, format};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::journal::Journal;
 use crate::study_store::manifest::StudyManifest;
+use crate::study_store::results::ReportContext;
 use crate::study_store::revisions;
 
 const EXAMPLES: &str = "  faxsim merge study
@@ -111,7 +112,11 @@ impl Merge {
                 folder,
                 (&plan, &summaries),
                 (&mut journal, &replications),
-                (&manifest.provenance(&plan, &replications, revision), &manifest.warnings),
+                &ReportContext {
+                    provenance: manifest.provenance(&plan, &replications, revision),
+                    warnings: &manifest.warnings,
+                    design: design.or_else(|| manifest.design(folder, &plan)).as_ref(),
+                },
                 chart_options,
             )?;
         }

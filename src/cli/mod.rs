@@ -25,8 +25,10 @@ mod metrics;
 mod mutants;
 mod new;
 mod nodes;
+mod output_file;
 mod plan;
 mod policy_names;
+mod policy_option;
 mod queue_warning;
 mod replay;
 mod reporting;
@@ -155,7 +157,8 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     }
     let result = match parse(arguments) {
         Ok((cli, matches)) => {
-            nodes::run_with(&matches, || interrupts::supervise(|| cli.command.run()))
+            let command = || policy_option::run(cli.command, &matches);
+            nodes::run_with(&matches, || interrupts::supervise(command))
         }
         Err(error) if error.use_stderr() => {
             print_usage_error(&error);
@@ -176,12 +179,11 @@ fn print_usage_error(error: &clap::Error) {
 
 /// Returns the definition of all commands and their options.
 fn definition() -> clap::Command {
-    nodes::with_options(Cli::command())
+    nodes::with_options(policy_option::with_option(Cli::command()))
 }
 
 fn parse(arguments: Vec<OsString>) -> Result<(Cli, ArgMatches), clap::Error> {
-    let matches = help::with_grouped_help(definition()).try_get_matches_from(arguments);
-    let matches = matches.map_err(help::with_policy_tip)?;
+    let matches = help::with_grouped_help(definition()).try_get_matches_from(arguments)?;
     if let Some((_, options)) = matches.subcommand() {
         spelling::adopt_from_options(options);
     }

@@ -8,9 +8,11 @@ use clap::Args;
 use super::exit::Failure;
 use super::folder::StagedFolder;
 use super::screen;
+use crate::report::diagram::Diagram;
 use crate::report::figure::Figure;
 use crate::report::origin::{self, Command, Origin};
 use crate::report::page;
+use crate::scenario::Scenario;
 
 /// The options of commands that can write a report.
 #[derive(Debug, Args)]
@@ -82,6 +84,14 @@ impl ReportWriter<'_> {
     /// Adds the file `name`, containing `text`.
     pub(super) fn add_text(&mut self, name: &str, text: &str) -> Result<(), Failure> {
         self.add(name, &|out| Ok(out.write_all(text.as_bytes())?))
+    }
+
+    /// Adds the diagram of the site of `scenario`, and returns it for the page.
+    pub(super) fn add_diagram(&mut self, scenario: &Scenario) -> Result<Diagram, Failure> {
+        let diagram = Diagram::of_site(scenario);
+        let (name, svg) = diagram.file();
+        self.add_text(&name, &svg)?;
+        Ok(diagram)
     }
 
     /// Adds the charts, the HTML page and `origin.json` (which records the command), then publishes

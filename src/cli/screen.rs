@@ -2,7 +2,7 @@
 //! in a browser.
 
 use std::borrow::Cow;
-use std::io::{self, BufWriter, ErrorKind, StdoutLock, Write};
+use std::io::{self, BufWriter, ErrorKind, IsTerminal as _, StdoutLock, Write};
 use std::path::Path;
 
 use clap::CommandFactory as _;
@@ -16,6 +16,12 @@ use crate::report::format;
 pub(super) fn width() -> Option<u16> {
     let columns = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
     columns.or_else(|| comfy_table::Table::new().width()).filter(|&columns| columns > 0)
+}
+
+/// Returns whether a command prints only what fits on a screen: on a terminal, unless the user wants
+/// `all`.
+pub(super) fn is_brief(all: bool) -> bool {
+    !all && io::stdout().is_terminal()
 }
 
 /// Replaces `faxsim` with the running program's name in the commands that `text` suggests. The

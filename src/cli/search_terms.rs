@@ -22,7 +22,13 @@ impl SearchTerms {
         name: impl Fn(&T) -> String,
         description: impl Fn(&T) -> String,
     ) -> Result<Vec<T>, Failure> {
-        let words: Vec<_> = self.words.iter().map(|word| word.to_lowercase()).collect();
+        let words: Vec<_> = self
+            .words
+            .iter()
+            .map(|word| {
+                word.to_lowercase().replace("inbound", "incoming").replace("outbound", "outgoing")
+            })
+            .collect();
         let mut name_segments = Vec::new();
         let mut matches = Vec::new();
         for entry in entries {

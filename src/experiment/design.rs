@@ -200,6 +200,11 @@ impl Design {
         &self.scenarios[base]
     }
 
+    /// Returns the scenario of a variation under a policy, without its outage.
+    pub(crate) fn scenario(&self, variation: usize, policy: usize) -> &Scenario {
+        &self.scenarios_of(variation)[policy]
+    }
+
     /// Returns the scenario of every variation under every policy.
     pub(crate) fn all_scenarios(&self) -> Vec<&Scenario> {
         self.scenarios.iter().flatten().collect()
@@ -338,6 +343,9 @@ fn resolve_metrics(
 }
 
 fn unknown_metric_error(name: &str, values: &[MetricValue]) -> StudyError {
+    if let Some(metric) = crate::record::metrics::name_for_term(name) {
+        return StudyError::NoMetric(name.to_owned(), format!("did you mean `{metric}`?"));
+    }
     let names: Vec<_> = values.iter().map(|value| &value.name).collect();
     let hint = hint(name, &names, || "`faxsim metrics` lists all metrics".to_owned());
     StudyError::NoMetric(name.to_owned(), hint)

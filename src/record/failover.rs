@@ -66,6 +66,27 @@ pub(crate) struct PolicyFindings {
 }
 
 impl PolicyFindings {
+    /// Returns the impact without a failure, and then each failure's name and impact.
+    pub(crate) fn impacts(&self) -> Vec<(Option<String>, &Impact)> {
+        let failures = self.failures.iter().map(|it| (Some(it.name()), &it.impact));
+        std::iter::once((None, &self.baseline)).chain(failures).collect()
+    }
+
+    /// Returns the names of the failures with this `verdict`, including identical ones.
+    pub(crate) fn names_with(&self, verdict: TargetVerdict) -> Vec<String> {
+        let failures = self.failures.iter().filter(|it| it.impact.verdict() == Some(verdict));
+        failures.flat_map(FailureFinding::all_names).collect()
+    }
+
+    pub(crate) fn count(&self, verdict: TargetVerdict) -> usize {
+        self.names_with(verdict).len()
+    }
+
+    /// Returns the number of failures, including identical ones.
+    pub(crate) fn failure_count(&self) -> usize {
+        self.failures.iter().map(|it| 1 + it.identical.len()).sum()
+    }
+
     /// Returns the failures of single parts that stop service.
     pub(crate) fn single_points(&self) -> impl Iterator<Item = &FailureFinding> {
         self.failures.iter().filter(|it| !it.is_pair() && it.impact.stops_service())
@@ -176,6 +197,11 @@ pub(crate) struct Impact {
 impl Impact {
     pub(crate) const fn stops_service(&self) -> bool {
         !self.stopped.is_empty()
+    }
+
+    /// Returns the mean number of undelivered and late faxes.
+    pub(crate) const fn harmed_faxes(&self) -> f64 {
+        self.faxes.missed.value.max(0.0) + self.faxes.late.value.max(0.0)
     }
 
     /// Returns whether the failure cuts off traffic, or significantly raises a count.

@@ -160,6 +160,22 @@ pub fn better(name: &str) -> Option<Better> {
     MetricSpec::find(name)?.better
 }
 
+/// Returns the name of the metric that prose calls `term`, if the two differ. A prefix such as
+/// `outgoing.` is kept.
+pub(crate) fn name_for_term(term: &str) -> Option<String> {
+    let (prefix, word) = term.split_at(term.rfind('.').map_or(0, |dot| dot + 1));
+    let name = match word {
+        "rejected" => "refused",
+        "failed" => "abandoned",
+        "duplicate" | "duplicates" | "duplicated" => "doubled",
+        "undelivered" | "missed" => {
+            return Some(format!("{prefix}refused,{prefix}abandoned,{prefix}lost"));
+        }
+        _ => return None,
+    };
+    Some(format!("{prefix}{name}"))
+}
+
 /// Returns whether the metric is a count or the mean of a count, rather than a fraction or an
 /// index.
 pub(crate) fn is_count(name: &str) -> bool {

@@ -9,10 +9,12 @@
 pub(crate) mod capacity;
 pub mod causes;
 pub(crate) mod conclusion;
+pub(crate) mod decision;
 pub(crate) mod designs;
 pub(crate) mod events;
 pub(crate) mod failover;
 pub(crate) mod findings;
+pub(crate) mod load_balance;
 pub mod metrics;
 mod results;
 pub mod revision;

@@ -1,5 +1,5 @@
-//! Phrases the conclusion of a study: first its worst cases, then how the policies compare with the
-//! baseline policy.
+//! Phrases the conclusion of a study: how the policies compare with the baseline policy, and its
+//! worst cases.
 //!
 //! A finding is the result for one metric in one variation under one policy. Variables named `at`
 //! hold its indices, `[variation, policy, metric]`. The plan's field `rules` lists the policies.
@@ -85,46 +85,46 @@ impl<'a> StudySummary<'a> {
         })
     }
 
-    /// Returns two texts: the headline, and the supporting details.
+    /// Returns two texts: the headline, which is one sentence, and the supporting details.
     pub(crate) fn sentences(&self) -> [String; 2] {
-        let Conclusion { worst_findings: worst, comparison, worst_variation: variation, .. } =
-            &self.conclusion;
+        let Conclusion { comparison, worst_variation: variation, .. } = &self.conclusion;
         // The comparison sentence already gives the baseline's value in the worst variation.
         let already_stated =
             self.best_policy().map(|(_, metric)| [*variation, self.plan.baseline, metric]);
         // A worst case also needs no sentence if it only compares policies in a single variation,
         // unless it counts a bad outcome.
-        let needs_sentence = |at: &&FindingIndex| {
-            Some(**at) != already_stated
+        let mut worst = self.conclusion.worst_findings.clone();
+        worst.retain(|at| {
+            Some(*at) != already_stated
                 && (comparison.is_none()
                     || self.plan.variations.len() > 1
                     || self.is_harm_metric(at[2]))
+        });
+        worst.stable_sort_by(|&a, &b| {
+            let [a, b] = [a, b].map(|at| self.effect_size(at));
+            b.0.cmp(&a.0).then(b.1.total_cmp(&a.1))
+        });
+        let (headline, mut details) = match comparison {
+            Some(comparison) => self.describe_comparison(comparison),
+            None if worst.is_empty() => {
+                ("No run produced a value for these metrics.".to_owned(), Vec::new())
+            }
+            None => {
+                let at = worst.remove(0);
+                (self.describe_worst_case(at), Vec::from_iter(self.describe_other_variations(at)))
+            }
         };
-        let worst_in_variation =
-            worst.iter().find(|at| at[0] == *variation).filter(|_| already_stated.is_none());
-        // The headline gets the most severe worst case. Unless the comparison sentence covers the
-        // worst variation, it also gets the first worst case in that variation. The others go into
-        // the details.
-        let is_leading =
-            |at: &&FindingIndex| [worst.first(), worst_in_variation].contains(&Some(*at));
-        let (leading, others): (Vec<&FindingIndex>, Vec<&FindingIndex>) =
-            worst.iter().filter(needs_sentence).partition(is_leading);
-        let mut headline: Vec<_> =
-            leading.iter().map(|at| self.describe_worst_case(**at)).collect();
-        let mut supporting: Vec<_> =
-            others.iter().map(|at| self.describe_worst_case(**at)).collect();
-        if let Some(comparison) = comparison {
-            let (main_result, details) = self.describe_comparison(comparison);
-            headline.push(main_result);
-            supporting.splice(0..0, details);
-        } else if let Some(at) = leading.last() {
-            supporting.splice(0..0, self.describe_other_variations(**at));
-        }
-        supporting.extend(self.describe_near_worst());
-        if headline.is_empty() {
-            headline.push("No run produced a value for these metrics.".to_owned());
-        }
-        [headline.join(" "), supporting.join(" ")]
+        details.extend(worst.into_iter().map(|at| self.describe_worst_case(at)));
+        details.extend(self.describe_near_worst());
+        [headline, details.join(" ")]
+    }
+
+    /// Returns a key that orders harms from the smallest to the largest: whether the harm differs
+    /// significantly from zero, and its number of faxes. One that is no count ranks as one fax.
+    fn effect_size(&self, at: FindingIndex) -> (bool, f64) {
+        let Some(mean) = self.table.get(at).mean else { return (false, 0.0) };
+        let is_count = metrics::is_count(&self.plan.metrics[at[2]].name);
+        (mean.interval.is_none_or(|it| it.low > 0.0), if is_count { mean.value } else { 1.0 })
     }
 
     /// Returns whether `metric` counts a bad outcome, such as lost, duplicated or late faxes.
@@ -249,8 +249,8 @@ impl<'a> StudySummary<'a> {
 
     fn advice_for_identical_policies(&self) -> &'static str {
         if self.plan.metrics.iter().all(|metric| metric.name.contains("calls.busy")) {
-            "Inbound calls are routed by their hunt group, not by the policy: to compare that, \
-             vary the group's `routing` and `overflow`. For outbound calls, a higher load or a \
+            "Incoming calls are routed by their hunt group, not by the policy: to compare that, \
+             vary the group's `routing` and `overflow`. For outgoing calls, a higher load or a \
              fault may reveal a difference."
         } else {
             "A higher load or a fault may reveal a difference."
@@ -288,14 +288,15 @@ impl<'a> StudySummary<'a> {
             worse_metrics.into_iter().map(|it| plan.metrics[it].name.clone()).collect(),
         );
         let policy = self.policy_name(best);
-        sentences.push(match (names, plan.variations.len() > 1) {
-            (None, false) => format!("No metric is significantly worse under {policy}."),
+        sentences.extend(match (names, plan.variations.len() > 1) {
+            (None, _) if plan.metrics.len() == 1 => None,
+            (None, false) => Some(format!("No metric is significantly worse under {policy}.")),
             (None, true) => {
-                format!("No metric is significantly worse under {policy} in any variation.")
+                Some(format!("No metric is significantly worse under {policy} in any variation."))
             }
-            (Some(names), false) => format!("{policy} is significantly worse on {names}."),
+            (Some(names), false) => Some(format!("{policy} is significantly worse on {names}.")),
             (Some(names), true) => {
-                format!("{policy} is significantly worse on {names} in some variations.")
+                Some(format!("{policy} is significantly worse on {names} in some variations."))
             }
         });
         let others = (0..plan.rules.len()).filter(|it| ![best, plan.baseline].contains(it));
@@ -325,9 +326,6 @@ impl<'a> StudySummary<'a> {
         let (plan, sentence) = (self.plan, self.compare_with_baseline(at));
         match plan.variations.len() {
             1 => sentence,
-            _ if variation == self.conclusion.worst_variation => {
-                format!("In the worst variation ({}), {sentence}", plan.variations[variation].name)
-            }
             _ => format!("With {}, {sentence}", plan.variations[variation].name),
         }
     }
@@ -343,20 +341,8 @@ impl<'a> StudySummary<'a> {
 
     /// Chooses a unit that suits the magnitude of the metric's means.
     pub(crate) fn display_unit(&self, metric: usize) -> DisplayUnit {
-        let means =
-            self.table.findings.iter().filter(|it| it.at[2] == metric).filter_map(|it| it.mean);
-        let max = means
-            .map(|mean| mean.value.abs())
-            .filter(|it| !is_unrecovered(*it))
-            .fold(0.0, f64::max);
-        let study_metric = &self.plan.metrics[metric];
-        let (name, size) = match study_metric.unit {
-            "s" => time_unit_for(max),
-            "1" if metrics::is_fraction(&study_metric.name) => ("%", 0.01),
-            "1" => ("", 1.0),
-            name => (name, 1.0),
-        };
-        DisplayUnit { name, size }
+        let findings: Vec<_> = self.table.findings.iter().filter(|it| it.at[2] == metric).collect();
+        DisplayUnit::for_metric(&self.plan.metrics[metric], &findings)
     }
 }
 
@@ -425,13 +411,20 @@ pub(crate) fn metric_heading(name: &str) -> String {
         "late" => format!("{direction}faxes with a late result"),
         "lost" | "blocked" => format!("{rest} {direction}faxes"),
         "given_up" => format!("{direction}faxes with an unknown outcome"),
-        "doubled" => format!("duplicate {direction}deliveries or reports"),
+        "doubled" => format!("{direction}duplicates"),
         "takeovers" => format!("{direction}faxes taken over by a peer"),
         "delivery_time.mean" => format!("mean {direction}delivery time"),
         "delivery_time.p50" => format!("median {direction}delivery time"),
         "delivery_time.p95" => format!("95th percentile {direction}delivery time"),
         "delivery_time.p99" => format!("99th percentile {direction}delivery time"),
         "jain.carried" => "load-balancing fairness (1 = even)".to_owned(),
+        "line.utilisation" => "line utilisation".to_owned(),
+        "calls.busy" => "blocking probability".to_owned(),
+        "calls.incoming.answered" => "incoming calls answered".to_owned(),
+        "asked.mean" => "peers asked per request".to_owned(),
+        _ if name.ends_with(".lines_busy.share") => {
+            format!("line utilisation of {}", name.trim_end_matches(".lines_busy.share"))
+        }
         _ => match metrics::span(name).filter(|_| rest.starts_with("within(")) {
             Some(span) => format!("{direction}faxes delivered within {}", spell_out_span(span)),
             None => return name.to_owned(),
@@ -449,6 +442,19 @@ pub(crate) struct DisplayUnit {
 }
 
 impl DisplayUnit {
+    /// Chooses a unit that suits the magnitude of the means in the metric's `findings`.
+    pub(crate) fn for_metric(metric: &StudyMetric, findings: &[&Finding]) -> Self {
+        let means = findings.iter().filter_map(|it| it.mean).map(|mean| mean.value.abs());
+        let max = means.filter(|it| !is_unrecovered(*it)).fold(0.0, f64::max);
+        let (name, size) = match metric.unit {
+            "s" => time_unit_for(max),
+            "1" if metrics::is_fraction(&metric.name) => ("%", 0.01),
+            "1" => ("", 1.0),
+            name => (name, 1.0),
+        };
+        Self { name, size }
+    }
+
     /// Returns the unit's name with a leading space, or an empty string if it has no name.
     pub(crate) fn suffix(&self) -> String {
         if self.name.is_empty() { String::new() } else { format!(" {}", self.name) }
@@ -479,7 +485,7 @@ impl DisplayUnit {
         format!("{value:.decimals$}")
     }
 
-    fn format_with_suffix(&self, value: f64, interval: Option<Interval>) -> String {
+    pub(crate) fn format_with_suffix(&self, value: f64, interval: Option<Interval>) -> String {
         if is_unrecovered(value) && ["s", "min", "h", "d"].contains(&self.name) {
             return format::span(value);
         }

@@ -205,6 +205,12 @@ pub(crate) struct JobCauses<'a> {
     pub(crate) delayed_by: Option<String>,
 }
 
+/// The columns of [`JobRow`] and [`JobCauses`].
+pub(crate) const JOB_COLUMNS: [&str; 9] =
+    ["job", "direction", "terminal", "server", "pages", "arrived_s", "ended_s", "outcome", "dials"];
+pub(crate) const CAUSE_COLUMNS: [&str; 6] =
+    ["due_s", "stored_s", "reason", "failed_part", "outage_delay_s", "delayed_by"];
+
 /// Writes the job log row by row.
 #[derive(Debug)]
 pub struct JobWriter<W: Write>(Writer<W>);
@@ -217,26 +223,12 @@ impl<W: Write> JobWriter<W> {
 
     /// Creates a writer and writes the header row, with the columns of [`JobCauses`] appended.
     pub(crate) fn with_causes(out: W) -> Result<Self> {
-        Self::with_columns(
-            out,
-            &["due_s", "stored_s", "reason", "failed_part", "outage_delay_s", "delayed_by"],
-        )
+        Self::with_columns(out, &CAUSE_COLUMNS)
     }
 
     fn with_columns(out: W, extra_columns: &[&str]) -> Result<Self> {
         let mut out = csv::WriterBuilder::new().has_headers(false).from_writer(out);
-        let columns = [
-            "job",
-            "direction",
-            "terminal",
-            "server",
-            "pages",
-            "arrived_s",
-            "ended_s",
-            "outcome",
-            "dials",
-        ];
-        out.write_record(columns.iter().chain(extra_columns))?;
+        out.write_record(JOB_COLUMNS.iter().chain(extra_columns))?;
         Ok(Self(out))
     }
 

@@ -16,17 +16,18 @@ use crate::units::Span;
 /// The result of a run and its main causes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Headline {
-    /// The harm done, and how many faxes were delivered.
+    /// One sentence: the harm done, or else how many faxes were delivered.
     pub(crate) result: String,
-    /// The main causes; empty if there are none.
+    /// The other counts and the main causes; empty if there are none.
     pub(crate) cause: String,
 }
 
 /// Returns the headline of a run.
 pub(crate) fn for_run(results: &Results) -> Headline {
     // Explain at most two groups of harmed faxes and one outage.
-    let cause = describe_causes(results, [2, 1]).join(" ");
-    Headline { result: summarise_faxes(&results.run.findings.faxes), cause }
+    let mut sentences = fax_sentences(&results.run.findings.faxes);
+    sentences.extend(describe_causes(results, [2, 1]));
+    Headline { result: sentences.remove(0), cause: sentences.join(" ") }
 }
 
 /// Formats `count` followed by `singular` or `plural`, as in "10 callers gave up".
@@ -45,23 +46,32 @@ pub(crate) fn format_thousands(count: u64) -> String {
     })
 }
 
-/// Describes the lost, duplicated, failed, damaged and late faxes, then the delivered ones, then any that
+/// Describes the undelivered, duplicate, damaged and late faxes, then the delivered ones, then any that
 /// are unread or still in progress.
 pub(crate) fn summarise_faxes(faxes: &FaxCounts) -> String {
+    fax_sentences(faxes).join(" ")
+}
+
+fn fax_sentences(faxes: &FaxCounts) -> Vec<String> {
+    let lost_among_them =
+        format!("faxes were undelivered ({} of them lost)", format_thousands(faxes.lost));
     let harms = [
-        (faxes.lost, "fax was lost", "faxes were lost"),
+        match (faxes.failed, faxes.lost) {
+            (0, lost) => (lost, "fax was lost", "faxes were lost"),
+            (failed, 0) => (failed, "fax was undelivered", "faxes were undelivered"),
+            (failed, lost) => (failed + lost, "", &*lost_among_them),
+        },
         (faxes.duplicates, "duplicate was delivered", "duplicates were delivered"),
         (
             faxes.duplicate_results,
             "duplicate result was reported",
             "duplicate results were reported",
         ),
-        (faxes.failed, "fax failed", "faxes failed"),
         (faxes.damaged, "fax was damaged", "faxes were damaged"),
         (faxes.late, "fax was late", "faxes were late"),
     ];
     let delivered = match (faxes.delivered, faxes.offered) {
-        (_, 0) => return "No faxes were offered.".to_owned(),
+        (_, 0) => return vec!["No faxes were offered.".to_owned()],
         (1, 1) => "The fax was delivered".to_owned(),
         (0, 1) => "The fax was not delivered".to_owned(),
         (2, 2) => "Both faxes were delivered".to_owned(),
@@ -81,10 +91,10 @@ pub(crate) fn summarise_faxes(faxes: &FaxCounts) -> String {
         (faxes.unread, "is stored but unread", "are stored but unread"),
         (faxes.in_flight, "is still in progress", "are still in progress"),
     ];
-    let harms = join_nonzero_counts(&harms).map_or_else(String::new, |harms| harms + ". ");
+    let harms = join_nonzero_counts(&harms).map(|harms| harms + ".");
     let pending =
         join_nonzero_counts(&pending).map_or_else(String::new, |pending| format!("; {pending}"));
-    format!("{harms}{delivered}{pending}.")
+    harms.into_iter().chain([format!("{delivered}{pending}.")]).collect()
 }
 
 /// Joins the non-zero `(count, singular, plural)` entries into a list. Returns `None` if all are
@@ -143,7 +153,7 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
                 pluralise(*count, "duplicate", "duplicates")
             )
         }
-        HarmKind::Failed => format!("{faxes} failed"),
+        HarmKind::Failed => format!("{faxes} {verb} undelivered"),
         HarmKind::Late => {
             format!("{faxes} {verb} late (over {})", short_span(late_after.as_secs_f64()))
         }
@@ -396,7 +406,7 @@ mod tests {
         };
         assert_eq!(
             summarise_faxes(&counts),
-            "3 faxes were lost, 2 faxes failed and 1 fax was late. \
+            "5 faxes were undelivered (3 of them lost) and 1 fax was late. \
              20 of 30 faxes were delivered; 4 are stored but unread and 1 is still in progress."
         );
     }

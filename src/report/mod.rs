@@ -9,6 +9,7 @@ pub(crate) mod chart;
 pub mod comparison;
 pub(crate) mod conclusion;
 pub mod csv;
+pub(crate) mod diagram;
 pub(crate) mod failover;
 pub mod figure;
 pub mod format;

@@ -42,18 +42,30 @@ pub fn run_with_all_parts(record: &Record) -> String {
     render_tables(record, &MetricTables::new(record.values(), true))
 }
 
+/// How much of a run's results to show.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Extent {
+    /// What fits on a screen.
+    Brief,
+    /// Every table, with only the most notable causes and rows.
+    EveryTable,
+    All,
+}
+
 /// Renders the tables of a run, preceded by its findings: how its faxes fared, what caused its
-/// problems, and where the time went. Unless `show_all` is set, only the most notable causes and
-/// table rows are shown.
-pub(crate) fn render_results(results: &Results, show_all: bool) -> String {
-    let mut metrics = MetricTables::new(results.values(), show_all);
+/// problems, and where the time went.
+pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
+    let mut metrics = MetricTables::new(results.values(), extent == Extent::All);
     let mut outages = results.run.findings.outages.iter();
     metrics.has_lan_outage = outages.any(|it| matches!(it.component.part, Part::Lan(_)));
-    let tables = render_tables(&results.record, &metrics);
+    let (tables, max_causes) = match extent {
+        Extent::Brief => (render_main_tables(&results.record, &metrics), [2, 1]),
+        Extent::EveryTable => (render_tables(&results.record, &metrics), MAX_CAUSES),
+        Extent::All => (render_tables(&results.record, &metrics), [usize::MAX; 2]),
+    };
     let (header, tables) = tables.split_once("\n\n").unwrap_or(("", &tables));
     let (bold, findings) = (Style::new().bold(), &results.run.findings);
-    let mut causes =
-        headline::describe_causes(results, if show_all { [usize::MAX; 2] } else { MAX_CAUSES });
+    let mut causes = headline::describe_causes(results, max_causes);
     let omitted = headline::cause_count(findings) - causes.len();
     if omitted > 0 {
         causes.push(format!(
@@ -64,6 +76,10 @@ pub(crate) fn render_results(results: &Results, show_all: bool) -> String {
                 "minor causes are not shown"
             )
         ));
+    }
+    if extent == Extent::Brief {
+        causes.insert(0, format!("{bold}{}{bold:#}", headline::summarise_faxes(&findings.faxes)));
+        return format!("{}\n\n{header}\n\n{tables}", causes.join("\n"));
     }
     let [causes, time_breakdown] = [causes, headline::describe_time_breakdown(findings)]
         .map(|lines| lines.iter().flat_map(|line| [line, "\n"]).collect::<String>());
@@ -76,6 +92,16 @@ pub(crate) fn render_results(results: &Results, show_all: bool) -> String {
 /// The maximum numbers of causes to explain, as `[fax problems, outages]`. A fax problem is a group
 /// of faxes that went wrong in the same way, such as being late, for the same reason.
 const MAX_CAUSES: [usize; 2] = [5, 3];
+
+fn render_main_tables(record: &Record, metrics: &MetricTables) -> String {
+    let sections = [
+        render_header(record),
+        metrics.jobs_table(),
+        metrics.lines_table(record) + &metrics.load_balance_line(),
+        "`--all` also shows delivery times, calls, trunks, disks, takeovers and LANs.\n".to_owned(),
+    ];
+    sections.join("\n")
+}
 
 fn render_tables(record: &Record, metrics: &MetricTables) -> String {
     let sections = [

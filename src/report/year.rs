@@ -12,7 +12,7 @@ use crate::record::year::{Obstacle, PartShare, YEAR, Year, YearlyDowntime, Yearl
 
 pub(super) const HEADING: &str = "An average year";
 pub(super) const COLUMNS: [&str; 6] =
-    ["Part", "failures", "service downtime", "share", "faxes missed", "share"];
+    ["Part", "failures", "service downtime", "share", "undelivered faxes", "share"];
 
 /// The terminal shows only the worst parts.
 const MAX_ROWS: usize = 10;
@@ -120,7 +120,7 @@ pub(super) fn summary(year: &Year) -> Vec<String> {
     sentences.push(match &year.missed {
         Ok(missed) => describe_missed(missed),
         Err(obstacle) => {
-            format!("Missed faxes are not estimated: {}.", describe_obstacle(obstacle))
+            format!("Undelivered faxes are not estimated: {}.", describe_obstacle(obstacle))
         }
     });
     sentences
@@ -160,12 +160,12 @@ pub(super) fn notes(year: &Year) -> Vec<String> {
     }];
     if let Ok(YearlyMissed { outages, unrecovered, simulated_days, .. }) = year.missed {
         notes.push(format!(
-            "Missed faxes are estimated from {outages} simulated outages \
+            "Undelivered faxes are estimated from {outages} simulated outages \
              ({simulated_days:.0} days); their shares are rough."
         ));
         if unrecovered * 10 > outages {
             notes.push(format!(
-                "{unrecovered} of these outages still had a backlog when their run ended, so more faxes may be missed."
+                "{unrecovered} of these outages still had a backlog when their run ended, so more faxes may be undelivered."
             ));
         }
     }

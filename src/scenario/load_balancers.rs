@@ -1,4 +1,4 @@
-//! The keys that turn a hunt group into a load balancer for inbound calls. They follow the
+//! The keys that turn a hunt group into a load balancer for incoming calls. They follow the
 //! dispatcher module of the SIP proxy Kamailio 5.6, whose algorithm numbers are given below.
 
 use std::collections::BTreeMap;
@@ -17,9 +17,9 @@ use crate::units::Span;
 section! {
     /// How a hunt group distributes its calls.
     pub(crate) struct LoadBalancer => Self, check_weights {
-        /// Inbound load balancing, as by a SIP proxy: which server is offered a call first.
+        /// Incoming load balancing, as by a SIP proxy: which server is offered a call first.
         /// "weighted" takes turns in proportion to `weights`, "weighted-random" draws by them, and
-        /// "least-busy" picks the fewest inbound calls. Ignored by `ideal-pool`, like the keys
+        /// "least-busy" picks the fewest incoming calls. Ignored by `ideal-pool`, like the keys
         /// below.
         routing: Routing = choice(&Routing::NAMES), default r#""ordered""#;
         /// For weighted routing: one weight for each of `servers`. Default: their lines.

@@ -77,6 +77,11 @@ fn apply_set_option(
         let path: Vec<_> = [key, first].into_iter().chain(rest.iter().copied()).collect();
         return set_in_section(root, description, &path, value);
     }
+    if first == "policy" {
+        return Err(
+            "the policy's key is `rules`; write --policy NAME, or --set rules=NAME".to_owned()
+        );
+    }
     let entity_names = EntityKind::ALL.iter().flat_map(|kind| declared_names(root, *kind));
     let entity_names: Vec<_> = entity_names.map(|(name, _)| name).collect();
     let known = [&entity_names[..], &key_names(description)].concat();

@@ -1,6 +1,6 @@
 //! Finds the peaks of traffic that one outage leaves untested.
 //!
-//! The busy hour of all arrivals is not the worst time for every failure. Inbound and outbound
+//! The busy hour of all arrivals is not the worst time for every failure. Incoming and outgoing
 //! faxes, or those of different servers, may peak at different times and depend on different parts.
 //! Deferred faxes are sent long after they arrive, and a batch meets a short outage all at once.
 

@@ -74,7 +74,7 @@ section! {
         /// server accepts faxes only while a peer is up and has free space, so K peers tolerate K -
         /// 1 failures.
         neighbours: Option<u32> = integer(2, 10_000), optional;
-        /// Whether clients and inbound calls fail over to any running peer when their server is
+        /// Whether clients and incoming calls fail over to any running peer when their server is
         /// down or drained, which raises availability. Otherwise clients wait for it and calls go
         /// unanswered.
         failover: bool = boolean(), default "false";

@@ -21,13 +21,13 @@ section! {
         /// "hylafax" is HylaFAX 6.0.7 with iaxmodem and default settings, as measured. Keys in the
         /// server's table override the profile.
         profile: Profile = choice_of(&Profile::ALL), default r#""none""#;
-        /// Line turnaround before each outbound call, in which the modem is reset. The line is
+        /// Line turnaround before each outgoing call, in which the modem is reset. The line is
         /// busy, but takes no trunk channel.
         turnaround_before_dial: Span = quantity("0 s", "10 min"), default r#""0 s""#;
-        /// Line turnaround after each inbound call. The line is busy, but takes no trunk channel.
+        /// Line turnaround after each incoming call. The line is busy, but takes no trunk channel.
         turnaround_after_receiving: Span = quantity("0 s", "10 min"), default r#""0 s""#;
-        /// Line turnaround after each outbound call. The line answers no caller, but is idle for
-        /// the next outbound fax.
+        /// Line turnaround after each outgoing call. The line answers no caller, but is idle for
+        /// the next outgoing fax.
         turnaround_after_sending: Span = quantity("0 s", "10 min"), default r#""0 s""#;
         /// Batching: the maximum number of waiting faxes for one number that share a call. Applies
         /// to remote machines with one line; one with several stands for many numbers. Under

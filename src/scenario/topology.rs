@@ -119,7 +119,7 @@ section! {
         modem: Modem = v34::modem(), default r#""14400 V.17""#;
         /// Whether it supports error correction mode (T.30 Annex A).
         ecm: bool = boolean(), default "true";
-        /// Retry limit: maximum call attempts per outbound fax. This and the next four keys have
+        /// Retry limit: maximum call attempts per outgoing fax. This and the next four keys have
         /// HylaFAX's defaults.
         dials: u32 = integer(1, 1_000), default "12";
         /// Retry limit: maximum calls per fax that connect and then drop.
@@ -201,7 +201,7 @@ section! {
         /// list: if the first is down or drained, the client uses the next available one. Default:
         /// the only server.
         server: Vec<Name<ServerId>> = one_or_many(name::<ServerId>()), filled;
-        /// The server or hunt group whose number is dialled for the client's inbound faxes.
+        /// The server or hunt group whose number is dialled for the client's incoming faxes.
         /// Default: its own server.
         number: Option<PhoneNumber> = phone_number(), optional;
         /// Time from the notification of a fax to the client's request to view it.

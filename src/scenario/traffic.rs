@@ -27,10 +27,10 @@ section! {
         name: String = text(), filled;
         /// Whether it is enabled.
         active: bool = boolean(), default "true";
-        /// The senders, drawn at random per arrival: clients, or remote fax machines for inbound
+        /// The senders, drawn at random per arrival: clients, or remote fax machines for incoming
         /// traffic. Default: all clients, or all remote fax machines if `to` names clients.
         from: Option<Vec<Endpoint>> = one_or_many(endpoint()), optional;
-        /// The recipients: remote fax machines (outbound traffic) or clients. Default with `send`:
+        /// The recipients: remote fax machines (outgoing traffic) or clients. Default with `send`:
         /// all remote fax machines, or all clients if `from` names fax machines.
         to: Option<Vec<Endpoint>> = one_or_many(endpoint()), optional;
         /// How a fax is distributed. `send`: to one of `to`, at random. `broadcast`: to all at
@@ -41,15 +41,15 @@ section! {
         /// Lower values go first wherever faxes queue: for disk space, rendering, a line, a trunk
         /// channel or a number that is already being called.
         priority: u8 = integer(0, 255), default "127";
-        /// Outbound faxes wait on their server until this time of day, or time since the start.
+        /// Outgoing faxes wait on their server until this time of day, or time since the start.
         /// Default: sent at once.
         send_at: Option<Moment> = moment(), optional;
-        /// The send window for outbound faxes, such as "17:00-08:30, Sat, Sun" for off-peak rates.
+        /// The send window for outgoing faxes, such as "17:00-08:30, Sat, Sun" for off-peak rates.
         /// Faxes not dialled when it closes wait for the next; `expires-after` counts only these
         /// hours. Default: always.
         hours: Option<WeeklyHours> = hours(), optional;
         /// Timeout, from when a fax is due, after which it is discarded if unsent or unread; a
-        /// circulating fax moves on instead. Default: 3 h for outbound faxes, as in HylaFAX; never
+        /// circulating fax moves on instead. Default: 3 h for outgoing faxes, as in HylaFAX; never
         /// for faxes to clients.
         expires_after: Option<Span> = quantity("1 s", "36525 d"), optional;
         /// A document type, or a table of types and weights. Default: the only one.
@@ -105,7 +105,7 @@ section! {
         /// Remote fax machines that stand in, in turn, for logged destinations and callers that
         /// match none. Default: one with many lines.
         facsimiles: Option<Vec<Name<FacsimileId>>> = one_or_many(name()), optional;
-        /// Retry limit for an inbound call that was not answered or not completed. For a log the
+        /// Retry limit for an incoming call that was not answered or not completed. For a log the
         /// default is 0, so calls occur only as logged.
         redials: u32 = integer(0, 1_000), default "3";
         /// Probability that the caller makes each permitted retry.
@@ -115,7 +115,7 @@ section! {
         /// Trunk channels per call: 2 if the PBX forwards the call in on one channel and out on
         /// another.
         channels: u32 = integer(1, 100), default "1";
-        /// Alternative numbers (servers or hunt groups) for inbound calls. Each retry dials the
+        /// Alternative numbers (servers or hunt groups) for incoming calls. Each retry dials the
         /// next one, then the client's own number again.
         other_numbers: Vec<PhoneNumber> = list(phone_number()), default "[]";
     }

@@ -68,7 +68,7 @@ section! {
         /// Time from the answer after which the carrier cuts a call with a remote fax machine, as a
         /// SIP session timer can. Default: no limit.
         max_call_time: Option<Span> = quantity("1 s", "30 d"), optional;
-        /// The most outbound calls that may start in any second. At the limit, the trunk has no
+        /// The most outgoing calls that may start in any second. At the limit, the trunk has no
         /// channel for them, and `when-full` applies. Default: no limit.
         max_calls_per_second: Option<u32> = integer(1, 100_000), optional;
         /// The same for any minute.

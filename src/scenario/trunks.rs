@@ -21,8 +21,8 @@ use crate::protocol::CallEnd;
 use crate::units::{Erlangs, EventRate, Span, Time};
 
 section! {
-    /// PSTN channels that several servers share, such as a SIP trunk or an ISDN PRI. Every inbound
-    /// or outbound call needs a channel as well as a line. When none is idle, callers get a busy
+    /// PSTN channels that several servers share, such as a SIP trunk or an ISDN PRI. Every incoming
+    /// or outgoing call needs a channel as well as a line. When none is idle, callers get a busy
     /// signal.
     pub struct TrunkSpec => Self, check_trunk {
         /// Concurrent calls: 2 for a BRI, 23 (T1) or 30 (E1) for a PRI, or the limit of a SIP
@@ -31,13 +31,13 @@ section! {
         /// The servers that use it. Default: all. A server can have several trunks for overflow or
         /// redundancy: each call takes the first in the file that is up and has an idle channel.
         servers: Option<Vec<Name<ServerId>>> = list(name::<ServerId>()).at_least(1), optional;
-        /// Handling of an outbound call when no channel is idle. With `wait`, the fax queues as
+        /// Handling of an outgoing call when no channel is idle. With `wait`, the fax queues as
         /// it would for a line. Otherwise the carrier rejects the call, and the server counts an
         /// attempt and uses the retry interval for `busy` or `no-answer`.
         when_full: WhenFull = choice(&WHEN_FULL), default r#""wait""#;
-        /// Channels reserved for inbound calls.
+        /// Channels reserved for incoming calls.
         incoming_only: u32 = integer(0, 100_000), default "0";
-        /// Channels reserved for outbound calls.
+        /// Channels reserved for outgoing calls.
         outgoing_only: u32 = integer(0, 100_000), default "0";
         /// Other traffic such as voice, in erlangs, or a list of loads by time of day that repeats
         /// daily. These calls use any unreserved channel and are lost if none is idle.

@@ -142,7 +142,7 @@ impl<'s> Usage<'s> {
         usage
     }
 
-    /// Adds `traffic` to the work of its clients. Returns whether it has inbound calls.
+    /// Adds `traffic` to the work of its clients. Returns whether it has incoming calls.
     fn add_traffic(&mut self, traffic: &Traffic) -> bool {
         let (inbound, outbound) =
             (Work::inbound(traffic.channels), Work::outbound(traffic.channels));
@@ -249,18 +249,18 @@ impl<'s> Usage<'s> {
             ));
         }
         if !self.dialled_numbers.contains(name) {
-            let reason = "no caller dials it; add inbound traffic to its clients, or enough \
+            let reason = "no caller dials it; add incoming traffic to its clients, or enough \
                           `redials` to reach it in `other-numbers`";
             return Some(reason.to_owned());
         }
         let is_cut_off = group.servers.iter().all(|server| self.takes_no_calls(server.id()));
         let may_be_replaced = self.scenario.failover || self.scenario.has_standby();
-        let reason = "the trunks of its servers have no channel for inbound calls; reduce \
+        let reason = "the trunks of its servers have no channel for incoming calls; reduce \
                       `outgoing-only`";
         (is_cut_off && !may_be_replaced).then(|| reason.to_owned())
     }
 
-    /// Returns whether `server` has trunks, and all their channels are for outbound calls.
+    /// Returns whether `server` has trunks, and all their channels are for outgoing calls.
     fn takes_no_calls(&self, server: ServerId) -> bool {
         let scenario = self.scenario;
         let mut trunks = scenario.trunks_of(server).map(|id| &scenario.trunks[id.index()]);

@@ -57,7 +57,7 @@ pub(crate) struct JournalHeader {
     /// Whether the file states its revision.
     pub(crate) is_revision_explicit: bool,
     /// The metrics whose values each line holds for every policy and batch.
-    metrics: Vec<String>,
+    pub(super) metrics: Vec<String>,
 }
 
 /// All journal files of a study's folder, with an index of the finished units.

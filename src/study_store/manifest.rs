@@ -380,13 +380,22 @@ pub(crate) fn is_read_only(folder: &Path) -> bool {
 
 /// Writes a file atomically, replacing any existing one.
 pub(crate) fn write_atomically<E: std::error::Error + Send + 'static>(
-    path: &PathBuf,
+    path: &Path,
     write: impl FnOnce(&mut NamedTempFile) -> Result<(), E>,
 ) -> Result<(), StoreError> {
+    let mut file = temporary_file_for(path)?;
+    write(&mut file).map_err(|error| StoreError::writing(path, error))?;
+    publish(file, path)
+}
+
+/// Creates a file that [`publish`] can move to `path`.
+pub(crate) fn temporary_file_for(path: &Path) -> Result<NamedTempFile, StoreError> {
     let folder = path.parent().unwrap_or(path);
     let file = tempfile::Builder::new().prefix(TEMP_PREFIX).tempfile_in(folder);
-    let mut file = file.map_err(|error| StoreError::writing(path, error))?;
-    write(&mut file).map_err(|error| StoreError::writing(path, error))?;
+    file.map_err(|error| StoreError::writing(path, error))
+}
+
+pub(crate) fn publish(file: NamedTempFile, path: &Path) -> Result<(), StoreError> {
     // Temporary files are readable only by their owner, so set the usual permissions.
     #[cfg(unix)]
     {

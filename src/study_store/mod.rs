@@ -11,6 +11,7 @@
 mod error;
 pub(crate) mod fingerprint;
 pub(crate) mod journal;
+mod load_balance;
 pub(crate) mod manifest;
 pub(crate) mod ownership;
 pub(crate) mod results;

@@ -100,15 +100,15 @@ fn result_names(manifest: &StudyManifest, page: &str) -> BTreeSet<String> {
             // Only the page tells how many failures have a chart. Further numbers are the user's.
             let mut charts = page::failover::chart_names(manifest.variation_count());
             charts.retain(|chart| page.contains(&format!("{chart}.svg")));
-            ([FAILURES_FILE, BACKLOG_FILE, json::failover::FILE], charts)
+            (vec![FAILURES_FILE, BACKLOG_FILE, json::failover::FILE], charts)
         }
         None => (
-            [RUNS_FILE, SUMMARY_CSV_FILE, SUMMARY_JSON_FILE],
+            vec![RUNS_FILE, SUMMARY_CSV_FILE, SUMMARY_JSON_FILE, page::study::LOAD_FILE],
             page::study::chart_names(&manifest.metric_names()),
         ),
     };
     let mut names = BTreeSet::from([page::FILE.to_owned()]);
-    names.extend(tables.map(str::to_owned));
+    names.extend(tables.into_iter().map(str::to_owned));
     for chart in charts {
         names.extend(["svg", "pdf", "png"].map(|extension| format!("{chart}.{extension}")));
     }
@@ -126,6 +126,7 @@ fn is_result(path: &Path) -> bool {
         (RUNS_FILE, _) => matches("variation,", ",metric,value"),
         (SUMMARY_CSV_FILE, _) => matches("variation,", ",mean_low,mean_high,"),
         (SUMMARY_JSON_FILE, _) => matches("{", "\"comparisons\": "),
+        (page::study::LOAD_FILE, _) => head.starts_with(super::load_balance::HEADER),
         (FAILURES_FILE, _) => head.starts_with("rules,part,single_point,"),
         (BACKLOG_FILE, _) => head.starts_with("part,from_s,backlog"),
         (json::failover::FILE, _) => matches("{", "\"outage_s\": "),

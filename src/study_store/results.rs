@@ -6,11 +6,13 @@ use std::path::Path;
 
 use super::StoreError;
 use super::journal::Journal;
+use super::load_balance;
 use super::manifest::{is_read_only, write_atomically};
 use super::ownership::check_replaceable;
-use crate::experiment::design::WorkUnit;
+use crate::experiment::design::{Design, WorkUnit};
 use crate::record::study::{Finding, StudyPlan};
 use crate::report::conclusion::StudySummary;
+use crate::report::diagram::Diagram;
 use crate::report::figure::Size;
 use crate::report::page::{FILE, study as page};
 use crate::report::{comparison, json};
@@ -70,6 +72,14 @@ pub(crate) fn write_tables(
 /// The maximum number of replications whose individual values the report plots.
 const MAX_RUNS_SHOWN: u32 = 200;
 
+/// What a report says about a study besides its results.
+pub(crate) struct ReportContext<'a> {
+    pub(crate) provenance: page::StudyProvenance,
+    pub(crate) warnings: &'a [String],
+    /// For the diagram. `None` if the scenario cannot be loaded, as in a folder without its logs.
+    pub(crate) design: Option<&'a Design>,
+}
+
 /// Writes the HTML report and its charts, unless the folder is read-only and already has a report.
 /// `before_figure` is called with the path and SVG text of each summary figure before it is written,
 /// but not for the charts of individual runs.
@@ -77,7 +87,7 @@ pub(crate) fn write_report<E: From<StoreError>>(
     folder: &Path,
     (plan, findings): (&StudyPlan, &[Finding]),
     (journal, replications): (&mut Journal, &[u32]),
-    (provenance, warnings): (&page::StudyProvenance, &[String]),
+    context: &ReportContext<'_>,
     size: Size,
     before_figure: &dyn Fn(&Path, &str) -> Result<(), E>,
 ) -> Result<(), E> {
@@ -94,19 +104,36 @@ pub(crate) fn write_report<E: From<StoreError>>(
     let outcomes =
         shown_replications.map(|replication| journal.outcome(WorkUnit { variation, replication }));
     let run_charts = page::run_charts(&summary, &outcomes.collect::<Result<Vec<_>, _>>()?);
-    let figure_names = figures.iter().map(|figure| &figure.name);
-    let chart_names = figure_names.chain(run_charts.iter().map(|(_, chart)| &chart.name));
-    check_replaceable(folder, chart_names.map(|name| format!("{name}.svg")))?;
-    check_replaceable(folder, [FILE])?;
+    let worst = summary.conclusion.worst_variation;
+    let load = load_balance::read(folder, plan, journal, replications, worst);
+    let extras = page::Extras {
+        run_charts,
+        load_chart: load.as_ref().map(|load| (load.variation, page::load_chart(&summary, load))),
+        diagram: context
+            .design
+            .map(|design| Diagram::of_site(design.scenario(worst, plan.baseline))),
+        warnings: context.warnings,
+    };
+    let mut files = extras.files(size);
+    files.push((
+        FILE.to_owned(),
+        page::html_with_extras(&summary, &figures, &extras, &context.provenance),
+    ));
+    check_replaceable(folder, figures.iter().map(|figure| format!("{}.svg", figure.name)))?;
+    check_replaceable(folder, files.iter().map(|(name, _)| name))?;
+    if let Some(load) = &load {
+        check_replaceable(folder, [page::LOAD_FILE])?;
+        write_atomically(&folder.join(page::LOAD_FILE), |out| {
+            load_balance::write_csv(plan, load, out)
+        })?;
+    }
     for figure in &figures {
         let path = folder.join(format!("{}.svg", figure.name));
         before_figure(&path, &figure.svg)?;
         write_atomically(&path, |out| out.write_all(figure.svg.as_bytes()))?;
     }
-    for (_, chart) in &run_charts {
-        let path = folder.join(format!("{}.svg", chart.name));
-        write_atomically(&path, |out| out.write_all(chart.to_svg().as_bytes()))?;
+    for (name, text) in files {
+        write_atomically(&folder.join(name), |out| out.write_all(text.as_bytes()))?;
     }
-    let html = page::html_with_runs(&summary, &figures, &run_charts, provenance, warnings);
-    Ok(write_atomically(&folder.join(FILE), |out| out.write_all(html.as_bytes()))?)
+    Ok(())
 }

@@ -212,7 +212,7 @@ impl WhatIfSession {
             Ok(run) => run.results(&loaded.scenario),
             Err(stopped) => return json!({ "printed": stopped.to_string() }),
         };
-        let text = tables::render_results(&results, false)
+        let text = tables::render_results(&results, tables::Extent::EveryTable)
             + &tables::render_caveats(&loaded.scenario.caveats());
         json!({ "printed": strip_ansi_styles(&text) })
     }

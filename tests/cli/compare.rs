@@ -61,7 +61,7 @@ fn headline_names_better_policy_only_if_significant() {
         ),
         (
             format!("--rules conventional,seed --replications 8 {metric} --vary load=0.02,0.05,4"),
-            "In the worst variation (load=4), seed has a mean outgoing delivery time of ",
+            "With load=4, seed has a mean outgoing delivery time of ",
         ),
         (
             format!("--rules conventional,ideal-pool --replications 8 {metric}"),
@@ -69,7 +69,7 @@ fn headline_names_better_policy_only_if_significant() {
         ),
         (
             format!("--rules conventional,seed,hardened --replications 8 {metric}"),
-            "No metric is significantly worse under seed. Mean outgoing delivery time under the other policies: 32.",
+            "with 95 % confidence. Mean outgoing delivery time under the other policies: 32.",
         ),
         (
             format!(
@@ -564,7 +564,7 @@ fn study_report_is_identical_with_and_without_shards() {
     };
     assert!(files("one") == files("parts"));
     let page = fs::read_to_string(dir.path("one/index.html")).unwrap();
-    assert!(page.contains("lost: 0 in every run."), "a constant metric needs no chart");
+    assert!(page.contains("Lost faxes: 0 in every run."), "a constant metric needs no chart");
     let differences_chart = dir.path("one/01-outgoing.delivery_time.mean-differences.svg");
     assert!(page.contains(fs::read_to_string(differences_chart).unwrap().trim_end()));
     for verdict in ["significantly better", "no significant difference"] {

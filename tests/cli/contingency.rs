@@ -132,11 +132,11 @@ fn failures_are_ranked_and_agree_with_erlang_b() {
 }
 
 #[test]
-fn first_sentence_names_every_single_point() {
+fn second_sentence_names_every_single_point() {
     let output = failover(&TestDir::new(OUTBOUND), "--replications|2");
-    let first_line = output.stdout.lines().next().unwrap();
+    let line = output.stdout.lines().nth(1).unwrap();
     for part in ["fax", "fax.storage", "fax.unit", "sip", "lan"] {
-        assert!(first_line.split([' ', ',']).any(|word| word == part), "{first_line}");
+        assert!(line.split([' ', ',']).any(|word| word == part), "{line}");
     }
 }
 
@@ -327,7 +327,7 @@ fn pair_of_identical_servers_is_tried() {
     assert_eq!(failure(&findings, "fax1 + fax1.storage")["single_point"], false);
     assert_eq!(failure(&findings, "fax1 + fax2.storage")["identical"][0], "fax1.storage + fax2");
     let text = failover(&dir, options).stdout;
-    assert!(text.starts_with("There is no single point") && text.contains("fax1 + fax2"), "{text}");
+    assert!(text.contains("\nThere is no single point") && text.contains("fax1 + fax2"), "{text}");
 }
 
 #[test]
@@ -408,7 +408,7 @@ fn total_outage_misses_the_targets_however_few_the_runs() {
 fn summary_warns_of_harm_that_the_targets_do_not_measure() {
     let options = "--part|small|--target|calls.busy < 90 %";
     let text = failover(&TestDir::new(&balanced()), options).expect_success();
-    assert!(text.contains("Faxes are missed in the failure of small, although"), "{text}");
+    assert!(text.contains("undelivered in the failure of small, although"), "{text}");
 }
 
 #[test]
@@ -492,11 +492,11 @@ fn page_has_a_chart_and_a_command_for_each_failure_and_escapes_the_title() {
     let dir = TestDir::new(&format!("title = \"<b>A & B\"{INBOUND}"));
     let findings = failover(&dir, "--replications|2|--json|--report|page").json();
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
-    assert!(page.contains("&lt;b&gt;A &amp; B") && !page.contains("<b>A"));
+    assert!(page.contains("&lt;b&gt;A &amp; B") && !page.contains("<b>A &"));
     for (rank, failure) in (1..).zip(failures(&findings)) {
         assert!(page.contains(&failure["replay"].as_str().unwrap().replace('"', "&quot;")));
-        // One link is on the map, and one in the ranking.
-        assert_eq!(page.matches(&format!("href=\"#failure-{rank}\"")).count(), 2);
+        // Both sizes of the diagram and both tables link to the chart.
+        assert_eq!(page.matches(&format!("href=\"#failure-{rank}\"")).count(), 4);
         assert!(dir.path(&format!("page/{rank:02}-backlog.svg")).is_file());
     }
 }

@@ -244,12 +244,13 @@ fn carrier_outage_report_matches_text_and_fits_one_sheet() {
     let headline = text.lines().next().unwrap();
     assert_contains_all(
         headline,
-        &["the carrier down", "more channels do not help", "single point of failure"],
+        &["a trunk down", "more channels do not help", "single point of failure"],
     );
     assert_contains_all(&text, &["Outgoing faxes mostly wait because the trunk is down"]);
     let (_, after_average) = text.split_once(" in use on average, ").unwrap();
     let peak_label = format!("hourly peak, up to {}<", after_average.split(' ').next().unwrap());
-    assert_contains_all(&page, &[headline, &peak_label]);
+    let (verdict, reason) = headline.split_once(": ").unwrap();
+    assert_contains_all(&page, &[&format!(">{verdict}.</h1>"), reason, &peak_label]);
     crate::browser::assert_printed_sheets(&dir.path("out"), 1);
 }
 
@@ -261,7 +262,10 @@ fn retries_on_a_dead_trunk_are_attributed_to_it() {
     for report in [&text, &page] {
         assert_contains_all(
             report,
-            &["10 outgoing faxes failed: the retries ran out", "because trunk sip was down"],
+            &[
+                "10 outgoing faxes were undelivered: the retries ran out",
+                "because trunk sip was down",
+            ],
         );
         assert!(
             !report.contains("Nobody answered") && !report.contains("Lines were the limit"),
@@ -399,16 +403,16 @@ fn plots_have_units_and_legends() {
     );
     let metrics = ["--metric", "outgoing.delivery_time.p95,outgoing.within(5 min)"];
     let text = dir.run(study.split(' ').chain(metrics)).expect_success();
-    assert_contains_all(text.lines().next().unwrap(), &["In the worst variation (load=1.5)"]);
+    assert_contains_all(text.lines().next().unwrap(), &["With load=1.5, "]);
     assert!(!text.contains("nearly as well"), "{text}");
     let read = |name: &str| fs::read_to_string(dir.path("out").join(name)).unwrap();
     let delivery_time_plot = read("01-outgoing.delivery_time.p95-means.svg");
     assert_contains_all(
         &delivery_time_plot,
-        &["in s (log scale)", "hardened/round-robin", "hardened/least-loaded"],
+        &["time (min)", "(log scale)", "hardened/round-robin", "hardened/least-loaded"],
     );
-    assert_contains_all(&read("02-outgoing.within(5 min)-means.svg"), &["in %"]);
-    assert_contains_all(&read("index.html"), &["Mean (min) (log scale)", "Mean (%)", "load (1 ="]);
+    assert_contains_all(&read("02-outgoing.within(5 min)-means.svg"), &["(%)"]);
+    assert_contains_all(&read("index.html"), &["Mean (min) (log scale)", "Mean (%)", "Load (1 ="]);
     crate::browser::assert_readable(&dir.path("out"));
 }
 

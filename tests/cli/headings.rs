@@ -31,7 +31,7 @@ const HEADINGS: [(&str, [&str; 2]); 9] = [
     ),
     (
         "tests/scenarios/systems/shared-queue-store-lost.toml",
-        ["Most of the time was spent in calls", "Most faxes were not delivered"],
+        ["Most of the time was spent in calls", "Most faxes were undelivered"],
     ),
     (
         "tests/scenarios/reference/O42-priorities.toml",

@@ -47,9 +47,10 @@ fn every_command_is_listed_and_has_help_with_examples_and_exit_codes() {
 }
 
 #[test]
-fn unsupported_policy_option_suggests_set_rules() {
-    let error = TestDir::new(OFFICE).faxsim("run office.toml --policy hardened").expect_error(2);
-    assert!(error.contains("--set rules=NAME"), "{error}");
+fn setting_policy_names_the_option_and_the_key() {
+    let error =
+        TestDir::new(OFFICE).faxsim("run office.toml --set policy=hardened").expect_error(2);
+    assert!(error.contains("--policy NAME, or --set rules=NAME"), "{error}");
 }
 
 #[test]

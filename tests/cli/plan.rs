@@ -33,7 +33,7 @@ fn unreachable_target_fails() {
     let output = plan_lines(&dir, "outgoing.delivery_time.mean < 3 s", &["--replications", "20"]);
     assert_eq!(
         (output.code, output.stderr.as_str()),
-        (1, "error: the largest value does not meet the target\n")
+        (1, "result: the largest value does not meet the target\n")
     );
     assert!(
         output.stdout.starts_with("No value of server14.lines was shown to meet "),
@@ -47,7 +47,7 @@ fn too_few_replications_are_inconclusive() {
     let dir = TestDir::new(&busy_office());
     // The limit equals the expected number of faxes: 300 an hour for 12 hours.
     let output = plan_lines(&dir, "offered < 3600", &["--replications", "3"]);
-    let message = "error: it is inconclusive whether the largest value meets the target; increase --replications\n";
+    let message = "result: it is inconclusive whether the largest value meets the target; increase --replications\n";
     assert_eq!((output.code, output.stderr.as_str()), (5, message));
 }
 
@@ -282,7 +282,7 @@ fn report_states_whether_the_lines_are_enough() {
     let text = dir.run(arguments).expect_success();
     assert!(text.starts_with("30 lines are enough.\n"), "{text}");
     let page = fs::read_to_string(dir.path("answer/index.html")).unwrap();
-    assert!(page.contains("><span>30 lines are enough.</span>"), "{page}");
+    assert!(page.contains(">30 lines are enough.</h1>"), "{page}");
     assert!(page.contains("Orders &amp; more: 60 faxes an hour."), "{page}");
     assert!(!page.contains("<script"), "a static page needs no script");
     // The same command writes the same page.

@@ -146,9 +146,10 @@ fn output_folder_contains_the_result_files() {
 fn report_is_self_contained_and_comes_with_its_data() {
     let dir = TestDir::new(OFFICE);
     let stdout = dir.faxsim("run office.toml --report page").expect_success();
-    assert_eq!(stdout, dir.faxsim("run office.toml").expect_success());
+    let location = "\nPlots and report: page/index.html\n";
+    assert_eq!(stdout, dir.faxsim("run office.toml").expect_success() + location);
     let files = read_files(&dir, "page");
-    let inlined_charts = ["load", "network", "storage"];
+    let inlined_charts = ["load", "load-balance", "network", "storage"];
     let charts = inlined_charts.iter().chain(&["day", "soon", "spent"]);
     let mut expected_files: Vec<_> = charts.map(|name| format!("{name}.svg")).collect();
     let data_files = ["arrivals.csv", "delivery-times.csv", "over-time.csv", "outages.csv"];

@@ -105,7 +105,7 @@ fn each_way_to_be_unusable_has_its_warning() {
         ("in.rate=0 /h", group, "no caller dials it"),
         (&format!("{as_alternative};in.redials=1"), group, "no caller dials it"),
         (&format!("{as_alternative};in.redial-chance=0"), group, "no caller dials it"),
-        ("sip.outgoing-only=2;spare.standby-for=[]", group, "no channel for inbound calls"),
+        ("sip.outgoing-only=2;spare.standby-for=[]", group, "no channel for incoming calls"),
         ("sip.servers=[\"b\"]", trunk, "no calls with remote fax machines"),
         (
             "sip.servers=[\"b\"];rules=patent;a.peers=[\"spare\"];spare.peers=[\"a\"];b.peers=[]",

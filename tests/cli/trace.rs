@@ -440,8 +440,15 @@ fn control_characters_in_a_title_stay_out_of_svg_and_html() {
 fn report_shows_the_chart_and_the_expected_sequence() {
     let dir = TestDir::new(OFFICE);
     assert_eq!(dir.faxsim("trace office.toml --report page").expect_success(), "");
-    let files =
-        ["chart.svg", "film.html", "index.html", "messages.csv", "origin.json", "story.txt"];
+    let files = [
+        "chart.svg",
+        "film.html",
+        "index.html",
+        "messages.csv",
+        "origin.json",
+        "site.svg",
+        "story.txt",
+    ];
     assert_eq!(file_names(&dir.path("page")), files);
     let read = |name: &str| fs::read_to_string(dir.path(name)).unwrap();
     assert_eq!(
@@ -485,7 +492,8 @@ fn single_job_report_omits_other_jobs() {
     fs::write(dir.path("office.letters"), "pc52 server14 a lan\n").unwrap();
     dir.faxsim("trace office.toml --job 3 --report page").expect_success();
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
-    assert!(page.contains(", job 3 only") && !page.contains("server15"), "{page}");
+    let chart = fs::read_to_string(dir.path("page/chart.svg")).unwrap();
+    assert!(page.contains(", job 3 only") && !chart.contains("server15"), "{page}");
     assert!(page.contains("faxsim trace office.toml --job 3 --report DIR"), "{page}");
     assert!(!page.contains("expected sequence"), "the expected sequence covers all jobs: {page}");
     dir.faxsim("trace office.toml --job 4 --report none").expect_error(4);

@@ -22,7 +22,7 @@ const TRUNKS: [(&str, &str, &str, RGBColor); 4] = [
 /// The metric, title and axis limit of each panel.
 const PANELS: [(&str, &str, f64); 2] = [
     ("sip.channels_busy.mean", "Busy channels, mean over the day", 8.0),
-    ("outgoing.abandoned", "Failed outbound faxes, of 1,600", 1_200.0),
+    ("outgoing.abandoned", "Failed outgoing faxes, of 1,600", 1_200.0),
 ];
 
 fn run_study() -> Vec<Row> {
@@ -96,7 +96,7 @@ fn published_study_of_packet_loss() {
     let rows = run_study();
     doc_figures::check_image("docs/packet-loss.svg", draw(&rows).as_bytes());
     let mut table = String::from(
-        "| Trunk, at 1 % loss | Lines for 1 % blocking | Failed outbound faxes a day |\n|---|--:|--:|\n",
+        "| Trunk, at 1 % loss | Lines for 1 % blocking | Failed outgoing faxes a day |\n|---|--:|--:|\n",
     );
     for (label, transport, redundancy, _) in TRUNKS {
         let answer = lines_needed(&[

@@ -1,5 +1,6 @@
 //! `faxsim failover`: fails each part in turn, ranks the failures, and simulates remedies.
 
+mod decision;
 mod output;
 mod runs;
 
@@ -13,6 +14,7 @@ use self::runs::RunStore;
 use super::compare::OutputFormat;
 use super::exit::{Exit, Failure, usage};
 use super::plan::parse_span;
+use super::study::output::report_location;
 use super::study::{StudyArguments, StudyDir, check_replications, shard};
 use super::{file_name, help_footer, load, option_args, policy_names, runner, screen};
 use crate::experiment::Source;
@@ -41,7 +43,7 @@ const EXAMPLES: &str = "  faxsim failover office.toml --report failures --open
 
 /// Fail each part in turn: find single points of failure, rank the harm, and try remedies
 ///
-/// Fails each server, disk, fax unit, trunk, LAN, bridge, shared queue and failure domain (N-1 analysis), and compares the
+/// Fails each server, disk, modem, trunk, LAN, bridge, shared queue and failure domain (N-1 analysis), and compares the
 /// runs with the same traffic without the failure. Identical parts are tried once. The scenario's own faults, drains and
 /// disturbances are switched off. Exits with 1 if a target is missed.
 #[derive(Debug, Args)]
@@ -57,7 +59,8 @@ pub(super) struct Failover {
     replications: Option<u32>,
     #[command(flatten)]
     study: StudyArguments,
-    /// Like --out, and also write a report, index.html
+    /// Like --out, and also write index.html: one page with the capacity, the changes that make the targets hold, and
+    /// the assumptions
     #[arg(long, value_name = "DIR", group = "folder")]
     report: Option<PathBuf>,
     /// Open the report in your browser
@@ -70,10 +73,13 @@ pub(super) struct Failover {
     /// Print the findings as JSON instead of text
     #[arg(long, conflicts_with = "shard")]
     json: bool,
+    /// On a terminal, print every failure and remedy, as piped output does
+    #[arg(long)]
+    all: bool,
 }
 
 /// The options that determine the results of single runs. A study's folder stores them.
-#[derive(Debug, Args, Serialize, Deserialize)]
+#[derive(Clone, Debug, Args, Serialize, Deserialize)]
 struct AnalysisOptions {
     /// When the outage starts, such as 14:00, "Tue 09:30" or "90 min". Default: the worst time for its duration, and
     /// any other peak of traffic
@@ -89,7 +95,7 @@ struct AnalysisOptions {
     #[arg(long)]
     pairs: bool,
     /// Compare these policies, separated by commas. Details and remedies are for the first
-    #[arg(long, visible_alias = "policy", value_name = "POLICY", value_delimiter = ',')]
+    #[arg(long = "policy", alias = "rules", value_name = "POLICY", value_delimiter = ',')]
     rules: Vec<String>,
     /// A target that must hold during each outage, as for `faxsim plan`; repeatable. Default: 99 % of incoming calls are
     /// answered, and 95 % of outgoing faxes are delivered within 10 minutes
@@ -131,6 +137,7 @@ impl Failover {
             open: false,
             shard: None,
             json: false,
+            all: true,
         };
         command.execute(format, true)
     }
@@ -150,7 +157,7 @@ impl Failover {
         let request = self.options.request(source, &loaded, rules)?;
         let replications = self.replications.unwrap_or(DEFAULT_REPLICATIONS);
         let design = plan_cases(&request, &loaded.scenario, replications)?;
-        let (plan, command) = (design.study_plan(), self.command_line(&loaded));
+        let (plan, command) = (design.study_plan(), self.command_line(&self.options, &loaded));
         check_replications(u64::from(replications) * plan.variations.len() as u64)?;
         let options = serde_json::to_value(&self.options).expect("the options are serializable");
         let manifest = StudyManifest::new(&self.file, &loaded, &plan, replications, None, &command)
@@ -176,13 +183,27 @@ impl Failover {
         }
         let mut findings = analyse(&design, self.replications, &mut store)?;
         findings.year = self.average_year(&loaded.scenario, findings.main().policy)?;
+        let file = file_name(&self.file);
+        let mut is_written = false;
         if let StudyDir::Persistent(folder, ..) = &dir {
             dir.write_pending_manifest()?;
-            let baseline = design.baseline();
-            let page = self.report.is_some().then_some((&*baseline, &command));
-            output::write_files(folder, &findings, &file_name(&self.file), page)?;
+            is_written = output::write_data(folder, &findings, &file)?;
         }
-        screen::print(&output::render(&findings, &path, format, self.report.as_deref()))?;
+        screen::print(&output::render(&findings, &path, format, screen::is_brief(self.all)))?;
+        if let Some(folder) = &self.report {
+            if is_written {
+                // New runs cannot be combined with those of another model revision.
+                let decision =
+                    store.is_current().then(|| self.decide(&request, &loaded, &findings));
+                let (decision, scenario) = (decision.transpose()?, design.baseline());
+                let page =
+                    page::failover::files(&findings, decision.as_ref(), &scenario, &file, &command);
+                output::write_page(folder, page)?;
+            }
+            if format == OutputFormat::Table {
+                screen::print(&format!("\n{}", report_location(folder)))?;
+            }
+        }
         if let (Some(folder), true) = (&self.report, self.open) {
             screen::open(&folder.join(page::FILE))?;
         }
@@ -203,8 +224,8 @@ impl Failover {
     }
 
     /// Returns the command line with only the options that define the results.
-    fn command_line(&self, loaded: &LoadedScenario) -> Command {
-        let AnalysisOptions { at, duration, parts, pairs, rules, targets, set } = &self.options;
+    fn command_line(&self, options: &AnalysisOptions, loaded: &LoadedScenario) -> Command {
+        let AnalysisOptions { at, duration, parts, pairs, rules, targets, set } = options;
         let words = ["failover".to_owned(), file_name(&self.file)].into_iter();
         let words = words
             .chain(option_args("--at", at))
@@ -234,9 +255,9 @@ impl AnalysisOptions {
         let mut policies = Vec::new();
         for name in &self.rules {
             let hint = "define the strategy in a table [policies.NAME]";
-            let policy = policy_names::resolve("--rules", name, scenario, hint)?;
+            let policy = policy_names::resolve("--policy", name, scenario, hint)?;
             if policies.contains(&policy) {
-                return Err(usage(format_args!("--rules names {name} twice; remove one")));
+                return Err(usage(format_args!("--policy names {name} twice; remove one")));
             }
             policies.push(policy);
         }
@@ -259,7 +280,7 @@ impl AnalysisOptions {
         };
         Ok(FailoverRequest {
             source,
-            set: &self.set,
+            set: self.set.clone(),
             policies,
             parts: &self.parts,
             tries_pairs: self.pairs,
@@ -311,5 +332,9 @@ fn check_targets(findings: &FailoverFindings) -> Result<(), Failure> {
             "no traffic that the targets cover is offered during the outage; change --at",
         ),
     };
-    Err(Failure::new(exit, message))
+    Err(if exit == Exit::Vacuous {
+        Failure::new(exit, message)
+    } else {
+        Failure::result(exit, message)
+    })
 }

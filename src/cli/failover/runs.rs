@@ -9,6 +9,7 @@ use crate::cli::study::{RunBatch, StudyDir, check_revisions};
 use crate::experiment::design::WorkUnit;
 use crate::experiment::failover::{FailoverDesign, RunSource, RunValues};
 use crate::ordering::StableSort as _;
+use crate::record::revision::REVISION;
 use crate::record::study::StudyPlan;
 use crate::study_store::journal::Journal;
 use crate::study_store::shard::Shard;
@@ -42,6 +43,11 @@ impl<'a> RunStore<'a> {
         let mut journal = Journal::read(dir.path(), plan, &names)?;
         check_revisions(&mut journal, dir.path(), false, None, jobs)?;
         Ok(Self { design, plan, names, dir, journal, shard, jobs })
+    }
+
+    /// Returns whether the runs are from this revision of the model.
+    pub(super) fn is_current(&self) -> bool {
+        self.journal.revision() == REVISION
     }
 
     fn missing(&self, runs: &[(usize, u32)]) -> Vec<WorkUnit> {

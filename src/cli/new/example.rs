@@ -37,15 +37,11 @@ macro_rules! example {
     };
 }
 
-/// The built-in examples. Those under `seed/` reproduce cases from the patent.
+/// The built-in examples, with the six most useful first. Those under `seed/` reproduce cases from the patent.
 const EXAMPLES: &[Example] = &[
-    example!("office-1993"),
+    example!("two-data-centres"),
     example!("hospital-2026"),
-    example!("choices/own-policy"),
-    example!("choices/who-helps"),
-    example!("hardened/drain"),
-    example!("hardened/hunt-group"),
-    example!("hardened/list-of-servers"),
+    example!("office-1993"),
     Example {
         logs: &[
             ("north.xferfaxlog", include_scenario!("replay/north.xferfaxlog")),
@@ -53,6 +49,12 @@ const EXAMPLES: &[Example] = &[
         ],
         ..example!("replay/hylafax")
     },
+    example!("study/packet-loss"),
+    example!("choices/who-helps"),
+    example!("choices/own-policy"),
+    example!("hardened/drain"),
+    example!("hardened/hunt-group"),
+    example!("hardened/list-of-servers"),
     example!("seed/claim-4"),
     example!("seed/claim-5"),
     example!("seed/conventional", letters),
@@ -74,7 +76,6 @@ const EXAMPLES: &[Example] = &[
     example!("services/search"),
     example!("study/holes"),
     example!("study/neighbours"),
-    example!("study/packet-loss"),
     example!("systems/shared-queue-send"),
 ];
 

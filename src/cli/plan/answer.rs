@@ -6,6 +6,7 @@ use super::executor::Executor;
 use super::{Plan, early_verdict, usage};
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::reporting::ReportWriter;
+use crate::cli::study::output::report_location;
 use crate::cli::{screen, what_if};
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{CapacityRequest, default_max_runs, plan_capacity_reporting};
@@ -84,8 +85,13 @@ impl Plan {
     ) -> Result<(), Failure> {
         let Some(mut report) = report else { return Ok(()) };
         let name = self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy();
-        let source =
-            ScenarioSource { title: &loaded.scenario.title, name: &name, text: loaded.text() };
+        let diagram = report.add_diagram(&loaded.scenario)?;
+        let source = ScenarioSource {
+            title: &loaded.scenario.title,
+            name: &name,
+            text: loaded.text(),
+            diagram,
+        };
         let page_options = PageInput {
             targets: self.targets.clone(),
             choose: choose.cloned(),
@@ -98,8 +104,11 @@ impl Plan {
         report.finish(&[], |(command, files)| html(&source, command, files))
     }
 
-    /// Opens the report in the browser if `--open` was given.
+    /// Prints where the report is, and opens it in the browser if `--open` was given.
     pub(super) fn open_report(&self) -> Result<(), Failure> {
+        if let Some(folder) = self.report.as_ref().filter(|_| !self.json) {
+            screen::print(&format!("\n{}", report_location(folder)))?;
+        }
         match &self.report {
             Some(path) if self.open => screen::open(&path.join(page::FILE)),
             _ => Ok(()),
@@ -153,13 +162,13 @@ fn check_conclusive(answer: &CapacityPlan) -> Result<(), Failure> {
         let scope = capacity::capacity_scope(answer);
         let message =
             format_args!("a target is missed even with {} {noun}{scope}", needed.max_tried);
-        return Err(Failure::new(Exit::CheckFailed, message));
+        return Err(Failure::result(Exit::CheckFailed, message));
     }
     if unresolved.next().is_some() {
         let message = format_args!(
             "too few runs to determine how many {noun} are needed; increase --replications"
         );
-        return Err(Failure::new(Exit::Undecided, message));
+        return Err(Failure::result(Exit::Undecided, message));
     }
     Ok(())
 }

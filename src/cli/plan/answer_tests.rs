@@ -273,7 +273,10 @@ fn page_reports_sampling_error_of_borderline_results() {
     let page_for = |text: &str, target| {
         let request = build_request(text, &[target], &[]);
         let answer = solve(&CapacityRequest { wants_curves: true, ..request });
-        let source = ScenarioSource { title: "", name: "office.toml", text };
+        let loaded =
+            crate::scenario::parse("office.toml", text, &crate::scenario::Overrides::default());
+        let diagram = crate::report::diagram::Diagram::of_site(&loaded.unwrap().scenario);
+        let source = ScenarioSource { title: "", name: "office.toml", text, diagram };
         html(&answer, &source, &Command::new(["plan".to_owned()], None), &[])
     };
     let conclusive = page_for(&three_callers(4), "calls.busy <= 2 %");

@@ -92,10 +92,11 @@ fn check_axes(axes: &[Axis]) -> Result<(), Failure> {
 fn check_found(plan: &DesignPlan) -> Result<(), Failure> {
     match plan.assessed().verdict {
         TargetVerdict::Yes => Ok(()),
-        TargetVerdict::No => {
-            Err(Failure::new(Exit::CheckFailed, "a target is missed even with the largest design"))
-        }
-        TargetVerdict::Undecided => Err(Failure::new(
+        TargetVerdict::No => Err(Failure::result(
+            Exit::CheckFailed,
+            "a target is missed even with the largest design",
+        )),
+        TargetVerdict::Undecided => Err(Failure::result(
             Exit::Undecided,
             "it is inconclusive whether the largest design meets the targets; increase --replications",
         )),

@@ -32,7 +32,7 @@ use crate::units::Span;
 const EXAMPLES: &str = "  faxsim plan office.toml --report answer --open
   faxsim plan office.toml --also \"40 % more\" --also \"server down at 10:00\"
   faxsim plan office.toml --target \"late < 1\" --choose server1.lines=1..8
-  faxsim plan office.toml --target \"blocked < 1 %\" --choose server1.lines=1..48 --set rules=conventional
+  faxsim plan office.toml --target \"blocked < 1 %\" --choose server1.lines=1..48 --policy conventional
   faxsim plan office.toml --target \"delivery_time.p95 < 10 min\" --choose server1.storage=2..32:2 MiB
   faxsim plan office.toml --target \"late < 1\" --target \"refused < 1\" --choose server1.lines=1..8 \\
       --survive-server=\"4 h\"
@@ -82,9 +82,9 @@ pub(super) struct Plan {
     survive_server: Option<Option<Span>>,
     #[command(flatten)]
     prices: PriceOptions,
-    /// Override a scenario value in all runs, such as `rules=hardened`; can be repeated
+    /// Override a scenario value in all runs, such as `server1.lines=6`; can be repeated
     #[arg(long, value_name = "PATH=VALUE")]
-    set: Vec<String>,
+    pub(super) set: Vec<String>,
     /// Maximum number of runs for each value. Default: 1000 for a plain --choose search, otherwise 200, or 25 for a site with
     /// over 2,500 faxes in its busy hour and 25,000 in a run
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(2..))]

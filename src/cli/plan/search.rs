@@ -221,11 +221,11 @@ fn summarise(
 /// Returns the failure of a search without an answer, given the verdict on its largest value.
 fn no_answer(verdict: TargetVerdict) -> Failure {
     if verdict == TargetVerdict::No {
-        return Failure::new(Exit::CheckFailed, "the largest value does not meet the target");
+        return Failure::result(Exit::CheckFailed, "the largest value does not meet the target");
     }
     let message =
         "it is inconclusive whether the largest value meets the target; increase --replications";
-    Failure::new(Exit::Undecided, message)
+    Failure::result(Exit::Undecided, message)
 }
 
 /// Formats the busy-signal rates at one candidate value. They supplement targets on blocked faxes,

@@ -16,12 +16,14 @@ use super::exit::{Exit, Failure};
 use super::folder::StagedFolder;
 use super::job_file::JobCsvWriter;
 use super::runner::ErrorSlot;
+use super::study::output::report_location;
 use super::what_if::SliderArguments;
 use super::{ScenarioArguments, help_footer, option_args, runner, screen, what_if};
 use crate::record::{Record, Results};
 use crate::report::origin::{self, Origin};
 use crate::report::page;
-use crate::report::{csv, json, tables};
+use crate::report::tables::{self, Extent};
+use crate::report::{csv, json};
 use crate::scenario::LoadedScenario;
 use crate::simulation::TimelineRecorder;
 use crate::units::Span;
@@ -38,8 +40,9 @@ const EXAMPLES: &str = "  faxsim run office.toml
 #[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 pub(super) struct Run {
     #[command(flatten)]
-    scenario: ScenarioArguments,
-    /// Show every cause, server and LAN. By default, a table of more than ten servers or LANs shows only the top three
+    pub(super) scenario: ScenarioArguments,
+    /// Show every table, cause, server and LAN. By default, a terminal gets only the main tables, and a table of more
+    /// than ten servers or LANs has only the top three
     #[arg(long)]
     all: bool,
     /// Print the findings and all metrics as JSON instead of text
@@ -80,8 +83,13 @@ impl Run {
             super::scenario_notes::print_new(&scenario.caveats());
             json::run::render(&results)
         } else {
-            tables::render_results(&results, self.all)
-                + &tables::render_caveats(&scenario.caveats())
+            let tables = match (self.all, screen::is_brief(self.all)) {
+                (true, _) => tables::render_results(&results, Extent::All),
+                (_, true) => tables::render_results(&results, Extent::Brief),
+                _ => tables::render_results(&results, Extent::EveryTable),
+            };
+            let location = self.report.as_deref().map(|it| format!("\n{}", report_location(it)));
+            tables + &tables::render_caveats(&scenario.caveats()) + &location.unwrap_or_default()
         };
         screen::print(&text)?;
         match &self.report {

@@ -41,13 +41,15 @@ pub(super) fn write(
     folder.write(run::OUTAGES_FILE, &|out| csv::outages(&series, out))?;
     folder.write(run::DISTRIBUTIONS_FILE, &|out| csv::delivery_times(&series, out))?;
     let run_data = RunData { record, course: &series };
-    let figures = run::figures(run_data);
+    let (mut figures, diagram) = (run::figures(run_data), run::diagram(scenario, record));
+    figures.retain(|figure| figure.name != run::DIAGRAM_NAME);
     folder.write(run::DELIVERY_CDF_FILE, &|out| run::write_delivery_cdf_csv(timeline, out))?;
     let expectation_results = evaluate_expectations(scenario, results);
     let report = RunReport {
         run: run_data,
         results,
         run_timeline: timeline,
+        diagram: Some(&diagram),
         figures: &figures,
         expectations: &expectation_results,
     };
@@ -58,7 +60,9 @@ pub(super) fn write(
             .into();
     let chart_files = charts.iter().map(|(chart, ..)| (&*chart.name, chart.to_svg()));
     let figure_files = figures.iter().map(|figure| (&*figure.name, figure.svg.clone()));
-    for (name, svg) in chart_files.chain(figure_files) {
+    for (name, svg) in
+        chart_files.chain([(run::DIAGRAM_NAME, diagram.svg.clone())]).chain(figure_files)
+    {
         let name = format!("{name}.svg");
         folder.write(&name, &|mut out| Ok(out.write_all(svg.as_bytes())?))?;
         files.push(name);

@@ -6,6 +6,7 @@
 //! identifies the behaviour of the simulator, and a study must not mix runs from different
 //! revisions.
 
+pub(super) mod fax_records;
 mod figure_format;
 pub(super) mod figure_options;
 pub(super) mod output;

@@ -8,11 +8,10 @@ use super::figure_options::FigureOptions;
 use crate::cli::exit::Failure;
 use crate::cli::interrupts;
 use crate::record::study::{Finding, StudyPlan};
-use crate::report::page::study::StudyProvenance;
 use crate::study_store::journal::Journal;
 use crate::study_store::manifest::write_atomically;
 use crate::study_store::ownership::check_replaceable;
-use crate::study_store::results::{self, WriteStatus};
+use crate::study_store::results::{self, ReportContext, WriteStatus};
 
 /// Writes the result tables, or prints a note if the folder is read-only. `journal` holds the
 /// finished runs, `replications` the number of replications of each variation, and `summaries` the
@@ -41,11 +40,11 @@ pub(in crate::cli) fn write_report(
     folder: &Path,
     findings: (&StudyPlan, &[Finding]),
     runs: (&mut Journal, &[u32]),
-    provenance_and_warnings: (&StudyProvenance, &[String]),
+    context: &ReportContext<'_>,
     FigureOptions { size, format }: FigureOptions,
 ) -> Result<(), Failure> {
     let _deferral = interrupts::defer_exit();
-    results::write_report(folder, findings, runs, provenance_and_warnings, size, &|path, svg| {
+    results::write_report(folder, findings, runs, context, size, &|path, svg| {
         if let Some(format) = format {
             let path = path.with_extension(format.extension());
             check_replaceable(folder, path.file_name())?;

@@ -62,10 +62,10 @@ pub(super) struct Test {
     /// .letters files with comments unchanged. Not allowed if the CI environment variable is set
     #[arg(long, conflicts_with = "list")]
     bless: bool,
-    /// Override a value in every scenario, such as `rules=hardened`; can be repeated. Golden records are then
+    /// Override a value in every scenario, such as `server1.lines=6`; can be repeated. Golden records are then
     /// skipped
     #[arg(long, value_name = "PATH=VALUE", conflicts_with = "bless")]
-    set: Vec<String>,
+    pub(super) set: Vec<String>,
     /// Check exact values (`~`) with the duration and replications in the scenario's `[full]` table, and
     /// require narrow confidence intervals
     #[arg(long)]

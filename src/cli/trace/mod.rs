@@ -39,7 +39,7 @@ const DEFAULT_WIDTH: u16 = 100;
 #[command(after_help = help_footer(EXAMPLES))]
 pub(super) struct Trace {
     #[command(flatten)]
-    scenario: ScenarioArguments,
+    pub(super) scenario: ScenarioArguments,
     /// Show only this job's messages; charts also show network events during the job. Jobs are numbered
     /// from 1 in the order in which they are offered
     #[arg(long, value_name = "ID")]

@@ -86,8 +86,9 @@ impl Trace {
             described: expected_chart.as_ref(),
             story: &story,
         };
+        let diagram = report.add_diagram(scenario)?;
         report.finish(&[], |command_and_files| {
-            sequence::html_with_headline(&sequence, &headline, command_and_files)
+            sequence::html_with_headline(&sequence, &headline, Some(&diagram), command_and_files)
         })?;
         Ok(total_rows)
     }

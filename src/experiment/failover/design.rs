@@ -30,7 +30,7 @@ use crate::units::Span;
 pub(crate) struct FailoverRequest<'a> {
     pub(crate) source: Source<'a>,
     /// The user's `--set` options.
-    pub(crate) set: &'a [String],
+    pub(crate) set: Vec<String>,
     /// The policies to compare. If empty, the scenario's policy is used.
     pub(crate) policies: Vec<&'static str>,
     /// The parts to fail. If empty, all are tried.
@@ -137,13 +137,13 @@ impl<'a> FailoverDesign<'a> {
         let outages = times::for_ranking(scenario, request.at, request.duration, rules)?;
         let faults = |names: &[String]| fault_options(scenario, outages[0], names);
         let load = |options: &[&[String]]| parse(request.source, options.concat());
-        let mut common = request.set.to_vec();
+        let mut common = request.set.clone();
         let sets_length =
             |option: &String| option.split('=').next().map(str::trim) == Some("length");
         if !common.iter().any(sets_length) {
             // Other keys may require the full length.
             let is_valid = |option: &String| {
-                load(&[request.set, std::slice::from_ref(option), &faults(&[])]).is_ok()
+                load(&[&request.set, std::slice::from_ref(option), &faults(&[])]).is_ok()
             };
             common.extend(times::length_option(scenario, &outages).filter(is_valid));
         }
@@ -228,6 +228,14 @@ impl<'a> FailoverDesign<'a> {
     /// Returns the remedies for the failure at `index` in the first policy's list.
     pub(super) fn remedies_of(&self, index: usize) -> &[RemedyCases] {
         &self.remedies[self.policies[0].failures[index].0]
+    }
+
+    /// Returns the failure of the part `name`, or the identical one that stands for it, with its
+    /// cases under the first policy.
+    pub(super) fn find_failure(&self, name: &str) -> Option<(&Failure, &Cases)> {
+        let mut failures =
+            self.policies[0].failures.iter().map(|(it, cases)| (&self.failures[*it], cases));
+        failures.find(|(it, _)| it.names == [name] || it.identical.iter().any(|it| *it == [name]))
     }
 
     pub(super) fn measurement(&self, case: usize) -> &Measurement {

@@ -6,11 +6,13 @@
 //! - `design` numbers the resulting scenarios, called cases.
 //! - `splicing` runs a case, with the help of the `baselines`, and `harm` observes the run.
 //! - `measurement` summarises the runs of a case.
+//! - `joint` combines remedies until the targets hold in every failure.
 
 mod baselines;
 mod design;
 mod failures;
 mod harm;
+mod joint;
 mod measurement;
 mod remedies;
 mod splicing;
@@ -19,6 +21,7 @@ use std::collections::BTreeMap;
 
 use self::design::{Cases, PolicyCases, RemedyCases};
 pub(crate) use self::design::{FailoverDesign, FailoverRequest};
+pub(crate) use self::joint::find_changes;
 pub(crate) use self::measurement::RunValues;
 use super::cases::CaseRules;
 use super::sampling::SequentialTest;
@@ -67,8 +70,7 @@ pub(crate) fn analyse<E>(
     source: &mut dyn RunSource<Error = E>,
 ) -> Result<FailoverFindings, E> {
     let count = replications.unwrap_or(DEFAULT_REPLICATIONS);
-    let (run_counts, settled) = (BTreeMap::new(), BTreeMap::new());
-    let mut analysis = Analysis { design, replications: count, source, run_counts, settled };
+    let mut analysis = Analysis::new(design, count, source);
     analysis.execute("failures", &failure_runs(design, count))?;
     let scenario = design.baseline();
     let mut findings = FailoverFindings {
@@ -117,7 +119,24 @@ struct Analysis<'a, 's, E> {
     settled: BTreeMap<usize, Vec<TargetResult>>,
 }
 
-impl<E> Analysis<'_, '_, E> {
+impl<'a, 's, E> Analysis<'a, 's, E> {
+    fn new(
+        design: &'a FailoverDesign<'a>,
+        replications: u32,
+        source: &'s mut dyn RunSource<Error = E>,
+    ) -> Self {
+        Self { design, replications, source, run_counts: BTreeMap::new(), settled: BTreeMap::new() }
+    }
+
+    /// Executes all replications of `cases`, which may have duplicates.
+    fn execute_cases(&mut self, purpose: &str, cases: &[usize]) -> Result<(), E> {
+        let mut cases = cases.to_vec();
+        cases.sort_unstable();
+        cases.dedup();
+        let of_replication = |number| cases.iter().map(move |&case| (case, number));
+        self.execute(purpose, &(1..=self.replications).flat_map(of_replication).collect::<Vec<_>>())
+    }
+
     fn execute(&mut self, purpose: &str, runs: &[(usize, u32)]) -> Result<(), E> {
         for &(case, number) in runs {
             let count = self.run_counts.entry(case).or_default();
@@ -201,25 +220,30 @@ impl<E> Analysis<'_, '_, E> {
             policy.failures.iter().flat_map(|(_, cases)| cases).chain(&policy.baseline)
         });
         for &case in cases {
-            if self.impact_of_case(case, None)?.verdict() != Some(TargetVerdict::Undecided) {
-                continue;
-            }
-            let measurement = design.measurement(case);
-            let search = measurement.search(MAX_REPLICATIONS);
-            let mut test = SequentialTest::new(&measurement.criteria, 1);
-            let mut sampler = |requested: &[(usize, u32)]| {
-                let wanted: Vec<_> = requested.iter().map(|it| (case, it.1)).collect();
-                self.execute("inconclusive targets", &wanted)?;
-                wanted.into_iter().map(|run| self.values(run)).collect()
-            };
-            test.extend(&[0], DEFAULT_REPLICATIONS, &mut sampler)?;
-            let verdict = test.decide(&search, &mut sampler)?;
-            self.settled.insert(case, test.target_results(&search, &|_| None));
-            if verdict == TargetVerdict::No {
+            if self.settle_case(case)? == Some(TargetVerdict::No) {
                 break;
             }
         }
         Ok(())
+    }
+
+    /// Adds runs to `case` if a target is inconclusive, and returns the new verdict.
+    fn settle_case(&mut self, case: usize) -> Result<Option<TargetVerdict>, E> {
+        if self.impact_of_case(case, None)?.verdict() != Some(TargetVerdict::Undecided) {
+            return Ok(None);
+        }
+        let measurement = self.design.measurement(case);
+        let search = measurement.search(MAX_REPLICATIONS);
+        let mut test = SequentialTest::new(&measurement.criteria, 1);
+        let mut sampler = |requested: &[(usize, u32)]| {
+            let wanted: Vec<_> = requested.iter().map(|it| (case, it.1)).collect();
+            self.execute("inconclusive targets", &wanted)?;
+            wanted.into_iter().map(|run| self.values(run)).collect()
+        };
+        test.extend(&[0], DEFAULT_REPLICATIONS, &mut sampler)?;
+        let verdict = test.decide(&search, &mut sampler)?;
+        self.settled.insert(case, test.target_results(&search, &|_| None));
+        Ok(Some(verdict))
     }
 
     /// Returns the indices of those of the first policy's `failures` that get remedies: the worst of
@@ -266,12 +290,8 @@ impl<E> Analysis<'_, '_, E> {
             proposed.filter(|it| it.cases().all(|case| design.scenario(case).is_some()))
         };
         let all_remedies = worst.iter().flat_map(|&index| remedies_for(index));
-        let mut cases: Vec<_> = all_remedies.flat_map(RemedyCases::cases).collect();
-        cases.sort_unstable();
-        cases.dedup();
-        let of_replication = |number| cases.iter().map(move |&case| (case, number));
-        let wanted: Vec<_> = (1..=self.replications).flat_map(of_replication).collect();
-        self.execute("remedies", &wanted)?;
+        let cases: Vec<_> = all_remedies.flat_map(RemedyCases::cases).collect();
+        self.execute_cases("remedies", &cases)?;
         for index in worst {
             let mut remedies = Vec::new();
             for RemedyCases { remedy, baseline, failed } in remedies_for(index) {

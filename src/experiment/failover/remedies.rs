@@ -25,6 +25,29 @@ impl Remedy {
         Self { description: description.to_owned(), set, is_simulated: true }
     }
 
+    /// If the remedy puts a new server on another LAN, adds that server to the LAN's failure domains.
+    /// This matters only for other failures than the one that the remedy is for.
+    pub(super) fn in_domains_of_its_lan(mut self, scenario: &Scenario) -> Self {
+        let moved = self.set.iter().find_map(|option| option.split_once(".lan="));
+        let Some((server, lan)) = moved.map(|(server, lan)| (server.to_owned(), lan.to_owned()))
+        else {
+            return self;
+        };
+        for domain in scenario.failure_domains() {
+            let mut parts: Vec<_> =
+                domain.parts.iter().map(|it| scenario.component(*it).path()).collect();
+            if parts.contains(&lan) {
+                parts.push(server.clone());
+                self.set.push(format!(
+                    "failure-domains.{}.parts=['{}']",
+                    domain.name,
+                    parts.join("','")
+                ));
+            }
+        }
+        self
+    }
+
     /// Adds failover if it is off, because the change is of little use without it.
     fn with_failover(mut self, scenario: &Scenario) -> Self {
         if !scenario.failover {
@@ -95,6 +118,47 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
         remedies.push(Remedy { is_simulated: false, ..Remedy::new("a second bridge", vec![copy]) });
     }
     remedies
+}
+
+/// Returns ever larger additions to the lines of all servers and the channels of all trunks, for
+/// targets that are missed for lack of capacity.
+pub(super) fn growth(loaded: &LoadedScenario) -> Vec<Remedy> {
+    let (scenario, mut remedies) = (&loaded.scenario, Vec::new());
+    for percent in [25, 50, 75, 100] {
+        let grown = |count: u32| count + (count * percent).div_ceil(100);
+        let (mut lines, mut channels) = (Vec::new(), Vec::new());
+        for server in &scenario.servers {
+            let group =
+                loaded.server_group(&server.name).filter(|(it, _)| !loaded.has_member_tables(it));
+            lines.push(format!(
+                "{}.lines={}",
+                group.map_or(&*server.name, |it| it.0),
+                grown(server.lines)
+            ));
+        }
+        lines.dedup();
+        channels.extend(
+            scenario.trunks.iter().map(|it| format!("{}.channels={}", it.name, grown(it.channels))),
+        );
+        let more_lines = describe_growth(&lines, "lines on every server");
+        remedies.push(Remedy::new(&more_lines, lines.clone()));
+        if !channels.is_empty() {
+            let more_channels = describe_growth(&channels, "channels on every trunk");
+            remedies.push(Remedy::new(&more_channels, channels.clone()));
+            remedies.push(Remedy::new(
+                &format!("{more_lines} and {more_channels}"),
+                [lines, channels].concat(),
+            ));
+        }
+    }
+    remedies
+}
+
+/// Starts a description of `options` with their common value, or else with "more".
+fn describe_growth(options: &[String], what: &str) -> String {
+    let mut values: Vec<_> = options.iter().filter_map(|it| it.rsplit('=').next()).collect();
+    values.dedup();
+    format!("{} {what}", if values.len() == 1 { values[0] } else { "more" })
 }
 
 /// Gives T.38 with redundancy to the trunks that have not `failed`, and whose packet loss drops calls.

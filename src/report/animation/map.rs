@@ -9,7 +9,7 @@
 use super::Topology;
 
 /// A position or size as `[x, y]`, with y pointing down.
-pub(in crate::report) type Point = [i32; 2];
+pub(super) type Point = [i32; 2];
 
 /// The left and right margins, which hold the backbones.
 const MARGIN: i32 = 20;
@@ -31,8 +31,8 @@ const PSTN_Y: i32 = 8 + CHIP_SIZE[1] + 16;
 
 /// The positions of all elements on the map. Each server is drawn as a box called a card.
 #[derive(Debug)]
-pub(in crate::report) struct MapLayout {
-    pub(in crate::report) size: Point,
+pub(super) struct MapLayout {
+    pub(super) size: Point,
     /// Whether cards are small and omit their labels.
     pub(super) is_compact: bool,
     pub(super) card_size: Point,
@@ -68,7 +68,7 @@ pub(super) struct Chip {
 
 impl MapLayout {
     /// Lays out `network`, within `width` if possible.
-    pub(in crate::report) fn new(network: &Topology<'_>, width: i32) -> Self {
+    pub(super) fn new(network: &Topology<'_>, width: i32) -> Self {
         let is_compact = network.servers.len() > MAX_FULL_SIZE_CARDS;
         let (min_width, max_width, card_height) =
             if is_compact { (88, 110, 42) } else { (140, 220, 84) };

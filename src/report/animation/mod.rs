@@ -17,8 +17,7 @@ mod script_data;
 use std::borrow::Cow;
 
 pub(crate) use animated_svg::{MAX_TRANSFERS, render_animated_svg};
-pub(super) use map::MapLayout;
-pub(super) use render::{MapOverlay, map_legend, render_map};
+pub(super) use render::map_legend;
 pub(super) use script_data::render_player_data;
 
 /// The events of a run, recorded for playback. Times are milliseconds of simulated time.

@@ -31,7 +31,7 @@ pub(in crate::report) fn map_legend() -> Vec<LegendEntry> {
 }
 
 /// Supplies the state-dependent parts of a map as SVG fragments.
-pub(in crate::report) trait MapOverlay {
+pub(super) trait MapOverlay {
     /// Returns the width of `server`'s bar for busy lines, or for disk usage if `is_storage` is
     /// set. Also returns the child element that animates the bar, if any. `full_width` is the width
     /// at full utilisation.
@@ -82,7 +82,7 @@ pub(super) fn render_for_script(network: &Topology<'_>, map: &MapLayout) -> Stri
 }
 
 /// Renders all elements of the map, without an enclosing `<svg>` element.
-pub(in crate::report) fn render_map(
+pub(super) fn render_map(
     network: &Topology<'_>,
     map: &MapLayout,
     overlay: &dyn MapOverlay,

@@ -99,7 +99,7 @@ pub(crate) fn outage_notes(
         ),
         (Counter::Duplicates, "duplicate is delivered", "duplicates are delivered", ""),
         (Counter::CallerGaveUp, "caller gives up", "callers give up", &dropped_suffix),
-        (Counter::SendFailed, "fax is never sent", "faxes are never sent", ""),
+        (Counter::SendFailed, "outgoing fax is undelivered", "outgoing faxes are undelivered", ""),
         (Counter::Delayed, "fax is delayed", "faxes are delayed", ""),
     ];
     let harms =
@@ -133,7 +133,7 @@ pub(crate) fn unsent_fax_notes(Assessment { counts, .. }: &Assessment) -> Vec<St
         let [faxes, total] =
             [counter, Counter::OutboundOffered].map(|it| format_approx(counts.get(it)));
         let verb = if faxes == "1" { "is" } else { "are" };
-        format!("About {faxes} of {total} faxes {verb} not sent: {}.", reason.description())
+        format!("About {faxes} of {total} faxes {verb} undelivered: {}.", reason.description())
     };
     reasons.map(sentence).collect()
 }

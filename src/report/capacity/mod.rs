@@ -163,7 +163,7 @@ fn kind_label(clock: RunClock, kind: &SituationKind) -> [String; 2] {
             "Server outage".to_owned()
         }
         SituationKind::Outage(OutageSpec { part: OutageSubject::EachTrunk, .. }) => {
-            "Carrier outage".to_owned()
+            "Trunk outage".to_owned()
         }
         SituationKind::Outage(OutageSpec { part: OutageSubject::Scripted(_), .. }) => {
             capitalise(&describe_change(kind))
@@ -227,7 +227,7 @@ pub(crate) fn describe_change(kind: &SituationKind) -> String {
             "a server down".to_owned()
         }
         SituationKind::Outage(OutageSpec { part: OutageSubject::EachTrunk, .. }) => {
-            "the carrier down".to_owned()
+            "a trunk down".to_owned()
         }
         SituationKind::Outage(OutageSpec { part: OutageSubject::Scripted(part), .. }) => {
             format!("{} down", component_name(part))

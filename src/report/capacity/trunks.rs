@@ -33,7 +33,7 @@ pub(super) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Str
         let method = if are_equal {
             "All trunks get the same number of channels, so one with less traffic may need fewer."
         } else {
-            "No trunk gets fewer channels than the smallest, and larger ones are never reduced, so some may need fewer."
+            "Only the smallest trunk is sized. The others keep their channels or grow with it, and may need fewer."
         };
         let needed = plan.situations.iter().filter_map(|it| it.needed.min_sufficient);
         let highest = needed.fold(plan.current, u32::max);

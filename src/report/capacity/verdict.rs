@@ -7,10 +7,12 @@ use super::{
     RunClock, TargetLabels, capacity_scope, costs, describe_condition, format_capacity,
     format_volume, is_or_are, name_parts,
 };
+use crate::ids::Part;
 use crate::record::capacity::{
     Assessment, BlindSpot, Bottleneck, CapacityPlan, JointCapacity, Remedy, RequiredCapacity,
     SituationKind, SituationResult, TargetResult,
 };
+use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, capitalise};
@@ -204,6 +206,14 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
         Bottleneck::SinglePoint(part) => {
             format!("{} is a single point of failure", component_name(part))
         }
+        Bottleneck::Outage(part @ Component { part: Part::Trunk(_), .. }) => format!(
+            "nothing takes the place of {} while it is down; give its servers a second trunk",
+            component_name(part)
+        ),
+        Bottleneck::Outage(part @ Component { part: Part::Lan(_), .. }) => format!(
+            "clients are cut off while {} is down; those without a `lan` are on their server\u{2019}s",
+            component_name(part)
+        ),
         Bottleneck::Outage(part) => {
             format!("nothing takes the place of {} while it is down", component_name(part))
         }

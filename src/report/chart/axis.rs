@@ -48,19 +48,19 @@ impl ValueAxis {
     /// `[mean, low, high]`.
     ///
     /// The axis is logarithmic if all means are positive, the values span at least a factor of ten,
-    /// and a linear axis would be crowded: at least half of the means, and at least two, would lie
-    /// in its lowest fifth. A linear axis starts at 0, unless a mean is negative, or `may_zoom` is
+    /// and a linear axis would be crowded: at least two thirds of the means, and at least two, would
+    /// lie in its lowest tenth. A linear axis starts at 0, unless a mean is negative, or `may_zoom` is
     /// set and all values are far from 0.
     pub(in crate::report) fn new(points: &[[f64; 3]], may_zoom: bool) -> Self {
         let means = || points.iter().map(|[mean, ..]| *mean);
         let min_mean = means().fold(f64::INFINITY, f64::min);
         let low = points.iter().map(|it| it[1]).fold(min_mean, f64::min);
         let high = points.iter().map(|it| it[2]).fold(f64::NEG_INFINITY, f64::max);
-        let crowded_count = means().filter(|mean| *mean < high / 5.0).count();
+        let crowded_count = means().filter(|mean| *mean < high / 10.0).count();
         if min_mean > 0.0
             && high >= min_mean * 10.0
             && crowded_count > 1
-            && crowded_count * 2 >= points.len()
+            && crowded_count * 3 >= points.len() * 2
         {
             return Self {
                 low: low.max(min_mean / 2.0) / 1.1,
@@ -201,6 +201,7 @@ mod tests {
     fn crowded_means_get_a_log_scale() {
         let axis = |means: [f64; 4]| ValueAxis::new(&means.map(|mean| [mean; 3]), true);
         assert!(axis([300.0, 320.0, 400.0, 9_000.0]).is_logarithmic);
+        assert!(!axis([30.0, 300.0, 4_500.0, 9_000.0]).is_logarithmic, "a halving must show");
         assert!(!axis([300.0, 3_000.0, 6_000.0, 9_000.0]).is_logarithmic);
         assert!(!axis([0.0, 320.0, 400.0, 9_000.0]).is_logarithmic, "a log scale cannot show 0");
     }

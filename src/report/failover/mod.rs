@@ -1,13 +1,15 @@
 //! Phrases the findings of `faxsim failover`, for both the console and the HTML page.
 //!
 //! - `tables` has the cells of the tables, and `terminal` lays them out as text.
+//! - `decision` has the sentences that only the page shows.
 //! - `csv` writes the data behind the page.
 
 pub(crate) mod csv;
+pub(super) mod decision;
 pub(super) mod tables;
 mod terminal;
 
-pub(crate) use self::terminal::render_text;
+pub(crate) use self::terminal::{render_brief, render_text};
 use super::capacity::{RunClock, TargetLabels};
 use super::format::{self, join_with_and, shell_quote};
 use crate::record::events::Direction;
@@ -28,8 +30,8 @@ pub(super) fn list(mut names: Vec<String>, limit: usize) -> String {
     join_with_and(&names)
 }
 
-/// Returns the first sentence, which names the single points of failure.
-pub(super) fn single_point_sentence(findings: &FailoverFindings) -> String {
+/// Returns the sentence that names the single points of failure.
+fn single_point_sentence(findings: &FailoverFindings) -> String {
     let names_under = |policy: &PolicyFindings| {
         let mut names: Vec<_> =
             policy.single_points().flat_map(FailureFinding::all_names).collect();
@@ -53,18 +55,26 @@ pub(super) fn single_point_sentence(findings: &FailoverFindings) -> String {
     match &names[..] {
         [] => format!("There is no single point of failure{scope}."),
         [name] => format!("{name} is a single point of failure."),
-        _ => format!("{} are single points of failure.", join_with_and(&names)),
+        _ => format!("{} are single points of failure.", list(names, MAX_LISTED)),
     }
 }
 
-/// Returns the sentences on the worst failure, on pairs that stop service, and on the targets.
-pub(super) fn summary(findings: &FailoverFindings) -> Vec<String> {
+/// Returns the headline, and the sentences that follow it. The headline is about missed targets if
+/// there are any, and else about single points of failure.
+pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
     let main = findings.main();
     let under = match findings.policies.len() {
         1 => String::new(),
         _ => format!(" under {}", format::policy_name(main.policy)),
     };
-    let mut sentences = vec![match main.failures.iter().find(|it| it.impact.is_harmful()) {
+    let mut sentences = vec![target_sentence(main, &under), single_point_sentence(findings)];
+    if main.count(TargetVerdict::No) == 0
+        && main.baseline.verdict() != Some(TargetVerdict::No)
+        && main.single_points().next().is_some()
+    {
+        sentences.reverse();
+    }
+    sentences.push(match main.failures.iter().find(|it| it.impact.is_harmful()) {
         Some(worst) => {
             format!(
                 "The worst failure{under} is {}: {}.",
@@ -73,7 +83,7 @@ pub(super) fn summary(findings: &FailoverFindings) -> Vec<String> {
             )
         }
         None => format!("No failure does significant harm{under}{}.", backlog_clause(main)),
-    }];
+    });
     let single_points: Vec<_> = main.single_points().flat_map(FailureFinding::all_names).collect();
     let fatal_pairs = main.failures.iter().filter(|it| it.is_pair() && it.impact.stops_service());
     let fatal_pairs =
@@ -81,27 +91,8 @@ pub(super) fn summary(findings: &FailoverFindings) -> Vec<String> {
     let fatal_pairs: Vec<_> = fatal_pairs.flat_map(FailureFinding::all_names).collect();
     if !fatal_pairs.is_empty() {
         let pairs = list(fatal_pairs, MAX_LISTED);
-        sentences.push(format!("Pairs that stop service only together{under}: {pairs}."));
+        sentences.push(format!("Service{under} stops if both parts of a pair fail: {pairs}."));
     }
-    let with_verdict = |verdict| {
-        let failures = main.failures.iter().filter(|it| it.impact.verdict() == Some(verdict));
-        failures.flat_map(FailureFinding::all_names).collect::<Vec<_>>()
-    };
-    let [missed, undecided] = [TargetVerdict::No, TargetVerdict::Undecided].map(with_verdict);
-    sentences.push(match main.baseline.verdict() {
-        None => "No traffic that the targets cover is offered during the outage.".to_owned(),
-        Some(TargetVerdict::No) => format!("The targets are missed{under} even without a failure."),
-        _ if !missed.is_empty() => {
-            format!("The targets are missed{under} in the failure of {}.", list(missed, MAX_LISTED))
-        }
-        _ if !undecided.is_empty() => {
-            format!(
-                "The targets are inconclusive{under} in the failure of {}.",
-                list(undecided, MAX_LISTED)
-            )
-        }
-        _ => format!("The targets hold{under} in every failure tried."),
-    });
     let is_unnoticed = |impact: &Impact| {
         impact.verdict() == Some(TargetVerdict::Yes) && is_above_zero(&impact.faxes.missed)
     };
@@ -110,14 +101,38 @@ pub(super) fn summary(findings: &FailoverFindings) -> Vec<String> {
     if !unnoticed.is_empty() {
         let names = list(unnoticed, MAX_LISTED);
         sentences.push(format!(
-            "Faxes are missed in the failure of {names}, although the targets hold."
+            "Some faxes are undelivered in the failure of {names}, although the targets hold."
         ));
     }
-    sentences
+    (sentences.remove(0), sentences)
+}
+
+/// Says in how many failures the targets are missed. `under` names the policy, or is empty.
+fn target_sentence(policy: &PolicyFindings, under: &str) -> String {
+    let in_failures = |verdict| match (&policy.names_with(verdict)[..], policy.failure_count()) {
+        ([], _) => None,
+        ([name], _) => Some(format!("in the failure of {name}")),
+        (names, total) => Some(format!("in {} of {total} failures", names.len())),
+    };
+    let [missed, undecided] = [TargetVerdict::No, TargetVerdict::Undecided].map(in_failures);
+    match (policy.baseline.verdict(), missed, undecided) {
+        (None, ..) => "No traffic that the targets cover is offered during the outage.".to_owned(),
+        (Some(TargetVerdict::No), ..) => {
+            format!("The targets are missed{under} even without a failure.")
+        }
+        (_, Some(failures), _) => format!("The targets are missed{under} {failures}."),
+        (_, _, Some(failures)) => format!("The targets are inconclusive{under} {failures}."),
+        _ => format!("The targets hold{under} in every failure tried."),
+    }
+}
+
+/// Returns the kind of the failed part in prose. JSON has the older term for a modem.
+pub(super) fn kind_name(failure: &FailureFinding) -> &'static str {
+    if failure.kind == "fax unit" { "modem" } else { failure.kind }
 }
 
 /// Returns a clause on the failure with the largest backlog, if that is well above the usual one.
-/// Received faxes that nobody can read are neither missed nor late.
+/// Received faxes that nobody can read are neither undelivered nor late.
 fn backlog_clause(policy: &PolicyFindings) -> String {
     let peak = |failure: &FailureFinding| failure.impact.peak_backlog.value;
     let largest = policy.failures.iter().max_by(|a, b| peak(a).total_cmp(&peak(b)));
@@ -128,13 +143,13 @@ fn backlog_clause(policy: &PolicyFindings) -> String {
     })
 }
 
-/// Describes what a failure adds, such as "498 more faxes missed and 120 more late".
+/// Describes what a failure adds, such as "498 more faxes undelivered and 120 more late".
 pub(super) fn describe_harm(impact: &Impact) -> String {
-    const STATES: [&str; 5] = ["missed", "late", "", "duplicated", "unfinished at the end"];
+    const STATES: [&str; 5] = ["undelivered", "late", "", "duplicates", "unfinished at the end"];
     let counts = impact.faxes.all().into_iter().zip(STATES);
     let significant = counts.filter(|(count, state)| !state.is_empty() && is_above_zero(count));
     let phrases = significant.enumerate().map(|(index, (count, state))| {
-        let noun = if index == 0 { " faxes" } else { "" };
+        let noun = if index == 0 && state != "duplicates" { " faxes" } else { "" };
         format!("{} more{noun} {state}", tables::number(count.value))
     });
     let phrases: Vec<_> = phrases.collect();
@@ -192,12 +207,18 @@ const fn clock(findings: &FailoverFindings) -> RunClock {
 pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
     let failures = &findings.main().failures;
     let mut notes = vec![format!(
-        "Missed faxes never arrive; lost ones are among them. Late ones take more than {}.",
+        "Undelivered faxes are rejected, failed or lost. Late ones take more than {}.",
         format::short_span(findings.late_after.as_secs_f64())
     )];
+    if tables::has_fewer_undelivered_than_lost(findings) {
+        notes.push(
+            "Undelivered faxes can rise less than lost ones, where a failure leaves fewer faxes to be rejected."
+                .to_owned(),
+        );
+    }
     if tables::has_unfinished(findings) {
         notes.push(
-            "Unfinished faxes are under way or unread when the run ends, and may yet be missed."
+            "Unfinished faxes are under way or unread when the run ends, and may stay undelivered."
                 .to_owned(),
         );
     }
@@ -206,8 +227,7 @@ pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
             .push("To see when a backlog clears, simulate longer with --set length=...".to_owned());
     }
     if failures.iter().any(|it| it.impact.cut_off > 0.0 && it.impact.service_stop == 0.0) {
-        let note = "The share that is cut off refers to the traffic of the whole run, and is an \
-                    average over the outage.";
+        let note = "\"Cut off\" is the share of the site's usual traffic that has no way through during the outage.";
         notes.push(note.to_owned());
     }
     if failures.iter().any(|it| it.loses_data) {

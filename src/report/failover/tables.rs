@@ -12,10 +12,25 @@ use crate::statistics::interval::MeanEstimate;
 /// The name of the row that holds the totals of the runs without a failure.
 const BASELINE: &str = "no failure (totals)";
 
+/// The headings of the counts, in the order of [`HarmEstimates::NAMES`].
+const COUNT_HEADINGS: [&str; 5] = ["undelivered", "late", "lost", "duplicates", "unfinished"];
+
 /// A table whose first column holds names. Headings may contain line breaks.
 pub(in crate::report) struct TextTable {
     pub(in crate::report) headings: Vec<String>,
     pub(in crate::report) rows: Vec<Vec<String>>,
+}
+
+impl TextTable {
+    /// Keeps only the columns with these `headings`.
+    pub(super) fn with_columns(self, headings: &[&str]) -> Self {
+        let kept: Vec<_> = (0..self.headings.len())
+            .filter(|&it| headings.contains(&&*self.headings[it]))
+            .collect();
+        let select =
+            |cells: &Vec<String>| kept.iter().map(|&column| cells[column].clone()).collect();
+        Self { headings: select(&self.headings), rows: self.rows.iter().map(select).collect() }
+    }
 }
 
 /// Formats a mean number of faxes, with one decimal if it is small.
@@ -36,13 +51,22 @@ pub(in crate::report) fn estimate(mean: MeanEstimate) -> String {
     }
 }
 
+/// Returns the impacts of all failures and remedies.
+fn all_impacts(findings: &FailoverFindings) -> impl Iterator<Item = &Impact> {
+    let failures = findings.policies.iter().flat_map(|policy| &policy.failures);
+    failures.flat_map(|failure| {
+        failure.remedies.iter().flatten().map(|it| &it.impact).chain([&failure.impact])
+    })
+}
+
 /// Returns whether any failure or remedy leaves additional faxes unfinished.
 pub(super) fn has_unfinished(findings: &FailoverFindings) -> bool {
-    let failures = findings.policies.iter().flat_map(|policy| &policy.failures);
-    let mut impacts = failures.flat_map(|failure| {
-        failure.remedies.iter().flatten().map(|it| &it.impact).chain([&failure.impact])
-    });
-    impacts.any(leaves_unfinished)
+    all_impacts(findings).any(leaves_unfinished)
+}
+
+/// Lost faxes are among the undelivered ones, but both counts are differences.
+pub(super) fn has_fewer_undelivered_than_lost(findings: &FailoverFindings) -> bool {
+    all_impacts(findings).any(|it| it.faxes.lost.value > it.faxes.missed.value.max(0.0))
 }
 
 fn leaves_unfinished(impact: &Impact) -> bool {
@@ -50,7 +74,7 @@ fn leaves_unfinished(impact: &Impact) -> bool {
     is_above_zero(unfinished) || impact.recovery.is_none() && unfinished.value > 0.0
 }
 
-fn service(impact: &Impact) -> String {
+pub(in crate::report) fn service(impact: &Impact) -> String {
     let stop = format::short_span(impact.service_stop);
     if impact.stops_service() {
         format!("down for {stop}")
@@ -74,7 +98,7 @@ fn recovery(impact: &Impact) -> String {
     }
 }
 
-fn verdict(impact: &Impact) -> &'static str {
+pub(in crate::report) fn verdict(impact: &Impact) -> &'static str {
     match impact.verdict() {
         None => "no traffic",
         Some(TargetVerdict::Yes) => "met",
@@ -92,7 +116,7 @@ fn shown_counts(findings: &FailoverFindings) -> usize {
 fn impact_headings(first: &str, findings: &FailoverFindings) -> Vec<String> {
     let others = ["service", "peak\nbacklog", "cleared\nafter repair", "targets"];
     let time: &[_] = if findings.outages.len() > 1 { &["worst\ntime"] } else { &[] };
-    let headings = [&[first], &HarmEstimates::NAMES[..shown_counts(findings)], &others, time];
+    let headings = [&[first], &COUNT_HEADINGS[..shown_counts(findings)], &others, time];
     headings.concat().into_iter().map(str::to_owned).collect()
 }
 
@@ -142,7 +166,7 @@ pub(in crate::report) fn remedies(
     let designs: Vec<_> = std::iter::once(unchanged).chain(changed).collect();
     let shows_baseline = designs.iter().any(|(.., missed)| missed.value > 0.0);
     let mut headings = impact_headings("remedy", findings);
-    headings.extend(shows_baseline.then(|| "missed with\nno failure".to_owned()));
+    headings.extend(shows_baseline.then(|| "undelivered\nwith no failure".to_owned()));
     let row = |(name, impact, missed): (&str, &Impact, MeanEstimate)| {
         let mut row = impact_row(name.to_owned(), impact, findings, counts);
         row.extend(shows_baseline.then(|| estimate(missed)));
@@ -152,7 +176,8 @@ pub(in crate::report) fn remedies(
 }
 
 /// Explains the cells of [`matrix`].
-pub(in crate::report) const MATRIX_CAPTION: &str = "Additional faxes missed (and late), by policy";
+pub(in crate::report) const MATRIX_CAPTION: &str =
+    "Additional faxes undelivered (and late), by policy";
 
 /// Returns the failures by policy, if there are several policies.
 pub(in crate::report) fn matrix(findings: &FailoverFindings) -> Option<TextTable> {
@@ -184,9 +209,7 @@ pub(in crate::report) fn matrix(findings: &FailoverFindings) -> Option<TextTable
         format!("{} ({})", estimate(missed), number(late.value))
     }));
     rows.push(row("targets missed in".to_owned(), &|policy| {
-        let missed =
-            policy.failures.iter().filter(|it| it.impact.verdict() == Some(TargetVerdict::No));
-        format!("{} of {}", missed.count(), policy.failures.len())
+        format!("{} of {}", policy.count(TargetVerdict::No), policy.failure_count())
     }));
     let headings = row("failure".to_owned(), &|it| format::policy_name(it.policy).into_owned());
     Some(TextTable { headings, rows })

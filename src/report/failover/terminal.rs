@@ -1,13 +1,13 @@
 //! Lays out the findings of `faxsim failover` as text for the console.
 
-use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use anstyle::Style;
 
 use super::tables::{self, TextTable};
-use super::{method, notes, replay_command, set_options, single_point_sentence, summary};
-use crate::record::failover::FailoverFindings;
+use super::{method, notes, replay_command, set_options, summary};
+use crate::record::failover::{FailoverFindings, FailureFinding, RemedyFinding};
+use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::verdict::warning;
 use crate::report::format;
 use crate::report::text_table::render_table;
@@ -17,29 +17,71 @@ const NAME_WIDTH: usize = 48;
 
 const BOLD: Style = Style::new().bold();
 
-/// Renders the conclusions, the failures by policy, the ranking and the remedies. `file` is the
-/// path of the scenario, for commands. Tables list only the worst `max_pairs` pairs.
-pub(crate) fn render_text(findings: &FailoverFindings, file: &str, max_pairs: usize) -> String {
-    let mut text = format!("{BOLD}{}{BOLD:#}\n", single_point_sentence(findings));
-    let warnings = findings.caveats.iter().map(|caveat| warning(caveat));
-    for sentence in summary(findings).into_iter().chain(warnings) {
+/// The number of failures that a brief table lists.
+const BRIEF_ROWS: usize = 8;
+
+fn render_conclusions(findings: &FailoverFindings) -> String {
+    let (headline, sentences) = summary(findings);
+    let mut text = format!("{BOLD}{headline}{BOLD:#}\n");
+    for sentence in sentences.into_iter().chain(findings.caveats.iter().map(|it| warning(it))) {
         let _ = writeln!(text, "{sentence}");
     }
-    let _ = writeln!(text, "\n{}\n", method(findings));
-    let main = findings.main();
-    let (listed, omitted) = with_worst_pairs(findings, max_pairs);
-    if let Some(matrix) = tables::matrix(&listed) {
+    text + &format!("\n{}\n\n", method(findings))
+}
+
+/// Renders what fits on a screen: the conclusions, the worst failures, and the best remedy for each
+/// kind of failure.
+pub(crate) fn render_brief(findings: &FailoverFindings) -> String {
+    const COLUMNS: [&str; 5] = ["failure", "undelivered", "late", "service", "targets"];
+    let mut text = render_conclusions(findings);
+    let (mut table, totals) = if let Some(matrix) = tables::matrix(findings) {
+        let _ = writeln!(text, "{BOLD}{}{BOLD:#}", tables::MATRIX_CAPTION);
+        (matrix, 2)
+    } else {
+        (tables::ranking(findings).with_columns(&COLUMNS), 1)
+    };
+    let failures = table.rows.len() - totals;
+    table.rows.drain(failures.min(BRIEF_ROWS)..failures);
+    text += &render(table);
+    text.push('\n');
+    let with_remedies =
+        findings.main().failures.iter().filter_map(|it| Some((it, it.remedies.as_ref()?.first()?)));
+    let helps = |(failure, remedy): &(&FailureFinding, &RemedyFinding)| {
+        let [before, after] = [&failure.impact, &remedy.impact];
+        after.harmed_faxes() < before.harmed_faxes() / 2.0
+            || after.verdict().map(TargetVerdict::rank) > before.verdict().map(TargetVerdict::rank)
+    };
+    for (failure, remedy) in with_remedies.filter(helps).take(3) {
+        let (name, verdict) = (failure.name(), tables::verdict(&remedy.impact));
+        let _ =
+            writeln!(text, "Best remedy for {name}: {} (targets: {verdict}).", remedy.description);
+    }
+    if let Some(year) = &findings.year {
+        let _ = writeln!(
+            text,
+            "{}: {}",
+            crate::report::year::HEADING,
+            crate::report::year::summary(year).join(" ")
+        );
+    }
+    let omitted = match failures.saturating_sub(BRIEF_ROWS) {
+        0 => String::new(),
+        1 => "1 more row, ".to_owned(),
+        count => format!("{count} more rows, "),
+    };
+    text + &format!("`--all` shows {omitted}more columns and the options of each remedy.\n")
+}
+
+/// Renders the conclusions, the failures by policy, the ranking and the remedies. `file` is the
+/// path of the scenario, for commands.
+pub(crate) fn render_text(findings: &FailoverFindings, file: &str) -> String {
+    let (mut text, main) = (render_conclusions(findings), findings.main());
+    if let Some(matrix) = tables::matrix(findings) {
         let (caption, policy) = (tables::MATRIX_CAPTION, format::policy_name(main.policy));
         let _ = write!(text, "{BOLD}{caption}{BOLD:#}\n{}", render(matrix));
         let _ = writeln!(text, "\n{BOLD}Under {policy}{BOLD:#}");
     }
-    let _ = writeln!(text, "{}", render(tables::ranking(&listed)));
-    if omitted > 0 {
-        let _ = writeln!(
-            text,
-            "{omitted} milder pairs are left out. Piped output and --json list them all."
-        );
-    }
+    let _ = writeln!(text, "{}", render(tables::ranking(findings)));
     for note in notes(findings) {
         let _ = writeln!(text, "{note}");
     }
@@ -62,24 +104,6 @@ pub(crate) fn render_text(findings: &FailoverFindings, file: &str, max_pairs: us
         let _ = writeln!(text, "  {command}");
     }
     text
-}
-
-/// Returns `findings` with only the `count` worst pairs, and the number of the others.
-fn with_worst_pairs(
-    findings: &FailoverFindings,
-    count: usize,
-) -> (Cow<'_, FailoverFindings>, usize) {
-    let pairs: Vec<_> = findings.main().failures.iter().filter(|it| it.is_pair()).collect();
-    if pairs.len() <= count {
-        return (Cow::Borrowed(findings), 0);
-    }
-    let mut listed = findings.clone();
-    for policy in &mut listed.policies {
-        policy.failures.retain(|it| {
-            !it.is_pair() || pairs[..count].iter().any(|worst| worst.parts == it.parts)
-        });
-    }
-    (Cow::Owned(listed), pairs.len() - count)
 }
 
 fn render(TextTable { headings, mut rows }: TextTable) -> String {

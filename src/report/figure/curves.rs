@@ -1,5 +1,6 @@
 //! A line chart of means against a varied parameter, with a confidence band around each curve.
 
+use plotters::element::DashedPathElement;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, VPos};
 
@@ -10,7 +11,7 @@ use crate::report::chart::plotting::{
     Canvas, DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, SERIES_COLOURS, draw_text_lines,
     fill_style, line_style, render_svg, scaled, text_style, text_width, wrap_to_width,
 };
-use crate::report::chart::series::value_axis;
+use crate::report::chart::series::{dashes, marker_offsets, value_axis};
 
 #[doc(hidden)]
 #[deprecated]
@@ -109,7 +110,7 @@ pub fn draw_sized(
     let legend = Legend::new(size, &names);
     let means = curves.iter().flat_map(|it| it.points.iter().flatten().copied());
     let exact_values = exact.into_iter().flat_map(|exact| exact.points.iter().flatten().copied());
-    let y_axis = value_axis(means, exact_values, false);
+    let y_axis = value_axis(means, exact_values);
     let [width, height] = size.units.map(|length| length as i32);
     let y_and_x_titles = [y_axis.title(&axes.up), axes.across.clone()]
         .map(|title| wrap_to_width(&title, width - 16, 12));
@@ -139,9 +140,11 @@ pub fn draw_sized(
     let is_logarithmic = needs_logarithmic_axis(axes.values);
     let distance_from_first =
         |value: f64| if is_logarithmic { libm::log10(value / first) } else { value - first };
+    // Markers that stand side by side need some space at both ends.
+    let inset = scaled(10);
     let to_x = |value: f64| {
-        left + (distance_from_first(value) / distance_from_first(last) * f64::from(right - left))
-            as i32
+        let fraction = distance_from_first(value) / distance_from_first(last);
+        left + inset + (fraction * f64::from(right - left - 2 * inset)) as i32
     };
     let to_y = |value: f64| {
         plot_bottom - (y_axis.position(value) * f64::from(plot_bottom - plot_top)) as i32
@@ -177,8 +180,7 @@ pub fn draw_sized(
         draw_text_lines(area, &y_and_x_titles[1], (middle, plot_bottom + scaled(25)), &centred);
         let legend_style = text_style(12, INK, HPos::Left, VPos::Center);
         for (index, curve) in curves.iter().enumerate() {
-            // There are seven styles. The last is reserved for the idealised reference policy.
-            let style_index = if curve.name == IDEAL_POLICY { 6 } else { index % 6 };
+            let style_index = style_of(index, curve);
             let colour = SERIES_COLOURS[style_index];
             let points = axes.values.iter().zip(&curve.points);
             let points: Vec<_> = points.filter_map(|(at, point)| Some((*at, (*point)?))).collect();
@@ -188,15 +190,13 @@ pub fn draw_sized(
             area.draw(&Polygon::new(band, fill_style(colour, 0.18))).expect(DRAWING_CANNOT_FAIL);
             let means: Vec<_> =
                 points.iter().map(|&(at, [mean, ..])| (to_x(at), to_y(mean))).collect();
-            stroke(means.clone(), line_style(colour, 2.0));
-            for point in means {
-                draw_marker(area, style_index, point);
-            }
+            draw_curve(area, style_index, means);
             let (name_lines, x, y) = legend_entry(index);
-            stroke(vec![(x, y), (x + scaled(20), y)], line_style(colour, 2.0));
+            draw_curve(area, style_index, vec![(x, y), (x + scaled(20), y)]);
             draw_marker(area, style_index, (x + scaled(10), y));
             draw_text_lines(area, name_lines, (x + scaled(MARKER_WIDTH), y), &legend_style);
         }
+        draw_markers(area, curves, axes.values, &|at, value| (to_x(at), to_y(value)));
         if let Some(exact) = exact {
             let points = axes.values.iter().zip(exact.points);
             for (at, value) in points.filter_map(|(at, point)| Some((*at, (*point)?))) {
@@ -207,6 +207,43 @@ pub fn draw_sized(
             draw_text_lines(area, name_lines, (x + scaled(MARKER_WIDTH), y), &legend_style);
         }
     })
+}
+
+/// There are seven styles. The last is reserved for the idealised reference policy.
+fn style_of(index: usize, curve: &Curve<'_>) -> usize {
+    if curve.name == IDEAL_POLICY { 6 } else { index % 6 }
+}
+
+fn draw_curve(area: &Canvas<'_>, style_index: usize, points: Vec<(i32, i32)>) {
+    let style = line_style(SERIES_COLOURS[style_index], 2.0);
+    match dashes(style_index) {
+        None => area.draw(&PathElement::new(points, style)),
+        Some([dash, gap]) => {
+            area.draw(&DashedPathElement::new(points, scaled(dash), scaled(gap), style))
+        }
+    }
+    .expect(DRAWING_CANNOT_FAIL);
+}
+
+/// Draws the markers of `curves` at the x `values`, side by side where they coincide. `to_canvas`
+/// converts an x and a y value.
+fn draw_markers(
+    area: &Canvas<'_>,
+    curves: &[Curve<'_>],
+    values: &[f64],
+    to_canvas: &dyn Fn(f64, f64) -> (i32, i32),
+) {
+    let unit = f64::from(scaled(1));
+    for (position, &at) in values.iter().enumerate() {
+        let point = |curve: &Curve<'_>| Some(to_canvas(at, (*curve.points.get(position)?)?[0]));
+        let heights: Vec<_> =
+            curves.iter().map(|it| Some(f64::from(point(it)?.1) / unit)).collect();
+        for (index, (curve, offset)) in curves.iter().zip(marker_offsets(&heights)).enumerate() {
+            if let Some((x, y)) = point(curve) {
+                draw_marker(area, style_of(index, curve), (x + (offset * unit) as i32, y));
+            }
+        }
+    }
 }
 
 /// Returns whether the ascending `values` are all positive, and most of them would crowd into the

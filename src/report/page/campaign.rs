@@ -7,6 +7,7 @@ use maud::html;
 
 use super::violation::{self, ViolationReport};
 use super::{collapsible, page_header, provenance, render_figure, render_page, status_icon};
+use crate::report::diagram::Diagram;
 use crate::report::figure::{Figure, bars};
 use crate::report::headline::{format_thousands, pluralise};
 use crate::report::invariants;
@@ -77,6 +78,17 @@ pub fn html(
     campaign: &Campaign<'_>,
     violations: &[ViolationReport],
     figures: &[Figure],
+    origin: (&Command, &[&str]),
+) -> String {
+    html_with_diagram(campaign, violations, figures, None, origin)
+}
+
+/// Like [`html()`], with the `diagram` of the site.
+pub(crate) fn html_with_diagram(
+    campaign: &Campaign<'_>,
+    violations: &[ViolationReport],
+    figures: &[Figure],
+    diagram: Option<&Diagram>,
     (command, files): (&Command, &[&str]),
 ) -> String {
     let Campaign {
@@ -123,6 +135,7 @@ pub fn html(
     let body = html! {
         (page_header(&context_line, &headline, &lead, &key_figures))
         (violation::render_violations(violations))
+        @if let Some(diagram) = diagram { section { (super::site_figure(diagram, "Each run varies its settings.")) } }
         section {
             @for figure in figures {
                 @if violations.is_empty() { (render_figure(figure)) } @else { (collapsible(&figure.title, "runs per kind of event", &render_figure(figure))) }

@@ -1,7 +1,7 @@
 //! The capacity planning page, which answers whether a site has enough lines or channels. It shows
 //! the verdict and the required and available capacity for each situation. A situation is the
-//! scenario as written (the baseline) or a variant of it, such as one with an outage. The page fits
-//! on one printed sheet and has no script.
+//! scenario as written (the baseline) or a variant of it, such as one with an outage. The page has no
+//! script, and fits on one printed sheet without the site's diagram.
 //!
 //! The less obvious CSS classes are:
 //!
@@ -15,7 +15,7 @@ use std::fmt::Write as _;
 
 use maud::{Markup, PreEscaped, html};
 
-use super::{render_page_with_head, what_if_link};
+use super::{prose, render_page_with_head, site_figure, what_if_link};
 use crate::record::capacity::{CapacityPlan, CostAnalysis, Counter, SituationResult, TargetResult};
 use crate::record::causes::MIN_NOTICEABLE_DELAY;
 use crate::record::sizing::TargetVerdict;
@@ -27,14 +27,15 @@ use crate::report::capacity::{
     TargetLabels, capacity_scope, costs, format_approx, format_questions, format_volume,
     has_baseline_targets, situation_label, situation_name, spell_out_span, trunks,
 };
+use crate::report::diagram::Diagram;
 use crate::report::format::{self, capitalise};
 use crate::report::origin::Command;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
 pub(super) const STYLE: &str = include_str!("capacity.css");
 
-/// A headline longer than this is set in smaller type.
-const LONG_HEADLINE_BYTES: usize = 110;
+/// A longer headline ends at its colon, if it has one.
+const LONG_HEADLINE_BYTES: usize = 90;
 
 /// The scenario file that the plan is based on.
 pub(crate) struct ScenarioSource<'s> {
@@ -44,6 +45,7 @@ pub(crate) struct ScenarioSource<'s> {
     pub(crate) name: &'s str,
     /// The file's contents.
     pub(crate) text: &'s str,
+    pub(crate) diagram: Diagram,
 }
 
 /// Renders the page. `files` are the names of the files written beside it.
@@ -59,23 +61,23 @@ pub(crate) fn html(
     let body = html! {
         header {
             p.asked { (title) ": " (format_volume(plan, baseline)) ". " (format_questions(plan)) }
-            @let headline_sentences = headline(plan);
-            h1.long[headline_sentences.concat().len() > LONG_HEADLINE_BYTES] { @for sentence in headline_sentences { span { (sentence) } " " } }
+            (render_headline(headline(plan)))
         }
-        @for warning in warnings(plan) { p.note { b { (warning) } } }
+        @for warning in warnings(plan) { p.note { b { (prose(&warning)) } } }
         (situations_table(plan))
         (what_if_link(files))
         @for situation in &plan.situations {
             @let notes = details::notes(plan, situation);
-            @if !notes.is_empty() { p.effects { b { (situation_name(plan, situation)) "." } " " (notes.join(" ")) } }
+            @if !notes.is_empty() { p.effects { b { (situation_name(plan, situation)) "." } " " (prose(&notes.join(" "))) } }
         }
         div.more {
             @if let Some(analysis) = &plan.costs { section { (costs_table(plan, analysis)) } }
             @if baseline.curve.len() > 1 { section { (target_chart(plan)) } }
+            @if let Some(situation) = missed_for_other_target(plan) { section { (chart_of_target(plan, situation)) } }
             @if let Some(chart) = hourly_usage_chart(plan) { section { (chart) } }
             @if let Some(waits) = waits_table(plan) { section { (waits) } }
             @if !baseline.headroom.is_empty() { section { (headroom_table(plan)) } }
-            @if let Some([heading, text]) = describe_formula(plan) { section { h2 { (heading) } p { (text) } } }
+            @if let Some([heading, text]) = describe_formula(plan) { section { h2 { (heading) } p { (prose(&text)) } } }
             section {
                 h2 { "Reproduce this result" }
                 code { (command.line()) " --report DIR" }
@@ -88,11 +90,28 @@ pub(crate) fn html(
                 }
             }
         }
+        section.wiring { (site_figure(&source.diagram, "")) }
     };
     let head = html! { style { (PreEscaped(STYLE)) } };
     let current = plan.current;
     let scope = capacity_scope(plan);
     render_page_with_head(&format!("Are {current} {resource}{scope} enough? {title}"), &head, &body)
+}
+
+/// Renders the first of `sentences` as the headline, and the others below it.
+pub(super) fn render_headline(mut sentences: Vec<String>) -> Markup {
+    let mut first = if sentences.is_empty() { String::new() } else { sentences.remove(0) };
+    if let Some((verdict, reason)) =
+        first.split_once(": ").filter(|_| first.len() > LONG_HEADLINE_BYTES)
+    {
+        // A reason may start with a name, whose case must not change.
+        sentences.insert(0, format!("In detail: {reason}"));
+        first = format!("{verdict}.");
+    }
+    html! {
+        h1.long[first.len() > LONG_HEADLINE_BYTES] { (prose(&first)) }
+        @for sentence in sentences { p.lead { (prose(&sentence)) } }
+    }
 }
 
 /// Encodes `text` as a `data:` URL.
@@ -270,28 +289,44 @@ const MAX_CURVES: usize = 4;
 /// baseline's limiting target, which is the target that rules out a smaller capacity. Other
 /// situations with the same limiting target get a curve too.
 pub(super) fn target_chart(plan: &CapacityPlan) -> Markup {
-    let baseline = &plan.situations[0];
-    let result = &baseline.at_current_capacity.targets[baseline.limiting_target];
+    chart_of_target(plan, &plan.situations[0])
+}
+
+fn limiting_target(situation: &SituationResult) -> &TargetResult {
+    &situation.at_current_capacity.targets[situation.limiting_target]
+}
+
+/// Returns the first situation that misses a target which [`target_chart`] does not show.
+fn missed_for_other_target(plan: &CapacityPlan) -> Option<&SituationResult> {
+    let shown = &limiting_target(&plan.situations[0]).target;
+    plan.situations.iter().find(|it| {
+        it.at_current_capacity.verdict == TargetVerdict::No
+            && it.curve.len() > 1
+            && limiting_target(it).target != *shown
+    })
+}
+
+/// Like [`target_chart`], for the limiting target of the situation `first`.
+fn chart_of_target(plan: &CapacityPlan, first: &SituationResult) -> Markup {
+    let result = limiting_target(first);
     let labels = TargetLabels::new(&result.target);
     let resource = plan.resource;
     // The unit "1" means dimensionless.
     let is_fraction = result.target.unit == "1" && result.target.limit <= 1.0;
     let limit = labels.curve_value(result.target.limit);
-    let comparable = plan
-        .situations
-        .iter()
-        .filter(|it| it.at_current_capacity.targets[it.limiting_target].target == result.target);
-    // Skip situations that have no curve, or in which no capacity meets the target. The curves of
-    // the latter would lie outside the chart. The baseline is always drawn.
-    let comparable = comparable.filter(|it| {
-        std::ptr::eq(*it, baseline) || !it.needed.is_out_of_reach() && !it.curve.is_empty()
+    let comparable = plan.situations.iter().filter(|it| {
+        std::ptr::eq(*it, first)
+            || !it.curve.is_empty() && limiting_target(it).target == result.target
     });
     let curves: Vec<_> =
         comparable.map(|situation| (situation, &situation.curve)).take(MAX_CURVES).collect();
     let points = || curves.iter().flat_map(|(_, curve)| curve.iter());
     let highest = points().map(|(_, value)| labels.curve_value(*value)).fold(0.0, f64::max);
-    let lowest =
-        baseline.curve.iter().map(|(_, value)| labels.curve_value(*value)).fold(highest, f64::min);
+    // The best point of every curve is visible.
+    let lowest_of = |curve: &[(u32, f64)]| {
+        curve.iter().map(|(_, it)| labels.curve_value(*it)).fold(highest, f64::min)
+    };
+    let lowest = curves.iter().map(|(_, curve)| lowest_of(curve)).fold(0.0, f64::max);
     // Zoom in on the region around the limit, even if that clips the highest values.
     let visible_max = highest.min((limit * 10.0).max(lowest * 2.0)).max(limit * 1.5);
     let y_max = round_up_to_1_2_5(visible_max, if is_fraction { 1e-4 } else { 1e-3 });
@@ -329,7 +364,7 @@ pub(super) fn target_chart(plan: &CapacityPlan) -> Markup {
                 @for (index, (situation, _)) in curves.iter().enumerate() {
                     (line_legend(&format!("dash{index}"), &situation_name(plan, situation))) " "
                 }
-            } @else { (line_legend("dash0", &situation_name(plan, baseline))) " " }
+            } @else { (line_legend("dash0", &situation_name(plan, first))) " " }
             (line_legend("limit", &if is_fraction { format!("limit: {} %", format_tick(limit)) } else { "limit".into() }))
         }
         svg.plot viewBox="0 -10 400 200" role="img" {
@@ -352,7 +387,7 @@ pub(super) fn target_chart(plan: &CapacityPlan) -> Markup {
                 }
             }
             path.you d=(format!("M{:.1} 30V156", x(plan.current))) {}
-            text.m.s x=(format!("{:.1}", x(plan.current).clamp(LEFT + 30.0, RIGHT - 30.0))) y="24" { "you have " (plan.current) @if plan.servers > 1 { " each" } }
+            text.m.s x=(format!("{:.1}", x(plan.current).clamp(LEFT + 30.0, RIGHT - 30.0))) y="24" { "you have " (plan.current) @if plan.servers > 1 || plan.trunks.len() > 1 { " each" } }
         }
     }
 }
@@ -451,7 +486,7 @@ pub(super) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
             path.top d=(peaks) {}
             path.you d=(format!("M{LEFT} {:.1}H{RIGHT}", y(total_capacity))) {}
             text.e.s x=(LEFT - 6.0) y=(format!("{:.1}", y(total_capacity) + 4.0)) { (total_capacity) }
-            text.e.s x="392" y=(format!("{:.1}", y(total_capacity) - 5.0)) { "you have " (total_capacity) }
+            text.e.s x="392" y=(format!("{:.1}", y(total_capacity) - 5.0)) { "you have " (total_capacity) @if plan.servers > 1 || plan.trunks.len() > 1 { " in all" } }
             @for hour in labelled_hours {
                 @let (class, label_x) = if hour == end_hour { ("e", RIGHT + 6.0) } else { ("m", x(hour as f64)) };
                 text class=(class) x=(format!("{label_x:.1}")) y="172" { ((hour + clock_offset_hours as usize) % 24) ":00" }

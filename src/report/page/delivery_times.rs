@@ -157,7 +157,7 @@ fn distribution_heading(histograms: &[LatencyHistogram; 2]) -> String {
         .find(|(_, fraction)| *fraction >= 0.9)
         .or_else(|| limits().find(|(_, fraction)| *fraction >= 0.5));
     chosen.map_or_else(
-        || "Most faxes were not delivered".to_owned(),
+        || "Most faxes were undelivered".to_owned(),
         |(limit, fraction)| {
             let percentage =
                 if fraction >= 1.0 { "All".to_owned() } else { format::short_percentage(fraction) };

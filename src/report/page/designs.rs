@@ -3,8 +3,8 @@
 
 use maud::{PreEscaped, html};
 
-use super::capacity::{STYLE, ScenarioSource, data_url, render_target_result};
-use super::{render_page_with_head, what_if_link};
+use super::capacity::{STYLE, ScenarioSource, data_url, render_headline, render_target_result};
+use super::{prose, render_page_with_head, site_figure, what_if_link};
 use crate::record::designs::DesignPlan;
 use crate::report::capacity::designs;
 use crate::report::origin::Command;
@@ -26,9 +26,9 @@ pub(crate) fn html(
     let body = html! {
         header {
             p.asked { (title) ": " (designs::question(plan)) }
-            h1.long { @for sentence in designs::headline(plan) { span { (sentence) } " " } }
+            (render_headline(designs::headline(plan)))
         }
-        @for warning in designs::warnings(plan) { p.note { b { (warning) } } }
+        @for warning in designs::warnings(plan) { p.note { b { (prose(&warning)) } } }
         @if !plan.sufficient.is_empty() {
             table.list {
                 thead { tr { @for (column, heading) in columns.iter().enumerate() {
@@ -40,7 +40,7 @@ pub(crate) fn html(
                     }
                 }
             }
-            p.effects { (designs::notes(plan).join(" ")) }
+            p.effects { (prose(&designs::notes(plan).join(" "))) }
         }
         (what_if_link(files))
         section {
@@ -55,8 +55,9 @@ pub(crate) fn html(
                     }
                 } }
             }
-            @for (name, notes) in designs::outage_notes(plan) { p.effects { b { (name) "." } " " (notes.join(" ")) } }
+            @for (name, notes) in designs::outage_notes(plan) { p.effects { b { (name) "." } " " (prose(&notes.join(" "))) } }
         }
+        section.wiring { (site_figure(&source.diagram, "As the scenario has it, before any change.")) }
         section {
             h2 { "Reproduce this result" }
             code { (command.line()) " --report DIR" }

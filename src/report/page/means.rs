@@ -10,12 +10,14 @@ use std::fmt::Write as _;
 use maud::{Markup, PreEscaped, html};
 
 use crate::ordering::StableSort as _;
-use crate::record::conclusion::{IDEAL_POLICY, is_significant};
-use crate::record::metrics;
+use crate::record::conclusion::{FindingIndex, is_significant};
+use crate::record::metrics::{self, MetricSpec};
 use crate::record::study::SweepAxis;
 use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::palette::SERIES;
-use crate::report::chart::series::{style_index, sweep_axis_title, value_axis, with_bounds};
+use crate::report::chart::series::{
+    dashes, marker_offsets, style_index, sweep_axis_title, value_axis, with_bounds,
+};
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent, label_row, stretch_to_width};
 use crate::report::conclusion::{StudySummary, metric_heading};
 use crate::report::format::{self, wrap};
@@ -137,7 +139,11 @@ impl MeansPlot<'_> {
     /// Returns a mean and its confidence interval as `[mean, low, high]`, in the display unit. A
     /// negative lower bound is raised to zero.
     fn point(&self, variation: usize, policy: usize) -> Option<[f64; 3]> {
-        let mean = self.summary.finding(variation, policy, self.metric).mean?;
+        self.point_of([variation, policy, self.metric])
+    }
+
+    fn point_of(&self, at: FindingIndex) -> Option<[f64; 3]> {
+        let mean = self.summary.table.get(at).mean?;
         let interval = mean.interval.map(|it| Interval { low: it.low.max(0.0), ..it });
         Some(with_bounds(mean.value, interval).map(|value| value / self.unit_size))
     }
@@ -152,12 +158,22 @@ impl MeansPlot<'_> {
 
     /// Returns a value axis for the means, confidence intervals and exact values to be drawn.
     fn axis(&self) -> ValueAxis {
-        let policies = 0..self.summary.plan.rules.len();
-        let means = self.variations.iter().flat_map(|&variation| {
-            policies.clone().filter_map(move |policy| self.point(variation, policy))
-        });
+        let (plan, mut means) = (self.summary.plan, Vec::new());
+        // The same metric of several servers gets the same axis.
+        let spec =
+            |metric: usize| MetricSpec::find(&plan.metrics[metric].name).map(|it| it.metric.name);
+        let is_of_server = spec(self.metric).is_some_and(|name| name.starts_with("SERVER."));
+        let is_on_axis =
+            |it: &usize| *it == self.metric || is_of_server && spec(*it) == spec(self.metric);
+        for metric in (0..plan.metrics.len()).filter(is_on_axis) {
+            for &variation in &self.variations {
+                means.extend(
+                    (0..plan.rules.len()).filter_map(|it| self.point_of([variation, it, metric])),
+                );
+            }
+        }
         let exact = self.variations.iter().filter_map(|&variation| self.exact(variation));
-        value_axis(means, exact, true)
+        value_axis(means.into_iter(), exact)
     }
 
     fn marker(&self, variation: usize, policy: usize) -> Markup {
@@ -171,7 +187,7 @@ impl MeansPlot<'_> {
     fn render_curves(&self, sweep: &SweepAxis) -> (Markup, i32) {
         let (plan, axis) = (self.summary.plan, self.axis());
         let (first, last) = (sweep.values[0], sweep.values[sweep.values.len() - 1]);
-        let x = |variation: usize| 0.01 + 0.98 * (sweep.values[variation] - first) / (last - first);
+        let x = |variation: usize| 0.11 + 0.84 * (sweep.values[variation] - first) / (last - first);
         let y = |value: f64| round_to_tenth(30.0 + PLOT_HEIGHT * (1.0 - axis.position(value)));
         let points = |policy: usize| {
             self.variations
@@ -187,7 +203,8 @@ impl MeansPlot<'_> {
         };
         let curve = |policy: usize| {
             let (upper, lower) = (path(&mut points(policy), 2), path(&mut points(policy).rev(), 1));
-            let dashes = (plan.rules[policy] == IDEAL_POLICY).then_some("4 3");
+            let dashes =
+                dashes(style_index(plan, policy)).map(|[dash, gap]| format!("{dash} {gap}"));
             let (colour, _) = policy_style(self.summary, policy);
             html! {
                 path.f.(colour) opacity=".16" d={ "M" (upper) "L" (lower) "z" } {}
@@ -206,9 +223,14 @@ impl MeansPlot<'_> {
             text.s y="10" { (axis.title(&value_title(self.summary, self.metric, "Mean"))) }
             @for (tick, _) in &ticks { line.g x2="100%" y1=(y(*tick)) y2=(y(*tick)) {} }
             (stretch_to_width(0, bottom, 1_000, &html! { @for policy in 0..plan.rules.len() { (curve(policy)) } }))
-            @for policy in 0..plan.rules.len() { @for (variation, [mean, ..]) in points(policy) {
-                svg x=(css_percent(x(variation))) y=(y(mean)) overflow="visible" { (self.marker(variation, policy)) }
-            } }
+            @for &variation in &self.variations {
+                @let heights: Vec<_> = (0..plan.rules.len()).map(|it| Some(y(self.point(variation, it)?[0]))).collect();
+                @for (policy, offset) in marker_offsets(&heights).into_iter().enumerate() { @if let Some(height) = heights[policy] {
+                    svg x=(css_percent(x(variation))) y=(height) overflow="visible" {
+                        g transform=[(offset != 0.0).then(|| format!("translate({offset})"))] { (self.marker(variation, policy)) }
+                    }
+                } }
+            }
             @for &variation in &self.variations { @if let Some(exact) = self.exact(variation) {
                 svg x=(css_percent(x(variation))) y=(y(exact)) overflow="visible" { (PreEscaped(EXACT_MARKER)) }
             } }

@@ -14,6 +14,7 @@ pub mod checks;
 mod delivery_times;
 pub(crate) mod designs;
 pub(crate) mod failover;
+pub(crate) mod load_balance;
 #[cfg(feature = "figures")]
 mod means;
 pub mod mutants;
@@ -30,7 +31,9 @@ mod year;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
+use super::capacity::verdict::warning;
 use super::chart::svg::{self, LegendEntry, SvgChart};
+use super::diagram::{self, Diagram};
 use super::figure::Figure;
 use super::origin::Command;
 use super::{format, sequence_svg};
@@ -99,8 +102,8 @@ fn page_header(
     html! {
         header {
             div.top { (context_line) }
-            h1 { (bind_numbers_to_units(headline)) }
-            @if !lead.is_empty() { p.lead { (lead) } }
+            h1 { (prose(&bind_numbers_to_units(headline))) }
+            @if !lead.is_empty() { p.lead { (prose(lead)) } }
             @if !key_figures.is_empty() { dl.key {
                 @for (value, label) in key_figures { div { dt { (label) } dd { (value) } } }
             } }
@@ -118,6 +121,31 @@ fn bind_numbers_to_units(text: &str) -> String {
         replacement
     };
     text.chars().map(substitute).collect()
+}
+
+/// Renders a sentence in which keys and options stand in backticks.
+fn prose(text: &str) -> Markup {
+    let parts: Vec<_> = text.split('`').collect();
+    if parts.len().is_multiple_of(2) {
+        return html! { (text) };
+    }
+    html! { @for (index, part) in parts.into_iter().enumerate() {
+        @if index.is_multiple_of(2) { (part) } @else { samp { (part) } }
+    } }
+}
+
+fn render_warning(caveat: &str) -> Markup {
+    html! { p.harm { (prose(&warning(caveat))) } }
+}
+
+/// Renders the `diagram` of the site under a heading.
+fn site_figure(diagram: &Diagram, caption: &str) -> Markup {
+    html! { figure #site {
+        h2 { "The site" }
+        @if !caption.is_empty() { p { (caption) } }
+        (diagram.to_html())
+        div.get { a href={ (diagram::NAME) ".svg" } { "SVG" } }
+    } }
 }
 
 /// Renders a check mark or a cross.
@@ -209,7 +237,8 @@ fn numeric_table(headings: &[&str], rows: impl IntoIterator<Item = Vec<String>>)
 /// hash, any further `notes`, and links to `files`.
 fn provenance(command: &Command, files: &[&str], notes: &Markup) -> Markup {
     html! {
-        pre { (command.line()) " --report DIR" }
+        // Stored commands have the option's older name.
+        pre { (command.line().replace(" --rules ", " --policy ")) " --report DIR" }
         p.pale {
             "faxsim " (command.version) ", model revision " (REVISION) "."
             @if let Some(blake3) = &command.blake3 {

@@ -8,21 +8,24 @@ use maud::{Markup, html};
 
 pub(crate) use super::delivery_times::DELIVERY_CDF_FILE;
 use super::{
-    animation, captioned_chart, collapsible, delivery_times, numeric_table, page_header,
-    provenance, render_figure, render_page, status_icon, timeline, what_if_link,
+    animation, captioned_chart, collapsible, delivery_times, load_balance, numeric_table,
+    page_header, prose, provenance, render_figure, render_page, render_warning, status_icon,
+    timeline, what_if_link,
 };
 use crate::ordering::StableSort as _;
 use crate::record::findings::{FaxCounts, PartState, RunFindings};
+use crate::record::load_balance::{Load, ServerLoad};
 use crate::record::time_series::{NotableJob, OutagePeriod, RunData, TimeSeries};
 use crate::record::timeline::{RunTimeline, SLOW_AFTER_SECS};
 use crate::record::verdict::CheckVerdict;
 use crate::record::{ExtendedMetrics, OnTimeCounts, Record, Results, ServerRecord, TakeoverCount};
-use crate::report::capacity::verdict::warning;
 use crate::report::chart::svg::{self, SvgChart};
+use crate::report::diagram::{Diagram, Wiring, utilisation};
 use crate::report::figure::{Figure, over_time, topology};
 use crate::report::format;
 use crate::report::headline::{self, Headline, format_thousands};
 use crate::report::origin::Command;
+use crate::scenario::Scenario;
 use crate::scenario::calendar::WEEK;
 use crate::units::Span;
 
@@ -38,6 +41,12 @@ pub const OUTAGES_FILE: &str = "outages.csv";
 pub const DISTRIBUTIONS_FILE: &str = "delivery-times.csv";
 /// The name of the CSV file with each server's metrics.
 const SERVERS_FILE: &str = "servers.csv";
+
+/// The file name of the site's diagram, without the extension.
+pub(crate) const DIAGRAM_NAME: &str = "network";
+const DIAGRAM_TITLE: &str = "Mean utilisation";
+const DIAGRAM_CAPTION: &str =
+    "Figures are the mean utilisation by faxes. A group shows its busiest member.";
 
 /// The maximum number of servers or LANs that get a panel in a figure.
 const MAX_PANELS: usize = 6;
@@ -59,11 +68,10 @@ pub struct ExpectationResult {
 pub fn figures(run: RunData<'_>) -> Vec<Figure> {
     let RunData { record, course: series } = run;
     let mut figures = vec![Figure {
-        name: "network".to_owned(),
-        title: "Network utilisation".to_owned(),
-        reading: "Bars show the mean utilisation of each server's lines (blue) and disk (grey). The figure beside \
-                  each LAN is its utilisation by the fax system.",
-        svg: topology::draw(&alt_text("Network map", record), record, &series.network),
+        name: DIAGRAM_NAME.to_owned(),
+        title: "The site".to_owned(),
+        reading: DIAGRAM_CAPTION,
+        svg: topology::draw(DIAGRAM_TITLE, record, &series.network),
         values: SERVERS_FILE,
     }];
     let time_axis =
@@ -94,6 +102,11 @@ pub fn figures(run: RunData<'_>) -> Vec<Figure> {
         &load_panels(run, &total_waiting(series)),
     );
     figures
+}
+
+/// Draws the whole site of `scenario`, which the first of the [`figures`] shows only in part.
+pub(crate) fn diagram(scenario: &Scenario, record: &Record) -> Diagram {
+    utilisation::draw(&Wiring::of_scenario(scenario), DIAGRAM_TITLE, record)
 }
 
 fn alt_text(subject: &str, record: &Record) -> String {
@@ -199,6 +212,7 @@ pub fn html(
         run,
         results: &results,
         run_timeline: &RunTimeline::default(),
+        diagram: None,
         figures,
         expectations,
     };
@@ -211,12 +225,13 @@ pub(crate) struct RunReport<'a> {
     pub(crate) run: RunData<'a>,
     pub(crate) results: &'a Results,
     pub(crate) run_timeline: &'a RunTimeline,
+    pub(crate) diagram: Option<&'a Diagram>,
     pub(crate) figures: &'a [Figure],
     pub(crate) expectations: &'a [ExpectationResult],
 }
 
 /// A chart with its heading and caption. A chart with an empty heading is shown at full width.
-type CaptionedChart = (SvgChart, String, &'static str);
+type CaptionedChart = (SvgChart, String, String);
 
 /// Writes the distribution of delivery times as CSV: seconds, and the fraction of all faxes
 /// delivered by then.
@@ -241,16 +256,45 @@ impl RunReport<'_> {
         let outages = results.run.findings.outages.iter();
         let paused = outages.filter(|it| it.downtime.state == PartState::Paused);
         let paused_servers: Vec<_> = paused.map(|it| it.component.owner.as_str()).collect();
-        let overview = (!run_timeline.faxes.is_empty())
-            .then(|| (timeline::draw(*run, run_timeline, &paused_servers), String::new(), ""));
+        let overview = (!run_timeline.faxes.is_empty()).then(|| {
+            (timeline::draw(*run, run_timeline, &paused_servers), String::new(), String::new())
+        });
         let breakdown =
-            delivery_times::breakdown_chart(&results.run.findings, &run_timeline.latencies)
-                .map(|(chart, heading)| (chart, heading, "Mean time per delivered fax, by cause."));
+            delivery_times::breakdown_chart(&results.run.findings, &run_timeline.latencies).map(
+                |(chart, heading)| {
+                    (chart, heading, "Mean time per delivered fax, by cause.".to_owned())
+                },
+            );
         let distribution =
             delivery_times::distribution_chart(&run_timeline.latencies).map(|(chart, heading)| {
-                (chart, heading, "Percentage of faxes delivered within a given time.")
+                (chart, heading, "Percentage of faxes delivered within a given time.".to_owned())
             });
-        overview.into_iter().chain(breakdown).chain(distribution).collect()
+        overview.into_iter().chain(breakdown).chain(distribution).chain(self.load_chart()).collect()
+    }
+
+    /// Returns the chart of load balance, if there are several servers.
+    fn load_chart(&self) -> Option<CaptionedChart> {
+        let record = self.run.record;
+        let mut servers = Vec::new();
+        for server in record.servers.iter().filter(|it| it.lines > 0) {
+            let line_utilisation = server.lines_busy_mean / f64::from(server.lines);
+            let load = Load { line_utilisation, faxes: (server.sent + server.received) as f64 };
+            servers.push(ServerLoad { name: server.name.clone(), by_policy: vec![load] });
+        }
+        if servers.len() < 2 {
+            return None;
+        }
+        let policy = (format::policy_name(&record.rules).into_owned(), "work");
+        let chart = SvgChart {
+            legend: Vec::new(),
+            ..load_balance::chart(&servers, &[policy], 0, SERVERS_FILE)
+        };
+        let fairness = record.values().into_iter().find(|it| it.name == "jain.carried")?.value?;
+        let caption = format!(
+            "Fairness of the carried traffic: {}, where 1 is even.",
+            format::index(fairness)
+        );
+        Some((chart.clone(), chart.title, caption))
     }
 
     /// Renders the page with the given `charts`.
@@ -273,18 +317,25 @@ impl RunReport<'_> {
             if has_undelivered { "Undelivered and slowest faxes" } else { "Slowest faxes" };
         let body = html! {
             (page_header(&run_context(record, files), &result, &cause, &self.key_figures()))
-            @for caveat in &results.run.findings.caveats { p.harm { (warning(caveat)) } }
+            @for caveat in &results.run.findings.caveats { (render_warning(caveat)) }
             @for expectation in expectations.iter().filter(|it| it.verdict != CheckVerdict::Passed) {
                 p.harm { b { (expectation.verdict.word()) } " The scenario expects " (expectation.claim) ". Observed: " (expectation.seen) "." }
             }
             @for (chart, heading, caption) in full_width { (captioned_chart(chart, heading, caption, &chart.legend)) }
-            div.grid {
+            // Four charts make two rows of two.
+            div.grid style=[(in_grid.len() == 3).then_some("--min:24rem")] {
                 @for (chart, heading, caption) in in_grid { (captioned_chart(chart, heading, caption, &chart.legend)) }
                 (utilisation_table(record))
             }
+            @if let Some(diagram) = self.diagram { section { figure #site {
+                h2 { "The site" }
+                p { (DIAGRAM_CAPTION) }
+                (diagram.to_html())
+                (svg::download_links(DIAGRAM_NAME, SERVERS_FILE))
+            } } }
             section {
                 @if !causes.is_empty() {
-                    (collapsible("Problems and outages", "with their causes", &html! { ul { @for sentence in &causes { li { (sentence) } } } }))
+                    (collapsible("Problems and outages", "with their causes", &html! { ul { @for sentence in &causes { li { (prose(sentence)) } } } }))
                 }
                 @if !expectations.is_empty() {
                     (collapsible("Expectations", "checked against this run", &expectations_table(expectations)))
@@ -340,7 +391,7 @@ impl RunReport<'_> {
         let lost_or_duplicated = record.jobs().lost + record.doubled;
         key_figures.push((
             html! { (format_thousands(lost_or_duplicated)) " " (status_icon(lost_or_duplicated == 0)) },
-            "lost or duplicated".to_owned(),
+            "lost faxes and duplicates".to_owned(),
         ));
         key_figures
     }
@@ -394,7 +445,7 @@ fn utilisation_table(record: &Record) -> Markup {
     };
     html! {
         figure {
-            h2 { "Server utilisation" }
+            h2 { "Other limits of the servers" }
             p { "Percentage of the time, or of the disk's capacity." }
             div.wide { table.full {
                 thead { tr { th { } th { "all lines busy" } th { "peak disk use" } th { "rendering" } } }

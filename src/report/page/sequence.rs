@@ -4,6 +4,7 @@
 use maud::html;
 
 use super::{animation, collapsible, page_header, provenance, render_page};
+use crate::report::diagram::Diagram;
 use crate::report::format;
 use crate::report::headline::Headline;
 use crate::report::origin::Command;
@@ -55,14 +56,17 @@ pub fn html(report: &SequenceReport<'_>, origin: (&Command, &[&str])) -> String 
     html_with_headline(
         report,
         &Headline { result: "Message sequence".to_owned(), cause: String::new() },
+        None,
         origin,
     )
 }
 
-/// Like [`html()`], but with the run's result and its cause in place of the generic headline.
+/// Like [`html()`], but with the run's result and its cause in place of the generic headline, and
+/// with the `diagram` of its site.
 pub(crate) fn html_with_headline(
     report: &SequenceReport<'_>,
     Headline { result, cause }: &Headline,
+    diagram: Option<&Diagram>,
     (command, files): (&Command, &[&str]),
 ) -> String {
     let SequenceReport { title, rules: policy, job, chart, described: expected, story } = *report;
@@ -84,6 +88,7 @@ pub(crate) fn html_with_headline(
                 ), &[]))
             }
         }
+        @if let Some(diagram) = diagram { section { (super::site_figure(diagram, "")) } }
         section {
             (collapsible("Event log", "of the run", &html! { pre { @for line in story { (line) "\n" } } }))
             (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {})))

@@ -6,16 +6,20 @@
 
 use maud::{Markup, html};
 
-use super::{captioned_chart, collapsible, means, page_header, render_figure, render_page};
+use super::{
+    captioned_chart, collapsible, load_balance, means, page_header, render_figure, render_page,
+    render_warning, site_figure,
+};
 use crate::ordering::StableSort as _;
 use crate::record::conclusion::{FindingIndex, IDEAL_POLICY, is_significant};
-use crate::record::metrics::{Better, is_fraction, population_suffix};
+use crate::record::load_balance::StudyLoad;
+use crate::record::metrics::{Better, population_suffix};
 use crate::record::study::{Finding, ReplicationValues, StudyMetric, StudyPlan};
-use crate::report::capacity::verdict::warning;
 use crate::report::chart::series::{style_index, sweep_axis_title, with_bounds};
 use crate::report::chart::svg::{self, SvgChart};
-use crate::report::comparison::{constant_value, format_estimate, verdict_label};
-use crate::report::conclusion::{StudySummary, metric_heading, prose_term};
+use crate::report::comparison::{constant_value, verdict_label};
+use crate::report::conclusion::{DisplayUnit, StudySummary, metric_heading, prose_term};
+use crate::report::diagram::{self, Diagram};
 use crate::report::figure::{Figure, Size, curves, intervals};
 use crate::report::format::policy_name;
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
@@ -27,6 +31,9 @@ pub use crate::compat::report_page_study::*;
 
 /// The name of the CSV file with the figures' data.
 const SUMMARY_FILE: &str = "summary.csv";
+
+/// The name of the CSV file with the data of the load balance chart.
+pub(crate) const LOAD_FILE: &str = "load-balance.csv";
 
 /// The maximum number of variations shown as rows of a figure or table.
 const MAX_VARIATIONS: usize = 12;
@@ -63,25 +70,19 @@ pub fn figures_sized(size: Size, plan: &StudyPlan, findings: &[Finding]) -> Vec<
         {
             return Vec::new();
         }
-        let means = means_figure(size, plan, index, metric, &metric_findings);
-        let differences = differences_figure(size, plan, index, metric, &metric_findings);
+        let unit = DisplayUnit::for_metric(metric, &metric_findings);
+        let means = means_figure(size, plan, index, unit, &metric_findings);
+        let differences = differences_figure(size, plan, index, unit, &metric_findings);
         std::iter::once(means).chain(differences).collect()
     });
     figures.collect()
 }
 
-/// Returns the factor by which figures scale a metric: 100 for fractions, which are shown as
-/// percentages.
-fn display_factor(metric: &StudyMetric) -> f64 {
-    if is_fraction(&metric.name) { 100.0 } else { 1.0 }
-}
-
-/// Returns the metric's name and unit for display. The unit `1` means dimensionless and is omitted.
-fn name_with_unit(metric: &StudyMetric) -> String {
-    match metric.unit {
-        _ if is_fraction(&metric.name) => format!("{} in %", metric.name),
-        "1" => metric.name.clone(),
-        unit => format!("{} in {unit}", metric.name),
+/// Returns the axis title for `metric` in this `unit`, as in "Mean delivery time (min)".
+fn axis_title(metric: &StudyMetric, unit: DisplayUnit) -> String {
+    match unit.name {
+        "" => metric_heading(&metric.name),
+        unit => format!("{} ({unit})", metric_heading(&metric.name)),
     }
 }
 
@@ -103,10 +104,10 @@ fn find_finding<'f>(
     findings.iter().find(is_match).expect("every variation has a finding for each policy")
 }
 
-/// Returns `[mean, low, high]`, multiplied by the metric's [`display_factor`].
-fn scaled_mean(finding: &Finding, metric: &StudyMetric) -> Option<[f64; 3]> {
+/// Returns `[mean, low, high]` in this `unit`.
+fn scaled_mean(finding: &Finding, unit: DisplayUnit) -> Option<[f64; 3]> {
     let MeanEstimate { value, interval, .. } = finding.mean?;
-    Some(with_bounds(value, interval).map(|it| it * display_factor(metric)))
+    Some(with_bounds(value, interval).map(|it| it / unit.size))
 }
 
 /// Draws the means of one metric: as curves if the study sweeps one numeric parameter, and as dots
@@ -115,21 +116,22 @@ fn means_figure(
     size: Size,
     plan: &StudyPlan,
     metric_index: usize,
-    metric: &StudyMetric,
+    unit: DisplayUnit,
     findings: &[&Finding],
 ) -> Figure {
+    let metric = &plan.metrics[metric_index];
     let title = format!(
         "{}{}{}",
-        metric.name,
+        metric_heading(&metric.name),
         population_suffix(&metric.name),
         direction_hint(metric.better)
     );
-    let alt_text = format!("Means of {}, by variation and policy.", metric.name);
+    let alt_text = format!("{}: means by variation and policy.", metric_heading(&metric.name));
     let names: Vec<_> = plan.rules.iter().map(|name| policy_name(name)).collect();
     let (svg, caption) = if let Some(sweep) = plan.scale() {
         let curve = |policy_index: usize| {
             let points = (0..plan.variations.len()).map(|variation| {
-                scaled_mean(find_finding(findings, variation, policy_index), metric)
+                scaled_mean(find_finding(findings, variation, policy_index), unit)
             });
             curves::Curve { name: &names[policy_index], points: points.collect() }
         };
@@ -139,13 +141,13 @@ fn means_figure(
         let curves: Vec<_> = order.into_iter().map(curve).collect();
         let x_title = sweep_axis_title(&sweep);
         let axes =
-            curves::Axes { across: x_title, values: &sweep.values, up: name_with_unit(metric) };
+            curves::Axes { across: x_title, values: &sweep.values, up: axis_title(metric, unit) };
         let caption = "Each point is the mean over all replications of one variation; bands are individual 95\u{a0}% \
                        confidence intervals. A difference can be significant even where bands overlap, because all \
                        policies use the same random numbers. Crosses, if any, mark exact values from theory.";
         let exact_values = metric.exact.iter().flat_map(|exact| &exact.values);
         let exact_values: Vec<_> =
-            exact_values.map(|value| value.map(|it| it * display_factor(metric))).collect();
+            exact_values.map(|value| value.map(|it| it / unit.size)).collect();
         let exact = metric
             .exact
             .as_ref()
@@ -158,7 +160,7 @@ fn means_figure(
             let dots = names.iter().enumerate().map(|(policy_index, name)| intervals::Dot {
                 name,
                 place: style_index(plan, policy_index),
-                value: scaled_mean(find_finding(findings, *variation_index, policy_index), metric),
+                value: scaled_mean(find_finding(findings, *variation_index, policy_index), unit),
                 said: "",
                 full: true,
             });
@@ -171,7 +173,7 @@ fn means_figure(
             intervals::draw_sized(
                 size,
                 &alt_text,
-                &name_with_unit(metric),
+                &axis_title(metric, unit),
                 false,
                 &groups.collect::<Vec<_>>(),
             ),
@@ -193,9 +195,11 @@ fn differences_figure(
     size: Size,
     plan: &StudyPlan,
     metric_index: usize,
-    metric: &StudyMetric,
+    unit: DisplayUnit,
     findings: &[&Finding],
 ) -> Option<Figure> {
+    let (metric, heading) =
+        (&plan.metrics[metric_index], metric_heading(&plan.metrics[metric_index].name));
     if plan.rules.len() == 1 {
         return None;
     }
@@ -210,9 +214,8 @@ fn differences_figure(
                 intervals::Dot {
                     name,
                     place: style_index(plan, policy_index),
-                    value: difference.map(|it| {
-                        with_bounds(it.value, it.interval).map(|it| it * display_factor(metric))
-                    }),
+                    value: difference
+                        .map(|it| with_bounds(it.value, it.interval).map(|it| it / unit.size)),
                     said: difference.map_or("", |it| verdict_label(it.verdict, metric.better)),
                     full: difference.is_some_and(|it| {
                         matches!(it.verdict, PairedVerdict::More | PairedVerdict::Less)
@@ -222,11 +225,11 @@ fn differences_figure(
             (variation.name.as_str(), dots.collect())
         },
     );
-    let x_title = format!("{}, difference from {baseline}", name_with_unit(metric));
-    let alt_text = format!("Differences in {} from {baseline}.", metric.name);
+    let x_title = format!("{}, difference from {baseline}", axis_title(metric, unit));
+    let alt_text = format!("{heading}: differences from {baseline}.");
     Some(Figure {
         name: file_name(metric_index, &metric.name, "differences"),
-        title: format!("{}: difference from {baseline}", metric.name),
+        title: format!("{heading}: difference from {baseline}"),
         reading: "Dots are means of paired differences; lines are joint 95\u{a0}% confidence intervals. A filled dot \
                   marks a significant difference.",
         svg: intervals::draw_sized(size, &alt_text, &x_title, true, &groups.collect::<Vec<_>>()),
@@ -241,7 +244,7 @@ fn file_name(metric_index: usize, metric: &str, suffix: &str) -> String {
 
 /// Returns the names of all charts that a study of `metrics` may have, without the extension.
 pub(crate) fn chart_names(metrics: &[String]) -> Vec<String> {
-    let mut names = Vec::new();
+    let mut names = vec![diagram::NAME.to_owned(), load_balance::NAME.to_owned()];
     for (index, metric) in metrics.iter().enumerate() {
         names.extend(["means", "differences", "runs"].map(|kind| file_name(index, metric, kind)));
     }
@@ -255,7 +258,7 @@ pub fn html(
     figures: &[Figure],
     provenance: &StudyProvenance,
 ) -> String {
-    html_with_runs(&StudySummary::new(plan, findings), figures, &[], provenance, &[])
+    html_with_extras(&StudySummary::new(plan, findings), figures, &Extras::default(), provenance)
 }
 
 /// Returns charts of individual runs, each with its heading: one for the metric in which the best
@@ -293,14 +296,44 @@ pub(crate) fn run_charts(
     metrics.into_iter().filter_map(chart).collect()
 }
 
-/// Like [`html()`], but also shows `individual_run_charts`, each a heading and a chart, and
-/// `warnings`.
-pub(crate) fn html_with_runs(
+/// Returns the chart of each server's load under each policy.
+pub(crate) fn load_chart(summary: &StudySummary<'_>, load: &StudyLoad) -> SvgChart {
+    let policy = |it| (summary.policy_name(it).into_owned(), means::policy_style(summary, it).0);
+    let policies: Vec<_> = (0..summary.plan.rules.len()).map(policy).collect();
+    load_balance::chart(&load.servers, &policies, summary.plan.baseline, LOAD_FILE)
+}
+
+/// The parts of the page that the findings alone do not give.
+#[derive(Default)]
+pub(crate) struct Extras<'a> {
+    /// Each with its heading.
+    pub(crate) run_charts: Vec<(String, SvgChart)>,
+    /// With the index of its variation.
+    pub(crate) load_chart: Option<(usize, SvgChart)>,
+    /// The site in the worst variation.
+    pub(crate) diagram: Option<Diagram>,
+    pub(crate) warnings: &'a [String],
+}
+
+impl Extras<'_> {
+    /// Returns the name and contents of each SVG file.
+    pub(crate) fn files(&self, size: Size) -> Vec<(String, String)> {
+        let charts = self
+            .run_charts
+            .iter()
+            .map(|(_, it)| it)
+            .chain(self.load_chart.iter().map(|(_, it)| it));
+        let files = charts.map(|chart| (format!("{}.svg", chart.name), chart.to_sized_svg(size)));
+        files.chain(self.diagram.iter().map(Diagram::file)).collect()
+    }
+}
+
+/// Like [`html()`], with the `extras`.
+pub(crate) fn html_with_extras(
     summary: &StudySummary<'_>,
     figures: &[Figure],
-    individual_run_charts: &[(String, SvgChart)],
+    extras: &Extras<'_>,
     provenance: &StudyProvenance,
-    warnings: &[String],
 ) -> String {
     let plan = summary.plan;
     let title = if provenance.title.is_empty() { "Study" } else { &provenance.title };
@@ -312,10 +345,11 @@ pub(crate) fn html_with_runs(
     };
     let charts: Vec<_> = varying_metrics.iter().map(chart_for).collect();
     let legend = means::legend(summary);
-    let variation_note = match plan.variations.len() {
+    let with_variation = |variation: usize| match plan.variations.len() {
         1 => String::new(),
-        _ => format!(" with {}", plan.variations[summary.conclusion.worst_variation].name),
+        _ => format!(" with {}", plan.variations[variation].name),
     };
+    let variation_note = with_variation(summary.conclusion.worst_variation);
     let context_line = html! {
         b { (title) }
         span { (count_with_noun(plan.rules.len(), "policy", "policies")) }
@@ -323,7 +357,7 @@ pub(crate) fn html_with_runs(
     };
     let body = html! {
         (page_header(&context_line, &headline, &lead, &[]))
-        @for caveat in warnings { p.harm { (warning(caveat)) } }
+        @for caveat in extras.warnings { (render_warning(caveat)) }
         section { @if plan.rules.len() == 1 { (single_policy_table(summary, &varying_metrics)) } @else { (comparison_table(summary, &varying_metrics)) } (constant_metrics(plan, summary.table.findings)) }
         section {
             (svg::render_legend(&legend))
@@ -332,7 +366,14 @@ pub(crate) fn html_with_runs(
             }
         }
         div.grid style="--min:25rem" {
-            @for (heading, chart) in individual_run_charts { (captioned_chart(chart, heading, &format!("{}. Each mark is one run{variation_note}.", chart.title), &[])) }
+            @if let Some((variation, chart)) = &extras.load_chart {
+                (captioned_chart(chart, &chart.title, &format!("Means of all runs{}.", with_variation(*variation)), &chart.legend))
+            }
+            @for (heading, chart) in &extras.run_charts { (captioned_chart(chart, heading, &format!("{}. Each mark is one run{variation_note}.", chart.title), &[])) }
+        }
+        @if let Some(diagram) = &extras.diagram {
+            @let caption = if variation_note.is_empty() { String::new() } else { format!("As simulated{variation_note}.") };
+            section { (site_figure(diagram, &caption)) }
         }
         section {
             @if plan.rules.len() > 1 {
@@ -377,7 +418,7 @@ fn comparison_table(summary: &StudySummary<'_>, metrics: &[usize]) -> Markup {
                 ("■", means::policy_style(summary, policy_index).0, "significantly better")
             }
             Some(false) => ("✕", "bad", "significantly worse"),
-            None if is_significant(finding) => ("■", "rest", "significantly different"),
+            None if is_significant(finding) => ("≠", "rest", "significantly different"),
             None if finding.difference.is_some_and(|it| it.verdict == PairedVerdict::Same) => {
                 ("=", "rest", "identical")
             }
@@ -415,9 +456,9 @@ fn comparison_table(summary: &StudySummary<'_>, metrics: &[usize]) -> Markup {
                 @for policy_index in 0..plan.rules.len() { (cell(policy_index, metric)) }
             } } }
         } }
-        p.pale { "Means " @if plan.variations.len() > 1 { "of this variation" } @else { "of all runs" } ", with 95 % confidence intervals. "
+        p.pale { "Means " @if plan.variations.len() > 1 { "of this variation" } @else { "of all runs" } ", with 95 % confidence intervals in brackets. "
             @if plan.rules.len() > 1 {
-                (symbols_note) "■ significantly better than " (summary.policy_name(plan.baseline)) ", ✕ significantly worse, = identical, – no significant difference."
+                (symbols_note) "■ significantly better than " (summary.policy_name(plan.baseline)) ", ✕ significantly worse, ≠ different where neither is better, = identical, – no significant difference."
             }
             @if plan.rules.iter().any(|name| name == IDEAL_POLICY) {
                 " " (IDEAL_POLICY) " is an idealised reference that pools all lines and storage at no cost. It is not a bound \
@@ -436,7 +477,7 @@ fn mean_cell(summary: &StudySummary<'_>, at: FindingIndex) -> Markup {
         @if mean.value == 0.0 && interval.is_none() { b { "none" } " " span.pale { "in " (mean.count) " runs" } }
         @else {
             b { (summary.format_mean(at)) } " "
-            @if let Some(interval) = interval { span.pale { (summary.display_unit(at[2]).format_interval(interval)) } }
+            @if let Some(interval) = interval { span.pale { "(" (summary.display_unit(at[2]).format_interval(interval)) ")" } }
         }
     }
 }
@@ -466,7 +507,7 @@ fn single_policy_table(summary: &StudySummary<'_>, metrics: &[usize]) -> Markup 
             } } }
         } }
         p.pale {
-            "Means " @if variations.len() > 1 { "of each variation" } @else { "of all runs" } ", with 95 % confidence intervals."
+            "Means " @if variations.len() > 1 { "of each variation" } @else { "of all runs" } ", with 95 % confidence intervals in brackets."
             @if variations.len() > MAX_VARIATIONS { " The worst " (MAX_VARIATIONS) " variations are shown; " (SUMMARY_FILE) " has all of them." }
         }
     } }
@@ -483,9 +524,9 @@ fn count_with_noun(count: usize, singular: &str, plural: &str) -> String {
 fn constant_metrics(plan: &StudyPlan, findings: &[Finding]) -> Markup {
     let sentences = plan.metrics.iter().enumerate().filter_map(|(index, metric)| {
         let metric_findings: Vec<_> = findings.iter().filter(|it| it.at[2] == index).collect();
-        let [value, _] =
-            format_estimate(constant_value(&metric_findings)? * display_factor(metric), None, "");
-        Some(format!("{}: {value} in every run.", name_with_unit(metric)))
+        let unit = DisplayUnit::for_metric(metric, &metric_findings);
+        let value = unit.format_with_suffix(constant_value(&metric_findings)?, None);
+        Some(format!("{}: {value} in every run.", metric_heading(&metric.name)))
     });
     html! { p.pale { @for sentence in sentences { (sentence) " " } } }
 }

@@ -237,7 +237,7 @@ impl TimelineBuilder<'_> {
                 self.series.from + self.series.stretch * (index * intervals_per_column) as f64;
             let total_text = pluralise(column.iter().sum::<u32>().into(), "fax", "faxes");
             // One suffix for each delivery class except the first, `Fast`.
-            let suffixes = [" took over 5 minutes", " not delivered", " still in progress"];
+            let suffixes = [" took over 5 minutes", " undelivered", " still in progress"];
             let details = column[1..].iter().zip(suffixes).filter(|(count, _)| **count > 0);
             tooltips += &html! {
                 rect.hit x=(css_percent(column_left)) y=(top) width=(css_percent(column_width)) height=(plot_height) {
@@ -503,7 +503,7 @@ impl TimelineBuilder<'_> {
         let entries = [
             (true, LegendEntry::swatch("rest", "delivered within 5 minutes")),
             (self.legend_needed[LEGEND_SLOW], LegendEntry::swatch("slow", "delivered later")),
-            (self.legend_needed[LEGEND_UNDELIVERED], LegendEntry::cross("not delivered")),
+            (self.legend_needed[LEGEND_UNDELIVERED], LegendEntry::cross("undelivered")),
             (self.legend_needed[LEGEND_BLOCKED], LegendEntry::ticks("blocked calls")),
             (true, LegendEntry::swatch("work", "line busy with the server's own faxes")),
             (

@@ -1,15 +1,19 @@
-//! The page of `faxsim failover`: the network coloured by harm, the ranking of the failures, the
-//! remedies, and each failure's backlog over time with the command that replays it.
+//! The page of `faxsim failover`. Its first part is for a decision, and prints on two sheets: the
+//! changes to make, the site coloured by harm, the worst failures and the assumptions. The rest has
+//! all failures, the remedies for single ones, and each failure's backlog over time.
 
 mod backlog;
 mod map;
+mod summary;
 
 use maud::{Markup, PreEscaped, html};
 
-use super::{collapsible, page_header, provenance, render_page_with_head, status_icon};
+use super::{
+    collapsible, page_header, provenance, render_page_with_head, render_warning, status_icon,
+};
+use crate::record::decision::Decision;
 use crate::record::failover::{FailoverFindings, FailureFinding};
 use crate::record::sizing::TargetVerdict;
-use crate::report::capacity::verdict::warning;
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::failover::tables::{self, TextTable};
 use crate::report::failover::{self as text, csv};
@@ -34,6 +38,7 @@ pub(crate) fn chart_names(failures: usize) -> Vec<String> {
 /// the scenario's file, and `command` the analysis.
 pub(crate) fn files(
     findings: &FailoverFindings,
+    decision: Option<&Decision>,
     scenario: &Scenario,
     file: &str,
     command: &Command,
@@ -50,18 +55,10 @@ pub(crate) fn files(
     let (open_cards, other_cards) = cards.split_at(cards.len().min(MAX_OPEN_CHARTS));
     let grid = |cards: &[Markup]| html! { div.grid { @for card in cards { (card) } } };
     let data_files = [csv::FAILURES_FILE, csv::BACKLOG_FILE, json::failover::FILE, file];
-    let body = html! {
-        (page_header(&context, &text::single_point_sentence(findings), &text::summary(findings).join(" "), &[]))
-        @for caveat in &findings.caveats { p.harm { (warning(caveat)) } }
-        section { figure {
-            h2 { "Where a failure hurts" }
-            p { "Each number is the additional faxes missed if that part fails. Select a part to see its backlog." }
-            (svg::render_legend(&map::legend()))
-            div.wide { (svg::inline_svg(&map)) }
-            (svg::download_links(MAP_NAME, csv::FAILURES_FILE))
-        } }
+    let (headline, sentences) = text::summary(findings);
+    let details = html! {
         section {
-            h2 { "Failures, worst first" }
+            h2 { "All failures, worst first" }
             p { (text::method(findings)) }
             (ranking(findings))
             p.pale.notes { (text::notes(findings).join(" ")) }
@@ -83,12 +80,28 @@ pub(crate) fn files(
             }
             (collapsible("How this page was made", "", &provenance(command, &data_files, &html! { " " (findings.runs) " runs." })))
         }
+    };
+    let body = html! {
+        (page_header(&context, &headline, &sentences.join(" "), &[]))
+        @for caveat in &findings.caveats { (render_warning(caveat)) }
+        div.overview {
+            div { (summary::changes(findings, decision)) }
+            div { section { figure {
+                h2 { "Where a failure hurts" }
+                p { "Each part shows the additional undelivered faxes, and then the late ones, if it fails. A stronger colour means more. A group shows its worst member." }
+                (map.to_html())
+                (svg::download_links(MAP_NAME, csv::FAILURES_FILE))
+            } } }
+        }
+        (summary::worst_failures(findings, decision))
+        (summary::assumptions(findings, scenario))
+        div.further { (details) }
         script { (PreEscaped(super::PNG_EXPORT_SCRIPT)) }
     };
     let head = html! { style { (PreEscaped(STYLE)) } };
     let page = render_page_with_head(&format!("{title}: failure analysis"), &head, &body);
     let charts = charts.iter().map(|chart| (format!("{}.svg", chart.name), chart.to_svg()));
-    charts.chain([(format!("{MAP_NAME}.svg"), map), (super::FILE.to_owned(), page)]).collect()
+    charts.chain([(format!("{MAP_NAME}.svg"), map.svg), (super::FILE.to_owned(), page)]).collect()
 }
 
 /// Returns the ID of the element that shows the failure with the zero-based `rank`.
@@ -104,7 +117,7 @@ fn table(table: &TextTable, first_cell: &dyn Fn(usize, &str) -> Markup) -> Marku
         } } }
         tbody { @for (index, row) in table.rows.iter().enumerate() { tr {
             th scope="row" { (first_cell(index, &row[0])) }
-            @for cell in &row[1..] { td.n { (cell) } }
+            @for (heading, cell) in table.headings.iter().zip(row).skip(1) { td.n data-label=(heading) { (cell) } }
         } } }
     } } }
 }
@@ -151,7 +164,7 @@ fn remedies(findings: &FailoverFindings, failure: &FailureFinding) -> Markup {
 fn failure_card(rank: usize, failure: &FailureFinding, chart: &SvgChart, file: &str) -> Markup {
     let identical: Vec<_> = failure.all_names().skip(1).collect();
     html! { figure id=(anchor(rank)) {
-        h2 { (rank + 1) ". " (failure.name()) " " span.kind { (failure.kind) } }
+        h2 { (rank + 1) ". " (failure.name()) " " span.kind { (text::kind_name(failure)) } }
         p {
             (format::capitalise(&text::describe_harm(&failure.impact))) "."
             @if let Some(stop) = text::describe_stop(&failure.impact) { " " (stop) }

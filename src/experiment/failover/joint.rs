@@ -1,0 +1,384 @@
+//! Searches for changes that together make the targets hold in the failure of every single part.
+//!
+//! The search is greedy. It takes the failures that miss a target from the worst down, and adds
+//! remedies until each is met. It drops the changes that later ones have made needless, and then
+//! tries every failure of the changed site, because changes interact and add parts.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use super::design::{FailoverDesign, FailoverRequest};
+use super::remedies::{self, Remedy};
+use super::{Analysis, DEFAULT_REPLICATIONS, RunSource, RunValues};
+use crate::experiment::design::path_of;
+use crate::ordering::StableSort as _;
+use crate::record::decision::{Change, JointChanges};
+use crate::record::failover::{Impact, PolicyFindings};
+use crate::record::sizing::TargetVerdict;
+use crate::scenario::{self, LoadedScenario, Overrides, display_policy_name};
+
+/// The number of times that all failures of the changed site are tried.
+const MAX_PASSES: usize = 3;
+/// The number of changes that one failure may need.
+const MAX_CHANGES_PER_FAILURE: usize = 4;
+/// A change that does not meet the targets is kept if it leaves at most this part of the shortfall.
+const MAX_REMAINING_SHORTFALL: f64 = 0.8;
+
+/// Simulates runs of a design, each given as a case and a replication number.
+pub(crate) type Simulate<'s, E> =
+    &'s mut dyn FnMut(&FailoverDesign<'_>, &[(usize, u32)]) -> Result<Vec<RunValues>, E>;
+
+/// The name of a failure in which the targets must hold, or `None` for the site without a failure.
+type Goal<'g> = Option<&'g str>;
+
+/// Returns the changes for the site of `request`, whose first policy has the `findings`.
+pub(crate) fn find_changes<E>(
+    request: &FailoverRequest<'_>,
+    replications: Option<u32>,
+    findings: &PolicyFindings,
+    simulate: Simulate<'_, E>,
+) -> Result<JointChanges, E> {
+    let mut search = JointSearch {
+        request,
+        replications,
+        sites: BTreeMap::new(),
+        runs: BTreeMap::new(),
+        simulate,
+    };
+    let mut outcome = findings.clone();
+    outcome.failures.retain(|failure| !failure.is_pair());
+    let (mut changes, mut has_further_runs) = (Vec::new(), false);
+    for pass in 0..MAX_PASSES {
+        let (before, mut unresolved) = (changes.clone(), Vec::new());
+        for (goal, impact) in outcome.impacts() {
+            if impact.verdict() == Some(TargetVerdict::No) {
+                match search.meet(&changes, goal.as_deref())? {
+                    Some(extended) => changes = extended,
+                    None => unresolved.push(goal),
+                }
+            }
+        }
+        // A missed target spares the inconclusive ones their further runs.
+        let is_unsettled = pass == 0
+            && replications.is_none()
+            && outcome.count(TargetVerdict::No) > 0
+            && outcome.count(TargetVerdict::Undecided) > 0;
+        if changes == before && !is_unsettled {
+            break;
+        }
+        let mut goals: Vec<_> = outcome.impacts().into_iter().map(|(goal, _)| goal).collect();
+        goals.retain(|goal| !unresolved.contains(goal));
+        changes = search.without_needless(changes, goals)?;
+        (outcome, has_further_runs) = search.assess(&changes)?;
+    }
+    Ok(JointChanges { set: search.options(&changes), changes, outcome, has_further_runs })
+}
+
+/// How many runs a goal gets, unless the user has chosen their number.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Runs {
+    Usual,
+    UntilConclusive,
+}
+
+/// Identifies a run across designs: its options, outage time and replication.
+type RunKey = (Vec<String>, usize, u32);
+
+struct JointSearch<'a, 's, E> {
+    request: &'a FailoverRequest<'a>,
+    replications: Option<u32>,
+    /// By their options. Each keeps the runs without a failure, from which its other runs start.
+    sites: BTreeMap<Vec<String>, Rc<Site<'a>>>,
+    runs: BTreeMap<RunKey, RunValues>,
+    simulate: Simulate<'s, E>,
+}
+
+/// A changed site with its cases.
+struct Site<'a> {
+    loaded: LoadedScenario,
+    design: FailoverDesign<'a>,
+}
+
+impl Site<'_> {
+    /// Returns the remedies for the failure `goal`.
+    fn remedies(&self, goal: Goal<'_>) -> Vec<Change> {
+        let Some((failure, _)) = goal.and_then(|name| self.design.find_failure(name)) else {
+            return Vec::new();
+        };
+        let proposed = remedies::propose(&self.loaded, failure, self.design.rules).into_iter();
+        let proposed = proposed.filter(|it| it.is_simulated);
+        proposed
+            .map(|it| to_change(it.in_domains_of_its_lan(&self.loaded.scenario), goal))
+            .collect()
+    }
+}
+
+fn to_change(Remedy { description, set, .. }: Remedy, goal: Goal<'_>) -> Change {
+    Change { description, needed_for: goal.map(str::to_owned), set }
+}
+
+impl<'a, E> JointSearch<'a, '_, E> {
+    /// Returns the options of the site with `changes`, without those that a later one replaces.
+    fn options(&self, changes: &[Change]) -> Vec<String> {
+        let policy = self.request.policies.first();
+        let policy = policy.map(|policy| format!("rules={}", display_policy_name(policy)));
+        let mut options = self.request.set.clone();
+        for option in policy.iter().chain(changes.iter().flat_map(|change| &change.set)) {
+            options.retain(|earlier| path_of(earlier) != path_of(option));
+            options.push(option.clone());
+        }
+        options
+    }
+
+    /// Returns the site with `changes`, or `None` if they give no valid scenario.
+    fn site(&mut self, changes: &[Change]) -> Option<Rc<Site<'a>>> {
+        let (source, set) = (self.request.source, self.options(changes));
+        if let Some(site) = self.sites.get(&set) {
+            return Some(Rc::clone(site));
+        }
+        let overrides = Overrides { seed: None, set: set.clone() };
+        let loaded = scenario::parse(source.name, source.text, &overrides).ok()?;
+        let request = FailoverRequest {
+            set,
+            policies: Vec::new(),
+            tries_pairs: false,
+            ..self.request.clone()
+        };
+        let design = FailoverDesign::new(&request, &loaded.scenario).ok()?;
+        Some(Rc::clone(self.sites.entry(request.set).or_insert(Rc::new(Site { loaded, design }))))
+    }
+
+    /// Simulates `goal` in `site`. Returns `None` if the site has no such part.
+    fn impact(&mut self, site: &Site<'_>, goal: Goal<'_>, runs: Runs) -> Result<Option<Impact>, E> {
+        let policy = &site.design.policies[0];
+        let cases = match goal {
+            None => &policy.baseline,
+            Some(name) => match site.design.find_failure(name) {
+                Some((_, cases)) => cases,
+                None => return Ok(None),
+            },
+        };
+        let count = self.replications.unwrap_or(DEFAULT_REPLICATIONS);
+        let mut source =
+            KeptRuns { design: &site.design, runs: &mut self.runs, simulate: self.simulate };
+        let mut analysis = Analysis::new(&site.design, count, &mut source);
+        analysis.execute_cases("changes", &[&policy.baseline[..], cases].concat())?;
+        if runs == Runs::UntilConclusive && self.replications.is_none() {
+            for &case in cases {
+                analysis.settle_case(case)?;
+            }
+        }
+        Ok(Some(analysis.worst_impact(cases, goal.map(|_| &policy.baseline))?.1))
+    }
+
+    /// Returns `changes` with those that `goal` needs too, or `None` if no remedies are enough.
+    fn meet(&mut self, changes: &[Change], goal: Goal<'_>) -> Result<Option<Vec<Change>>, E> {
+        let mut changes = changes.to_vec();
+        for added in 0..=MAX_CHANGES_PER_FAILURE {
+            let site = self.site(&changes).expect("the changes were simulated");
+            let Some(impact) =
+                self.impact(&site, goal, Runs::UntilConclusive)?.filter(|it| !is_within_limits(it))
+            else {
+                return Ok(Some(changes));
+            };
+            if added == MAX_CHANGES_PER_FAILURE {
+                break;
+            }
+            let candidates = self.candidates(&changes, goal, &impact)?;
+            match self.best_change(&changes, candidates, &impact)? {
+                Some(change) => changes.push(change),
+                None => break,
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns the changes to try for `goal`, which has this `impact` after `changes`. Settings come
+    /// first, then more capacity in ascending steps, and new servers last.
+    fn candidates(
+        &mut self,
+        changes: &[Change],
+        goal: Goal<'_>,
+        impact: &Impact,
+    ) -> Result<Vec<Change>, E> {
+        let site = self.site(changes).expect("the changes were simulated");
+        let growth = remedies::growth(&site.loaded).into_iter();
+        let mut candidates: Vec<_> = growth.map(|it| to_change(it, goal)).collect();
+        // If the largest step does not help, the smaller ones need no runs.
+        let largest = Vec::from_iter(candidates.last().cloned());
+        if self.best_change(changes, largest, impact)?.is_none() {
+            candidates.clear();
+        }
+        candidates.extend(site.remedies(goal));
+        candidates
+            .stable_sort_by_key(|change| change.set.iter().map(|it| effort(path_of(it))).max());
+        Ok(candidates)
+    }
+
+    /// Returns the first of `candidates` that meets the targets when added to `changes`, or else the
+    /// one that comes closest. `current` is the impact without them.
+    fn best_change(
+        &mut self,
+        changes: &[Change],
+        candidates: Vec<Change>,
+        current: &Impact,
+    ) -> Result<Option<Change>, E> {
+        let (mut best, mut least) = (None, MAX_REMAINING_SHORTFALL * shortfall(current));
+        for candidate in candidates {
+            let Some(site) = self.site(&[changes, std::slice::from_ref(&candidate)].concat())
+            else {
+                continue;
+            };
+            let Some(impact) = self.impact(&site, candidate.needed_for.as_deref(), Runs::Usual)?
+            else {
+                continue;
+            };
+            if impact.verdict() == Some(TargetVerdict::Yes) {
+                return Ok(Some(candidate));
+            }
+            if shortfall(&impact) < least {
+                (best, least) = (Some(candidate), shortfall(&impact));
+            }
+        }
+        Ok(best)
+    }
+
+    /// Tries every failure of the site with `changes`. Also returns whether any got further runs.
+    fn assess(&mut self, changes: &[Change]) -> Result<(PolicyFindings, bool), E> {
+        let site = self.site(changes).expect("the changes were simulated");
+        let design = &site.design;
+        let count = self.replications.unwrap_or(DEFAULT_REPLICATIONS);
+        let mut source = KeptRuns { design, runs: &mut self.runs, simulate: self.simulate };
+        let mut analysis = Analysis::new(design, count, &mut source);
+        let cases: Vec<_> = (0..design.failure_case_count).collect();
+        analysis.execute_cases("all changes", &cases)?;
+        if self.replications.is_none() {
+            for case in cases {
+                analysis.settle_case(case)?;
+            }
+        }
+        let mut outcome = analysis.policy_findings(&design.policies[0])?;
+        outcome.failures.stable_sort_by(|a, b| b.impact.compare(&a.impact));
+        Ok((outcome, !analysis.settled.is_empty()))
+    }
+
+    /// Drops each change without which none of `goals` fares worse.
+    fn without_needless(
+        &mut self,
+        mut changes: Vec<Change>,
+        mut goals: Vec<Option<String>>,
+    ) -> Result<Vec<Change>, E> {
+        let mut index = 0;
+        // The last change was needed in spite of all the others.
+        while index + 1 < changes.len() {
+            let mut others = changes.clone();
+            let dropped = others.remove(index);
+            let others = self.proposed_anew(others);
+            // Its own goal is the likeliest to fail, which ends the check.
+            goals.stable_sort_by_key(|goal| *goal != dropped.needed_for);
+            let goals: Vec<_> = goals.iter().map(Option::as_deref).collect();
+            if self.is_as_good(&others, &changes, &goals)? {
+                changes = others;
+            } else {
+                index += 1;
+            }
+        }
+        Ok(changes)
+    }
+
+    /// Returns `changes` with the options that they would have had by themselves. A new server or
+    /// trunk is a copy of an existing one, and must not keep what a dropped change gave to that.
+    fn proposed_anew(&mut self, changes: Vec<Change>) -> Vec<Change> {
+        let mut renewed = Vec::new();
+        for change in changes {
+            let remedies = self.site(&renewed).map(|it| it.remedies(change.needed_for.as_deref()));
+            let same =
+                remedies.into_iter().flatten().find(|it| it.description == change.description);
+            renewed.push(same.unwrap_or(change));
+        }
+        renewed
+    }
+
+    /// Returns whether all `goals` have verdicts with `fewer` changes that are as good as with `all`.
+    fn is_as_good(
+        &mut self,
+        fewer: &[Change],
+        all: &[Change],
+        goals: &[Goal<'_>],
+    ) -> Result<bool, E> {
+        let (Some(fewer), Some(all)) = (self.site(fewer), self.site(all)) else { return Ok(false) };
+        for &goal in goals {
+            let Some(without) = self.impact(&fewer, goal, Runs::UntilConclusive)? else { continue };
+            if without.verdict() == Some(TargetVerdict::Yes) {
+                continue;
+            }
+            let grade = |it: &Impact| (it.verdict().map(TargetVerdict::rank), is_within_limits(it));
+            let with = self.impact(&all, goal, Runs::UntilConclusive)?;
+            if with.is_some_and(|with| grade(&without) < grade(&with)) {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+}
+
+/// Ranks a change to the key at `path`: a setting, more capacity, a new trunk, a new server.
+fn effort(path: &str) -> u8 {
+    match (path.split('.').next(), path.rsplit('.').next()) {
+        (Some("servers"), _) | (_, Some("count")) => 3,
+        (Some("trunks"), _) => 2,
+        (_, Some("lines" | "channels")) => 1,
+        _ => 0,
+    }
+}
+
+/// Returns how far the means are on the wrong side of their limits, relative to those limits.
+fn shortfall(impact: &Impact) -> f64 {
+    let mut sum = 0.0;
+    for result in impact.targets.iter().filter(|it| it.applies && it.verdict != TargetVerdict::Yes)
+    {
+        let (limit, sign) =
+            (result.target.limit, if result.target.is_upper_bound { 1.0 } else { -1.0 });
+        let scale = if limit == 0.0 { 1.0 } else { limit.abs() };
+        sum += result.mean.map_or(1.0, |mean| (sign * (mean.value - limit) / scale).max(0.0));
+    }
+    sum
+}
+
+/// Returns whether the targets are met, or probably would be with more runs.
+fn is_within_limits(impact: &Impact) -> bool {
+    impact.verdict() != Some(TargetVerdict::No) && shortfall(impact) == 0.0
+}
+
+/// The runs of one design, kept in memory together with those of the others.
+struct KeptRuns<'a, 's, E> {
+    design: &'a FailoverDesign<'a>,
+    runs: &'a mut BTreeMap<RunKey, RunValues>,
+    simulate: Simulate<'s, E>,
+}
+
+impl<E> KeptRuns<'_, '_, E> {
+    fn key(&self, (case, replication): (usize, u32)) -> RunKey {
+        (self.design.options(case).to_vec(), self.design.columns(case).start, replication)
+    }
+}
+
+impl<E> RunSource for KeptRuns<'_, '_, E> {
+    type Error = E;
+
+    fn execute(&mut self, _: &str, runs: &[(usize, u32)]) -> Result<(), E> {
+        let mut missing = runs.to_vec();
+        missing.retain(|&run| !self.runs.contains_key(&self.key(run)));
+        missing.stable_sort_by_key(|&run| self.design.execution_rank(run));
+        if !missing.is_empty() {
+            for (&run, values) in missing.iter().zip((self.simulate)(self.design, &missing)?) {
+                self.runs.insert(self.key(run), values);
+            }
+        }
+        Ok(())
+    }
+
+    fn values(&mut self, run: (usize, u32)) -> Result<RunValues, E> {
+        Ok(self.runs[&self.key(run)].clone())
+    }
+}

@@ -1,0 +1,35 @@
+//! What the page of `faxsim failover` adds to the ranking of failures, so that a reader can decide
+//! what to change.
+
+use super::capacity::CapacityPlan;
+use super::failover::PolicyFindings;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Decision {
+    /// The answer of `faxsim plan` for the site without failures. `None` if the site has no single
+    /// number of lines or channels, or the targets apply only to outages.
+    pub(crate) capacity: Option<CapacityPlan>,
+    pub(crate) joint: JointChanges,
+    /// The command that repeats the analysis with all changes.
+    pub(crate) command: String,
+}
+
+/// Changes to a site, and the result of simulating them together.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct JointChanges {
+    pub(crate) changes: Vec<Change>,
+    /// All `--set` options of the changed site, including the user's.
+    pub(crate) set: Vec<String>,
+    /// The failures of single parts in the changed site, which may have more parts.
+    pub(crate) outcome: PolicyFindings,
+    /// Whether some of those failures were inconclusive at first, and got further runs.
+    pub(crate) has_further_runs: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Change {
+    pub(crate) description: String,
+    /// The failure for which the change was made, or `None` if the targets were missed without one.
+    pub(crate) needed_for: Option<String>,
+    pub(crate) set: Vec<String>,
+}

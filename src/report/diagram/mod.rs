@@ -1,0 +1,93 @@
+//! The diagram of a site: its clients, LANs, bridges, servers, trunks, load balancers and failure
+//! domains. Reports add their results to it as [`Mark`]s.
+//!
+//! - `wiring` lists the elements and their links, and `groups` collapses those that are wired alike.
+//! - `cards` words each group's box, `layout` places the boxes, and `render` draws them.
+
+mod cards;
+mod groups;
+mod layout;
+mod render;
+#[cfg(test)]
+mod tests;
+pub(super) mod utilisation;
+mod wiring;
+
+use maud::{Markup, html};
+
+use self::groups::Groups;
+use self::layout::{Dimensions, Layout};
+pub(super) use self::wiring::{Kind, Wiring};
+use super::chart::svg::{self, LegendEntry};
+use crate::scenario::Scenario;
+
+/// The name of a report's diagram, without the extension.
+pub(crate) const NAME: &str = "site";
+
+/// Returns whether a file that starts with `head` is a diagram.
+pub(crate) fn is_diagram(head: &str) -> bool {
+    head.starts_with("<svg xmlns=") && head.contains(render::ALT_TEXT)
+}
+
+/// A result that is shown as a row in the box of a group.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Mark {
+    /// What the figure refers to. May be empty.
+    pub(super) label: &'static str,
+    pub(super) figure: String,
+    /// The row's colour class and its opacity.
+    pub(super) shade: Option<(&'static str, f64)>,
+    pub(super) is_outlined: bool,
+    pub(super) tooltip: Option<String>,
+    /// The ID of the page's element that has the details.
+    pub(super) anchor: Option<String>,
+}
+
+/// Returns the marks of a group, given its kind and the names of its members.
+pub(super) type MarksOf<'m> = &'m dyn Fn(Kind, &[&str]) -> Vec<Mark>;
+
+/// A drawn diagram.
+#[derive(Clone, Debug)]
+pub(crate) struct Diagram {
+    /// A standalone SVG document.
+    pub(crate) svg: String,
+    /// The same with narrower boxes, for phones.
+    narrow_svg: String,
+    legend: Vec<LegendEntry>,
+}
+
+impl Diagram {
+    /// Draws the site of `scenario`, without results.
+    pub(crate) fn of_site(scenario: &Scenario) -> Self {
+        let title = if scenario.title.is_empty() { "The site" } else { &scenario.title };
+        Self::new(&Wiring::of_scenario(scenario), title, &|_, _| Vec::new(), Vec::new())
+    }
+
+    /// `mark_legend` explains the marks.
+    pub(super) fn new(
+        wiring: &Wiring,
+        title: &str,
+        marks_of: MarksOf<'_>,
+        mark_legend: Vec<LegendEntry>,
+    ) -> Self {
+        let groups = Groups::new(wiring);
+        let legend = [render::legend(&groups), mark_legend].concat();
+        let [svg, narrow_svg] = [Dimensions::WIDE, Dimensions::NARROW].map(|dimensions| {
+            render::document(&Layout::new(&groups, marks_of, dimensions), title, &legend)
+        });
+        Self { svg, narrow_svg, legend }
+    }
+
+    /// Returns the name and contents of the diagram's file in a report.
+    pub(crate) fn file(&self) -> (String, String) {
+        (format!("{NAME}.svg"), self.svg.clone())
+    }
+
+    /// Renders the legend and both sizes. The page's style sheet shows the one that fits.
+    pub(super) fn to_html(&self) -> Markup {
+        html! {
+            (svg::render_legend(&self.legend))
+            div.diagram { (svg::inline_svg(&self.svg)) (svg::inline_svg(&self.narrow_svg)) }
+        }
+    }
+}

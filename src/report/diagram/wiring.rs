@@ -1,0 +1,262 @@
+//! The elements of a site and the links between them.
+
+use crate::ids::{Part, ServerId};
+use crate::record::Record;
+use crate::record::time_series::NetworkLayout;
+use crate::scenario::{Name, PhoneNumber, Routing, Scenario};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::report) enum Kind {
+    Client,
+    Bridge,
+    Lan,
+    Server,
+    Queue,
+    Trunk,
+    /// The telephone network, for the servers that reach it without a trunk.
+    Pstn,
+    /// A hunt group, with or without load balancing.
+    Balancer,
+    Domain,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Element {
+    pub(super) kind: Kind,
+    pub(super) name: String,
+    /// The number of lines or channels.
+    pub(super) size: Option<u32>,
+    /// A further line of text, such as a load balancer's routing.
+    pub(super) note: Option<&'static str>,
+    /// A sign of a wiring mistake.
+    pub(super) warning: Option<&'static str>,
+}
+
+/// What one element is to another. Only wires are drawn as lines.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Relation {
+    /// From a client, bridge or server to a LAN, or from a trunk or balancer to a server.
+    Wire,
+    SendsVia,
+    ReceivesVia,
+    StandbyFor,
+    /// From a client to a failure domain that has its LAN.
+    CutOffBy,
+    InDomain,
+    DiskInDomain,
+    ModemInDomain,
+    RenderingInDomain,
+}
+
+/// Elements, and links as `(from, relation, to)`.
+#[derive(Clone, Debug, Default)]
+pub(in crate::report) struct Wiring {
+    pub(super) elements: Vec<Element>,
+    pub(super) links: Vec<(usize, Relation, usize)>,
+}
+
+/// The index of the first element of some kinds. The LANs come first.
+#[derive(Clone, Copy)]
+struct Offsets {
+    bridges: usize,
+    servers: usize,
+    trunks: usize,
+}
+
+impl Wiring {
+    pub(in crate::report) fn of_scenario(scenario: &Scenario) -> Self {
+        let mut wiring = Self::default();
+        for lan in &scenario.lans {
+            let element = wiring.add(Kind::Lan, &lan.name, None);
+            wiring.elements[element].warning = (scenario.lans.len() > 1).then_some("no bridge");
+        }
+        let bridges = wiring.elements.len();
+        for bridge in &scenario.bridges {
+            let element = wiring.add(Kind::Bridge, &bridge.name, None);
+            wiring.link(element, Relation::Wire, bridge.joins.iter().map(|it| it.id().index()));
+            for lan in &bridge.joins {
+                wiring.elements[lan.id().index()].warning = None;
+            }
+        }
+        let servers = wiring.elements.len();
+        for (index, site) in scenario.sites().iter().enumerate() {
+            let element = match scenario.servers.get(index) {
+                Some(server) => wiring.add(Kind::Server, &site.name, Some(server.lines)),
+                None => wiring.add(Kind::Queue, &site.name, None),
+            };
+            wiring.link(element, Relation::Wire, [site.lan.id().index()]);
+            let primaries = scenario.standby(index.into()).into_iter().flat_map(|it| &it.primaries);
+            wiring.link(element, Relation::StandbyFor, primaries.map(|it| servers + it.index()));
+        }
+        let offsets = Offsets { bridges, servers, trunks: wiring.elements.len() };
+        wiring.add_trunks(scenario, offsets);
+        wiring.add_clients_and_balancers(scenario, offsets);
+        wiring.flag_servers_without_callers(scenario, offsets);
+        wiring.add_domains(scenario, offsets);
+        wiring
+    }
+
+    /// Returns the little that a run's record says about its site.
+    pub(in crate::report) fn of_record(record: &Record, network: &NetworkLayout) -> Self {
+        let mut wiring = Self::default();
+        for (name, ..) in &network.lans {
+            wiring.add(Kind::Lan, name, None);
+        }
+        for (name, joined) in &network.bridges {
+            let element = wiring.add(Kind::Bridge, name, None);
+            let lans = (0..network.lans.len()).filter(|&it| joined.contains(&network.lans[it].0));
+            wiring.link(element, Relation::Wire, lans);
+        }
+        for server in &record.servers {
+            let element = wiring.add(Kind::Server, &server.name, Some(server.lines));
+            let lan = network.lans.iter().position(|(_, names, _)| names.contains(&server.name));
+            wiring.link(element, Relation::Wire, lan);
+        }
+        for (lan, (.., clients)) in network.lans.iter().enumerate().filter(|(_, it)| it.2 > 0) {
+            let element = wiring.add(Kind::Client, &format!("{clients} ×"), None);
+            wiring.link(element, Relation::Wire, [lan]);
+        }
+        wiring
+    }
+
+    /// Adds an element, and returns its index.
+    fn add(&mut self, kind: Kind, name: &str, size: Option<u32>) -> usize {
+        self.elements.push(Element {
+            kind,
+            name: name.to_owned(),
+            size,
+            note: None,
+            warning: None,
+        });
+        self.elements.len() - 1
+    }
+
+    fn link(&mut self, from: usize, relation: Relation, to: impl IntoIterator<Item = usize>) {
+        self.links.extend(to.into_iter().map(|to| (from, relation, to)));
+    }
+
+    fn add_trunks(&mut self, scenario: &Scenario, offsets: Offsets) {
+        for trunk in &scenario.trunks {
+            let element = self.add(Kind::Trunk, &trunk.name, Some(trunk.channels));
+            self.elements[element].warning = Some("unused");
+        }
+        let mut without_trunk = Vec::new();
+        for server in 0..scenario.servers.len() {
+            let element = offsets.servers + server;
+            for trunk in scenario.trunks_of(server.into()).map(|it| offsets.trunks + it.index()) {
+                self.link(trunk, Relation::Wire, [element]);
+                self.elements[trunk].warning = None;
+            }
+            if scenario.trunk_of(server.into()).is_none() {
+                without_trunk.push(element);
+                self.elements[element].warning =
+                    (!scenario.trunks.is_empty()).then_some("no trunk");
+            }
+        }
+        if !without_trunk.is_empty() {
+            let pstn = self.add(Kind::Pstn, "PSTN", None);
+            self.link(pstn, Relation::Wire, without_trunk);
+        }
+    }
+
+    fn add_clients_and_balancers(&mut self, scenario: &Scenario, offsets: Offsets) {
+        let server = |id: ServerId| offsets.servers + id.index();
+        let first_balancer = self.elements.len();
+        for group in &scenario.hunt_groups {
+            let element = self.add(Kind::Balancer, &group.name, None);
+            let balancer = scenario.load_balancers().iter().find(|(name, _)| *name == group.name);
+            let routing = balancer.map_or(Routing::Ordered, |(_, it)| it.routing);
+            let name = Routing::NAMES.iter().find(|(_, it)| *it == routing);
+            self.elements[element].note = name.map(|(name, _)| *name);
+            self.elements[element].warning = Some("unused: no client has this number");
+            self.link(element, Relation::Wire, group.servers.iter().map(|it| server(it.id())));
+        }
+        let mut used_groups = Vec::new();
+        for (index, client) in scenario.terminals.iter().enumerate() {
+            let element = self.add(Kind::Client, &client.name, None);
+            self.link(element, Relation::Wire, [client.lan.id().index()]);
+            self.link(element, Relation::SendsVia, client.servers.iter().copied().map(server));
+            let balancer = scenario.balancer_of_terminal(index.into());
+            let groups = hunt_groups_of(scenario, &client.number, balancer);
+            let number = groups.first().map(|group| first_balancer + group);
+            let number = number.unwrap_or_else(|| server(client.number.servers[0]));
+            self.link(element, Relation::ReceivesVia, [number]);
+            used_groups.extend(groups);
+        }
+        for (index, traffic) in scenario.traffic.iter().enumerate() {
+            let balancers = scenario.balancers_of_traffic(index);
+            for (number, balancer) in traffic.other_numbers.iter().zip(balancers) {
+                used_groups.extend(hunt_groups_of(scenario, number, balancer));
+            }
+        }
+        for group in used_groups {
+            self.elements[first_balancer + group].warning = None;
+        }
+    }
+
+    /// On a site with hunt groups, a server that is in none and has no number is probably forgotten.
+    fn flag_servers_without_callers(&mut self, scenario: &Scenario, offsets: Offsets) {
+        let mut is_called = vec![scenario.hunt_groups.is_empty(); scenario.servers.len()];
+        let in_groups = scenario.hunt_groups.iter().flat_map(|it| &it.servers).map(Name::id);
+        let numbers = scenario
+            .terminals
+            .iter()
+            .map(|it| &it.number)
+            .chain(scenario.traffic.iter().flat_map(|it| &it.other_numbers));
+        for server in in_groups.chain(numbers.map(|number| number.servers[0])) {
+            is_called[server.index()] = true;
+        }
+        for server in (0..is_called.len())
+            .filter(|&it| !is_called[it] && scenario.standby(it.into()).is_none())
+        {
+            self.elements[offsets.servers + server].warning.get_or_insert("no caller dials it");
+        }
+    }
+
+    fn add_domains(&mut self, scenario: &Scenario, offsets: Offsets) {
+        let first_client = self.elements.len() - scenario.terminals.len();
+        for domain in scenario.failure_domains() {
+            let element = self.add(Kind::Domain, &domain.name, None);
+            for (index, client) in scenario.terminals.iter().enumerate() {
+                if domain.parts.contains(&Part::Lan(client.lan.id())) {
+                    self.link(first_client + index, Relation::CutOffBy, [element]);
+                }
+            }
+            for &part in &domain.parts {
+                let relation = match part {
+                    Part::Storage(_) => Relation::DiskInDomain,
+                    Part::Unit(_) => Relation::ModemInDomain,
+                    Part::Imaging(_) => Relation::RenderingInDomain,
+                    _ => Relation::InDomain,
+                };
+                let member = match part {
+                    Part::Lan(id) => Some(id.index()),
+                    Part::Bridge(id) => Some(offsets.bridges + id.index()),
+                    Part::Trunk(id) => Some(offsets.trunks + id.index()),
+                    // Under most policies there is no queue.
+                    _ => (part.server().map(|id| offsets.servers + id.index()))
+                        .filter(|server| *server < offsets.trunks),
+                };
+                self.links.extend(member.map(|member| (member, relation, element)));
+            }
+        }
+    }
+}
+
+/// Returns the indices of the hunt groups that `number` may be. `balancer` is its index in
+/// [`Scenario::load_balancers`], if it has one. Other numbers are known only by their servers.
+fn hunt_groups_of(
+    scenario: &Scenario,
+    number: &PhoneNumber,
+    balancer: Option<usize>,
+) -> Vec<usize> {
+    let balancers = scenario.load_balancers();
+    let mut matching = Vec::new();
+    for (index, group) in scenario.hunt_groups.iter().enumerate() {
+        let has_servers = group.servers.iter().map(Name::id).eq(number.servers.iter().copied());
+        if has_servers && balancers.iter().position(|(name, _)| *name == group.name) == balancer {
+            matching.push(index);
+        }
+    }
+    matching
+}

@@ -1,0 +1,133 @@
+//! The part of the page that is printed and forwarded: the changes to make, the worst failures, and
+//! the assumptions.
+
+use maud::{Markup, html};
+
+use super::anchor;
+use crate::ordering::StableSort as _;
+use crate::record::decision::Decision;
+use crate::record::failover::{FailoverFindings, FailureFinding, Impact, is_above_zero};
+use crate::record::sizing::TargetVerdict;
+use crate::report::failover::{self as text, decision, tables};
+use crate::report::format;
+use crate::report::headline::pluralise;
+use crate::report::page::{collapsible, prose, status_icon};
+use crate::scenario::Scenario;
+
+/// The number of failures in the table, so that the page prints on two sheets.
+const MAX_ROWS: usize = 10;
+
+const OTHER_REVISION: &str = "The runs are from another version of faxsim. To search for changes, \
+    repeat the command with --force.";
+
+pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) -> Markup {
+    let capacity = html! { h2 { "Capacity" } p.statement { (prose(&decision::describe_capacity(findings, decision))) } };
+    let Some(Decision { joint, command, .. }) = decision else {
+        return html! { section { (capacity) p.pale { (OTHER_REVISION) } } };
+    };
+    let (heading, remarks) = decision::describe_changes(findings, joint);
+    html! {
+        section { (capacity) }
+        section #changes {
+            h2 { (heading) }
+            @if !joint.changes.is_empty() {
+                ol.changes { @for change in &joint.changes { li {
+                    b { (decision::describe_change(change)) }
+                    @match &change.needed_for {
+                        Some(name) => { ", first needed when " (name) " fails" }
+                        None => ", needed even without a failure",
+                    }
+                    code.pale { @for option in &change.set { span { (text::set_options(std::slice::from_ref(option))) } " " } }
+                } } }
+            }
+            @if !remarks.is_empty() { p.statement { (remarks.join(" ")) } }
+            @if !joint.changes.is_empty() {
+                p.pale { "The changes were simulated together. Cheaper ones may be enough." }
+                (collapsible("The command with all changes", "", &html! {
+                    pre { (command) }
+                    @if joint.has_further_runs { p.pale { "This page gave inconclusive failures up to 200 runs. The command may leave them inconclusive." } }
+                }))
+            }
+        }
+    }
+}
+
+/// Renders the failures that stop service or miss a target, and then the most harmful others.
+pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Decision>) -> Markup {
+    let changed =
+        decision.map(|it| &it.joint).filter(|it| !it.changes.is_empty()).map(|it| &it.outcome);
+    let all = &findings.main().failures;
+    let urgency = |it: &FailureFinding| {
+        (
+            it.is_pair(),
+            !it.impact.stops_service(),
+            it.impact.verdict().map_or(u8::MAX, TargetVerdict::rank),
+        )
+    };
+    // Many parts of one kind must not crowd out the other kinds.
+    let is_further =
+        |rank: usize| all[..rank].iter().filter(|it| it.kind == all[rank].kind).nth(1).is_some();
+    let mut failures: Vec<_> =
+        all.iter().enumerate().map(|(rank, it)| (is_further(rank), rank, it)).collect();
+    failures.stable_sort_by_key(|&(is_further, _, it)| (urgency(it), is_further));
+    let omitted = failures.split_off(failures.len().min(MAX_ROWS));
+    failures.stable_sort_by_key(|&(_, rank, it)| (urgency(it), rank));
+    let omitted: usize = omitted.iter().map(|(.., it)| it.all_names().count()).sum();
+    let after_changes = |failure: &FailureFinding| {
+        let same =
+            changed?.failures.iter().find(|it| it.all_names().any(|name| name == failure.name()));
+        same.map(|it| &it.impact)
+    };
+    html! { section {
+        h2 { "The failures that matter most" }
+        p {
+            "Additional faxes, compared with the same traffic without the failure. Those that stop service come first. A fax is late after "
+            (format::short_span(findings.late_after.as_secs_f64())) "."
+        }
+        table.full.impacts {
+            thead { tr {
+                th { "failure" } th.n { "undelivered" } th.n { "late" } th.n { "service" } th.n { "targets" }
+                @if changed.is_some() { th.n { "targets after the changes" } }
+            } }
+            tbody { @for (_, rank, failure) in failures { tr {
+                th scope="row" { a href={ "#" (anchor(rank)) } { (text::label(failure)) } " " span.kind { (text::kind_name(failure)) } }
+                td.n data-label="undelivered" { (tables::estimate(failure.impact.faxes.missed)) }
+                td.n data-label="late" { (tables::estimate(failure.impact.faxes.late)) }
+                td.n data-label="service" { (tables::service(&failure.impact)) }
+                td.n data-label="targets" { (verdict(&failure.impact)) }
+                @if changed.is_some() {
+                    td.n data-label="after the changes" { @match after_changes(failure) {
+                        Some(impact) => { (verdict(impact)) (remaining_loss(impact)) }
+                        None => (if failure.is_pair() { "not tried" } else { "part removed" }),
+                    } }
+                }
+            } } }
+        }
+        @if omitted > 0 { p.pale.notes { (pluralise(omitted as u64, "more failure is", "more failures are")) " not listed here." } }
+    } }
+}
+
+/// Mentions the faxes that stay undelivered although the targets are met.
+fn remaining_loss(impact: &Impact) -> Markup {
+    let undelivered = &impact.faxes.missed;
+    html! { @if impact.verdict() == Some(TargetVerdict::Yes) && is_above_zero(undelivered) {
+        span.remaining { "but " (tables::number(undelivered.value)) " undelivered" }
+    } }
+}
+
+fn verdict(impact: &Impact) -> Markup {
+    let is_met = impact
+        .verdict()
+        .filter(|it| *it != TargetVerdict::Undecided)
+        .map(|it| it == TargetVerdict::Yes);
+    html! { (tables::verdict(impact)) @if let Some(is_met) = is_met { " " (status_icon(is_met)) } }
+}
+
+pub(super) fn assumptions(findings: &FailoverFindings, scenario: &Scenario) -> Markup {
+    html! { section #assumptions {
+        h2 { "Assumptions" }
+        dl.assumptions { @for (subject, text) in decision::assumptions(findings, scenario) {
+            dt { (subject) } dd { (prose(&text)) }
+        } }
+    } }
+}

@@ -1,0 +1,150 @@
+//! The page of `faxsim failover`: its claims are checked with the commands that it names.
+
+use std::fs;
+
+use serde_json::Value;
+
+use super::TestDir;
+use crate::{browser, doc_figures, showcase};
+
+const EXAMPLE: &str = include_str!("../../scenarios/two-data-centres.toml");
+
+/// Returns a small site in which `servers` share the traffic of one number.
+fn site(servers: u32, lines: u32, extra: &str) -> String {
+    format!(
+        "rules = 'conventional'\nlength = '3 h'\nlans.lan.rate = '1 Gbit/s'\n\
+         servers.fax = {{ count = {servers}, lines = {lines}, storage = '1 GiB', imaging-rate = '400 Mbit/s' }}\n\
+         hunt-groups.main.servers = ['fax']\n\
+         terminals.pc = {{ count = {servers}, server = 'fax', number = 'main' }}\n\
+         traffic = [{{ rate = '40 /h' }}, {{ from = 'remote', rate = '40 /h' }}]\n{extra}"
+    )
+}
+
+fn between<'t>(text: &'t str, start: &str, end: &str) -> &'t str {
+    let (_, rest) = text.split_once(start).unwrap_or_else(|| panic!("no {start} in {text}"));
+    rest.split(end).next().unwrap()
+}
+
+fn read_page(dir: &TestDir) -> String {
+    fs::read_to_string(dir.path("page/index.html")).unwrap()
+}
+
+fn changes_heading(page: &str) -> &str {
+    between(page, "id=\"changes\"><h2>", "<")
+}
+
+/// Runs the page's command with all changes, as a user would in a shell.
+fn rerun(dir: &TestDir, page: &str) -> Value {
+    let command = between(between(page, "id=\"changes\"", "</section>"), "<pre>faxsim ", "</pre>");
+    let command = command.replace("&quot;", "\"").replace("&gt;", ">").replace("&lt;", "<");
+    let script = format!("\"$0\" {command} --json");
+    let output = dir.command_for("sh", ["-c", &script, env!("CARGO_BIN_EXE_faxsim")]).output();
+    serde_json::from_slice(&output.unwrap().stdout).unwrap()
+}
+
+/// Returns the names of the failures with `verdict`, or of all.
+fn failures(findings: &Value, verdict: Option<&str>) -> Vec<String> {
+    let mut names = Vec::new();
+    for failure in findings["failures"].as_array().unwrap() {
+        if verdict.is_none_or(|it| failure["verdict"] == it) {
+            let all = failure["identical"].as_array().unwrap().iter().chain([&failure["part"]]);
+            names.extend(all.map(|it| it.as_str().unwrap().to_owned()));
+        }
+    }
+    names
+}
+
+#[test]
+#[cfg(unix)]
+fn changes_hold_when_their_command_is_run() {
+    let trunk = "trunks.sip.channels = 6";
+    for (servers, lines, extra) in
+        [(2, 3, ""), (3, 1, trunk), (2, 6, "failover = true"), (1, 6, trunk)]
+    {
+        let dir = TestDir::new(&site(servers, lines, extra));
+        let targets = [
+            "--target",
+            "calls.incoming.answered >= 90 %",
+            "--target",
+            "outgoing.within(10 min) >= 85 %",
+        ];
+        let options =
+            ["failover", "office.toml", "--replications", "10", "--json", "--report", "page"];
+        let before = dir.run(options.into_iter().chain(targets)).json();
+        let page = read_page(&dir);
+        let after = rerun(&dir, &page);
+        let (heading, all) = (changes_heading(&page), failures(&after, None).len());
+        assert!(heading.ends_with(&format!("missed in 1 of {all} failures")), "{heading}: {all}");
+        for name in failures(&after, Some("inconclusive")) {
+            assert!(between(&page, "is inconclusive for the failure of", "</p>").contains(&name));
+        }
+        // Nothing replaces the only LAN.
+        assert_eq!(failures(&after, Some("missed")), ["lan"], "{servers} servers: {heading}");
+        assert!(page.contains("cut off in the failure of lan."));
+        assert!(failures(&before, Some("missed")).len() > 1);
+    }
+}
+
+#[test]
+fn capacity_is_that_of_plan() {
+    let dir = TestDir::new(&site(2, 12, "failover = true"));
+    let output = dir.faxsim("failover office.toml --part fax1 --replications 40 --report page");
+    let plan = dir.faxsim("plan office.toml --replications 40").stdout;
+    let needed = between(&plan, "Baseline  ", "  ").trim();
+    assert!(needed.contains("to spare"), "{plan}");
+    let page = read_page(&dir);
+    assert!(
+        page.contains(&format!("12 lines per server are enough: {needed}.")),
+        "{plan}\n{output:?}"
+    );
+}
+
+#[test]
+fn chosen_parts_limit_the_claim() {
+    let dir = TestDir::new(&site(2, 8, ""));
+    dir.faxsim("failover office.toml --part fax1 --target calls.incoming.answered>80% --target late<3 --report page");
+    let page = read_page(&dir);
+    assert!(
+        changes_heading(&page).ends_with("hold in the failures tried"),
+        "{}",
+        changes_heading(&page)
+    );
+    assert!(page.contains("Only fax1 failed in these runs."));
+}
+
+#[test]
+fn missed_targets_lead_and_are_no_error() {
+    let dir = TestDir::new(&site(2, 6, ""));
+    let output = dir.faxsim("failover office.toml --part fax1,fax2,fax1.unit --replications 10");
+    let lines: Vec<_> = output.stdout.lines().collect();
+    assert_eq!(lines[0], "The targets are missed in 3 of 3 failures.");
+    assert!(lines[1].starts_with("There is no single point of failure"), "{}", lines[1]);
+    assert_eq!((output.code, output.stderr.as_str()), (1, "result: a target is missed\n"));
+}
+
+#[test]
+#[cfg(unix)]
+#[ignore = "makes thousands of runs"]
+fn published_decision_for_two_data_centres() {
+    let dir = TestDir::new("");
+    fs::write(dir.path("two-data-centres.toml"), EXAMPLE).unwrap();
+    dir.faxsim("explain two-data-centres.toml --diagram site.svg").expect_success();
+    doc_figures::check_image("docs/site.svg", &fs::read(dir.path("site.svg")).unwrap());
+    let before = dir.faxsim("failover two-data-centres.toml --json --report page").json();
+    showcase::publish(&dir.path("page"), "reports/two-data-centres");
+    browser::assert_printed_sheets(&dir.path("page"), 2);
+    let page = read_page(&dir);
+    let remaining = failures(&rerun(&dir, &page), Some("missed"));
+    assert!(
+        remaining.iter().all(|it| it == "campus" || it.ends_with("-lan") || it.ends_with("-link"))
+    );
+    let [missed, all] = [Some("missed"), None].map(|verdict| failures(&before, verdict).len());
+    let changes = between(changes_heading(&page), "With ", ",");
+    let text = format!(
+        "This example site misses its service targets in {missed} of its {all} possible failures. faxsim finds {changes} \
+         that fix {} of them, and writes [one page to forward](reports/two-data-centres). The other {} are failures of a LAN or bridge.",
+        missed - remaining.len(),
+        remaining.len()
+    );
+    doc_figures::check_section("README.md", "decision", &text);
+}
