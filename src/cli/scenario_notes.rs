@@ -17,7 +17,7 @@ pub(super) fn print(variations: &[&Scenario]) {
     print_new(&variations.iter().filter_map(|it| it.availability_warning()).collect::<Vec<_>>());
 }
 
-/// Like [`print`], for a command that has loaded `base` from `file` with the overrides `set`, but
+/// Like [`print()`], for a command that has loaded `base` from `file` with the overrides `set`, but
 /// runs it only with one of `choices`, which are further overrides. Those may answer a note, for
 /// example by choosing the policy.
 pub(super) fn print_for_choices(

@@ -3,7 +3,7 @@
 //!
 //! A [`Simulation`] has four subsystems that own their state: `telephony` (the PSTN and its calls),
 //! `lans` (LAN transfers), `faxes` (jobs and their outcomes) and `faults`. The `servers` connect
-//! them: each server is a [`station`] (a node plus its resources), whose effects update the
+//! them: each server is a [`crate::station`] (a node plus its resources), whose effects update the
 //! subsystems. The cost of handling an event does not depend on the size of the rest of the
 //! network.
 //!

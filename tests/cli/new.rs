@@ -161,6 +161,10 @@ fn sizing_guide_commands_print_the_documented_output() {
     let mut printed = String::new();
     let unwrapped_guide = guide.replace("\\\n", "");
     for command in unwrapped_guide.lines().filter_map(|line| line.strip_prefix("    faxsim ")) {
+        if command.contains("scenarios/study/packet-loss.toml") {
+            // `voip::study` runs it, and checks its table.
+            continue;
+        }
         // Run through a shell so that quotes work as they do for a user.
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("\"$0\" {command}"), env!("CARGO_BIN_EXE_faxsim")]);

@@ -1,5 +1,5 @@
 //! Lines that are held for a dial until the node [confirms](crate::protocol::Assumptions::confirms_dials)
-//! it. A held line is a [`Call`](super::calls::Call) without events of its own, so that it occupies
+//! it. A held line is a [`Call`] without events of its own, so that it occupies
 //! its trunk channels and ends with any fault that would drop a call.
 
 use super::batches::{Batch, Continuation};

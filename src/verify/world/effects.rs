@@ -318,9 +318,12 @@ impl World {
         drop(owners);
         let replica_holder = self.site(server).logic().counts_on(id);
         let is_copy = |&holder: &ServerId| holder == server || Some(holder) == replica_holder;
-        if (self.holders(id).filter(is_copy).count() as u32) < self.copies() {
+        let held = self.holders(id).filter(is_copy).count() as u32;
+        if held < self.copies() {
             let job = self.job_mut(id);
-            (job.copies_lost, job.made_good) = (job.copies_lost.max(1), false);
+            // The only copy may have been lost while its confirmation was on the way.
+            let missing = if held == 0 && job.copies_lost > 0 { 2 } else { 1 };
+            (job.copies_lost, job.made_good) = (job.copies_lost.max(missing), false);
         }
     }
 

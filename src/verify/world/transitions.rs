@@ -151,10 +151,13 @@ impl World {
     }
 
     /// Resets the count of lost copies if the job is being sent in again. The count is kept while a
-    /// server still holds the job, because that server may still rely on the lost copies.
+    /// server still holds the job, because that server may still rely on the lost copies. If none
+    /// holds it, a lost copy counts as long as a server relies on it.
     fn on_resubmission(&mut self, id: JobId) {
         if self.job(id).copies_lost > 0 && self.holders(id).next().is_none() {
-            self.job_mut(id).copies_lost = 0;
+            let is_relied_on =
+                self.sites.iter().any(|it| it.is_up() && it.logic().counts_on(id).is_some());
+            self.job_mut(id).copies_lost = u32::from(is_relied_on);
         }
     }
 
