@@ -74,9 +74,15 @@ fn changes_hold_when_their_command_is_run() {
         let page = read_page(&dir);
         let after = rerun(&dir, &page);
         let (heading, all) = (changes_heading(&page), failures(&after, None).len());
-        assert!(heading.ends_with(&format!("missed in 1 of {all} failures")), "{heading}: {all}");
+        assert!(heading.contains(&format!("missed in 1 of {all} failures")), "{heading}: {all}");
         for name in failures(&after, Some("inconclusive")) {
             assert!(between(&page, "is inconclusive for the failure of", "</p>").contains(&name));
+        }
+        let listed = between(&page, "<ol class=\"changes\">", "</ol>");
+        let command = between(between(&page, "id=\"changes\"", "</section>"), "<pre>", "</pre>");
+        let options = listed.split("<span>").skip(1).map(|it| it.split("</span>").next().unwrap());
+        for option in options {
+            assert!(command.contains(option), "{option} is not in {command}");
         }
         // Nothing replaces the only LAN.
         assert_eq!(failures(&after, Some("missed")), ["lan"], "{servers} servers: {heading}");
@@ -113,6 +119,17 @@ fn chosen_parts_limit_the_claim() {
 }
 
 #[test]
+fn no_change_meets_a_target_by_stopping_service() {
+    // Each server has its own number, so the failure alone does not stop service.
+    let dir = TestDir::new(&site(2, 8, "").replace(", number = 'main'", ""));
+    dir.faxsim("failover office.toml --part fax1.storage --target lost<0.1 --replications 20 --report page");
+    let page = read_page(&dir);
+    assert!(page.contains("<h1>The targets are missed"));
+    // With two servers, a second copy has nowhere to go, and no fax is accepted.
+    assert!(!between(&page, "id=\"changes\"", "</section>").contains("copies=2"));
+}
+
+#[test]
 fn missed_targets_lead_and_are_no_error() {
     let dir = TestDir::new(&site(2, 6, ""));
     let output = dir.faxsim("failover office.toml --part fax1,fax2,fax1.unit --replications 10");
@@ -142,8 +159,7 @@ fn published_decision_for_two_data_centres() {
     let changes = between(changes_heading(&page), "With ", ",");
     let text = format!(
         "This example site misses its service targets in {missed} of its {all} possible failures. faxsim finds {changes} \
-         that fix {} of them, and writes [one page to forward](reports/two-data-centres). The other {} are failures of a LAN or bridge.",
-        missed - remaining.len(),
+         after which only the {} failures of a LAN or bridge miss them, and writes [one page to forward](reports/two-data-centres).",
         remaining.len()
     );
     doc_figures::check_section("README.md", "decision", &text);

@@ -71,7 +71,19 @@ pub(crate) fn find_changes<E>(
         changes = search.without_needless(changes, goals)?;
         (outcome, has_further_runs) = search.assess(&changes)?;
     }
-    Ok(JointChanges { set: search.options(&changes), changes, outcome, has_further_runs })
+    let set = search.options(&changes);
+    Ok(JointChanges { set, changes: without_replaced_options(changes), outcome, has_further_runs })
+}
+
+/// Removes the options that a later change sets again, and the changes that then have none.
+fn without_replaced_options(mut changes: Vec<Change>) -> Vec<Change> {
+    let mut later_paths = Vec::new();
+    for change in changes.iter_mut().rev() {
+        change.set.retain(|option| !later_paths.iter().any(|path| path == path_of(option)));
+        later_paths.extend(change.set.iter().map(|option| path_of(option).to_owned()));
+    }
+    changes.retain(|change| !change.set.is_empty());
+    changes
 }
 
 /// How many runs a goal gets, unless the user has chosen their number.
@@ -233,6 +245,10 @@ impl<'a, E> JointSearch<'a, '_, E> {
             else {
                 continue;
             };
+            // A target on lost faxes, for example, is met if no fax is accepted.
+            if impact.stops_service() && !current.stops_service() {
+                continue;
+            }
             if impact.verdict() == Some(TargetVerdict::Yes) {
                 return Ok(Some(candidate));
             }

@@ -140,25 +140,13 @@ pub(super) fn growth(loaded: &LoadedScenario) -> Vec<Remedy> {
         channels.extend(
             scenario.trunks.iter().map(|it| format!("{}.channels={}", it.name, grown(it.channels))),
         );
-        let more_lines = describe_growth(&lines, "lines on every server");
-        remedies.push(Remedy::new(&more_lines, lines.clone()));
+        remedies.push(Remedy::new("more lines", lines.clone()));
         if !channels.is_empty() {
-            let more_channels = describe_growth(&channels, "channels on every trunk");
-            remedies.push(Remedy::new(&more_channels, channels.clone()));
-            remedies.push(Remedy::new(
-                &format!("{more_lines} and {more_channels}"),
-                [lines, channels].concat(),
-            ));
+            remedies.push(Remedy::new("more channels", channels.clone()));
+            remedies.push(Remedy::new("more lines and channels", [lines, channels].concat()));
         }
     }
     remedies
-}
-
-/// Starts a description of `options` with their common value, or else with "more".
-fn describe_growth(options: &[String], what: &str) -> String {
-    let mut values: Vec<_> = options.iter().filter_map(|it| it.rsplit('=').next()).collect();
-    values.dedup();
-    format!("{} {what}", if values.len() == 1 { values[0] } else { "more" })
 }
 
 /// Gives T.38 with redundancy to the trunks that have not `failed`, and whose packet loss drops calls.

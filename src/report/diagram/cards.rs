@@ -40,6 +40,7 @@ pub(super) fn texts(
         add("sends via", Relation::SendsVia);
         add("receives via", Relation::ReceivesVia);
     }
+    add("falls back to", Relation::FallsBackTo);
     add("standby for", Relation::StandbyFor);
     add("in", Relation::InDomain);
     add("disk in", Relation::DiskInDomain);
@@ -48,7 +49,7 @@ pub(super) fn texts(
     let mut texts = vec![(TextStyle::Name, list_names(&groups.names(group)))];
     texts.extend(details.into_iter().map(|detail| (TextStyle::Detail, detail)));
     if let Some(domains) = related.get(&Relation::CutOffBy) {
-        let domains = list_names(&Vec::from_iter(domains.iter().copied()));
+        let domains = list_names(&domains.iter().copied().collect::<Vec<_>>());
         texts.push((TextStyle::Warning, format!("cut off if {domains} fails")));
     }
     texts.extend(first.warning.map(|warning| (TextStyle::Warning, warning.to_owned())));

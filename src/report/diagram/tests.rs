@@ -205,6 +205,7 @@ fn wiring_mistakes_are_visible() {
         (&["main.servers=['north', 'south1']"], ">no caller dials it<"),
         (&["clinics.lan=south-lan"], ">cut off if dc-south"),
         (&["lans.island={}"], ">no bridge<"),
+        (&["rules=hardened", "wards.server=['south1', 'north2']"], ">falls back to north2<"),
         (&["wards.server=north1"], ">sends via north1<"),
         (&["failure-domains.dc-north.parts=['north', 'sip-south']"], ">in dc-north<"),
     ] {

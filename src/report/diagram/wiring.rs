@@ -38,6 +38,8 @@ pub(super) enum Relation {
     /// From a client, bridge or server to a LAN, or from a trunk or balancer to a server.
     Wire,
     SendsVia,
+    /// From a client to the further servers in its list.
+    FallsBackTo,
     ReceivesVia,
     StandbyFor,
     /// From a client to a failure domain that has its LAN.
@@ -175,7 +177,12 @@ impl Wiring {
         for (index, client) in scenario.terminals.iter().enumerate() {
             let element = self.add(Kind::Client, &client.name, None);
             self.link(element, Relation::Wire, [client.lan.id().index()]);
-            self.link(element, Relation::SendsVia, client.servers.iter().copied().map(server));
+            self.link(element, Relation::SendsVia, [server(client.servers[0])]);
+            self.link(
+                element,
+                Relation::FallsBackTo,
+                client.servers[1..].iter().copied().map(server),
+            );
             let balancer = scenario.balancer_of_terminal(index.into());
             let groups = hunt_groups_of(scenario, &client.number, balancer);
             let number = groups.first().map(|group| first_balancer + group);

@@ -39,8 +39,10 @@ pub(in crate::report) fn describe_capacity(
         (TargetVerdict::Yes, true) => {
             format!(": {}", verdict::describe_needed(plan, situation).join(", "))
         }
-        (_, false) => ". Every trunk gets at least that many".to_owned(),
-        (_, true) => String::new(),
+        (TargetVerdict::No, false) if situation.needed.range().is_some() => {
+            " on every trunk".to_owned()
+        }
+        _ => String::new(),
     };
     format!("Without a failure, {}{rest}{need}.", first.to_lowercase())
 }
@@ -67,10 +69,17 @@ pub(in crate::report) fn describe_changes(
         }
         0 => "None of the changes tried makes the targets hold".to_owned(),
         _ if is_complete => format!("With {changes}, the targets hold {scope}"),
-        _ => format!(
-            "With {changes}, the targets are missed in {} of {total} failures",
-            missed.len()
-        ),
+        _ => {
+            let open = if undecided.is_empty() {
+                String::new()
+            } else {
+                format!(", and inconclusive in {}", undecided.len())
+            };
+            format!(
+                "With {changes}, the targets are missed in {} of {total} failures{open}",
+                missed.len()
+            )
+        }
     };
     let mut sentences = Vec::new();
     if findings.has_chosen_parts {
@@ -82,7 +91,7 @@ pub(in crate::report) fn describe_changes(
     let singles = findings.main().failures.iter().filter(|it| !it.is_pair());
     let before = singles.flat_map(FailureFinding::all_names).count();
     if before != findings.main().failure_count() {
-        sentences.push("Pairs of failures are not included.".to_owned());
+        sentences.push("No changes were sought for pairs.".to_owned());
     }
     if before != total {
         sentences.push(format!(
@@ -100,13 +109,22 @@ pub(in crate::report) fn describe_changes(
         missed.into_iter().partition(|name| network.contains(name));
     if !cut_off.is_empty() {
         sentences.push(format!(
-            "Clients are cut off in the failure of {}. Only a redundant network can fix that.",
+            "Clients are cut off in the failure of {}. That needs a change to the network, which faxsim does not try.",
             list(cut_off, MAX_LISTED)
         ));
     }
-    if !others.is_empty() {
+    if !others.is_empty() && !joint.changes.is_empty() {
         let names = list(others, MAX_LISTED);
         sentences.push(format!("No change that was tried is enough for the failure of {names}."));
+    }
+    let known: Vec<_> =
+        findings.main().single_points().flat_map(FailureFinding::all_names).collect();
+    let mut single_points: Vec<_> =
+        outcome.single_points().flat_map(FailureFinding::all_names).collect();
+    single_points.retain(|name| !known.contains(name));
+    if !single_points.is_empty() {
+        let names = list(single_points, MAX_LISTED);
+        sentences.push(format!("With these changes, service stops in the failure of {names}."));
     }
     if !undecided.is_empty() {
         let names = list(undecided, MAX_LISTED);
@@ -115,14 +133,38 @@ pub(in crate::report) fn describe_changes(
     (heading, sentences)
 }
 
-/// Explains the policy's name where a remedy has only that.
+/// Describes a change. Lines and channels are given as the numbers that its options set, because
+/// the number that it adds depends on the other changes.
 pub(in crate::report) fn describe_change(change: &Change) -> String {
-    format::capitalise(
-        &change.description.replace(
-            "the policy hardened",
-            "load sharing between the servers (the policy hardened)",
-        ),
-    )
+    const HARDENED: &str = "the policy hardened";
+    let (mut sizes, mut others) = (Vec::<(String, Vec<String>)>::new(), Vec::new());
+    for option in &change.set {
+        let size =
+            option.split_once('=').and_then(|(path, count)| Some((path.split_once('.')?, count)));
+        let Some(((owner, unit @ ("lines" | "channels")), count)) = size else {
+            others.push(option.as_str());
+            continue;
+        };
+        let size = format!("{count} {unit}");
+        match sizes.iter_mut().find(|(known, _)| *known == size) {
+            Some((_, owners)) => owners.push(owner.to_owned()),
+            None => sizes.push((size, vec![owner.to_owned()])),
+        }
+    }
+    let description = if !sizes.is_empty() && others.iter().all(|it| *it == "failover=true") {
+        let sizes = sizes
+            .into_iter()
+            .map(|(size, owners)| format!("{size} each for {}", list(owners, MAX_LISTED)));
+        let with_failover = if others.is_empty() { "" } else { ", with failover" };
+        format!("{}{with_failover}", sizes.collect::<Vec<_>>().join("; "))
+    } else if others.contains(&"rules=hardened") && !change.description.contains(HARDENED) {
+        format!("{}, under {HARDENED}", change.description)
+    } else {
+        change
+            .description
+            .replace(HARDENED, &format!("load sharing between the servers ({HARDENED})"))
+    };
+    format::capitalise(&description)
 }
 
 /// Returns the assumptions, each as a subject and its sentences. `scenario` is the site without a
@@ -173,7 +215,8 @@ fn describe_failover(scenario: &Scenario) -> String {
         );
     }
     let delays = scenario.load_balancers().iter().map(|(_, it)| it.health_check_delay);
-    sentences.extend(delays.max().map(|delay| {
+    let uses_balancers = scenario.rules_of(scenario.rules).is_some_and(|it| !it.are_ideal());
+    sentences.extend(delays.max().filter(|_| uses_balancers).map(|delay| {
         format!("Load balancers never fail, and notice a failed server {}.", after(delay))
     }));
     let standbys = (0..scenario.servers.len()).filter_map(|it| scenario.standby(it.into()));
@@ -190,17 +233,24 @@ fn after(delay: Span) -> String {
 }
 
 fn describe_turnaround(scenario: &Scenario) -> String {
-    let behaviours = || (0..scenario.servers.len()).map(|it| scenario.behaviour_of(it.into()));
-    let longest = [true, false]
-        .map(|is_outgoing| behaviours().map(|it| it.busy_turnaround(is_outgoing)).max());
-    match longest.into_iter().flatten().max().unwrap_or(Span::ZERO) {
-        Span::ZERO => {
-            "A line is free as soon as a call ends. Real servers hold a line longer, so they need more lines."
-                .to_owned()
-        }
-        time => format!(
-            "Each call holds its line for up to {} of turnaround.",
-            format::short_span(time.as_secs_f64())
-        ),
+    let turnaround = |server: usize| {
+        let behaviour = scenario.behaviour_of(server.into());
+        behaviour.busy_turnaround(true).max(behaviour.busy_turnaround(false))
+    };
+    let servers = 0..scenario.servers.len();
+    let without = servers.clone().filter(|&it| turnaround(it) == Span::ZERO);
+    let without: Vec<_> = without.map(|it| scenario.servers[it].name.clone()).collect();
+    if without.is_empty() {
+        let longest =
+            format::short_span(servers.map(turnaround).max().unwrap_or(Span::ZERO).as_secs_f64());
+        return format!("Each call holds its line for up to {longest} of turnaround.");
     }
+    let scope = if without.len() == servers.len() {
+        String::new()
+    } else {
+        format!(" on {}", list(without, MAX_LISTED))
+    };
+    format!(
+        "A line{scope} is free as soon as a call ends. Real servers hold a line longer, so they need more lines."
+    )
 }

@@ -82,7 +82,10 @@ pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
                 describe_harm(&worst.impact)
             )
         }
-        None => format!("No failure does significant harm{under}{}.", backlog_clause(main)),
+        None => format!(
+            "No failure adds significantly to the undelivered or late faxes{under}{}.",
+            backlog_clause(main)
+        ),
     });
     let single_points: Vec<_> = main.single_points().flat_map(FailureFinding::all_names).collect();
     let fatal_pairs = main.failures.iter().filter(|it| it.is_pair() && it.impact.stops_service());

@@ -323,7 +323,7 @@ impl RunReport<'_> {
             }
             @for (chart, heading, caption) in full_width { (captioned_chart(chart, heading, caption, &chart.legend)) }
             // Four charts make two rows of two.
-            div.grid style=[(in_grid.len() == 3).then_some("--min:24rem")] {
+            div.grid.pairs[in_grid.len() == 3] {
                 @for (chart, heading, caption) in in_grid { (captioned_chart(chart, heading, caption, &chart.legend)) }
                 (utilisation_table(record))
             }

@@ -45,7 +45,7 @@ pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) 
                 p.pale { "The changes were simulated together. Cheaper ones may be enough." }
                 (collapsible("The command with all changes", "", &html! {
                     pre { (command) }
-                    @if joint.has_further_runs { p.pale { "This page gave inconclusive failures up to 200 runs. The command may leave them inconclusive." } }
+                    @if joint.has_further_runs { p.pale { "For this page, each inconclusive failure got up to 200 runs. The command may make fewer, and leave it inconclusive." } }
                 }))
             }
         }
@@ -81,7 +81,7 @@ pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Deci
     html! { section {
         h2 { "The failures that matter most" }
         p {
-            "Additional faxes, compared with the same traffic without the failure. Those that stop service come first. A fax is late after "
+            "Additional faxes, compared with the same traffic without the failure. Single points of failure come first. \"Cut off\" traffic has no route, whatever the capacity. A fax is late after "
             (format::short_span(findings.late_after.as_secs_f64())) "."
         }
         table.full.impacts {
