@@ -159,7 +159,7 @@ fn published_decision_for_two_data_centres() {
     let changes = between(changes_heading(&page), "With ", ",");
     let text = format!(
         "This example site misses its service targets in {missed} of its {all} possible failures. faxsim finds {changes} \
-         after which only the {} failures of a LAN or bridge miss them, and writes [one page to forward](reports/two-data-centres).",
+         that cut this to {}, all in LANs or bridges, and writes [one page to forward](reports/two-data-centres).",
         remaining.len()
     );
     doc_figures::check_section("README.md", "decision", &text);
