@@ -79,6 +79,10 @@ pub struct InvariantObserver {
     pub(super) custom_protocol: Option<RegisteredProtocol>,
 }
 
+// Released versions have these auto traits. `custom_protocol` hides them, but is never mutated.
+impl std::panic::UnwindSafe for InvariantObserver {}
+impl std::panic::RefUnwindSafe for InvariantObserver {}
+
 /// An outage longer than this counts as long.
 const LONG_OUTAGE: Span = Span::from_secs(3_600);
 
