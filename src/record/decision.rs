@@ -1,5 +1,4 @@
-//! What the page of `faxsim failover` adds to the ranking of failures, so that a reader can decide
-//! what to change.
+//! The capacity check and the recommended changes on the page of `faxsim failover`.
 
 use super::capacity::CapacityPlan;
 use super::failover::PolicyFindings;

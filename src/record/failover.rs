@@ -159,7 +159,7 @@ pub(crate) struct HarmEstimates {
 }
 
 impl HarmEstimates {
-    /// The names of the estimates in tables and JSON, in the order of [`Self::all`].
+    /// The names of the estimates in CSV and JSON, in the order of [`Self::all`].
     pub(crate) const NAMES: [&str; 5] = ["missed", "late", "lost", "duplicated", "unfinished"];
 
     pub(crate) const fn all(&self) -> [MeanEstimate; 5] {

@@ -45,7 +45,7 @@ pub fn run_with_all_parts(record: &Record) -> String {
 /// How much of a run's results to show.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Extent {
-    /// What fits on a screen.
+    /// Only the main tables, which fit on a screen.
     Brief,
     /// Every table, with only the most notable causes and rows.
     EveryTable,

@@ -72,7 +72,7 @@ pub(crate) fn write_tables(
 /// The maximum number of replications whose individual values the report plots.
 const MAX_RUNS_SHOWN: u32 = 200;
 
-/// What a report says about a study besides its results.
+/// The inputs of a study's report, apart from its results.
 pub(crate) struct ReportContext<'a> {
     pub(crate) provenance: page::StudyProvenance,
     pub(crate) warnings: &'a [String],

@@ -1,4 +1,4 @@
-//! What several commands share: the site's diagram, `--policy`, and short output on a terminal.
+//! Features that several commands share: the site's diagram, `--policy`, and short output on a terminal.
 
 use std::fs;
 

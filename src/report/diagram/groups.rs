@@ -8,7 +8,7 @@ use super::wiring::{Element, Kind, Relation, Wiring};
 /// With more boxes of one kind, the next coarser [`Detail`] is used.
 pub(super) const MAX_BOXES: usize = 12;
 
-/// What tells elements apart, from the finest to the coarsest.
+/// The criteria for grouping elements, from the finest to the coarsest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Detail {
     /// Only members of a numbered series, such as `fax1` and `fax2`, share a box.

@@ -32,7 +32,7 @@ pub(crate) fn is_diagram(head: &str) -> bool {
 /// A result that is shown as a row in the box of a group.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Mark {
-    /// What the figure refers to. May be empty.
+    /// The text before the figure. May be empty.
     pub(super) label: &'static str,
     pub(super) figure: String,
     /// The row's colour class and its opacity.

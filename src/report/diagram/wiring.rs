@@ -32,7 +32,7 @@ pub(super) struct Element {
     pub(super) warning: Option<&'static str>,
 }
 
-/// What one element is to another. Only wires are drawn as lines.
+/// The type of a link between two elements. Only wires are drawn as lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Relation {
     /// From a client, bridge or server to a LAN, or from a trunk or balancer to a server.
