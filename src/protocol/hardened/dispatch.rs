@@ -6,6 +6,7 @@
 //! message, and its `round` number identifies the handover.
 
 use super::job::HandoverLink;
+use super::replication::NOT_VOUCHING;
 use super::{Mutant, RecordMessage, StepContext};
 use crate::ids::{ServerId, TerminalId};
 use crate::protocol::interface::{Node, Outbox};
@@ -90,7 +91,7 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             Message::Adopted { job, term } => self.on_takeover_notice(job, peer, term),
             Message::Heartbeat { open_from } => {
-                self.on_heartbeat(peer);
+                self.on_heartbeat(peer, open_from != NOT_VOUCHING);
                 self.release_offers_before(peer, open_from);
             }
             Message::Own { job, .. } => {

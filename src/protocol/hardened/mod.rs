@@ -115,6 +115,8 @@ pub(crate) struct Server {
     replicas: JobTable<replication::Replica>,
     #[serde(default)]
     intents: replication::Intents,
+    #[serde(default)]
+    isolation: replication::Isolation,
     /// Some peer has other peers than this server has, as with the `neighbours` setting.
     #[serde(default)]
     has_partial_peers: bool,
@@ -149,6 +151,7 @@ impl Server {
             takeover_notices: Vec::new(),
             replicas: JobTable::default(),
             intents: replication::Intents::default(),
+            isolation: replication::Isolation::default(),
             has_partial_peers: false,
         }
     }

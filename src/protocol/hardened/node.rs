@@ -5,6 +5,7 @@
 //! A *round* number identifies one request for help, handover or second copy.
 
 use super::peers::{self, Reachability};
+use super::replication::NOT_VOUCHING;
 use super::{Mutant, Server, Settings, StepContext};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::contract::{Assumptions, ClusterLayout, Protocol};
@@ -142,6 +143,9 @@ impl Protocol for Server {
     }
 
     fn heartbeat(&self) -> Option<Message> {
+        if !self.isolation.can_vouch() {
+            return Some(Message::Heartbeat { open_from: NOT_VOUCHING });
+        }
         // The earliest round that is still open, or the next round if none is.
         let open_from = self.open_rounds.front().copied().unwrap_or(self.last_round + 1);
         Some(Message::Heartbeat { open_from })
@@ -150,10 +154,10 @@ impl Protocol for Server {
     /// Returns whether the heartbeat would do more than restart the peer's silence timer.
     fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool {
         let Message::Heartbeat { open_from } = *heartbeat else { return false };
-        // A heartbeat has an effect if the peer was not considered reachable on the LAN, or if it
-        // releases an offer made to that peer.
-        peers::reachability(&self.peers, peer)
-            .is_some_and(|reachability| reachability != Reachability::Lan)
+        // A heartbeat has an effect if the peer was not considered reachable on the LAN, if it
+        // vouches for the first time since a restart, or if it releases an offer made to that peer.
+        peers::find(&self.peers, peer)
+            .is_some_and(|it| !it.is_on_lan() || it.has_yet_to_vouch && open_from != NOT_VOUCHING)
             || self.reservations.iter().any(|reservation| reservation.is_obsolete(peer, open_from))
     }
 

@@ -42,6 +42,10 @@ pub(super) struct PeerState {
     /// copy promptly since.
     #[serde(default)]
     pub(super) is_slow: bool,
+    /// This server has restarted, and no heartbeat of the peer has since vouched that the peer has
+    /// no fax that it committed alone.
+    #[serde(default)]
+    pub(super) has_yet_to_vouch: bool,
 }
 
 /// The failure detector's verdict on a peer.
@@ -67,6 +71,7 @@ impl PeerState {
             shared_domains: 0,
             is_overdue: false,
             is_slow: false,
+            has_yet_to_vouch: false,
         }
     }
 
@@ -170,7 +175,7 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Arm { timer: Timer::Heartbeat, span: self.settings.heartbeat });
     }
 
-    pub(super) fn on_heartbeat(&mut self, id: ServerId) {
+    pub(super) fn on_heartbeat(&mut self, id: ServerId, vouches: bool) {
         let span = self.settings.silence_timeout();
         let Some(peer) = self.peer(id) else { return };
         let previous = std::mem::replace(&mut peer.reachability, Reachability::Lan);
@@ -178,6 +183,8 @@ impl<O: Outbox> StepContext<'_, O> {
         // A peer that returns to the LAN no longer counts as slow.
         peer.is_slow &= previous == Reachability::Lan;
         peer.is_overdue &= previous == Reachability::Lan;
+        peer.has_yet_to_vouch &= !vouches;
+        self.server.isolation.set_hears_no_peer(false);
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
         if matches!(previous, Reachability::Pstn | Reachability::Dead) {
             self.out.put(Output::Reach { peer: id, way: Some(Medium::Lan) });
@@ -206,6 +213,8 @@ impl<O: Outbox> StepContext<'_, O> {
         };
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
         if was_on_lan && self.is_replicating() {
+            let hears_no_peer = !self.server.peers.iter().any(PeerState::is_on_lan);
+            self.server.isolation.set_hears_no_peer(hears_no_peer);
             // Find other witnesses, or release the lines that the probe needs.
             self.review_all_jobs();
         }

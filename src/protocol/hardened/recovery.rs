@@ -25,9 +25,10 @@ impl Server {
         self.reservations.clear();
         self.selection_state = HelperSelector::default();
         self.intents = Intents::default();
+        self.isolation.set_hears_no_peer(false);
         for peer in &mut self.peers {
             (peer.reachability, peer.probe_pending) = (Reachability::Lan, false);
-            (peer.is_slow, peer.is_overdue) = (false, false);
+            (peer.is_slow, peer.is_overdue, peer.has_yet_to_vouch) = (false, false, false);
         }
     }
 }
@@ -37,6 +38,9 @@ impl<O: Outbox> StepContext<'_, O> {
     /// the downtime, the job resumes only after that peer has been queried.
     pub(super) fn on_restarted(&mut self) {
         self.server.clear_volatile_state();
+        if self.is_replicating() && self.server.isolation.record_start() {
+            self.server.peers.iter_mut().for_each(|it| it.has_yet_to_vouch = true);
+        }
         self.start_failure_detector();
         self.gossip_state();
         self.send_takeover_notices(|_| true);

@@ -250,6 +250,9 @@ impl<O: Outbox> StepContext<'_, O> {
             member.has_document = vote.custody == Custody::Holds;
         }
         replica.is_verified |= vote.is_verified;
+        if vote.record.version >= ownership.changed_at {
+            self.server.isolation.remove_unshared(id);
+        }
         self.on_custody_reported(peer, id, vote.custody);
     }
 

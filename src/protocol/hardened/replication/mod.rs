@@ -20,9 +20,11 @@
 //! - `takeover`: claims and appointments.
 //! - `placement`: the choice of the *mirror*, the peer with the second copy.
 //! - `intents`: the commit before each call.
+//! - `isolation`: the faxes that a server has committed alone.
 //! - `relay`: calls to a server that has no disk space.
 
 mod intents;
+mod isolation;
 mod members;
 mod owner;
 mod placement;
@@ -46,6 +48,7 @@ use crate::protocol::job_table::JobEntry;
 use crate::protocol::message::{HandoverId, Message, Request, Term};
 use crate::units::{Octets, Span};
 pub(super) use intents::Intents;
+pub(super) use isolation::{Isolation, NOT_VOUCHING};
 use members::Ownership;
 pub(crate) use record::RecordMessage;
 use record::{Appointment, Phase, Record, Release};
@@ -257,6 +260,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     fn remove_replica(&mut self, id: JobId) {
         self.delete_copy(id);
+        self.server.isolation.remove_unshared(id);
         if let Some(Some(_)) = self.server.replicas.remove(id, |it| it.armed) {
             self.out.put(Output::Disarm(record_timer(id)));
         }
@@ -267,6 +271,11 @@ impl<O: Outbox> StepContext<'_, O> {
         self.advance_claim(id);
         self.advance_ownership(id);
         let Some(replica) = self.server.replicas.get(id) else { return };
+        if replica.phase() == Phase::Closed {
+            self.server.isolation.remove_unshared(id);
+        } else if replica.ownership().is_some() && self.live_peers().next().is_none() {
+            self.server.isolation.add_unshared(id);
+        }
         let delay = match &replica.role {
             Role::Voter { .. } => Some(self.poll_interval(replica)),
             Role::Claimant(_) | Role::Predecessor(..) => Some(self.settings.confirm_after),

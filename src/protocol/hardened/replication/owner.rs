@@ -340,12 +340,14 @@ impl<O: Outbox> StepContext<'_, O> {
         let has_all_votes = ownership.members.iter().all(|it| it.voted.is_some());
         let must_decide = self.settings.delivery == Delivery::AtLeastOnce
             && self.is_unverifiable(replica, ownership);
-        // A fax that only one dead server may have accepted was never dialled.
+        // A fax that only one dead server may have accepted was never dialled, unless that server
+        // committed alone while this one was down.
         let has_voted =
             |peer| ownership.members.iter().any(|it| it.id == peer && it.voted.is_some());
         let is_undialled = replica.has_waiting_sender
             && !replica.record.progress.is_accepted
             && self.live_peers().all(has_voted)
+            && self.server.peers.iter().all(|it| has_voted(it.id) || !it.has_yet_to_vouch)
             && self.server.peers.iter().filter(|it| !has_voted(it.id)).count() <= 1;
         if (has_all_votes || is_undialled)
             && let Some(replica) = self.replica(id)
