@@ -12,7 +12,7 @@ use super::ownership::check_replaceable;
 use crate::experiment::design::{Design, WorkUnit};
 use crate::record::study::{Finding, StudyPlan};
 use crate::report::conclusion::StudySummary;
-use crate::report::diagram::Diagram;
+use crate::report::diagram::{self, Diagram};
 use crate::report::figure::Size;
 use crate::report::page::{FILE, study as page};
 use crate::report::{comparison, json};
@@ -80,6 +80,18 @@ pub(crate) struct ReportContext<'a> {
     pub(crate) design: Option<&'a Design>,
 }
 
+/// Returns whether the files `names` of an optional `figure` may be written, and adds a warning if
+/// not. Earlier releases did not use these names, so users may have taken them for their own files.
+fn has_free_names(folder: &Path, names: &[&str], figure: &str, warnings: &mut Vec<String>) -> bool {
+    let taken = names.iter().find(|name| check_replaceable(folder, [name]).is_err());
+    warnings.extend(taken.map(|name| {
+        format!(
+            "This page has no {figure}, because the folder has a {name} that faxsim did not write."
+        )
+    }));
+    taken.is_none()
+}
+
 /// Writes the HTML report and its charts, unless the folder is read-only and already has a report.
 /// `before_figure` is called with the path and SVG text of each summary figure before it is written,
 /// but not for the charts of individual runs.
@@ -105,14 +117,19 @@ pub(crate) fn write_report<E: From<StoreError>>(
         shown_replications.map(|replication| journal.outcome(WorkUnit { variation, replication }));
     let run_charts = page::run_charts(&summary, &outcomes.collect::<Result<Vec<_>, _>>()?);
     let worst = summary.conclusion.worst_variation;
-    let load = load_balance::read(folder, plan, journal, replications, worst);
+    let mut warnings = context.warnings.to_vec();
+    let load_files = [page::LOAD_FILE, &format!("{}.svg", page::LOAD_CHART)];
+    let load = load_balance::read(folder, plan, journal, replications, worst)
+        .filter(|_| has_free_names(folder, &load_files, "chart of load balance", &mut warnings));
+    let diagram_file = format!("{}.svg", diagram::NAME);
+    let diagram = (context.design)
+        .filter(|_| has_free_names(folder, &[&diagram_file], "diagram", &mut warnings))
+        .map(|design| Diagram::of_site(design.scenario(worst, plan.baseline)));
     let extras = page::Extras {
         run_charts,
         load_chart: load.as_ref().map(|load| (load.variation, page::load_chart(&summary, load))),
-        diagram: context
-            .design
-            .map(|design| Diagram::of_site(design.scenario(worst, plan.baseline))),
-        warnings: context.warnings,
+        diagram,
+        warnings: &warnings,
     };
     let mut files = extras.files(size);
     files.push((
@@ -122,7 +139,6 @@ pub(crate) fn write_report<E: From<StoreError>>(
     check_replaceable(folder, figures.iter().map(|figure| format!("{}.svg", figure.name)))?;
     check_replaceable(folder, files.iter().map(|(name, _)| name))?;
     if let Some(load) = &load {
-        check_replaceable(folder, [page::LOAD_FILE])?;
         write_atomically(&folder.join(page::LOAD_FILE), |out| {
             load_balance::write_csv(plan, load, out)
         })?;

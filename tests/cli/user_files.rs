@@ -88,9 +88,18 @@ fn a_users_file_with_the_name_of_a_result_is_kept() {
             if !has_extension(&name, "toml") && !name.starts_with("journal") {
                 attempts.splice(..0, [command.clone(), format!("merge {folder} --report")]);
             }
+            // Studies of earlier releases left these names to the user.
+            let is_optional = name == "site.svg" || name.starts_with("load-balance.");
             for attempt in attempts {
-                let output = dir.faxsim(&attempt);
-                assert!(output.code == 2 && output.stderr.contains(&name), "{attempt}: {output:?}");
+                if is_optional && folder == "compared" {
+                    finish(&dir, &attempt);
+                    let page = fs::read_to_string(dir.path("compared/index.html")).unwrap();
+                    assert!(page.contains(&format!("has a {name} that faxsim did not write")));
+                } else {
+                    let output = dir.faxsim(&attempt);
+                    let is_refused = output.code == 2 && output.stderr.contains(&name);
+                    assert!(is_refused, "{attempt}: {output:?}");
+                }
                 assert_eq!(fs::read(&path).unwrap(), b"mine", "{attempt}: {name}");
             }
             fs::remove_file(&path).unwrap();

@@ -34,6 +34,7 @@ const SUMMARY_FILE: &str = "summary.csv";
 
 /// The name of the CSV file with the data of the load balance chart.
 pub(crate) const LOAD_FILE: &str = "load-balance.csv";
+pub(crate) const LOAD_CHART: &str = load_balance::NAME;
 
 /// The maximum number of variations shown as rows of a figure or table.
 const MAX_VARIATIONS: usize = 12;
