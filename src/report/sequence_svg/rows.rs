@@ -118,9 +118,9 @@ fn draw_message(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
     let (from, to) = (layout.lifeline_x(arrow.from), layout.lifeline_x(arrow.to));
     let class = medium_class(arrow);
     let half_width = arrow.label_width() / 2;
-    // Place the label of a slanted arrow near the sender.
+    // The label goes beside the sender, clear of the lifelines and bars that the arrow crosses.
     let label_x = match arrow.end {
-        ArrowEnd::Level => usize::midpoint(from, to),
+        ArrowEnd::Level if to == from => from,
         _ if to > from => from + layout.column_width / 2,
         _ => from - layout.column_width / 2,
     };
