@@ -177,6 +177,8 @@ pub(crate) struct SituationResult {
     pub(crate) at_current_capacity: Assessment,
     /// The capacity that meets all targets.
     pub(crate) needed: RequiredCapacity,
+    /// The baseline's blind spots at the `needed` capacity, if that is less than the current one.
+    pub(crate) blind_spots_if_reduced: Vec<BlindSpot>,
     /// The index of the limiting target: the one that rules out a smaller capacity than `needed`.
     pub(crate) limiting_target: usize,
     /// Pairs of a capacity and the value of the limiting target's metric at that capacity.

@@ -5,12 +5,20 @@ use super::failover::PolicyFindings;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Decision {
-    /// The answer of `faxsim plan` for the site without failures. `None` if the site has no single
-    /// number of lines or channels, or the targets apply only to outages.
-    pub(crate) capacity: Option<CapacityPlan>,
+    /// `None` if the site has no single number of lines or channels, or the targets apply only to
+    /// outages.
+    pub(crate) capacity: Option<CapacityCheck>,
     pub(crate) joint: JointChanges,
     /// The command that repeats the analysis with all changes.
     pub(crate) command: String,
+}
+
+/// The answer of `faxsim plan` for the site without failures.
+#[derive(Clone, Debug)]
+pub(crate) struct CapacityCheck {
+    pub(crate) plan: CapacityPlan,
+    /// The number of default targets that follow the user's in `plan`.
+    pub(crate) added_target_count: usize,
 }
 
 /// Changes to a site, and the result of simulating them together.

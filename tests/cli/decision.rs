@@ -106,6 +106,24 @@ fn capacity_is_that_of_plan() {
 }
 
 #[test]
+fn targets_that_ignore_busy_lines_do_not_make_one_line_enough() {
+    let dir = TestDir::new(&site(2, 12, "failover = true"));
+    let plan = dir.faxsim("plan office.toml --replications 40").stdout;
+    let needed = between(&plan, "Baseline  ", "  ").trim();
+    dir.faxsim(
+        "failover office.toml --part fax1 --target lost<0.1 --replications 40 --report page",
+    );
+    let capacity = read_page(&dir);
+    let capacity = between(&capacity, "<h2>Capacity</h2>", "</section>");
+    assert!(capacity.contains(&format!("enough: {needed}. This also requires 99")), "{capacity}");
+    // `plan` answers the question as asked, and says what the answer would cost.
+    let plan = dir.faxsim("plan office.toml --target lost<0.1 --replications 40").stdout;
+    assert!(plan.contains("1 needed") && plan.contains("With only 1 line per server, "), "{plan}");
+    let plan = dir.faxsim("plan office.toml --target calls.busy<20% --replications 40").stdout;
+    assert!(plan.contains("to spare") && !plan.contains("With only"), "{plan}");
+}
+
+#[test]
 fn chosen_parts_limit_the_claim() {
     let dir = TestDir::new(&site(2, 8, ""));
     dir.faxsim("failover office.toml --part fax1 --target calls.incoming.answered>80% --target late<3 --report page");

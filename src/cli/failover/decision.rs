@@ -4,11 +4,12 @@ use super::{AnalysisOptions, Failover};
 use crate::cli::exit::Failure;
 use crate::cli::{interrupts, runner};
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::capacity::{CapacityRequest, RunSpec, default_max_runs, plan_capacity};
+use crate::experiment::capacity::{
+    CapacityRequest, RunSpec, default_max_runs, missing_targets, plan_capacity,
+};
 use crate::experiment::cases::{Outage, Requirements};
 use crate::experiment::failover::{FailoverDesign, FailoverRequest, find_changes};
-use crate::record::capacity::CapacityPlan;
-use crate::record::decision::Decision;
+use crate::record::decision::{CapacityCheck, Decision};
 use crate::record::failover::FailoverFindings;
 use crate::scenario::{LoadedScenario, display_policy_name};
 
@@ -37,17 +38,23 @@ impl Failover {
     }
 
     /// Answers as `faxsim plan` does for the first policy, without the scenario's own incidents.
+    /// Targets that ignore busy or waiting calls would make one line enough, so the default targets
+    /// stand in for those that are missing.
     fn check_capacity(
         &self,
         loaded: &LoadedScenario,
         findings: &FailoverFindings,
-    ) -> Result<Option<CapacityPlan>, Failure> {
+    ) -> Result<Option<CapacityCheck>, Failure> {
         let mut set = Outage::of_nothing(findings.measured).replacing_options(&loaded.scenario);
         set.push(format!("rules={}", display_policy_name(findings.main().policy)));
         let loaded = loaded.with_overrides(&set)?;
         let Ok(resource) = SizedResource::from_scenario(&loaded.scenario) else { return Ok(None) };
-        let requirements =
-            Requirements { targets: &self.options.targets, ..Requirements::default() };
+        let mut targets = self.options.targets.clone();
+        let given = Requirements { targets: &targets, ..Requirements::default() }.targets(&loaded);
+        let Ok(given) = given else { return Ok(None) };
+        let added = missing_targets(&loaded.scenario, &given.claims);
+        targets.extend(added.iter().map(|&it| it.to_owned()));
+        let requirements = Requirements { targets: &targets, ..Requirements::default() };
         let max_runs = self.replications.unwrap_or_else(|| default_max_runs(&loaded.scenario));
         let request = (requirements.situations(&loaded))
             .and_then(|situations| CapacityRequest::new(&loaded, resource, situations, max_runs));
@@ -64,6 +71,7 @@ impl Failover {
             )
         };
         let plan = plan_capacity(&request, &mut simulate)?;
-        Ok(Some(plan).filter(|plan| !plan.situations[0].at_current_capacity.is_vacuous()))
+        let has_traffic = !plan.situations[0].at_current_capacity.is_vacuous();
+        Ok(has_traffic.then_some(CapacityCheck { plan, added_target_count: added.len() }))
     }
 }

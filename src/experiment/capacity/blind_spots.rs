@@ -1,6 +1,7 @@
 //! Detects blind spots: failures that the user's targets do not measure. For example, `calls.busy`
 //! is zero while a server is down, and delivery times exclude faxes that are never delivered.
 
+use super::default_targets;
 use super::trial::Trial;
 use crate::experiment::criteria::{Criteria, TargetCheck};
 use crate::experiment::sampling::WeightedSample;
@@ -8,7 +9,7 @@ use crate::record::capacity::BlindSpot;
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::window::Window;
-use crate::scenario::Scenario;
+use crate::scenario::{MetricClaim, Scenario};
 
 const ANSWERED_METRIC: &str = "calls.incoming.answered";
 const ON_TIME_METRIC: &str = "outgoing.within(15 min)";
@@ -34,6 +35,14 @@ struct BlindSpotCheck {
     /// The fraction of calls that get a busy signal. `find` may subtract it from the failure
     /// fraction before comparing that with `tolerated`.
     busy_signals: Option<TargetCheck>,
+}
+
+/// The origin of the capacity at which a trial runs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Capacity {
+    Given,
+    /// Less than the site has, but enough for the targets.
+    Reduced,
 }
 
 impl BlindSpotProbes {
@@ -93,7 +102,7 @@ impl BlindSpotProbes {
     /// Returns the worst blind spots: at most one for calls and one for faxes. It searches all time
     /// windows and all cases of `trial`, the runs of one configuration. An outage has one case for
     /// each part that may fail.
-    pub(super) fn find(&self, trial: &Trial<'_>) -> Vec<BlindSpot> {
+    pub(super) fn find(&self, trial: &Trial<'_>, capacity: Capacity) -> Vec<BlindSpot> {
         let situation = trial.situation;
         let find_blind_spot = |(case, spot_check): (usize, &BlindSpotCheck)| {
             let fraction = |check: &TargetCheck| {
@@ -102,11 +111,11 @@ impl BlindSpotProbes {
                 WeightedSample::new(check, &mut runs).excess_over(0.0).mean()
             };
             let failure_fraction = 1.0 - fraction(&spot_check.success)?;
-            // Discount busy signals over the whole run, where they are expected. During an outage,
-            // discount them only if a target measures them.
-            let measures_busy =
-                || situation.criteria.claims.iter().any(|it| it.measure.contains(".busy"));
-            let discounts_busy = spot_check.window.is_none() || measures_busy();
+            // Discount the busy signals that the site has anyway. Discount those of an outage or of
+            // a reduced capacity only if a target measures them.
+            let is_as_usual = spot_check.window.is_none() && capacity == Capacity::Given;
+            let discounts_busy =
+                is_as_usual || situation.criteria.claims.iter().any(|it| counts_busy(&it.measure));
             let discounted_fraction = spot_check
                 .busy_signals
                 .as_ref()
@@ -132,6 +141,27 @@ impl BlindSpotProbes {
         };
         [ANSWERED_METRIC, ON_TIME_METRIC].into_iter().filter_map(worst).collect()
     }
+}
+
+/// Returns the default targets for the directions in which none of `claims` limits the effects of
+/// too few lines.
+pub(crate) fn missing_targets(scenario: &Scenario, claims: &[MetricClaim]) -> Vec<&'static str> {
+    let is_limited = |direction| {
+        claims.iter().any(|it| {
+            counts_failures(&it.measure, direction)
+                || direction == Direction::Incoming && counts_busy(&it.measure)
+        })
+    };
+    let mut targets = default_targets(scenario);
+    targets.retain(|target| {
+        let metric = target.split(" >=").next().unwrap_or(target);
+        metrics::direction(metric).is_some_and(|it| !is_limited(it))
+    });
+    targets
+}
+
+fn counts_busy(metric: &str) -> bool {
+    metric.contains(".busy")
 }
 
 /// Returns whether `metric` gets worse with every failed call or fax in `direction`.

@@ -31,6 +31,7 @@ mod trial;
 
 use std::cell::Cell;
 
+pub(crate) use self::blind_spots::missing_targets;
 pub(crate) use self::effort::default_max_runs;
 pub(crate) use self::observer::{RunObservation, StoredObservation};
 pub(crate) use self::request::CapacityRequest;

@@ -5,6 +5,7 @@
 use std::cell::Cell;
 use std::collections::BTreeMap;
 
+use super::blind_spots::Capacity;
 use super::guided_search::{self, Pass};
 use super::headroom::find_headroom;
 use super::request::CapacityRequest;
@@ -132,6 +133,11 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         });
         if situation.kind == SituationKind::Baseline {
             self.baseline = result.needed.min_sufficient.map(|needed| (needed, staffing));
+            let reduced = result.needed.min_sufficient.filter(|&needed| needed < current);
+            if let Some(trial) = reduced.and_then(|needed| self.trials.get(&(index, needed))) {
+                let spots = situation.blind_spots.find(trial, Capacity::Reduced);
+                result.blind_spots_if_reduced = spots;
+            }
         }
         let insufficient_trial =
             result.needed.max_insufficient.map(|capacity| &self.trials[&(index, capacity)]);
@@ -409,6 +415,7 @@ impl SituationResult {
                 max_insufficient: None,
                 max_tried: current,
             },
+            blind_spots_if_reduced: Vec::new(),
             limiting_target: 0,
             curve: Vec::new(),
             remedy: None,

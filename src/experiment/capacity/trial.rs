@@ -2,7 +2,7 @@
 //! (an operating condition, such as an outage). It is assessed against the situation's service
 //! targets.
 
-use super::blind_spots::BlindSpotProbes;
+use super::blind_spots::{BlindSpotProbes, Capacity};
 use super::effort;
 use super::evaluator::Evaluation;
 use super::guided_search::Pass;
@@ -101,7 +101,7 @@ pub(crate) struct Situation {
     /// The start of the day for which hourly usage is reported.
     pub(super) day_start: Time,
     /// Extra measurements that reveal poor service which the targets do not cover.
-    blind_spots: BlindSpotProbes,
+    pub(super) blind_spots: BlindSpotProbes,
 }
 
 impl Situation {
@@ -395,7 +395,7 @@ impl<'s> Trial<'s> {
             targets: self.target_results(search),
             failed_part: situation.failed_part(worst_case),
             busy_hours: situation.busy_hours(),
-            blind_spots: situation.blind_spots.find(self),
+            blind_spots: situation.blind_spots.find(self, Capacity::Given),
             counts,
             main_wait: None,
             in_use: (0..observations[0].in_use.len()).map(hourly_usage).collect(),

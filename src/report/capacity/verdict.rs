@@ -352,7 +352,27 @@ pub(crate) fn warnings(plan: &CapacityPlan) -> Vec<String> {
         )
     };
     let caveats = plan.caveats.iter().map(|caveat| warning(caveat));
-    caveats.chain(plan.situations.iter().flat_map(warnings_for)).collect()
+    let situations = plan.situations.iter().flat_map(warnings_for);
+    caveats.chain(situations).chain(reduction_warnings(plan)).collect()
+}
+
+/// Returns a warning for each blind spot that only removing the spare capacity would open.
+fn reduction_warnings(plan: &CapacityPlan) -> Vec<String> {
+    let baseline = &plan.situations[0];
+    let Some(needed) = baseline.needed.min_sufficient else { return Vec::new() };
+    let known = &baseline.at_current_capacity.blind_spots;
+    let mut warnings = Vec::new();
+    for spot in &baseline.blind_spots_if_reduced {
+        if known.iter().all(|it| it.metric != spot.metric) {
+            let outage = spot.window.map_or_else(String::new, |window| {
+                let window = RunClock::for_plan(plan).format_window(window);
+                format!(", during the scenario\u{2019}s outage {window}")
+            });
+            let context = format!("with only {}{outage}", format_capacity(plan, needed));
+            warnings.push(describe_blind_spot(spot, &context));
+        }
+    }
+    warnings
 }
 
 /// Returns a warning for each blind spot of one situation: unanswered calls or delayed faxes that
@@ -362,8 +382,8 @@ pub(crate) fn blind_spot_warnings(
     kind: &SituationKind,
     assessment: &Assessment,
 ) -> Vec<String> {
-    let sentence = |BlindSpot { metric, fraction, window, failed_part }: &BlindSpot| {
-        let context = match (kind, failed_part, window) {
+    let sentence = |spot: &BlindSpot| {
+        let context = match (kind, &spot.failed_part, &spot.window) {
             (SituationKind::Outage(_), Some(parts), Some(window)) => {
                 format!("with {} down {}", name_parts(parts), clock.format_window(*window))
             }
@@ -376,21 +396,22 @@ pub(crate) fn blind_spot_warnings(
             }
             _ => describe_condition(clock, kind),
         };
-        let (uncounted, predicate) = match metrics::span(metric) {
-            Some(span) => (
-                "faxes delayed by an outage",
-                format!(
-                    "of outgoing faxes are not delivered within {}",
-                    super::spell_out_span(span)
-                ),
-            ),
-            None => ("unanswered calls", "of incoming calls are not answered".to_owned()),
-        };
-        let percentage = format::short_percentage(*fraction);
-        format!(
-            "Warning: your targets do not count {uncounted}. {}, {percentage} {predicate} (`{metric}`).",
-            capitalise(&context)
-        )
+        describe_blind_spot(spot, &context)
     };
     assessment.blind_spots.iter().map(sentence).collect()
+}
+
+fn describe_blind_spot(BlindSpot { metric, fraction, .. }: &BlindSpot, context: &str) -> String {
+    let (uncounted, predicate) = match metrics::span(metric) {
+        Some(span) => (
+            "faxes delayed by an outage",
+            format!("of outgoing faxes are not delivered within {}", super::spell_out_span(span)),
+        ),
+        None => ("unanswered calls", "of incoming calls are not answered".to_owned()),
+    };
+    let percentage = format::short_percentage(*fraction);
+    format!(
+        "Warning: your targets do not count {uncounted}. {}, {percentage} {predicate} (`{metric}`).",
+        capitalise(context)
+    )
 }

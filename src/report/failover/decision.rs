@@ -2,6 +2,7 @@
 //! and the assumptions behind both.
 
 use super::{MAX_LISTED, clock, list};
+use crate::record::capacity::CapacityPlan;
 use crate::record::decision::{Change, Decision, JointChanges};
 use crate::record::failover::{FailoverFindings, FailureFinding};
 use crate::record::sizing::TargetVerdict;
@@ -16,7 +17,7 @@ pub(in crate::report) fn describe_capacity(
     findings: &FailoverFindings,
     decision: Option<&Decision>,
 ) -> String {
-    let Some(plan) = decision.and_then(|it| it.capacity.as_ref()) else {
+    let Some(check) = decision.and_then(|it| it.capacity.as_ref()) else {
         let verdict = match findings.main().baseline.verdict() {
             Some(TargetVerdict::Yes) => "the site meets the targets",
             Some(TargetVerdict::No) => "the site misses a target",
@@ -28,6 +29,21 @@ pub(in crate::report) fn describe_capacity(
         let window = clock(findings).format_window(findings.outages[0]);
         return format!("Without a failure, {verdict} {window}.");
     };
+    let sentence = describe_plan(&check.plan);
+    let targets = &check.plan.situations[0].at_current_capacity.targets;
+    let added = &targets[targets.len() - check.added_target_count..];
+    let added: Vec<_> =
+        added.iter().map(|it| TargetLabels::new(&it.target).requirement()).collect();
+    if added.is_empty() {
+        return sentence;
+    }
+    format!(
+        "{sentence} This also requires {}, which the targets leave open.",
+        join_with_and(&added)
+    )
+}
+
+fn describe_plan(plan: &CapacityPlan) -> String {
     let (situation, statement) = (&plan.situations[0], verdict::headline(plan).concat());
     let (first, rest) = statement.trim_end_matches('.').split_at(1);
     let has_equal_trunks = plan.trunks.iter().all(|trunk| trunk.floor == 0);
