@@ -34,15 +34,17 @@ fn main() -> io::Result<()> {
     Ok(())
 }
 
-/// Compresses the WebAssembly module into `OUT_DIR`, at the highest gzip level.
+/// Compresses the WebAssembly module into `OUT_DIR`, as gzip. Zopfli saves 4 % over zlib's best.
 #[cfg(feature = "what-if")]
 fn compress_module(module: &Path) -> io::Result<()> {
     let path =
         PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets `OUT_DIR`")).join("module.gz");
-    let mut out =
-        flate2::write::GzEncoder::new(fs::File::create(path)?, flate2::Compression::best());
-    io::copy(&mut fs::File::open(module)?, &mut out)?;
-    out.finish().map(drop)
+    // Further iterations save only 0.2 %.
+    let options =
+        zopfli::Options { iteration_count: std::num::NonZeroU64::MIN, ..Default::default() };
+    let mut compressed = Vec::new();
+    zopfli::compress(options, zopfli::Format::Gzip, &fs::read(module)?[..], &mut compressed)?;
+    fs::write(path, compressed)
 }
 
 /// Builds the WebAssembly module and returns its path.

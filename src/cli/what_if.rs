@@ -4,9 +4,6 @@
 use std::io::{self, IsTerminal as _, Write as _};
 use std::path::Path;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
-
 use crate::report::page::what_if;
 use crate::scenario::{LoadedScenario, Overrides, parse};
 use crate::systems;
@@ -73,5 +70,5 @@ fn build_page(name: &str, loaded: &LoadedScenario, options: PageInput) -> Result
         return Err(problem.to_owned());
     }
     let title = response["title"].as_str().unwrap_or(name);
-    Ok(what_if::page(&input_json, title, log_row_count, &STANDARD.encode(WASM_MODULE)))
+    Ok(what_if::page(&input_json, title, log_row_count, WASM_MODULE))
 }

@@ -71,11 +71,24 @@ const tell = data => {
   document.body.dataset.state = busy || data.to || data.more ? 'computes' : 'done'
   if (!busy && waiting) { const next = waiting; waiting = undefined; send(next) }
 }
+// Reverses `encode_base85` in page.rs.
+const decodeBase85 = text => {
+  const words = new DataView(new ArrayBuffer(text.length / 5 * 4))
+  for (let start = 0; start < text.length; start += 5) {
+    let word = 0
+    for (let index = start; index < start + 5; index++) {
+      const code = text.charCodeAt(index)
+      word = word * 85 + code - (code > 60 ? 36 : 35)
+    }
+    words.setUint32(start / 5 * 4, word)
+  }
+  return words.buffer
+}
 const start = async () => {
   worker?.terminate()
   worker = new Worker(URL.createObjectURL(new Blob([$('worker').textContent], { type: 'text/javascript' })))
   worker.onmessage = ({ data }) => tell(data)
-  const packed = Uint8Array.from(atob($('module').textContent), it => it.charCodeAt(0))
+  const packed = decodeBase85($('module').textContent).slice(0, Number($('module').dataset.length))
   const module = await new Response(new Blob([packed]).stream().pipeThrough(new DecompressionStream('gzip'))).arrayBuffer()
   worker.postMessage(module, [module])
 }

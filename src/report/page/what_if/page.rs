@@ -14,9 +14,24 @@ const WORKER: &str = include_str!("worker.js");
 const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob:; worker-src blob:; \
                       style-src 'unsafe-inline'; img-src data:; form-action 'none'; base-uri 'none'";
 
+/// Encodes `bytes`, padded with zeros to a multiple of four, in 6 % less text than Base64. The digits
+/// are the characters from `#` up, except `<`: Ascii85 and Z85 use that, so they could end a script.
+fn encode_base85(bytes: &[u8]) -> String {
+    let mut text = String::new();
+    for chunk in bytes.chunks(4) {
+        let mut word = [0; 4];
+        word[..chunk.len()].copy_from_slice(chunk);
+        for power in (0..5).rev() {
+            let code = b'#' + (u32::from_be_bytes(word) / 85_u32.pow(power) % 85) as u8;
+            text.push(char::from(code + u8::from(code >= b'<')));
+        }
+    }
+    text
+}
+
 /// Renders the page. `site_json` is the site, and `logged_faxes` is the number of the site's faxes
-/// that come from call logs. `wasm` is the simulator, gzipped and Base64-encoded.
-pub(crate) fn page(site_json: &str, title: &str, logged_faxes: usize, wasm: &str) -> String {
+/// that come from call logs. `wasm` is the simulator, gzipped.
+pub(crate) fn page(site_json: &str, title: &str, logged_faxes: usize, wasm: &[u8]) -> String {
     // `page.js` fills in the elements by ID: `asked` is the question, `say` the verdict, `more` the
     // details, `trouble` an error banner, and `problem` an error in the scenario text.
     let body = html! {
@@ -54,7 +69,7 @@ pub(crate) fn page(site_json: &str, title: &str, logged_faxes: usize, wasm: &str
         }
         script id="site" type="application/json" { (PreEscaped(site_json.replace('<', "\\u003c"))) }
         script id="worker" type="text/plain" { (PreEscaped(WORKER)) }
-        script id="module" type="text/plain" { (PreEscaped(wasm)) }
+        script id="module" type="text/plain" data-length=(wasm.len()) { (PreEscaped(encode_base85(wasm))) }
         script { (PreEscaped(SCRIPT)) }
     };
     let head = html! {
