@@ -2,7 +2,9 @@
 //! is zero while a server is down, and delivery times exclude faxes that are never delivered.
 
 use super::default_targets;
+use super::formula::{is_incoming, is_outgoing};
 use super::trial::Trial;
+use crate::experiment::cases::CaseRules;
 use crate::experiment::criteria::{Criteria, TargetCheck};
 use crate::experiment::sampling::WeightedSample;
 use crate::record::capacity::BlindSpot;
@@ -32,17 +34,9 @@ struct BlindSpotCheck {
     tolerated: f64,
     /// The fraction of calls or faxes that succeed.
     success: TargetCheck,
-    /// The fraction of calls that get a busy signal. `find` may subtract it from the failure
-    /// fraction before comparing that with `tolerated`.
+    /// The fraction of calls that get a busy signal. If a target limits those, `find` subtracts
+    /// it from the failure fraction before comparing that with `tolerated`.
     busy_signals: Option<TargetCheck>,
-}
-
-/// The origin of the capacity at which a trial runs.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Capacity {
-    Given,
-    /// Less than the site has, but enough for the targets.
-    Reduced,
 }
 
 impl BlindSpotProbes {
@@ -53,14 +47,21 @@ impl BlindSpotProbes {
         criteria: &mut Criteria,
         scenario: &Scenario,
         outage: Option<Window>,
+        rules: CaseRules,
     ) -> Self {
         let outages = match outage {
             Some(window) => vec![Some(window)],
             None => scenario.scheduled_outages().into_iter().take(MAX_OUTAGES).map(Some).collect(),
         };
         let whole_run = outage.is_none().then_some(None);
-        let is_counted =
-            |direction| criteria.claims.iter().any(|it| counts_failures(&it.measure, direction));
+        let is_counted = |direction| {
+            // Stored runs have the probes of their revision, which ignored a target's source.
+            let is_in_scope = |metric: &str| {
+                rules == CaseRules::Revision4 || source_has_direction(scenario, metric, direction)
+            };
+            let mut metrics = criteria.claims.iter().map(|it| &it.measure);
+            metrics.any(|it| counts_failures(it, direction) && is_in_scope(it))
+        };
         let [ignores_calls, ignores_faxes] =
             [Direction::Incoming, Direction::Outgoing].map(|it| !is_counted(it));
         let mut add_check = |metric: &str, window| {
@@ -102,8 +103,9 @@ impl BlindSpotProbes {
     /// Returns the worst blind spots: at most one for calls and one for faxes. It searches all time
     /// windows and all cases of `trial`, the runs of one configuration. An outage has one case for
     /// each part that may fail.
-    pub(super) fn find(&self, trial: &Trial<'_>, capacity: Capacity) -> Vec<BlindSpot> {
+    pub(super) fn find(&self, trial: &Trial<'_>) -> Vec<BlindSpot> {
         let situation = trial.situation;
+        let discounts_busy = counts_busy(situation.scenario(), &situation.criteria.claims);
         let find_blind_spot = |(case, spot_check): (usize, &BlindSpotCheck)| {
             let fraction = |check: &TargetCheck| {
                 let mut runs = trial.sequential_test.runs(case).iter().map(AsRef::as_ref);
@@ -111,11 +113,6 @@ impl BlindSpotProbes {
                 WeightedSample::new(check, &mut runs).excess_over(0.0).mean()
             };
             let failure_fraction = 1.0 - fraction(&spot_check.success)?;
-            // Discount the busy signals that the site has anyway. Discount those of an outage or of
-            // a reduced capacity only if a target measures them.
-            let is_as_usual = spot_check.window.is_none() && capacity == Capacity::Given;
-            let discounts_busy =
-                is_as_usual || situation.criteria.claims.iter().any(|it| counts_busy(&it.measure));
             let discounted_fraction = spot_check
                 .busy_signals
                 .as_ref()
@@ -147,10 +144,10 @@ impl BlindSpotProbes {
 /// too few lines.
 pub(crate) fn missing_targets(scenario: &Scenario, claims: &[MetricClaim]) -> Vec<&'static str> {
     let is_limited = |direction| {
-        claims.iter().any(|it| {
-            counts_failures(&it.measure, direction)
-                || direction == Direction::Incoming && counts_busy(&it.measure)
-        })
+        let mut metrics = claims.iter().map(|it| &it.measure);
+        metrics.any(|it| {
+            counts_failures(it, direction) && source_has_direction(scenario, it, direction)
+        }) || direction == Direction::Incoming && counts_busy(scenario, claims)
     };
     let mut targets = default_targets(scenario);
     targets.retain(|target| {
@@ -160,8 +157,20 @@ pub(crate) fn missing_targets(scenario: &Scenario, claims: &[MetricClaim]) -> Ve
     targets
 }
 
-fn counts_busy(metric: &str) -> bool {
-    metric.contains(".busy")
+/// Returns whether one of `claims` limits the busy signals that incoming calls get.
+fn counts_busy(scenario: &Scenario, claims: &[MetricClaim]) -> bool {
+    claims.iter().map(|it| &it.measure).any(|metric| {
+        metric.contains(".busy")
+            && metrics::direction(metric).is_none_or(|it| it == Direction::Incoming)
+            && source_has_direction(scenario, metric, Direction::Incoming)
+    })
+}
+
+/// Returns false if `metric` is that of one traffic source, which has no calls in `direction`.
+fn source_has_direction(scenario: &Scenario, metric: &str, direction: Direction) -> bool {
+    let prefix = metric.split_once('.').map(|(prefix, _)| prefix);
+    let source = scenario.traffic.iter().find(|it| Some(it.name.as_str()) == prefix);
+    source.is_none_or(if direction == Direction::Incoming { is_incoming } else { is_outgoing })
 }
 
 /// Returns whether `metric` gets worse with every failed call or fax in `direction`.

@@ -360,15 +360,18 @@ pub(super) fn has_redials(traffic: &Traffic) -> bool {
 
 /// Returns whether the scenario has `[outgoing, incoming]` fax calls.
 pub(super) fn traffic_directions(scenario: &Scenario) -> [bool; 2] {
-    let is_outgoing = |traffic: &Traffic| match &traffic.arrivals {
-        Arrivals::Log(replay) => replay.rows.iter().any(|row| row.direction == Direction::Outgoing),
-        _ => matches!(route(traffic), Some(Route::ToFacsimile(..) | Route::ToAll(..))),
-    };
     let active = || scenario.traffic.iter().filter(|traffic| traffic.active);
     [active().any(is_outgoing), active().any(is_incoming)]
 }
 
-fn is_incoming(traffic: &Traffic) -> bool {
+pub(super) fn is_outgoing(traffic: &Traffic) -> bool {
+    match &traffic.arrivals {
+        Arrivals::Log(replay) => replay.rows.iter().any(|row| row.direction == Direction::Outgoing),
+        _ => matches!(route(traffic), Some(Route::ToFacsimile(..) | Route::ToAll(..))),
+    }
+}
+
+pub(super) fn is_incoming(traffic: &Traffic) -> bool {
     match &traffic.arrivals {
         Arrivals::Log(replay) => replay.rows.iter().any(|row| row.direction == Direction::Incoming),
         _ => matches!(route(traffic), Some(Route::ToTerminal(..))),

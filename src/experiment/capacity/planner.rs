@@ -5,7 +5,6 @@
 use std::cell::Cell;
 use std::collections::BTreeMap;
 
-use super::blind_spots::Capacity;
 use super::guided_search::{self, Pass};
 use super::headroom::find_headroom;
 use super::request::CapacityRequest;
@@ -135,8 +134,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             self.baseline = result.needed.min_sufficient.map(|needed| (needed, staffing));
             let reduced = result.needed.min_sufficient.filter(|&needed| needed < current);
             if let Some(trial) = reduced.and_then(|needed| self.trials.get(&(index, needed))) {
-                let spots = situation.blind_spots.find(trial, Capacity::Reduced);
-                result.blind_spots_if_reduced = spots;
+                result.blind_spots_if_reduced = situation.blind_spots.find(trial);
             }
         }
         let insufficient_trial =

@@ -2,7 +2,7 @@
 //! (an operating condition, such as an outage). It is assessed against the situation's service
 //! targets.
 
-use super::blind_spots::{BlindSpotProbes, Capacity};
+use super::blind_spots::BlindSpotProbes;
 use super::effort;
 use super::evaluator::Evaluation;
 use super::guided_search::Pass;
@@ -116,7 +116,7 @@ impl Situation {
         }
         let outage = kind.outage().map(|outage| outage.window);
         let mut criteria = Criteria::new(&scenario, targets, cases::period_of(&kind));
-        let blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage);
+        let blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage, targets.rules);
         // A run produces a parameterized metric, such as `within(10 min)`, only if its scenario
         // lists that metric.
         scenario.study.metrics = Some(criteria.probes.iter().map(|it| it.metric.clone()).collect());
@@ -395,7 +395,7 @@ impl<'s> Trial<'s> {
             targets: self.target_results(search),
             failed_part: situation.failed_part(worst_case),
             busy_hours: situation.busy_hours(),
-            blind_spots: situation.blind_spots.find(self, Capacity::Given),
+            blind_spots: situation.blind_spots.find(self),
             counts,
             main_wait: None,
             in_use: (0..observations[0].in_use.len()).map(hourly_usage).collect(),
