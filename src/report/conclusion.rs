@@ -316,8 +316,14 @@ impl<'a> StudySummary<'a> {
         let plan = self.plan;
         let [value, baseline_value] =
             [policy, plan.baseline].map(|it| self.format_mean([variation, it, metric]));
+        let difference = self.finding(variation, policy, metric).difference;
         let [policy, baseline] = [policy, plan.baseline].map(|it| self.policy_name(it));
         let predicate = describe_value(&plan.metrics[metric], &value);
+        if let Some(difference) = difference.filter(|_| value == baseline_value) {
+            let amount = self.display_unit(metric).format_small(difference.value.abs());
+            let side = if difference.value > 0.0 { "more" } else { "less" };
+            return format!("{policy} {predicate}, only {amount} {side} than {baseline}.");
+        }
         format!("{policy} {predicate}, compared with {baseline_value} for {baseline}.")
     }
 
@@ -490,6 +496,17 @@ impl DisplayUnit {
             return format::span(value);
         }
         self.format_value(value, interval) + &self.suffix()
+    }
+
+    /// Formats a difference that is too small for the precision of the means, to one digit.
+    fn format_small(&self, difference: f64) -> String {
+        let (value, suffix) = match self.name {
+            "ms" | "s" | "min" | "h" | "d" => (difference, " s".to_owned()),
+            "%" => (difference / self.size, " percentage points".to_owned()),
+            _ => (difference, self.suffix()),
+        };
+        let decimals = (-libm::floor(libm::log10(value))).clamp(0.0, 9.0) as usize;
+        format!("{value:.decimals$}{suffix}")
     }
 
     /// Formats an interval as "low to high". A negative lower bound is shown as 0, since the values
