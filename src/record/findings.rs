@@ -23,6 +23,8 @@ pub(crate) struct RunFindings {
     /// If waiting for disk space is the main delay, the bottleneck that made the disks fill up: the
     /// lines, the trunk channels or image processing.
     pub(crate) disks_filled_by: Option<Cause>,
+    /// The parts that went down only with a failure domain, and its name.
+    pub(crate) failed_domains: Vec<(Part, String)>,
     /// The sentences that should accompany the results.
     pub(crate) caveats: Vec<String>,
 }

@@ -115,8 +115,10 @@ pub(crate) fn describe_causes(
 ) -> Vec<String> {
     let findings = &run.findings;
     let harms = findings.harms.iter().take(max_harms).map(|it| describe_harm(it, findings));
-    let outages =
-        findings.harmful_outages().take(max_outages).map(|it| describe_outage(it, record));
+    let outages = findings
+        .harmful_outages()
+        .take(max_outages)
+        .map(|it| describe_outage(it, record, findings));
     harms.chain(outages).collect()
 }
 
@@ -236,11 +238,20 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
         }
         (HarmReason::Failure(failure), None, _) => format!(": {}", failure.description()),
     };
-    format!("{statement}{explanation}.")
+    let domain = failed_component.as_ref().and_then(|it| failed_domain(it, findings));
+    let domain = domain.map_or_else(String::new, |it| format!(", in the outage of {it}"));
+    format!("{statement}{explanation}{domain}.")
+}
+
+/// Returns the failure domain with which `component` went down. Its own failure may have been
+/// harmless.
+fn failed_domain<'f>(component: &Component, findings: &'f RunFindings) -> Option<&'f str> {
+    let mut domains = findings.failed_domains.iter();
+    domains.find(|(part, _)| *part == component.part).map(|(_, name)| name.as_str())
 }
 
 /// Describes when and for how long a component was out of service, and how that affected faxes.
-fn describe_outage(outage: &OutageFinding, record: &Record) -> String {
+fn describe_outage(outage: &OutageFinding, record: &Record, findings: &RunFindings) -> String {
     let OutageFinding {
         component,
         downtime,
@@ -275,6 +286,7 @@ fn describe_outage(outage: &OutageFinding, record: &Record) -> String {
         (count, _) => format!("{} times, for {duration} in total", format_thousands(count)),
     };
     let mut text = format::capitalise(&format!("{} {period}", describe_state(component, state)));
+    text.extend(failed_domain(component, findings).map(|it| format!(", with the rest of {it}")));
     // `delayed` counts the delayed faxes in each direction, and `delay` is their total in seconds.
     let delayed_total: u64 = delayed.iter().sum();
     if delayed_total > 0 {

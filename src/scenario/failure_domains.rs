@@ -53,6 +53,21 @@ impl Scenario {
         domains
     }
 
+    /// Returns the name of the failure domain with which `part` fails, if all of its faults are
+    /// those of that one domain.
+    pub(crate) fn failed_domain_of(&self, part: Part) -> Option<&str> {
+        let domain_of_fault = |index: usize| {
+            let joint = &self.faults[self.joint_faults(index)];
+            let mut domains = self.failure_domains().iter().filter(|it| it.parts.len() > 1);
+            let domain = domains.find(|it| it.parts.iter().eq(joint.iter().map(|it| &it.part)));
+            domain.map(|it| it.name.as_str())
+        };
+        let faults = self.faults.iter().enumerate().filter(|(_, it)| it.active && it.part == part);
+        let mut names = faults.map(|(index, _)| domain_of_fault(index));
+        let first = names.next()??;
+        names.all(|it| it == Some(first)).then_some(first)
+    }
+
     /// Returns the indices of the faults that make up one fault together with the one at `index`.
     /// Unless parts fail together, as those of a failure domain do, the range holds only `index`.
     pub(crate) fn joint_faults(&self, index: usize) -> Range<usize> {

@@ -145,6 +145,8 @@ impl HarmCounts {
         let times = self.time_breakdowns(record);
         let disks_filled_by =
             times.first().and_then(|times| bottleneck_behind_full_disks(times, record));
+        let failed_domains = (downtimes.iter())
+            .filter_map(|&(part, _)| Some((part, scenario.failed_domain_of(part)?.to_owned())));
         RunFindings {
             faxes,
             late_after: scenario.late_after,
@@ -152,6 +154,7 @@ impl HarmCounts {
             outages,
             times,
             disks_filled_by,
+            failed_domains: failed_domains.collect(),
             caveats: scenario.caveats(),
         }
     }
