@@ -115,12 +115,66 @@ fn targets_that_ignore_busy_lines_do_not_make_one_line_enough() {
     );
     let capacity = read_page(&dir);
     let capacity = between(&capacity, "<h2>Capacity</h2>", "</section>");
-    assert!(capacity.contains(&format!("enough: {needed}. This also requires 99")), "{capacity}");
-    // `plan` answers the question as asked, and says what the answer would cost.
-    let plan = dir.faxsim("plan office.toml --target lost<0.1 --replications 40").stdout;
-    assert!(plan.contains("1 needed") && plan.contains("With only 1 line per server, "), "{plan}");
-    let plan = dir.faxsim("plan office.toml --target calls.busy<20% --replications 40").stdout;
-    assert!(plan.contains("to spare") && !plan.contains("With only"), "{plan}");
+    assert!(capacity.contains("adds its default targets: 99"), "{capacity}");
+    assert!(capacity.contains(&format!("enough: {needed}.")), "{capacity}");
+}
+
+/// 4 erlangs are offered to incoming lines, and callers do not redial.
+#[test]
+fn plan_warns_of_busy_signals_that_no_target_counts() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '8 h'\nservers.fax.lines = 12\n\
+         documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
+         traffic = [{ name = 'in', from = 'remote', rate = '160 /h', redials = 0 }, \
+         { name = 'out', rate = '2 /h' }]\n",
+    );
+    let plan = |options: &str| {
+        let output = dir.faxsim(&format!("plan office.toml --replications 10 {options}"));
+        (output.stdout + &output.stderr).split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    for options in ["", "--set fax.lines=1", "--choose fax.lines=1..3"] {
+        for target in ["lost<0.1", "out.calls.busy<90%", "out.blocked<90%"] {
+            let text = plan(&format!("--target {target} {options}"));
+            let warning = between(&text, "do not count unanswered calls.", " % of incoming");
+            let percentage: f64 = warning.rsplit(' ').next().unwrap().parse().unwrap();
+            // Erlang B: one line blocks 4 / (1 + 4) of the calls.
+            assert!((percentage - 80.0).abs() < 2.0, "{target} {options}: {text}");
+        }
+    }
+    for target in ["calls.busy<20%", "in.calls.busy<20%", "calls.incoming.answered>80%"] {
+        let text = plan(&format!("--target {target}"));
+        assert!(text.contains("to spare") && !text.contains("do not count"), "{text}");
+    }
+}
+
+#[test]
+fn lines_are_not_added_to_a_server_that_is_down() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '3 h'\nservers.primary.lines = 10\n\
+         servers.spare = { lines = 2, standby-for = 'primary', switchover-time = '1 s' }\n\
+         terminals.pc.server = 'primary'\ntrunks.sip.channels = 20\n\
+         documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
+         traffic = [{ from = 'remote', rate = '100 /h' }]\n",
+    );
+    dir.faxsim("failover office.toml --part primary --replications 10 --report page");
+    let page = read_page(&dir);
+    let changes = between(&page, "<ol class=\"changes\">", "</ol>");
+    assert!(changes.contains("spare.lines="), "{changes}");
+    assert!(!changes.contains("primary.lines=") && !changes.contains("channels="), "{changes}");
+}
+
+#[test]
+fn run_names_the_failure_domain_of_the_part_to_blame() {
+    let faults = |part: &str| {
+        format!(
+            "failure-domains.east.parts = ['fax1', 'fax2']\n\
+             faults = [{{ part = '{part}', at = '1 h', repair-after = '1 h' }}]"
+        )
+    };
+    let run = |part| TestDir::new(&site(2, 4, &faults(part))).faxsim("run office.toml").stdout;
+    let text = run("east");
+    assert!(text.contains("in the outage of east.") && text.contains("the rest of east"), "{text}");
+    assert!(!run("fax1").contains("of east"));
 }
 
 #[test]
@@ -143,8 +197,9 @@ fn no_change_meets_a_target_by_stopping_service() {
     dir.faxsim("failover office.toml --part fax1.storage --target lost<0.1 --replications 20 --report page");
     let page = read_page(&dir);
     assert!(page.contains("<h1>The targets are missed"));
-    // With two servers, a second copy has nowhere to go, and no fax is accepted.
-    assert!(!between(&page, "id=\"changes\"", "</section>").contains("copies=2"));
+    // With two servers, a second copy has nowhere to go, so by itself it lets no fax be accepted.
+    let changes = between(&page, "id=\"changes\"", "</section>");
+    assert_eq!(changes.contains("copies=2"), changes.contains("accept-one-copy=true"), "{changes}");
 }
 
 #[test]

@@ -13,7 +13,7 @@ use super::{Analysis, DEFAULT_REPLICATIONS, RunSource, RunValues};
 use crate::experiment::design::path_of;
 use crate::ordering::StableSort as _;
 use crate::record::decision::{Change, JointChanges};
-use crate::record::failover::{Impact, PolicyFindings};
+use crate::record::failover::{FailureFinding, Impact, PolicyFindings};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{self, LoadedScenario, Overrides, display_policy_name};
 
@@ -21,6 +21,8 @@ use crate::scenario::{self, LoadedScenario, Overrides, display_policy_name};
 const MAX_PASSES: usize = 3;
 /// The number of changes that one failure may need.
 const MAX_CHANGES_PER_FAILURE: usize = 4;
+/// The sizes of a change that sets more than this many are not tried one by one.
+const MAX_SIZES_TRIED: usize = 8;
 /// A change that does not meet the targets is kept if it leaves at most this part of the shortfall.
 const MAX_REMAINING_SHORTFALL: f64 = 0.8;
 
@@ -71,8 +73,17 @@ pub(crate) fn find_changes<E>(
         changes = search.without_needless(changes, goals)?;
         (outcome, has_further_runs) = search.assess(&changes)?;
     }
+    let all_sizes = without_replaced_options(changes);
+    let changes = search.without_needless_sizes(all_sizes.clone(), &outcome)?;
+    if changes != all_sizes {
+        (outcome, has_further_runs) = search.assess(&changes)?;
+    }
+    let site = search.site(&changes).expect("the changes were simulated");
+    let scenario = &site.loaded.scenario;
+    let has_second_copies =
+        scenario.rules_of(scenario.rules).is_some_and(|it| it.assumptions().copies > 1);
     let set = search.options(&changes);
-    Ok(JointChanges { set, changes: without_replaced_options(changes), outcome, has_further_runs })
+    Ok(JointChanges { changes, set, outcome, has_further_runs, has_second_copies })
 }
 
 /// Removes the options that a later change sets again, and the changes that then have none.
@@ -119,6 +130,8 @@ impl Site<'_> {
         };
         let proposed = remedies::propose(&self.loaded, failure, self.design.rules).into_iter();
         let proposed = proposed.filter(|it| it.is_simulated);
+        // The variant comes first, because it turns fewer faxes away.
+        let proposed = proposed.flat_map(|it| it.accepting_one_copy().into_iter().chain([it]));
         proposed
             .map(|it| to_change(it.in_domains_of_its_lan(&self.loaded.scenario), goal))
             .collect()
@@ -214,7 +227,8 @@ impl<'a, E> JointSearch<'a, '_, E> {
         impact: &Impact,
     ) -> Result<Vec<Change>, E> {
         let site = self.site(changes).expect("the changes were simulated");
-        let growth = remedies::growth(&site.loaded).into_iter();
+        let failure = goal.and_then(|name| site.design.find_failure(name)).map(|(it, _)| it);
+        let growth = remedies::growth(&site.loaded, failure).into_iter();
         let mut candidates: Vec<_> = growth.map(|it| to_change(it, goal)).collect();
         // If the largest step does not help, the smaller ones need no runs.
         let largest = Vec::from_iter(candidates.last().cloned());
@@ -302,6 +316,36 @@ impl<'a, E> JointSearch<'a, '_, E> {
         Ok(changes)
     }
 
+    /// Drops each option for lines or channels without which no failure of `outcome` fares worse.
+    /// A step of growth enlarges all servers or trunks, of which only some may be short.
+    fn without_needless_sizes(
+        &mut self,
+        mut changes: Vec<Change>,
+        outcome: &PolicyFindings,
+    ) -> Result<Vec<Change>, E> {
+        let failures = outcome.failures.iter();
+        let failures = failures.filter(|it| it.impact.verdict() != Some(TargetVerdict::No));
+        let names: Vec<_> = failures.flat_map(FailureFinding::all_names).collect();
+        let mut goals: Vec<_> = names.iter().map(|it| Some(it.as_str())).chain([None]).collect();
+        for index in 0..changes.len() {
+            let Change { set: mut sizes, needed_for, .. } = changes[index].clone();
+            sizes.retain(|option| is_size(path_of(option)));
+            if !(2..=MAX_SIZES_TRIED).contains(&sizes.len()) {
+                continue;
+            }
+            goals.stable_sort_by_key(|goal| *goal != needed_for.as_deref());
+            for size in sizes {
+                let mut fewer = changes.clone();
+                fewer[index].set.retain(|option| *option != size);
+                if self.is_as_good(&fewer, &changes, &goals)? {
+                    changes = fewer;
+                }
+            }
+        }
+        changes.retain(|change| !change.set.is_empty());
+        Ok(changes)
+    }
+
     /// Returns `changes` with the options that they would have had by themselves. A new server or
     /// trunk is a copy of an existing one, and must not keep what a dropped change gave to that.
     fn proposed_anew(&mut self, changes: Vec<Change>) -> Vec<Change> {
@@ -343,9 +387,12 @@ fn effort(path: &str) -> u8 {
     match (path.split('.').next(), path.rsplit('.').next()) {
         (Some("servers"), _) | (_, Some("count")) => 3,
         (Some("trunks"), _) => 2,
-        (_, Some("lines" | "channels")) => 1,
-        _ => 0,
+        _ => u8::from(is_size(path)),
     }
+}
+
+fn is_size(path: &str) -> bool {
+    matches!(path.rsplit('.').next(), Some("lines" | "channels"))
 }
 
 /// Returns how far the means are on the wrong side of their limits, relative to those limits.

@@ -8,6 +8,8 @@ use crate::units::Span;
 
 const FAILOVER: &str = "failover=true";
 const HARDENED: &str = "rules=hardened";
+const TWO_COPIES: &str = "settings.hardened.copies=2";
+const SECOND_COPY: &str = "a second copy";
 /// The value to which a longer switchover time or health-check delay is cut.
 const SHORT_DELAY: Span = Span::from_secs(30);
 
@@ -46,6 +48,17 @@ impl Remedy {
             }
         }
         self
+    }
+
+    /// If the remedy is a second copy, returns a variant that still accepts faxes without a peer.
+    pub(super) fn accepting_one_copy(&self) -> Option<Self> {
+        self.set.iter().any(|it| it == TWO_COPIES).then(|| {
+            let mut variant = self.clone();
+            variant.description =
+                self.description.replace(SECOND_COPY, "a second copy if a peer can store it");
+            variant.set.push("settings.hardened.accept-one-copy=true".to_owned());
+            variant
+        })
     }
 
     /// Adds failover if it is off, because the change is of little use without it.
@@ -121,13 +134,18 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
 }
 
 /// Returns ever larger additions to the lines of all servers and the channels of all trunks, for
-/// targets that are missed for lack of capacity.
-pub(super) fn growth(loaded: &LoadedScenario) -> Vec<Remedy> {
+/// targets that are missed for lack of capacity. The parts of `failure` stay as they are, unless they
+/// stand for identical ones or grow with their group.
+pub(super) fn growth(loaded: &LoadedScenario, failure: Option<&Failure>) -> Vec<Remedy> {
     let (scenario, mut remedies) = (&loaded.scenario, Vec::new());
+    let failed = failure.filter(|it| it.identical.is_empty()).map_or(&[][..], |it| &it.parts);
+    let is_down = |server: usize| {
+        [Part::Server, Part::Unit].iter().any(|part| failed.contains(&part(server.into())))
+    };
     for percent in [25, 50, 75, 100] {
         let grown = |count: u32| count + (count * percent).div_ceil(100);
         let (mut lines, mut channels) = (Vec::new(), Vec::new());
-        for server in &scenario.servers {
+        for (_, server) in scenario.servers.iter().enumerate().filter(|it| !is_down(it.0)) {
             let group =
                 loaded.server_group(&server.name).filter(|(it, _)| !loaded.has_member_tables(it));
             lines.push(format!(
@@ -137,9 +155,14 @@ pub(super) fn growth(loaded: &LoadedScenario) -> Vec<Remedy> {
             ));
         }
         lines.dedup();
-        channels.extend(
-            scenario.trunks.iter().map(|it| format!("{}.channels={}", it.name, grown(it.channels))),
-        );
+        for (index, trunk) in scenario.trunks.iter().enumerate() {
+            if !failed.contains(&Part::Trunk(index.into())) {
+                channels.push(format!("{}.channels={}", trunk.name, grown(trunk.channels)));
+            }
+        }
+        if lines.is_empty() {
+            break;
+        }
         remedies.push(Remedy::new("more lines", lines.clone()));
         if !channels.is_empty() {
             remedies.push(Remedy::new("more channels", channels.clone()));
@@ -203,8 +226,8 @@ fn policy_changes(scenario: &Scenario, parts: &[Part]) -> Vec<Remedy> {
     let has_one_copy = scenario.rules_of("hardened").is_some_and(|it| it.assumptions().copies < 2);
     let holds_faxes = |part: &Part| matches!(part, Part::Server(id) | Part::Storage(id) if *id != scenario.queue_id());
     if has_one_copy && parts.iter().any(holds_faxes) {
-        let set = policy.into_iter().chain(["settings.hardened.copies=2".to_owned()]).collect();
-        remedies.push(Remedy::new("a second copy", set));
+        let set = policy.into_iter().chain([TWO_COPIES.to_owned()]).collect();
+        remedies.push(Remedy::new(SECOND_COPY, set));
     }
     remedies
 }

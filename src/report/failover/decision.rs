@@ -37,8 +37,9 @@ pub(in crate::report) fn describe_capacity(
     if added.is_empty() {
         return sentence;
     }
+    let noun = if added.len() == 1 { "target" } else { "targets" };
     format!(
-        "{sentence} This also requires {}, which the targets leave open.",
+        "To size the lines, faxsim adds its default {noun}: {}. {sentence}",
         join_with_and(&added)
     )
 }
@@ -85,6 +86,10 @@ pub(in crate::report) fn describe_changes(
         }
         0 => "None of the changes tried makes the targets hold".to_owned(),
         _ if is_complete => format!("With {changes}, the targets hold {scope}"),
+        _ if missed.is_empty() && !undecided.is_empty() => format!(
+            "With {changes}, the result is inconclusive in {} of {total} failures",
+            undecided.len()
+        ),
         _ => {
             let open = if undecided.is_empty() {
                 String::new()
@@ -97,7 +102,18 @@ pub(in crate::report) fn describe_changes(
             )
         }
     };
+    let harmed = harmed_by_changes(findings, joint);
+    let heading = match harmed.len() {
+        0 => heading,
+        _ => format!("{heading}, but some failures do more harm"),
+    };
     let mut sentences = Vec::new();
+    if !harmed.is_empty() {
+        sentences.push(format!(
+            "The changes leave more faxes undelivered in the failure of {}.",
+            list(harmed, MAX_LISTED)
+        ));
+    }
     if findings.has_chosen_parts {
         let names = list(outcome.failures.iter().map(FailureFinding::name).collect(), MAX_LISTED);
         sentences.push(format!(
@@ -117,6 +133,30 @@ pub(in crate::report) fn describe_changes(
     if baseline == Some(TargetVerdict::No) {
         sentences.push("A target is still missed without any failure.".to_owned());
     }
+    sentences.extend(describe_open_failures(findings, joint));
+    (heading, sentences)
+}
+
+/// Returns the failures in which the changes significantly raise the undelivered faxes.
+fn harmed_by_changes(findings: &FailoverFindings, joint: &JointChanges) -> Vec<String> {
+    let mut names = Vec::new();
+    for after in &joint.outcome.failures {
+        let least = after.impact.faxes.missed.interval.map_or(0.0, |it| it.low);
+        names.extend(after.all_names().filter(|name| {
+            let mut failures = findings.main().failures.iter();
+            let before = failures.find(|it| it.all_names().any(|known| known == *name));
+            let most = before.and_then(|it| it.impact.faxes.missed.interval);
+            most.is_some_and(|it| least > it.high.max(0.0))
+        }));
+    }
+    names
+}
+
+/// Returns sentences on the failures for which the `joint` changes are not known to be enough.
+fn describe_open_failures(findings: &FailoverFindings, joint: &JointChanges) -> Vec<String> {
+    let (outcome, mut sentences) = (&joint.outcome, Vec::new());
+    let [missed, undecided] =
+        [TargetVerdict::No, TargetVerdict::Undecided].map(|it| outcome.names_with(it));
     let is_network =
         |it: &&FailureFinding| ["LAN", "bridge"].contains(&it.kind) && it.impact.cut_off > 0.0;
     let network: Vec<_> =
@@ -124,8 +164,13 @@ pub(in crate::report) fn describe_changes(
     let (cut_off, others): (Vec<_>, Vec<_>) =
         missed.into_iter().partition(|name| network.contains(name));
     if !cut_off.is_empty() {
+        let (subject, other_change) = if joint.has_second_copies {
+            ("Clients or second copies", " or to `copies`")
+        } else {
+            ("Clients", "")
+        };
         sentences.push(format!(
-            "Clients are cut off in the failure of {}. That needs a change to the network, which faxsim does not try.",
+            "{subject} are cut off in the failure of {}. That needs a change to the network{other_change}, which faxsim does not try.",
             list(cut_off, MAX_LISTED)
         ));
     }
@@ -146,7 +191,7 @@ pub(in crate::report) fn describe_changes(
         let names = list(undecided, MAX_LISTED);
         sentences.push(format!("The result is inconclusive for the failure of {names}."));
     }
-    (heading, sentences)
+    sentences
 }
 
 /// Describes a change. Lines and channels are given as the numbers that its options set, because
@@ -161,7 +206,8 @@ pub(in crate::report) fn describe_change(change: &Change) -> String {
             others.push(option.as_str());
             continue;
         };
-        let size = format!("{count} {unit}");
+        let size =
+            format!("{count} {unit} per {}", if unit == "lines" { "server" } else { "trunk" });
         match sizes.iter_mut().find(|(known, _)| *known == size) {
             Some((_, owners)) => owners.push(owner.to_owned()),
             None => sizes.push((size, vec![owner.to_owned()])),
@@ -170,7 +216,7 @@ pub(in crate::report) fn describe_change(change: &Change) -> String {
     let description = if !sizes.is_empty() && others.iter().all(|it| *it == "failover=true") {
         let sizes = sizes
             .into_iter()
-            .map(|(size, owners)| format!("{size} each for {}", list(owners, MAX_LISTED)));
+            .map(|(size, owners)| format!("{size} for {}", list(owners, MAX_LISTED)));
         let with_failover = if others.is_empty() { "" } else { ", with failover" };
         format!("{}{with_failover}", sizes.collect::<Vec<_>>().join("; "))
     } else if others.contains(&"rules=hardened") && !change.description.contains(HARDENED) {
@@ -180,7 +226,11 @@ pub(in crate::report) fn describe_change(change: &Change) -> String {
             .description
             .replace(HARDENED, &format!("load sharing between the servers ({HARDENED})"))
     };
-    format::capitalise(&description)
+    let new_lan = change.set.iter().find_map(|option| option.split_once(".lan="));
+    let place = new_lan.map(|(_, lan)| format!("one more server on {lan}"));
+    format::capitalise(
+        &description.replace("one more server", place.as_deref().unwrap_or("one more server")),
+    )
 }
 
 /// Returns the assumptions, each as a subject and its sentences. `scenario` is the site without a

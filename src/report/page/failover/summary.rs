@@ -40,7 +40,7 @@ pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) 
                     code.pale { @for option in &change.set { span { (text::set_options(std::slice::from_ref(option))) } " " } }
                 } } }
             }
-            @if !remarks.is_empty() { p.statement { (remarks.join(" ")) } }
+            @if !remarks.is_empty() { p.statement { (prose(&remarks.join(" "))) } }
             @if !joint.changes.is_empty() {
                 p.pale { "The changes were simulated together. Cheaper ones may be enough." }
                 (collapsible("The command with all changes", "", &html! {
@@ -107,10 +107,10 @@ pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Deci
     } }
 }
 
-/// Mentions the faxes that stay undelivered although the targets are met.
+/// Mentions the faxes that stay undelivered although no target is missed.
 fn remaining_loss(impact: &Impact) -> Markup {
     let undelivered = &impact.faxes.missed;
-    html! { @if impact.verdict() == Some(TargetVerdict::Yes) && is_above_zero(undelivered) {
+    html! { @if impact.verdict().is_some_and(|it| it != TargetVerdict::No) && is_above_zero(undelivered) {
         span.remaining { "but " (tables::number(undelivered.value)) " undelivered" }
     } }
 }
