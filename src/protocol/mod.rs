@@ -93,6 +93,7 @@ use crate::ids::{JobId, ServerId};
 pub struct Server(ServerKind);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[allow(clippy::large_enum_variant, reason = "a box would slow down every step")]
 enum ServerKind {
     #[serde(rename = "Literal")]
     Patent(patent::PatentServer),

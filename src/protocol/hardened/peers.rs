@@ -21,6 +21,7 @@ use crate::protocol::parts::{Part, Parts};
 
 /// This server's view of one peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(super) struct PeerState {
     pub(super) id: ServerId,
     #[serde(rename = "reach")]

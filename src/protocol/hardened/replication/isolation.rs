@@ -3,6 +3,7 @@
 //!
 //! A heartbeat therefore *vouches* that its sender has no such fax. Until a restarted server has had
 //! such a heartbeat from a peer, it assumes that this peer may have sent any resubmitted fax.
+//! The vote of a third server that has missed nothing vouches for the peer, too.
 
 use std::collections::BTreeSet;
 

@@ -480,9 +480,10 @@ impl<O: Outbox> StepContext<'_, O> {
             ownership.live_mirror(&self.server.peers).is_none_or(|it| it.is_draining);
         let is_reached_by_call = |it: &Member| !self.has_lan_to(it.id);
         // Without the record of a returned fax, its resubmission would be in doubt, because two
-        // dead peers could have sent it.
+        // dead peers could have sent it, or one that has yet to vouch.
+        let dead_peers = || self.server.peers.iter().filter(|it| it.is_dead());
         let awaits_resubmission = replica.is_returned()
-            && self.server.peers.len() - self.live_peers().count() > 1
+            && (dead_peers().count() > 1 || dead_peers().any(|it| it.has_yet_to_vouch))
             && ownership.mirror(&self.server.peers).is_none();
         if (awaits_resubmission || self.is_unverifiable(replica, ownership)) && !is_active {
             Some(settings.give_up_after)

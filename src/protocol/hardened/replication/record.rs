@@ -145,6 +145,9 @@ pub(crate) struct Vote {
     pub(super) custody: Custody,
     pub(super) is_verified: bool,
     pub(super) is_draining: bool,
+    /// No peer of the voter has yet to vouch, so none has a fax that it committed alone.
+    #[serde(default)]
+    pub(super) vouches_for_peers: bool,
 }
 
 /// An owner's instruction to delete the document. It does not apply to a later record.

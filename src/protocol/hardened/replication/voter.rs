@@ -127,6 +127,10 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     fn on_vote(&mut self, peer: ServerId, id: JobId, vote: Vote) {
+        if vote.vouches_for_peers {
+            let others = self.server.peers.iter_mut().filter(|it| it.id != peer);
+            others.for_each(|it| it.has_yet_to_vouch = false);
+        }
         let Some(promise) = self.replica(id).map(|it| it.promise) else { return };
         // An owner in a call yields to a later owner, but lets a claimant wait.
         if vote.promise > promise && vote.record.term <= promise && self.is_in_call(id) {
@@ -199,6 +203,7 @@ impl<O: Outbox> StepContext<'_, O> {
             custody: if replica.has_document { Custody::Holds } else { Custody::Lacks },
             is_verified: replica.is_verified,
             is_draining: self.server.draining,
+            vouches_for_peers: self.server.peers.iter().all(|it| !it.has_yet_to_vouch),
         })
     }
 
