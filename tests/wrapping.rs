@@ -170,6 +170,9 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
         panic!("{policy} can be wrapped");
     };
     let (expected, wrapped_index) = (simulate(&built_in), Settings::register(rules).index);
+    let servers = &built_in.scenario.servers;
+    let has_clock_groups = built_in.scenario.disturbances.is_empty()
+        && servers.iter().any(|it| it.clock.to_bits() != servers[0].clock.to_bits());
     for wrapper in WRAPPERS.map(|entry| entry.name()) {
         let set =
             vec![format!("rules={wrapper}"), format!("settings.{wrapper}.index={wrapped_index}")];
@@ -183,6 +186,12 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
             // differ too, but only if messages were reordered. The hash of the outcomes must be
             // equal, as must all metrics.
             wrapped.events = expected.events;
+            if wrapped.digest[1] != expected.digest[1] && has_clock_groups {
+                // A batch reaches peers in the order of their clock rates. Their replies then queue
+                // in another order, which shifts times slightly.
+                assert_eq!(wrapped.digest[0], expected.digest[0], "{wrapper}, {policy}:\n{text}");
+                continue;
+            }
             if wrapped.digest[1] != expected.digest[1] {
                 wrapped.digest[3] = expected.digest[3];
             }

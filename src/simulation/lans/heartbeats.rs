@@ -48,7 +48,7 @@ impl<O: Observer> Simulation<'_, O> {
         let line =
             if site.can_call() && has_spare_line { site.lines.seize(now, call_id) } else { None };
         let Some(line) = line else {
-            site.has_waiting_probe = site.can_call();
+            site.waiting_probes = if site.can_call() { site.waiting_probes + 1 } else { 0 };
             let end = CallEnd::NotDialled;
             return self.enqueue_input(from, Input::PeerCalled { peer: to, end });
         };

@@ -52,8 +52,9 @@ pub(crate) struct Site {
     pub(crate) behaviour: ServerBehaviour,
     /// Whether the server's behaviour changes the order of its dials.
     pub(crate) reorders_dials: bool,
-    /// A probe call has found no line. The next one is offered to the node before any fax.
-    pub(crate) has_waiting_probe: bool,
+    /// The probe calls that have found no line. If there are any, the next line is offered to the
+    /// node before any fax.
+    pub(crate) waiting_probes: u32,
     pub(crate) line_waiters: LineWaiters,
     pub(crate) dial_preparations: DialPreparations,
     pub(crate) capabilities: Capabilities,
@@ -129,7 +130,7 @@ impl Site {
             job_refs: FastMap::default(),
             lines: TrunkGroup::new(spec.lines),
             behaviour: ServerBehaviour::PLAIN,
-            has_waiting_probe: false,
+            waiting_probes: 0,
             reorders_dials: false,
             line_waiters: LineWaiters::default(),
             dial_preparations: DialPreparations::default(),

@@ -95,7 +95,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// have made that another fax than the node would choose.
     pub(crate) fn direct_line_offer(&mut self, server: ServerId, input: Input) -> Input {
         if input != Input::Usable(Part::Line)
-            || self.sites[server.index()].has_waiting_probe
+            || self.sites[server.index()].waiting_probes > 0
             || !self.sites[server.index()].behaviour.retry_changes_priority
         {
             return input;
@@ -134,7 +134,7 @@ impl<O: Observer> Simulation<'_, O> {
         let queued = queued.map(|job| (self.faxes.get(job).dial_priority, job));
         let waiter = self.most_urgent_waiter(server);
         let is_first = queued.is_some_and(|queued| waiter.is_none_or(|waiter| queued < waiter));
-        if is_first && !self.sites[server.index()].has_waiting_probe {
+        if is_first && self.sites[server.index()].waiting_probes == 0 {
             self.release_hold_without_retry(server, job);
             self.offer_freed_line(server);
         } else {

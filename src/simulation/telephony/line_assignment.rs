@@ -76,8 +76,11 @@ impl<O: Observer> Simulation<'_, O> {
     /// Tells the node of `server` of an idle line, unless it or the last channel has been taken.
     pub(crate) fn deliver_line_offer(&mut self, server: ServerId) {
         if self.spare_lines(server) > 0 {
+            // A probe that finds no line in this step keeps waiting.
+            let served_probes = self.sites[server.index()].waiting_probes;
             self.step_node(server, Input::Usable(Part::Line));
-            self.sites[server.index()].has_waiting_probe = false;
+            let probes = &mut self.sites[server.index()].waiting_probes;
+            *probes = probes.saturating_sub(served_probes);
             if self.sites[server.index()].lines.spare() > 0 && self.may_want_line(server) {
                 self.request_line_review(server);
             }
@@ -187,7 +190,7 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn assign_lines(&mut self, server: ServerId) {
         for index in 0..self.competing_servers(&server).len() {
             let server = self.competing_servers(&server)[index];
-            if self.sites[server.index()].has_waiting_probe {
+            if self.sites[server.index()].waiting_probes > 0 {
                 self.deliver_line_offer(server);
             }
         }
