@@ -53,6 +53,11 @@ impl TrunkPools {
                 let lines = scenario.servers[index].lines;
                 let calls = planned_calls(has_queue, scenario.behaviour_of(server), lines);
                 pool.ample_channels = pool.ample_channels.max(calls * max_channels_per_call);
+                // Each assignment changes the order in which workers report to a shared queue, so
+                // it must not depend on how the channels are divided among trunks.
+                if has_queue && scenario.trunks.len() > 1 {
+                    pool.ample_channels = u32::MAX;
+                }
             }
         }
         pools

@@ -178,12 +178,10 @@ pub(super) fn split_trunk(site: &Site, scenario: &Scenario, rng: &mut Sampler) -
     first.insert("channels".into(), first_channels.into());
     second.insert("channels".into(), (channels - first_channels).into());
     after.insert_part("trunks", index + 1, "trunk-z", second.into());
-    // Two servers that get a channel at one instant report it to a shared queue in an order that
-    // depends on the trunk it was on. They then get each other's faxes.
-    let has_queue = scenario.rules_of(scenario.rules).is_some_and(|it| it.have_queue());
-    let has_ties = has_queue && scenario.trunks.len() > 1;
-    let agreement = if has_ties { Agreement::Statistical } else { Agreement::Exact };
-    Some(SitePair { ignored: &["trunk-", "events"], ..SitePair::new(site, after, agreement) })
+    Some(SitePair {
+        ignored: &["trunk-", "events"],
+        ..SitePair::new(site, after, Agreement::Exact)
+    })
 }
 
 /// Gives each trunk `factor` times the channels that all lines of its servers can use at once, and
