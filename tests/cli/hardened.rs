@@ -391,6 +391,32 @@ fn check_gives_a_verdict_with_three_faults() {
     assert!([0, 5].contains(&output.code), "{}{}", output.stdout, output.stderr);
 }
 
+/// No fax is harmed without the fault, so each one that is has to be blamed on it.
+#[test]
+fn every_call_that_a_lan_outage_drops_is_blamed_on_it() {
+    let site = "rules = 'hardened'\nlength = '2 h'\nsettings.hardened.copies = 2\n\
+        servers.fax = { count = 2, lines = 8 }\n\
+        hunt-groups.main = { servers = ['fax'], routing = 'round-robin' }\n\
+        terminals.pc = { count = 2, server = 'fax', number = 'main' }\n\
+        documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
+        traffic = [{ rate = '80 /h' }, { from = 'remote', rate = '120 /h' }]\n";
+    let harms = |faults: &str, seed: u32| {
+        let dir = TestDir::new(&format!("{site}{faults}"));
+        let result = dir.faxsim(&format!("run office.toml --json --seed {seed}")).json();
+        result["harms"].as_array().unwrap().clone()
+    };
+    for seed in 1..=3 {
+        assert!(harms("", seed).is_empty());
+        let harms = harms("faults = [{ part = 'lan', at = '30 min', repair-after = '1 h' }]", seed);
+        let dropped: Vec<_> =
+            harms.iter().filter(|it| it["reason"] == "caller_not_stored").collect();
+        assert!(
+            !dropped.is_empty() && dropped.iter().all(|it| it["failed_part"] == "lan"),
+            "{harms:?}"
+        );
+    }
+}
+
 /// A second copy that goes over the PSTN takes so long that the waiting caller hangs up.
 #[test]
 fn dropped_call_is_blamed_only_on_a_lan_that_its_second_copy_needs() {

@@ -72,6 +72,9 @@ impl<O: Observer> Simulation<'_, O> {
             awaits_second_copy
                 .then(|| self.failure_to_reach_some_peer(server).or(job.attribution.affected_by))?
         });
+        // A fax whose caller has tried another server first needs the votes of the peers, too.
+        let is_link = |part: &Part| matches!(part, Part::Lan(_) | Part::Bridge(_));
+        let failed = failed.or_else(|| self.failure_to_copy(server).filter(is_link));
         // After a LAN or bridge is repaired, a server still sees congestion for a while, and sends
         // the copy over the PSTN, which is too slow for the waiting caller.
         let failed = failed.or_else(|| {
