@@ -270,15 +270,18 @@ impl<'a> StudySummary<'a> {
             self.table.get(at).difference.and_then(|it| it.interval)
         {
             let change = if high < 0.0 { "a reduction" } else { "an increase" };
-            let bounds = unit.format_interval(Interval {
-                low: low.abs().min(high.abs()),
-                high: low.abs().max(high.abs()),
-            });
+            let (low, high) = (low.abs().min(high.abs()), low.abs().max(high.abs()));
             let unit_suffix =
                 if unit.name == "%" { " percentage points".to_owned() } else { unit.suffix() };
+            // An interval has at most three decimals.
+            let amount = if high / unit.size < 0.001 {
+                format!("only about {}", unit.format_small(high))
+            } else {
+                unit.format_interval(Interval { low, high }) + &unit_suffix
+            };
             let level = DEFAULT_CONFIDENCE * 100.0;
             sentences.push(format!(
-                "The difference is significant: {change} of {bounds}{unit_suffix}, with {level} % confidence."
+                "The difference is significant: {change} of {amount}, with {level} % confidence."
             ));
         }
         let mut worse_metrics: Vec<_> = worse.iter().map(|at| at[2]).collect();
@@ -369,7 +372,7 @@ fn describe_value(study_metric: &StudyMetric, value: &str) -> String {
     match study_metric.name.as_str() {
         "refused" => fax_predicate("rejects"),
         "lost" => fax_predicate("loses"),
-        "abandoned" => fax_predicate("fails to deliver"),
+        "abandoned" => format!("has {value} {noun} fail after acceptance on average"),
         "blocked" => format!("blocks {value} of faxes"),
         "late" => format!("has {value} late {noun} on average"),
         "jain.carried" => format!("has a load-balancing fairness of {value}"),
