@@ -38,7 +38,7 @@ pub(crate) struct JointChanges {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Change {
     pub(crate) description: String,
-    /// The failure for which the change was made, or `None` if the targets were missed without one.
+    /// A failure that needs the change, or `None` if the site needs it even without a failure.
     pub(crate) needed_for: Option<String>,
     pub(crate) set: Vec<String>,
 }

@@ -126,7 +126,8 @@ fn plan_warns_of_busy_signals_that_no_target_counts() {
         "rules = 'conventional'\nlength = '8 h'\nservers.fax.lines = 12\n\
          documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
          traffic = [{ name = 'in', from = 'remote', rate = '160 /h', redials = 0 }, \
-         { name = 'out', rate = '2 /h' }]\n",
+         { name = 'out', rate = '2 /h' }, \
+         { name = 'few', from = 'remote', rate = '2 /h', active = false }]\n",
     );
     let plan = |options: &str| {
         let output = dir.faxsim(&format!("plan office.toml --replications 10 {options}"));
@@ -141,6 +142,8 @@ fn plan_warns_of_busy_signals_that_no_target_counts() {
             assert!((percentage - 80.0).abs() < 2.0, "{target} {options}: {text}");
         }
     }
+    let text = plan("--target few.calls.busy<99% --set fax.lines=1 --set few.active=true");
+    assert!(text.contains("do not count unanswered calls"), "{text}");
     for target in ["calls.busy<20%", "in.calls.busy<20%", "calls.incoming.answered>80%"] {
         let text = plan(&format!("--target {target}"));
         assert!(text.contains("to spare") && !text.contains("do not count"), "{text}");

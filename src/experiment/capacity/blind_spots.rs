@@ -55,12 +55,12 @@ impl BlindSpotProbes {
         };
         let whole_run = outage.is_none().then_some(None);
         let is_counted = |direction| {
-            // Stored runs have the probes of their revision, which ignored a target's source.
-            let is_in_scope = |metric: &str| {
-                rules == CaseRules::Revision4 || source_has_direction(scenario, metric, direction)
-            };
-            let mut metrics = criteria.claims.iter().map(|it| &it.measure);
-            metrics.any(|it| counts_failures(it, direction) && is_in_scope(it))
+            let claims = &criteria.claims;
+            if rules == CaseRules::Revision4 {
+                // Its stored runs have no probes for the sources that a target leaves out.
+                return claims.iter().any(|it| counts_failures(&it.measure, direction));
+            }
+            covers_all_sources(scenario, claims, direction, counts_failures)
         };
         let [ignores_calls, ignores_faxes] =
             [Direction::Incoming, Direction::Outgoing].map(|it| !is_counted(it));
@@ -105,7 +105,8 @@ impl BlindSpotProbes {
     /// each part that may fail.
     pub(super) fn find(&self, trial: &Trial<'_>) -> Vec<BlindSpot> {
         let situation = trial.situation;
-        let discounts_busy = counts_busy(situation.scenario(), &situation.criteria.claims);
+        let (scenario, claims) = (situation.scenario(), &situation.criteria.claims);
+        let discounts_busy = covers_all_sources(scenario, claims, Direction::Incoming, counts_busy);
         let find_blind_spot = |(case, spot_check): (usize, &BlindSpotCheck)| {
             let fraction = |check: &TargetCheck| {
                 let mut runs = trial.sequential_test.runs(case).iter().map(AsRef::as_ref);
@@ -143,12 +144,10 @@ impl BlindSpotProbes {
 /// Returns the default targets for the directions in which none of `claims` limits the effects of
 /// too few lines.
 pub(crate) fn missing_targets(scenario: &Scenario, claims: &[MetricClaim]) -> Vec<&'static str> {
-    let is_limited = |direction| {
-        let mut metrics = claims.iter().map(|it| &it.measure);
-        metrics.any(|it| {
-            counts_failures(it, direction) && source_has_direction(scenario, it, direction)
-        }) || direction == Direction::Incoming && counts_busy(scenario, claims)
+    let limits = |metric: &str, direction| {
+        counts_failures(metric, direction) || counts_busy(metric, direction)
     };
+    let is_limited = |direction| covers_all_sources(scenario, claims, direction, limits);
     let mut targets = default_targets(scenario);
     targets.retain(|target| {
         let metric = target.split(" >=").next().unwrap_or(target);
@@ -157,20 +156,29 @@ pub(crate) fn missing_targets(scenario: &Scenario, claims: &[MetricClaim]) -> Ve
     targets
 }
 
-/// Returns whether one of `claims` limits the busy signals that incoming calls get.
-fn counts_busy(scenario: &Scenario, claims: &[MetricClaim]) -> bool {
-    claims.iter().map(|it| &it.measure).any(|metric| {
-        metric.contains(".busy")
-            && metrics::direction(metric).is_none_or(|it| it == Direction::Incoming)
-            && source_has_direction(scenario, metric, Direction::Incoming)
-    })
+/// Returns whether each traffic source with calls in `direction` has a claim whose metric `counts`
+/// them. A metric that starts with the name of a source covers only that source.
+fn covers_all_sources(
+    scenario: &Scenario,
+    claims: &[MetricClaim],
+    direction: Direction,
+    counts: fn(&str, Direction) -> bool,
+) -> bool {
+    let metrics = claims.iter().map(|it| &it.measure).filter(|it| counts(it, direction));
+    let prefixes: Vec<_> = metrics.filter_map(|it| it.split('.').next()).collect();
+    let is_source = |prefix: &str| scenario.traffic.iter().any(|it| it.name == prefix);
+    let has_direction = if direction == Direction::Incoming { is_incoming } else { is_outgoing };
+    let mut sources = scenario.traffic.iter().filter(|it| it.active && has_direction(it));
+    !prefixes.is_empty()
+        && sources.all(|source| prefixes.iter().any(|&it| it == source.name || !is_source(it)))
 }
 
-/// Returns false if `metric` is that of one traffic source, which has no calls in `direction`.
-fn source_has_direction(scenario: &Scenario, metric: &str, direction: Direction) -> bool {
-    let prefix = metric.split_once('.').map(|(prefix, _)| prefix);
-    let source = scenario.traffic.iter().find(|it| Some(it.name.as_str()) == prefix);
-    source.is_none_or(if direction == Direction::Incoming { is_incoming } else { is_outgoing })
+/// Returns whether `metric` gets worse with every busy signal in `direction`. Outgoing faxes wait
+/// instead.
+fn counts_busy(metric: &str, direction: Direction) -> bool {
+    direction == Direction::Incoming
+        && metric.contains(".busy")
+        && metrics::direction(metric).is_none_or(|it| it == direction)
 }
 
 /// Returns whether `metric` gets worse with every failed call or fax in `direction`.

@@ -74,8 +74,11 @@ pub(crate) fn find_changes<E>(
         (outcome, has_further_runs) = search.assess(&changes)?;
     }
     let all_sizes = without_replaced_options(changes);
-    let changes = search.without_needless_sizes(all_sizes.clone(), &outcome)?;
-    if changes != all_sizes {
+    let names = held_goals(&outcome);
+    let goals: Vec<_> = names.iter().map(Option::as_deref).collect();
+    let changes = search.without_needless_sizes(all_sizes.clone(), goals.clone())?;
+    let changes = search.with_final_reasons(changes, goals)?;
+    if search.options(&changes) != search.options(&all_sizes) {
         (outcome, has_further_runs) = search.assess(&changes)?;
     }
     let site = search.site(&changes).expect("the changes were simulated");
@@ -84,6 +87,13 @@ pub(crate) fn find_changes<E>(
         scenario.rules_of(scenario.rules).is_some_and(|it| it.assumptions().copies > 1);
     let set = search.options(&changes);
     Ok(JointChanges { changes, set, outcome, has_further_runs, has_second_copies })
+}
+
+/// Returns the goals that `outcome` does not miss, with each of several identical failures.
+fn held_goals(outcome: &PolicyFindings) -> Vec<Option<String>> {
+    let failures = outcome.failures.iter();
+    let failures = failures.filter(|it| it.impact.verdict() != Some(TargetVerdict::No));
+    std::iter::once(None).chain(failures.flat_map(FailureFinding::all_names).map(Some)).collect()
 }
 
 /// Removes the options that a later change sets again, and the changes that then have none.
@@ -316,17 +326,13 @@ impl<'a, E> JointSearch<'a, '_, E> {
         Ok(changes)
     }
 
-    /// Drops each option for lines or channels without which no failure of `outcome` fares worse.
+    /// Drops each option for lines or channels without which none of `goals` fares worse.
     /// A step of growth enlarges all servers or trunks, of which only some may be short.
     fn without_needless_sizes(
         &mut self,
         mut changes: Vec<Change>,
-        outcome: &PolicyFindings,
+        mut goals: Vec<Goal<'_>>,
     ) -> Result<Vec<Change>, E> {
-        let failures = outcome.failures.iter();
-        let failures = failures.filter(|it| it.impact.verdict() != Some(TargetVerdict::No));
-        let names: Vec<_> = failures.flat_map(FailureFinding::all_names).collect();
-        let mut goals: Vec<_> = names.iter().map(|it| Some(it.as_str())).chain([None]).collect();
         for index in 0..changes.len() {
             let Change { set: mut sizes, needed_for, .. } = changes[index].clone();
             sizes.retain(|option| is_size(path_of(option)));
@@ -343,6 +349,27 @@ impl<'a, E> JointSearch<'a, '_, E> {
             }
         }
         changes.retain(|change| !change.set.is_empty());
+        Ok(changes)
+    }
+
+    /// Gives each change as its reason a goal that fares worse without it, if there is one. The goal
+    /// for which it was added may since have been met by later changes.
+    fn with_final_reasons(
+        &mut self,
+        mut changes: Vec<Change>,
+        mut goals: Vec<Goal<'_>>,
+    ) -> Result<Vec<Change>, E> {
+        for index in 0..changes.len() {
+            let mut others = changes.clone();
+            let first_reason = others.remove(index).needed_for;
+            let (Some(fewer), Some(all)) = (self.site(&others), self.site(&changes)) else {
+                continue;
+            };
+            goals.stable_sort_by_key(|goal| (goal.is_some(), *goal != first_reason.as_deref()));
+            if let Some(goal) = self.first_worse_goal(&fewer, &all, &goals)? {
+                changes[index].needed_for = goal.map(str::to_owned);
+            }
+        }
         Ok(changes)
     }
 
@@ -367,18 +394,28 @@ impl<'a, E> JointSearch<'a, '_, E> {
         goals: &[Goal<'_>],
     ) -> Result<bool, E> {
         let (Some(fewer), Some(all)) = (self.site(fewer), self.site(all)) else { return Ok(false) };
+        Ok(self.first_worse_goal(&fewer, &all, goals)?.is_none())
+    }
+
+    /// Returns the first of `goals` that has a worse verdict in the site with `fewer` changes.
+    fn first_worse_goal<'g>(
+        &mut self,
+        fewer: &Site<'_>,
+        all: &Site<'_>,
+        goals: &[Goal<'g>],
+    ) -> Result<Option<Goal<'g>>, E> {
         for &goal in goals {
-            let Some(without) = self.impact(&fewer, goal, Runs::UntilConclusive)? else { continue };
+            let Some(without) = self.impact(fewer, goal, Runs::UntilConclusive)? else { continue };
             if without.verdict() == Some(TargetVerdict::Yes) {
                 continue;
             }
             let grade = |it: &Impact| (it.verdict().map(TargetVerdict::rank), is_within_limits(it));
-            let with = self.impact(&all, goal, Runs::UntilConclusive)?;
+            let with = self.impact(all, goal, Runs::UntilConclusive)?;
             if with.is_some_and(|with| grade(&without) < grade(&with)) {
-                return Ok(false);
+                return Ok(Some(goal));
             }
         }
-        Ok(true)
+        Ok(None)
     }
 }
 

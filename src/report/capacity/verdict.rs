@@ -356,14 +356,14 @@ pub(crate) fn warnings(plan: &CapacityPlan) -> Vec<String> {
     caveats.chain(situations).chain(reduction_warnings(plan)).collect()
 }
 
-/// Returns a warning for each blind spot that only removing the spare capacity would open.
+/// Returns a warning for each blind spot that removing the spare capacity would open or widen.
 fn reduction_warnings(plan: &CapacityPlan) -> Vec<String> {
     let baseline = &plan.situations[0];
     let Some(needed) = baseline.needed.min_sufficient else { return Vec::new() };
     let known = &baseline.at_current_capacity.blind_spots;
     let mut warnings = Vec::new();
     for spot in &baseline.blind_spots_if_reduced {
-        if known.iter().all(|it| it.metric != spot.metric) {
+        if known.iter().all(|it| it.metric != spot.metric || spot.fraction > it.fraction + 0.01) {
             let outage = spot.window.map_or_else(String::new, |window| {
                 let window = RunClock::for_plan(plan).format_window(window);
                 format!(", during the scenario\u{2019}s outage {window}")

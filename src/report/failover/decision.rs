@@ -117,7 +117,7 @@ pub(in crate::report) fn describe_changes(
     if findings.has_chosen_parts {
         let names = list(outcome.failures.iter().map(FailureFinding::name).collect(), MAX_LISTED);
         sentences.push(format!(
-            "Only {names} failed in these runs. Other failures may need further changes."
+            "Only {names} failed in these runs. Other failures may need further changes, or do more harm with these."
         ));
     }
     let singles = findings.main().failures.iter().filter(|it| !it.is_pair());

@@ -34,7 +34,7 @@ pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) 
                 ol.changes { @for change in &joint.changes { li {
                     b { (decision::describe_change(change)) }
                     @match &change.needed_for {
-                        Some(name) => { ", added for the failure of " (name) }
+                        Some(name) => { ", for the failure of " (name) }
                         None => ", needed even without a failure",
                     }
                     code.pale { @for option in &change.set { span { (text::set_options(std::slice::from_ref(option))) } " " } }
