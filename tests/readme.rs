@@ -136,7 +136,8 @@ const SUBSTITUTIONS: [(&str, &str); 5] = [
     ("--runs 1000000", "--runs 1000"),
     ("/var/spool/hylafax/etc/xferfaxlog*", "tests/fixtures/xferfaxlog"),
     ("--from-log Master.csv", "--from-log tests/fixtures/Master.csv"),
-    ("replay changed.log", "replay found/patent-every-job-comes-to-an-end.log"),
+    // Each command has a shell of its own.
+    ("faxsim check --node \"ring=", "cd my-ring; faxsim check --node \"ring="),
 ];
 
 /// Returns the indented `faxsim` commands in `text`, with continuation lines joined.
