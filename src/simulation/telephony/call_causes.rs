@@ -72,24 +72,21 @@ impl<O: Observer> Simulation<'_, O> {
             awaits_second_copy
                 .then(|| self.failure_to_reach_some_peer(server).or(job.attribution.affected_by))?
         });
-        // A fax whose caller has tried another server first needs the votes of the peers, too.
-        let is_link = |part: &Part| matches!(part, Part::Lan(_) | Part::Bridge(_));
-        let failed = failed.or_else(|| self.failure_to_copy(server).filter(is_link));
         // After a LAN or bridge is repaired, a server still sees congestion for a while, and sends
         // the copy over the PSTN, which is too slow for the waiting caller.
         let failed = failed.or_else(|| {
             let mut handovers = job.handovers().iter();
             let copy = handovers.find(|it| it.header().purpose == HandoverPurpose::Mirror)?;
             copy.call?;
-            let [from, to] = [copy.from, copy.to].map(|end| self.sites[end.index()].lan);
-            let direct_bridge = self.scenario.bridges.iter().position(|bridge| {
-                let joins = |lan| bridge.joins.iter().any(|it| it.id() == lan);
-                from != to && joins(from) && joins(to)
-            });
-            [Part::Lan(from), Part::Lan(to)]
-                .into_iter()
-                .chain(direct_bridge.map(|index| Part::Bridge(index.into())))
-                .find(|&part| self.outages.was_impaired_since(part, job.arrived))
+            self.link_impaired_since([copy.from, copy.to], job.arrived)
+        });
+        // A fax whose caller has tried another server first needs the vote of every peer, too.
+        let failed = failed.or_else(|| {
+            let peers = (self.assumptions.copies > 1).then(|| self.peers.peers_of(server))?;
+            peers.into_iter().find_map(|peer| {
+                self.failed_link(server, peer)
+                    .or_else(|| self.link_impaired_since([server, peer], call.dialled_at))
+            })
         });
         let obstacle = match failed {
             _ if awaits_second_copy => Obstacle::SecondCopy,
@@ -98,6 +95,20 @@ impl<O: Observer> Simulation<'_, O> {
         };
         let call = &mut self.telephony[call_id];
         (call.failed_part, call.storage_obstacle) = (failed, Some(obstacle));
+    }
+
+    /// Returns a LAN of the two `servers`, or the bridge that joins those, if it has been impaired at
+    /// any time `since`.
+    fn link_impaired_since(&self, servers: [ServerId; 2], since: Time) -> Option<Part> {
+        let [from, to] = servers.map(|end| self.sites[end.index()].lan);
+        let direct_bridge = self.scenario.bridges.iter().position(|bridge| {
+            let joins = |lan| bridge.joins.iter().any(|it| it.id() == lan);
+            from != to && joins(from) && joins(to)
+        });
+        [Part::Lan(from), Part::Lan(to)]
+            .into_iter()
+            .chain(direct_bridge.map(|index| Part::Bridge(index.into())))
+            .find(|&part| self.outages.was_impaired_since(part, since))
     }
 
     /// Records why a finished call failed, or clears the cause if it succeeded.
