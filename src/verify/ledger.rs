@@ -37,6 +37,8 @@ pub(super) struct CallLedger {
     verdicts: BTreeSet<(ServerId, ServerId)>,
     /// The servers that are down or paused.
     absent: SmallVec<[ServerId; 2]>,
+    /// The servers that have ever crashed, sorted.
+    crashed: SmallVec<[ServerId; 2]>,
     /// Whether a server that had not crashed has been declared dead or unreachable on the LAN.
     has_false_suspicion: bool,
     /// For each server, how many more faxes its outages can excuse: one per line and outage.
@@ -101,6 +103,7 @@ impl CallLedger {
             faxes: BTreeMap::new(),
             verdicts: BTreeSet::new(),
             absent: SmallVec::new(),
+            crashed: SmallVec::new(),
             has_false_suspicion: false,
             allowances: BTreeMap::new(),
             violation: None,
@@ -154,6 +157,11 @@ impl CallLedger {
     /// Records that a server with `lines` lines has crashed.
     pub(super) fn on_crash(&mut self, server: ServerId, lines: u32) {
         self.verdicts.retain(|&(holder, _)| holder != server);
+        if self.bounds_doubt
+            && let Err(index) = self.crashed.binary_search(&server)
+        {
+            self.crashed.insert(index, server);
+        }
         self.on_outage(server, lines);
     }
 
@@ -257,10 +265,14 @@ impl CallLedger {
     }
 
     /// Records that a server has declared the fax in doubt. After two outages, a server may be
-    /// unable to find out whether another has dialled it.
+    /// unable to find out whether another has dialled it. The same holds after one outage if no
+    /// server has stayed up to witness that the absent one never worked alone.
     pub(super) fn on_doubt(&mut self, job: JobId) {
         let Some(fax) = self.faxes.get(&job) else { return };
-        let is_unknowable = fax.outages == Outages::Several || self.has_lacked_majority(fax);
+        let lacks_witness =
+            self.crashed.len() == self.servers && !self.absent.is_empty() && !fax.was_dialled;
+        let is_unknowable =
+            fax.outages == Outages::Several || self.has_lacked_majority(fax) || lacks_witness;
         if !is_unknowable && !self.try_excuse(job) {
             self.violation.get_or_insert((job, Breach::Doubt));
         }
