@@ -73,12 +73,13 @@ pub(crate) fn find_changes<E>(
         changes = search.without_needless(changes, goals)?;
         (outcome, has_further_runs) = search.assess(&changes)?;
     }
-    let all_sizes = without_replaced_options(changes);
+    let assessed_options = search.options(&changes);
     let names = held_goals(&outcome);
     let goals: Vec<_> = names.iter().map(Option::as_deref).collect();
-    let changes = search.without_needless_sizes(all_sizes.clone(), goals.clone())?;
-    let changes = search.with_final_reasons(changes, goals)?;
-    if search.options(&changes) != search.options(&all_sizes) {
+    let changes = search.without_needless_sizes(changes, goals.clone())?;
+    // A later change may repeat the wiring of an earlier one, which must stay when it is left out.
+    let changes = without_replaced_options(search.with_final_reasons(changes, goals)?);
+    if search.options(&changes) != assessed_options {
         (outcome, has_further_runs) = search.assess(&changes)?;
     }
     let site = search.site(&changes).expect("the changes were simulated");

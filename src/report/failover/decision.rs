@@ -10,6 +10,7 @@ use crate::report::capacity::{TargetLabels, format_approx, verdict};
 use crate::report::format::{self, join_with_and};
 use crate::report::headline::pluralise;
 use crate::scenario::Scenario;
+use crate::statistics::interval::MeanEstimate;
 use crate::units::Span;
 
 /// Says whether the site has enough lines or channels while nothing fails.
@@ -110,7 +111,7 @@ pub(in crate::report) fn describe_changes(
     let mut sentences = Vec::new();
     if !harmed.is_empty() {
         sentences.push(format!(
-            "The changes leave more faxes undelivered in the failure of {}.",
+            "The changes leave significantly more faxes undelivered in the failure of {}.",
             list(harmed, MAX_LISTED)
         ));
     }
@@ -141,15 +142,20 @@ pub(in crate::report) fn describe_changes(
 fn harmed_by_changes(findings: &FailoverFindings, joint: &JointChanges) -> Vec<String> {
     let mut names = Vec::new();
     for after in &joint.outcome.failures {
-        let least = after.impact.faxes.missed.interval.map_or(0.0, |it| it.low);
         names.extend(after.all_names().filter(|name| {
             let mut failures = findings.main().failures.iter();
             let before = failures.find(|it| it.all_names().any(|known| known == *name));
-            let most = before.and_then(|it| it.impact.faxes.missed.interval);
-            most.is_some_and(|it| least > it.high.max(0.0))
+            before.is_some_and(|it| has_risen(it.impact.faxes.missed, after.impact.faxes.missed))
         }));
     }
     names
+}
+
+/// Returns whether a mean has risen by more than the sampling errors of both estimates together.
+fn has_risen(before: MeanEstimate, after: MeanEstimate) -> bool {
+    let (Some(first), Some(second)) = (before.interval, after.interval) else { return false };
+    let margin = libm::hypot(first.high - before.value, second.high - after.value);
+    after.value - before.value.max(0.0) > margin
 }
 
 /// Returns sentences on the failures for which the `joint` changes are not known to be enough.
