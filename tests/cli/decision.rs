@@ -151,6 +151,17 @@ fn plan_warns_of_busy_signals_that_no_target_counts() {
 }
 
 #[test]
+fn target_on_one_server_does_not_cover_the_calls_of_another() {
+    let dir = TestDir::new(&site(2, 1, "").replace(", number = 'main'", ""));
+    let is_warned = |targets: &str| {
+        let output = dir.faxsim(&format!("plan office.toml --replications 5 {targets}"));
+        (output.stdout + &output.stderr).contains("do not count unanswered calls")
+    };
+    assert!(is_warned("--target fax1.calls.busy<99%"));
+    assert!(!is_warned("--target fax1.calls.busy<99% --target fax2.calls.busy<99%"));
+}
+
+#[test]
 fn lines_are_not_added_to_a_server_that_is_down() {
     let dir = TestDir::new(
         "rules = 'conventional'\nlength = '3 h'\nservers.primary.lines = 10\n\

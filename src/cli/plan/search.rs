@@ -122,7 +122,7 @@ impl Plan {
         };
         let mut assessments = assess(reported_index)?;
         for (kind, assessment, _) in &assessments {
-            for warning in verdict::blind_spot_warnings(clock, kind, assessment) {
+            for warning in verdict::design_warnings(clock, kind, assessment) {
                 let _ = writeln!(warnings, "{warning}");
             }
             if let Some(outage) = kind.outage().filter(|_| !assessment.is_vacuous()) {

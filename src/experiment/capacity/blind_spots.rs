@@ -60,7 +60,7 @@ impl BlindSpotProbes {
                 // Its stored runs have no probes for the sources that a target leaves out.
                 return claims.iter().any(|it| counts_failures(&it.measure, direction));
             }
-            covers_all_sources(scenario, claims, direction, counts_failures)
+            covers_all_calls(scenario, claims, direction, counts_failures)
         };
         let [ignores_calls, ignores_faxes] =
             [Direction::Incoming, Direction::Outgoing].map(|it| !is_counted(it));
@@ -106,7 +106,7 @@ impl BlindSpotProbes {
     pub(super) fn find(&self, trial: &Trial<'_>) -> Vec<BlindSpot> {
         let situation = trial.situation;
         let (scenario, claims) = (situation.scenario(), &situation.criteria.claims);
-        let discounts_busy = covers_all_sources(scenario, claims, Direction::Incoming, counts_busy);
+        let discounts_busy = covers_all_calls(scenario, claims, Direction::Incoming, counts_busy);
         let find_blind_spot = |(case, spot_check): (usize, &BlindSpotCheck)| {
             let fraction = |check: &TargetCheck| {
                 let mut runs = trial.sequential_test.runs(case).iter().map(AsRef::as_ref);
@@ -147,7 +147,7 @@ pub(crate) fn missing_targets(scenario: &Scenario, claims: &[MetricClaim]) -> Ve
     let limits = |metric: &str, direction| {
         counts_failures(metric, direction) || counts_busy(metric, direction)
     };
-    let is_limited = |direction| covers_all_sources(scenario, claims, direction, limits);
+    let is_limited = |direction| covers_all_calls(scenario, claims, direction, limits);
     let mut targets = default_targets(scenario);
     targets.retain(|target| {
         let metric = target.split(" >=").next().unwrap_or(target);
@@ -156,9 +156,9 @@ pub(crate) fn missing_targets(scenario: &Scenario, claims: &[MetricClaim]) -> Ve
     targets
 }
 
-/// Returns whether each traffic source with calls in `direction` has a claim whose metric `counts`
-/// them. A metric that starts with the name of a source covers only that source.
-fn covers_all_sources(
+/// Returns whether the `claims` whose metric `counts` calls in `direction` cover all of those. A
+/// metric that starts with the name of a traffic source, server or trunk covers only that one.
+fn covers_all_calls(
     scenario: &Scenario,
     claims: &[MetricClaim],
     direction: Direction,
@@ -166,11 +166,20 @@ fn covers_all_sources(
 ) -> bool {
     let metrics = claims.iter().map(|it| &it.measure).filter(|it| counts(it, direction));
     let prefixes: Vec<_> = metrics.filter_map(|it| it.split('.').next()).collect();
-    let is_source = |prefix: &str| scenario.traffic.iter().any(|it| it.name == prefix);
     let has_direction = if direction == Direction::Incoming { is_incoming } else { is_outgoing };
-    let mut sources = scenario.traffic.iter().filter(|it| it.active && has_direction(it));
-    !prefixes.is_empty()
-        && sources.all(|source| prefixes.iter().any(|&it| it == source.name || !is_source(it)))
+    let sources = scenario.traffic.iter().filter(|it| it.active && has_direction(it));
+    let scopes: [Vec<&str>; 3] = [
+        sources.map(|it| it.name.as_str()).collect(),
+        scenario.servers.iter().map(|it| it.name.as_str()).collect(),
+        scenario.trunks.iter().map(|it| it.name.as_str()).collect(),
+    ];
+    let is_scoped = |prefix: &&str| {
+        scopes.iter().any(|names| names.contains(prefix))
+            || scenario.traffic.iter().any(|it| it.name == *prefix)
+    };
+    let are_all_named =
+        |names: &Vec<&str>| !names.is_empty() && names.iter().all(|it| prefixes.contains(it));
+    !prefixes.iter().all(is_scoped) || scopes.iter().any(are_all_named)
 }
 
 /// Returns whether `metric` gets worse with every busy signal in `direction`. Outgoing faxes wait

@@ -116,7 +116,7 @@ pub(crate) fn warnings(plan: &DesignPlan) -> Vec<String> {
                 "{condition}, there is no traffic, so the targets cannot be evaluated."
             )));
         }
-        warnings.extend(verdict::blind_spot_warnings(clock(plan), kind, assessment));
+        warnings.extend(verdict::design_warnings(clock(plan), kind, assessment));
     }
     warnings
 }

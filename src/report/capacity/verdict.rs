@@ -345,11 +345,8 @@ pub(crate) fn warning(sentence: &str) -> String {
 /// Returns the scenario's caveats, then the warnings of [`blind_spot_warnings`] for all situations.
 pub(crate) fn warnings(plan: &CapacityPlan) -> Vec<String> {
     let warnings_for = |situation: &SituationResult| {
-        blind_spot_warnings(
-            RunClock::for_plan(plan),
-            &situation.kind,
-            &situation.at_current_capacity,
-        )
+        let SituationResult { kind, at_current_capacity, .. } = situation;
+        blind_spot_warnings("", RunClock::for_plan(plan), kind, at_current_capacity)
     };
     let caveats = plan.caveats.iter().map(|caveat| warning(caveat));
     let situations = plan.situations.iter().flat_map(warnings_for);
@@ -375,9 +372,19 @@ fn reduction_warnings(plan: &CapacityPlan) -> Vec<String> {
     warnings
 }
 
+/// Like [`blind_spot_warnings`], for a design that differs from the scenario as written.
+pub(crate) fn design_warnings(
+    clock: RunClock,
+    kind: &SituationKind,
+    assessment: &Assessment,
+) -> Vec<String> {
+    blind_spot_warnings("under this design, ", clock, kind, assessment)
+}
+
 /// Returns a warning for each blind spot of one situation: unanswered calls or delayed faxes that
-/// none of the user's targets counts.
-pub(crate) fn blind_spot_warnings(
+/// none of the user's targets counts. `lead` precedes the description of the situation.
+fn blind_spot_warnings(
+    lead: &str,
     clock: RunClock,
     kind: &SituationKind,
     assessment: &Assessment,
@@ -396,7 +403,7 @@ pub(crate) fn blind_spot_warnings(
             }
             _ => describe_condition(clock, kind),
         };
-        describe_blind_spot(spot, &context)
+        describe_blind_spot(spot, &format!("{lead}{context}"))
     };
     assessment.blind_spots.iter().map(sentence).collect()
 }
