@@ -269,8 +269,10 @@ impl CallLedger {
     /// server has stayed up to witness that the absent one never worked alone.
     pub(super) fn on_doubt(&mut self, job: JobId) {
         let Some(fax) = self.faxes.get(&job) else { return };
-        let lacks_witness =
-            self.crashed.len() == self.servers && !self.absent.is_empty() && !fax.was_dialled;
+        let only_paused = self.absent.iter().filter(|it| !self.crashed.contains(it)).count();
+        let lacks_witness = self.crashed.len() + only_paused == self.servers
+            && !self.absent.is_empty()
+            && !fax.was_dialled;
         let is_unknowable =
             fax.outages == Outages::Several || self.has_lacked_majority(fax) || lacks_witness;
         if !is_unknowable && !self.try_excuse(job) {
