@@ -186,9 +186,9 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
             // differ too, but only if messages were reordered. The hash of the outcomes must be
             // equal, as must all metrics.
             wrapped.events = expected.events;
-            if has_clock_groups {
-                // A batch reaches peers in the order of their clock rates. That reorders their
-                // simultaneous actions, which shifts times slightly.
+            if wrapped.digest[1] != expected.digest[1] && has_clock_groups {
+                // A batch reaches peers in the order of their clock rates. Their replies then queue
+                // in another order, which shifts times slightly.
                 assert_eq!(wrapped.digest[0], expected.digest[0], "{wrapper}, {policy}:\n{text}");
                 continue;
             }

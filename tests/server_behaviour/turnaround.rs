@@ -120,6 +120,21 @@ fn turnaround_of_an_expired_fax_does_not_speed_up_a_later_one() {
     assert_within(log.calls[1].0.dialled.as_secs_f64(), 3_610.0, 1e-5, "the later dial");
 }
 
+/// The only line of `fax` receives until 60 s and resets until 80 s. Another server then has the
+/// only channel until 120 s, which leaves time for the turnaround before the dial.
+#[test]
+fn line_that_becomes_idle_prepares_its_dial_while_the_trunk_is_full() {
+    let text = format!(
+        "rules = 'conventional'\nsetup-time = '0 s'\n{INSTANT_SERVER}turnaround-before-dial = '30 s'\n\
+         turnaround-after-receiving = '20 s'\n[servers.other]\n[trunks.sip]\nchannels = 1\n\
+         [terminals]\na.server = 'fax'\nb.server = 'other'\n{MANY_NUMBERS}\
+         [[traffic]]\nat = '0 s'\nfrom = 'far'\nto = 'a'\n\
+         [[traffic]]\nat = '5 s'\nfrom = 'b'\n[[traffic]]\nat = '10 s'\nfrom = 'a'"
+    );
+    let (_, log) = simulate(&text, &[]);
+    assert_within(log.calls[2].0.dialled.as_secs_f64(), 120.0, 1e-3, "the last dial");
+}
+
 #[test]
 fn backlog_leaves_lines_for_the_channels_that_are_reserved_for_callers() {
     let text = format!(

@@ -59,16 +59,19 @@ impl<O: Observer> Simulation<'_, O> {
         self.wake_destination_queue(server);
     }
 
-    /// Offers an idle line to the node of `server`, if the server could use it.
+    /// Offers an idle line to the node of `server`, if the server could use it. Without a channel,
+    /// the line can still go through its turnaround for a waiting fax.
     pub(crate) fn offer_idle_line(&mut self, server: ServerId) {
         if self.sites[server.index()].can_call() && self.spare_lines(server) > 0 {
             self.follow_ups.push_back(FollowUp::OfferLine(server));
+        } else {
+            self.start_advance_turnarounds(server);
         }
     }
 
     /// Offers each spare line of `server` (see [`Self::spare_lines`]) to its node.
     pub(crate) fn offer_all_idle_lines(&mut self, server: ServerId) {
-        for _ in 0..self.spare_lines(server) {
+        for _ in 0..self.spare_lines(server).max(1) {
             self.offer_idle_line(server);
         }
     }
@@ -84,6 +87,8 @@ impl<O: Observer> Simulation<'_, O> {
             if self.sites[server.index()].lines.spare() > 0 && self.may_want_line(server) {
                 self.request_line_review(server);
             }
+        } else {
+            self.start_advance_turnarounds(server);
         }
     }
 
