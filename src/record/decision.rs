@@ -1,6 +1,6 @@
 //! The capacity check and the recommended changes on the page of `faxsim failover`.
 
-use super::capacity::CapacityPlan;
+use super::capacity::{CapacityPlan, TargetResult};
 use super::failover::PolicyFindings;
 
 #[derive(Clone, Debug)]
@@ -19,6 +19,13 @@ pub(crate) struct CapacityCheck {
     pub(crate) plan: CapacityPlan,
     /// The number of default targets that follow the user's in `plan`.
     pub(crate) added_target_count: usize,
+}
+
+impl CapacityCheck {
+    pub(crate) fn added_targets(&self) -> &[TargetResult] {
+        let targets = &self.plan.situations[0].at_current_capacity.targets;
+        &targets[targets.len() - self.added_target_count..]
+    }
 }
 
 /// Changes to a site, and the result of simulating them together.

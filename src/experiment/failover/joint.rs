@@ -2,13 +2,15 @@
 //!
 //! The search is greedy. It takes the failures that miss a target from the worst down, and adds
 //! remedies until each is met. It drops the changes that later ones have made needless, and then
-//! tries every failure of the changed site, because changes interact and add parts.
+//! tries every failure of the changed site, because changes interact and add parts. Lastly it lowers
+//! each number of lines or channels as far as the targets allow.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use super::design::{FailoverDesign, FailoverRequest};
 use super::remedies::{self, Remedy};
+use super::sizes::{self, SizeOption};
 use super::{Analysis, DEFAULT_REPLICATIONS, RunSource, RunValues};
 use crate::experiment::design::path_of;
 use crate::ordering::StableSort as _;
@@ -21,8 +23,8 @@ use crate::scenario::{self, LoadedScenario, Overrides, display_policy_name};
 const MAX_PASSES: usize = 3;
 /// The number of changes that one failure may need.
 const MAX_CHANGES_PER_FAILURE: usize = 4;
-/// The sizes of a change that sets more than this many are not tried one by one.
-const MAX_SIZES_TRIED: usize = 8;
+/// If the changes set more numbers of lines or channels than this, they are not lowered one by one.
+const MAX_SIZES_TRIED: usize = 12;
 /// A change that does not meet the targets is kept if it leaves at most this part of the shortfall.
 const MAX_REMAINING_SHORTFALL: f64 = 0.8;
 
@@ -76,9 +78,9 @@ pub(crate) fn find_changes<E>(
     let assessed_options = search.options(&changes);
     let names = held_goals(&outcome);
     let goals: Vec<_> = names.iter().map(Option::as_deref).collect();
-    let changes = search.without_needless_sizes(changes, goals.clone())?;
     // A later change may repeat the wiring of an earlier one, which must stay when it is left out.
-    let changes = without_replaced_options(search.with_final_reasons(changes, goals)?);
+    let changes = search.with_final_reasons(changes, goals.clone())?;
+    let changes = search.with_lowest_sizes(without_replaced_options(changes), goals)?;
     if search.options(&changes) != assessed_options {
         (outcome, has_further_runs) = search.assess(&changes)?;
     }
@@ -135,7 +137,7 @@ struct Site<'a> {
 
 impl Site<'_> {
     /// Returns the remedies for the failure `goal`.
-    fn remedies(&self, goal: Goal<'_>) -> Vec<Change> {
+    fn remedies(&self, goal: Goal<'_>) -> Vec<Remedy> {
         let Some((failure, _)) = goal.and_then(|name| self.design.find_failure(name)) else {
             return Vec::new();
         };
@@ -143,14 +145,17 @@ impl Site<'_> {
         let proposed = proposed.filter(|it| it.is_simulated);
         // The variant comes first, because it turns fewer faxes away.
         let proposed = proposed.flat_map(|it| it.accepting_one_copy().into_iter().chain([it]));
-        proposed
-            .map(|it| to_change(it.in_domains_of_its_lan(&self.loaded.scenario), goal))
-            .collect()
+        proposed.map(|it| it.in_domains_of_its_lan(&self.loaded.scenario)).collect()
     }
 }
 
-fn to_change(Remedy { description, set, .. }: Remedy, goal: Goal<'_>) -> Change {
-    Change { description, needed_for: goal.map(str::to_owned), set }
+fn to_changes(remedy: Remedy, goal: Goal<'_>) -> Vec<Change> {
+    let to_change = |Remedy { description, set, .. }| Change {
+        description,
+        needed_for: goal.map(str::to_owned),
+        set,
+    };
+    remedy.into_steps().into_iter().map(to_change).collect()
 }
 
 impl<'a, E> JointSearch<'a, '_, E> {
@@ -221,55 +226,49 @@ impl<'a, E> JointSearch<'a, '_, E> {
                 break;
             }
             let candidates = self.candidates(&changes, goal, &impact)?;
-            match self.best_change(&changes, candidates, &impact)? {
-                Some(change) => changes.push(change),
+            match self.best_remedy(&changes, candidates, goal, &impact)? {
+                Some(steps) => changes.extend(steps),
                 None => break,
             }
         }
         Ok(None)
     }
 
-    /// Returns the changes to try for `goal`, which has this `impact` after `changes`. Settings come
+    /// Returns the remedies to try for `goal`, which has this `impact` after `changes`. Settings come
     /// first, then more capacity in ascending steps, and new servers last.
     fn candidates(
         &mut self,
         changes: &[Change],
         goal: Goal<'_>,
         impact: &Impact,
-    ) -> Result<Vec<Change>, E> {
+    ) -> Result<Vec<Remedy>, E> {
         let site = self.site(changes).expect("the changes were simulated");
         let failure = goal.and_then(|name| site.design.find_failure(name)).map(|(it, _)| it);
-        let growth = remedies::growth(&site.loaded, failure).into_iter();
-        let mut candidates: Vec<_> = growth.map(|it| to_change(it, goal)).collect();
+        let mut candidates = remedies::growth(&site.loaded, failure);
         // If the largest step does not help, the smaller ones need no runs.
         let largest = Vec::from_iter(candidates.last().cloned());
-        if self.best_change(changes, largest, impact)?.is_none() {
+        if self.best_remedy(changes, largest, goal, impact)?.is_none() {
             candidates.clear();
         }
         candidates.extend(site.remedies(goal));
         candidates
-            .stable_sort_by_key(|change| change.set.iter().map(|it| effort(path_of(it))).max());
+            .stable_sort_by_key(|remedy| remedy.set.iter().map(|it| effort(path_of(it))).max());
         Ok(candidates)
     }
 
-    /// Returns the first of `candidates` that meets the targets when added to `changes`, or else the
-    /// one that comes closest. `current` is the impact without them.
-    fn best_change(
+    /// Returns the steps of the first of `candidates` that meets the targets of `goal` when added to
+    /// `changes`, or else of the one that comes closest. `current` is the impact without them.
+    fn best_remedy(
         &mut self,
         changes: &[Change],
-        candidates: Vec<Change>,
+        candidates: Vec<Remedy>,
+        goal: Goal<'_>,
         current: &Impact,
-    ) -> Result<Option<Change>, E> {
+    ) -> Result<Option<Vec<Change>>, E> {
         let (mut best, mut least) = (None, MAX_REMAINING_SHORTFALL * shortfall(current));
-        for candidate in candidates {
-            let Some(site) = self.site(&[changes, std::slice::from_ref(&candidate)].concat())
-            else {
-                continue;
-            };
-            let Some(impact) = self.impact(&site, candidate.needed_for.as_deref(), Runs::Usual)?
-            else {
-                continue;
-            };
+        for candidate in candidates.into_iter().map(|it| to_changes(it, goal)) {
+            let Some(site) = self.site(&[changes, &candidate].concat()) else { continue };
+            let Some(impact) = self.impact(&site, goal, Runs::Usual)? else { continue };
             // A target on lost faxes, for example, is met if no fax is accepted.
             if impact.stops_service() && !current.stops_service() {
                 continue;
@@ -327,30 +326,49 @@ impl<'a, E> JointSearch<'a, '_, E> {
         Ok(changes)
     }
 
-    /// Drops each option for lines or channels without which none of `goals` fares worse.
-    /// A step of growth enlarges all servers or trunks, of which only some may be short.
-    fn without_needless_sizes(
+    /// Lowers each number of lines or channels as far as none of `goals` fares worse. A step of growth
+    /// enlarges all servers or trunks by a fraction, although only some may be short.
+    fn with_lowest_sizes(
         &mut self,
-        mut changes: Vec<Change>,
+        changes: Vec<Change>,
         mut goals: Vec<Goal<'_>>,
     ) -> Result<Vec<Change>, E> {
-        for index in 0..changes.len() {
-            let Change { set: mut sizes, needed_for, .. } = changes[index].clone();
-            sizes.retain(|option| is_size(path_of(option)));
-            if !(2..=MAX_SIZES_TRIED).contains(&sizes.len()) {
-                continue;
-            }
-            goals.stable_sort_by_key(|goal| *goal != needed_for.as_deref());
-            for size in sizes {
-                let mut fewer = changes.clone();
-                fewer[index].set.retain(|option| *option != size);
-                if self.is_as_good(&fewer, &changes, &goals)? {
-                    changes = fewer;
+        let options = changes.iter().flat_map(|change| &change.set);
+        if options.filter_map(|it| SizeOption::parse(it)).count() > MAX_SIZES_TRIED {
+            return Ok(changes);
+        }
+        let [original, largest] =
+            [&[][..], &changes].map(|it| self.site(it).expect("the changes were simulated"));
+        let mut changes = sizes::with_one_size_per_change(changes);
+        for index in (0..changes.len()).rev() {
+            let mut options = changes[index].set.iter().enumerate();
+            let size = options.find_map(|(at, option)| Some((at, SizeOption::parse(option)?)));
+            let Some((position, size)) = size else { continue };
+            // A number that is lowered to `least` is that of the site as it is.
+            let least = size.least(&original.loaded);
+            let (mut low, mut enough) = (least, size.count);
+            while low < enough {
+                // Many numbers need no change at all, so the first try is the lowest.
+                let count = if low == least { low } else { low.midpoint(enough) };
+                changes[index].set[position] = size.with_count(count);
+                let Some(smaller) = self.site(&changes) else { break };
+                goals.stable_sort_by_key(|goal| *goal != changes[index].needed_for.as_deref());
+                match self.first_worse_goal(&smaller, &largest, &goals, Runs::Usual)? {
+                    None => enough = count,
+                    Some(goal) => {
+                        low = count + 1;
+                        if !size.adds_part {
+                            changes[index].needed_for = goal.map(str::to_owned);
+                        }
+                    }
                 }
             }
+            changes[index].set[position] = size.with_count(enough);
+            if size.is_present(&original.loaded, enough) {
+                changes.remove(index);
+            }
         }
-        changes.retain(|change| !change.set.is_empty());
-        Ok(changes)
+        Ok(sizes::merged_by_reason(changes))
     }
 
     /// Gives each change as its reason a goal that fares worse without it, if there is one. The goal
@@ -367,7 +385,9 @@ impl<'a, E> JointSearch<'a, '_, E> {
                 continue;
             };
             goals.stable_sort_by_key(|goal| (goal.is_some(), *goal != first_reason.as_deref()));
-            if let Some(goal) = self.first_worse_goal(&fewer, &all, &goals)? {
+            if let Some(goal) =
+                self.first_worse_goal(&fewer, &all, &goals, Runs::UntilConclusive)?
+            {
                 changes[index].needed_for = goal.map(str::to_owned);
             }
         }
@@ -379,9 +399,10 @@ impl<'a, E> JointSearch<'a, '_, E> {
     fn proposed_anew(&mut self, changes: Vec<Change>) -> Vec<Change> {
         let mut renewed = Vec::new();
         for change in changes {
-            let remedies = self.site(&renewed).map(|it| it.remedies(change.needed_for.as_deref()));
-            let same =
-                remedies.into_iter().flatten().find(|it| it.description == change.description);
+            let goal = change.needed_for.as_deref();
+            let remedies = self.site(&renewed).map(|it| it.remedies(goal)).unwrap_or_default();
+            let mut steps = remedies.into_iter().flat_map(|it| to_changes(it, goal));
+            let same = steps.find(|it| it.description == change.description);
             renewed.push(same.unwrap_or(change));
         }
         renewed
@@ -395,17 +416,28 @@ impl<'a, E> JointSearch<'a, '_, E> {
         goals: &[Goal<'_>],
     ) -> Result<bool, E> {
         let (Some(fewer), Some(all)) = (self.site(fewer), self.site(all)) else { return Ok(false) };
-        Ok(self.first_worse_goal(&fewer, &all, goals)?.is_none())
+        Ok(self.first_worse_goal(&fewer, &all, goals, Runs::UntilConclusive)?.is_none())
     }
 
-    /// Returns the first of `goals` that has a worse verdict in the site with `fewer` changes.
+    /// Returns the first of `goals` that has a worse verdict in the site with `fewer` changes. With
+    /// the usual number of `runs`, it is also worse if only further runs could show that it is met.
     fn first_worse_goal<'g>(
         &mut self,
         fewer: &Site<'_>,
         all: &Site<'_>,
         goals: &[Goal<'g>],
+        runs: Runs,
     ) -> Result<Option<Goal<'g>>, E> {
+        let is_unmet = |impact: Option<Impact>| {
+            impact.is_some_and(|it| it.verdict().is_some_and(|it| it != TargetVerdict::Yes))
+        };
         for &goal in goals {
+            if runs == Runs::Usual
+                && is_unmet(self.impact(fewer, goal, runs)?)
+                && !is_unmet(self.impact(all, goal, runs)?)
+            {
+                return Ok(Some(goal));
+            }
             let Some(without) = self.impact(fewer, goal, Runs::UntilConclusive)? else { continue };
             if without.verdict() == Some(TargetVerdict::Yes) {
                 continue;
@@ -425,12 +457,8 @@ fn effort(path: &str) -> u8 {
     match (path.split('.').next(), path.rsplit('.').next()) {
         (Some("servers"), _) | (_, Some("count")) => 3,
         (Some("trunks"), _) => 2,
-        _ => u8::from(is_size(path)),
+        _ => u8::from(sizes::is_size(path)),
     }
-}
-
-fn is_size(path: &str) -> bool {
-    matches!(path.rsplit('.').next(), Some("lines" | "channels"))
 }
 
 /// Returns how far the means are on the wrong side of their limits, relative to those limits.

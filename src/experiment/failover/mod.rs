@@ -15,6 +15,7 @@ mod harm;
 mod joint;
 mod measurement;
 mod remedies;
+mod sizes;
 mod splicing;
 
 use std::collections::BTreeMap;

@@ -10,6 +10,8 @@ const FAILOVER: &str = "failover=true";
 const HARDENED: &str = "rules=hardened";
 const TWO_COPIES: &str = "settings.hardened.copies=2";
 const SECOND_COPY: &str = "a second copy";
+const WITH_FAILOVER: &str = ", with failover";
+const WITH_HARDENED: &str = ", with the policy hardened";
 /// The value to which a longer switchover time or health-check delay is cut.
 const SHORT_DELAY: Span = Span::from_secs(30);
 
@@ -25,6 +27,29 @@ pub(super) struct Remedy {
 impl Remedy {
     fn new(description: &str, set: Vec<String>) -> Self {
         Self { description: description.to_owned(), set, is_simulated: true }
+    }
+
+    fn failover() -> Self {
+        Self::new("failover", vec![FAILOVER.to_owned()])
+    }
+
+    fn hardened() -> Self {
+        Self::new("the policy hardened", vec![HARDENED.to_owned()])
+    }
+
+    /// Splits off failover and the policy, which other remedies may need, too.
+    pub(super) fn into_steps(mut self) -> Vec<Self> {
+        let mut steps = Vec::new();
+        for (step, suffix) in [(Self::failover(), WITH_FAILOVER), (Self::hardened(), WITH_HARDENED)]
+        {
+            if self.set.len() > 1 && self.set.contains(&step.set[0]) {
+                self.set.retain(|option| *option != step.set[0]);
+                self.description = self.description.trim_end_matches(suffix).to_owned();
+                steps.push(step);
+            }
+        }
+        steps.push(self);
+        steps
     }
 
     /// If the remedy puts a new server on another LAN, adds that server to the LAN's failure domains.
@@ -64,7 +89,7 @@ impl Remedy {
     /// Adds failover if it is off, because the change is of little use without it.
     fn with_failover(mut self, scenario: &Scenario) -> Self {
         if !scenario.failover {
-            self.description += ", with failover";
+            self.description += WITH_FAILOVER;
             self.set.insert(0, FAILOVER.to_owned());
         }
         self
@@ -101,11 +126,11 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
         remedies.push(one_more_server(loaded, servers[0], avoided));
         remedies = remedies.into_iter().map(|it| it.with_failover(scenario)).collect();
         if has_survivors && !scenario.failover {
-            remedies.insert(0, Remedy::new("failover", vec![FAILOVER.to_owned()]));
+            remedies.insert(0, Remedy::failover());
         }
     } else if let (Some(&server), false) = (servers.first(), has_survivors) {
         let mut remedy = one_more_server(loaded, server, avoided);
-        remedy.description += ", with the policy hardened";
+        remedy.description += WITH_HARDENED;
         remedy.set.push(HARDENED.to_owned());
         remedies.push(remedy);
     }
@@ -221,7 +246,7 @@ fn policy_changes(scenario: &Scenario, parts: &[Part]) -> Vec<Remedy> {
     let policy = Vec::from_iter((!is_hardened).then(|| HARDENED.to_owned()));
     let mut remedies = Vec::new();
     if !is_hardened {
-        remedies.push(Remedy::new("the policy hardened", policy.clone()));
+        remedies.push(Remedy::hardened());
     }
     let has_one_copy = scenario.rules_of("hardened").is_some_and(|it| it.assumptions().copies < 2);
     let holds_faxes = |part: &Part| matches!(part, Part::Server(id) | Part::Storage(id) if *id != scenario.queue_id());

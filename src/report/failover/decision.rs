@@ -31,17 +31,24 @@ pub(in crate::report) fn describe_capacity(
         return format!("Without a failure, {verdict} {window}.");
     };
     let sentence = describe_plan(&check.plan);
-    let targets = &check.plan.situations[0].at_current_capacity.targets;
-    let added = &targets[targets.len() - check.added_target_count..];
-    let added: Vec<_> =
-        added.iter().map(|it| TargetLabels::new(&it.target).requirement()).collect();
+    let added = check.added_targets();
     if added.is_empty() {
         return sentence;
     }
+    let mut described = Vec::new();
+    for result in added {
+        let labels = TargetLabels::new(&result.target);
+        let missed_with = result.mean.filter(|_| result.verdict == TargetVerdict::No);
+        let value = missed_with
+            .map(|it| format!(" (missed, with {})", labels.format_value(&result.target, it.value)));
+        described.push(labels.requirement() + &value.unwrap_or_default());
+    }
     let noun = if added.len() == 1 { "target" } else { "targets" };
+    let is_missed = added.iter().any(|it| it.verdict == TargetVerdict::No);
+    let caveat = if is_missed { " The changes below aim only at your own targets." } else { "" };
     format!(
-        "To size the lines, faxsim adds its default {noun}: {}. {sentence}",
-        join_with_and(&added)
+        "To size the lines, faxsim adds its default {noun}: {}. {sentence}{caveat}",
+        join_with_and(&described)
     )
 }
 
@@ -203,15 +210,11 @@ fn describe_open_failures(findings: &FailoverFindings, joint: &JointChanges) -> 
 /// Describes a change. Lines and channels are given as the numbers that its options set, because
 /// the number that it adds depends on the other changes.
 pub(in crate::report) fn describe_change(change: &Change) -> String {
-    const HARDENED: &str = "the policy hardened";
-    let (mut sizes, mut others) = (Vec::<(String, Vec<String>)>::new(), Vec::new());
+    let mut sizes = Vec::<(String, Vec<String>)>::new();
     for option in &change.set {
         let size =
             option.split_once('=').and_then(|(path, count)| Some((path.split_once('.')?, count)));
-        let Some(((owner, unit @ ("lines" | "channels")), count)) = size else {
-            others.push(option.as_str());
-            continue;
-        };
+        let Some(((owner, unit @ ("lines" | "channels")), count)) = size else { continue };
         let size =
             format!("{count} {unit} per {}", if unit == "lines" { "server" } else { "trunk" });
         match sizes.iter_mut().find(|(known, _)| *known == size) {
@@ -219,24 +222,20 @@ pub(in crate::report) fn describe_change(change: &Change) -> String {
             None => sizes.push((size, vec![owner.to_owned()])),
         }
     }
-    let description = if !sizes.is_empty() && others.iter().all(|it| *it == "failover=true") {
+    let new_lan = change.set.iter().find_map(|option| option.split_once(".lan="));
+    let description = if !sizes.is_empty() {
         let sizes = sizes
             .into_iter()
             .map(|(size, owners)| format!("{size} for {}", list(owners, MAX_LISTED)));
-        let with_failover = if others.is_empty() { "" } else { ", with failover" };
-        format!("{}{with_failover}", sizes.collect::<Vec<_>>().join("; "))
-    } else if others.contains(&"rules=hardened") && !change.description.contains(HARDENED) {
-        format!("{}, under {HARDENED}", change.description)
+        sizes.collect::<Vec<_>>().join("; ")
+    } else if change.set == ["rules=hardened"] {
+        format!("load sharing between the servers ({})", change.description)
+    } else if let Some((_, lan)) = new_lan {
+        format!("{} (the server is on {lan})", change.description)
     } else {
-        change
-            .description
-            .replace(HARDENED, &format!("load sharing between the servers ({HARDENED})"))
+        change.description.clone()
     };
-    let new_lan = change.set.iter().find_map(|option| option.split_once(".lan="));
-    let place = new_lan.map(|(_, lan)| format!("one more server on {lan}"));
-    format::capitalise(
-        &description.replace("one more server", place.as_deref().unwrap_or("one more server")),
-    )
+    format::capitalise(&description)
 }
 
 /// Returns the assumptions, each as a subject and its sentences. `scenario` is the site without a

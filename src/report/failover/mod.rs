@@ -100,11 +100,12 @@ pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
         impact.verdict() == Some(TargetVerdict::Yes) && is_above_zero(&impact.faxes.missed)
     };
     let unnoticed = main.failures.iter().filter(|it| is_unnoticed(&it.impact));
-    let unnoticed: Vec<_> = unnoticed.flat_map(FailureFinding::all_names).collect();
-    if !unnoticed.is_empty() {
-        let names = list(unnoticed, MAX_LISTED);
+    let most = unnoticed.clone().map(|it| it.impact.faxes.missed.value).reduce(f64::max);
+    if let Some(most) = most {
+        let names = list(unnoticed.flat_map(FailureFinding::all_names).collect(), MAX_LISTED);
         sentences.push(format!(
-            "Some faxes are undelivered in the failure of {names}, although the targets hold."
+            "Up to {} more faxes are undelivered in the failure of {names}, although the targets hold.",
+            tables::number(most)
         ));
     }
     (sentences.remove(0), sentences)

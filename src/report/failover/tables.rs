@@ -37,6 +37,7 @@ impl TextTable {
 pub(in crate::report) fn number(value: f64) -> String {
     match value.abs() {
         0.0 => "0".to_owned(),
+        ..0.005 => "0.00".to_owned(),
         ..0.05 => format!("{value:.2}"),
         ..9.95 => format!("{value:.1}"),
         _ => format!("{value:.0}"),
