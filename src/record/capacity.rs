@@ -271,6 +271,8 @@ pub(crate) enum Bottleneck {
     TrunkErrors(String, Option<Vec<String>>),
     /// The time limit of the named trunk.
     CallTimeLimit(String),
+    /// Faxes use up their attempts, for reasons at the far end.
+    Destinations,
     /// A delay that is unrelated to capacity.
     Delay(Cause),
 }

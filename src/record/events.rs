@@ -484,6 +484,8 @@ pub(crate) enum Obstacle {
     TrunkErrors(TrunkId),
     /// This trunk cuts calls at its time limit.
     CallTimeLimit(TrunkId),
+    /// The fax has failed, because its destination was busy, did not answer or dropped the call.
+    Destination,
     /// Any other cause, such as a long call or a wait that is unrelated to capacity.
     Other(Cause),
 }

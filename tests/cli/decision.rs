@@ -150,6 +150,111 @@ fn plan_warns_of_busy_signals_that_no_target_counts() {
     }
 }
 
+/// One line sends at most 40 faxes of 90 s in an hour. With `no-answer`, a fax has one attempt.
+#[test]
+fn plan_reports_outgoing_faxes_that_fail_or_pile_up() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '8 h'\nservers.fax = { lines = 12, dials = 1, storage = '1 GiB' }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '90 s' }\nfacsimiles.far.lines = 1000\n\
+         traffic = [{ name = 'out', rate = '80 /h' }, { from = 'far', rate = '1 /h' }]\n",
+    );
+    let plan = |options: &str| {
+        let output = dir.faxsim(&format!("plan office.toml --replications 10 {options}"));
+        (output.stdout + &output.stderr).split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    let percentage = |options: &str| -> Option<f64> {
+        let text = plan(options);
+        let (_, rest) = text.split_once("undelivered faxes. In the baseline, ")?;
+        rest.split(' ').next()?.parse().ok()
+    };
+    assert_eq!(percentage("--target lost<0.1"), None);
+    assert!(percentage("--target lost<0.1 --set fax.lines=1").is_some_and(|it| it > 50.0));
+    let any_delay = "--target outgoing.delivery_time.p95<9h";
+    assert_eq!(percentage(&format!("{any_delay} --set fax.lines=1 --set length=2h")), None);
+    let failed = percentage(&format!("{any_delay} --set far.no-answer=0.3")).unwrap();
+    assert!((failed - 30.0).abs() < 3.0, "{failed}");
+    let text = plan("--set far.no-answer=0.3");
+    assert!(text.contains("faxes fail on their last attempt") && !text.contains("main delay"));
+}
+
+/// Two servers with a trunk each, and too few lines at the branch.
+const BRANCH: &str = "rules = 'conventional'\nlength = '3 h'\nfacsimiles.far.lines = 1000\n\
+    servers = { hq.lines = 8, br.lines = 3 }\nterminals = { office.server = 'hq', shop.server = 'br' }\n\
+    trunks.sip-hq = { channels = 8, servers = ['hq'] }\ntrunks.sip-br = { channels = 3, servers = ['br'] }\n\
+    traffic = [{ rate = '30 /h' }, { from = 'far', rate = '120 /h' }]\n";
+
+#[test]
+#[cfg(unix)]
+fn each_size_is_the_lowest_that_its_failure_allows() {
+    let dir = TestDir::new(BRANCH);
+    dir.faxsim(
+        "failover office.toml --target calls.incoming.answered>90% --part hq,br --replications 10 --report page",
+    );
+    let page = read_page(&dir);
+    let (listed, command) = page.split_once("</ol>").unwrap();
+    let mut checked = 0;
+    for item in between(listed, "<ol class=\"changes\">", "</ol>").split("<li>") {
+        for option in item.split("--set ").skip(1).map(|it| it.split('<').next().unwrap()) {
+            let Some((path, Ok(count))) =
+                option.split_once('=').map(|it| (it.0, it.1.parse::<u32>()))
+            else {
+                continue;
+            };
+            let fewer = command.replace(option, &format!("{path}={}", count - 1));
+            let findings = rerun(&dir, &format!("{listed}{fewer}"));
+            if item.contains("even without a failure") {
+                assert_ne!(findings["baseline"]["verdict"].as_str().unwrap(), "met", "{item}");
+            } else {
+                let reason = between(item, "for the failure of ", "<").to_owned();
+                assert!(!failures(&findings, Some("met")).contains(&reason), "{item}");
+            }
+            checked += 1;
+        }
+    }
+    assert!(checked >= 2, "{listed}");
+    assert_eq!(failures(&rerun(&dir, &page), Some("met")).len(), 2);
+}
+
+#[test]
+fn page_keeps_the_scope_of_a_target_apart_from_the_default_targets() {
+    let dir = TestDir::new(BRANCH);
+    dir.faxsim(
+        "failover office.toml --target hq.calls.busy<5% --part br --replications 10 --report page",
+    );
+    let page = read_page(&dir);
+    let capacity = between(&page, "<h2>Capacity</h2>", "</section>");
+    assert!(capacity.contains("of calls answered (missed, with"), "{capacity}");
+    assert!(capacity.contains("only at your own targets"), "{capacity}");
+    assert!(page.contains("of calls not blocked (hq)"));
+}
+
+/// A second copy needs the LAN, so without it no fax is accepted and none is lost.
+#[test]
+fn page_warns_of_changes_that_leave_more_faxes_undelivered() {
+    let dir = TestDir::new(BRANCH);
+    dir.faxsim("failover office.toml --target lost<1 --replications 10 --report page");
+    let page = read_page(&dir);
+    assert!(changes_heading(&page).ends_with("but some failures do more harm"));
+    assert_eq!(between(&page, "more faxes undelivered in the failure of ", "."), "lan");
+}
+
+/// A server in the domain `dc` makes up for the modem of `west`, but one outside it does that too.
+#[test]
+#[ignore = "makes thousands of runs"]
+fn server_that_a_later_one_replaces_is_dropped() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '3 h'\nlans.core.rate = '1 Gbit/s'\nfacsimiles.far.lines = 10000\n\
+         servers = { east.lines = 6, west.lines = 6, spare = { lines = 6, standby-for = 'east', switchover-time = '10 min' } }\n\
+         trunks = { sip-e = { channels = 6, servers = ['east'] }, sip-w = { channels = 6, servers = ['west'] } }\n\
+         hunt-groups.lb = { servers = ['east', 'west'], routing = 'round-robin', health-check-delay = '2 min' }\n\
+         failure-domains = { dc-e.parts = ['east', 'sip-w'], dc.parts = ['west'] }\n\
+         terminals = { a = { server = 'east', number = 'lb' }, b.server = 'west' }\n\
+         traffic = [{ rate = '60 /h' }, { from = 'far', rate = '90 /h' }]\n",
+    );
+    dir.faxsim("failover office.toml --report page");
+    assert_eq!(read_page(&dir).matches("<b>One more server").count(), 1);
+}
+
 #[test]
 fn target_on_one_server_does_not_cover_the_calls_of_another() {
     let dir = TestDir::new(&site(2, 1, "").replace(", number = 'main'", ""));

@@ -24,6 +24,9 @@ use crate::scenario::{Axis, MetricClaim, Scenario, unquote};
 use crate::study_store::manifest::StudyManifest;
 use crate::units::Time;
 
+/// A smaller fraction of busy signals would be shown as 0.0 %.
+const MIN_BUSY_FRACTION: f64 = 0.0005;
+
 /// The maximum number of runs for an assessment that only feeds the explanatory notes.
 const EXPLANATION_RUNS: u32 = 10;
 
@@ -243,7 +246,8 @@ fn format_busy_calls(
         let totals = totals.into_iter().filter(|([variation, _], _)| is_reported(*variation));
         let (_, worst) =
             totals.max_by(|(_, a), (_, b)| a.busy_fraction().total_cmp(&b.busy_fraction()))?;
-        let claim = claims.iter().find(|claim| claim.measure == metric_names.blocked_faxes)?;
+        let claim = claims.iter().find(|claim| claim.measure == metric_names.blocked_faxes);
+        let claim = claim.filter(|_| worst.busy_fraction() >= MIN_BUSY_FRACTION)?;
         let target = MetricClaim { measure: metric_names.busy_fraction.clone(), ..claim.clone() };
         let description = worst.describe();
         Some(format!(

@@ -1,13 +1,14 @@
 //! Detects blind spots: failures that the user's targets do not measure. For example, `calls.busy`
 //! is zero while a server is down, and delivery times exclude faxes that are never delivered.
 
-use super::default_targets;
-use super::formula::{is_incoming, is_outgoing};
+use super::default_targets_by_direction;
+use super::formula::{is_incoming, is_outgoing, traffic_directions};
+use super::observer::RunObservation;
 use super::trial::Trial;
 use crate::experiment::cases::CaseRules;
 use crate::experiment::criteria::{Criteria, TargetCheck};
 use crate::experiment::sampling::WeightedSample;
-use crate::record::capacity::BlindSpot;
+use crate::record::capacity::{BlindSpot, Counter};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::window::Window;
@@ -41,8 +42,8 @@ struct BlindSpotCheck {
 
 impl BlindSpotProbes {
     /// Adds probes to `criteria` for the failures that no target measures. If there is an `outage`,
-    /// they cover only that window. Otherwise they cover the scenario's scheduled outages and, for
-    /// calls, also the whole run.
+    /// they cover only that window. Otherwise they cover the scenario's scheduled outages and the
+    /// whole run.
     pub(super) fn new(
         criteria: &mut Criteria,
         scenario: &Scenario,
@@ -64,6 +65,8 @@ impl BlindSpotProbes {
         };
         let [ignores_calls, ignores_faxes] =
             [Direction::Incoming, Direction::Outgoing].map(|it| !is_counted(it));
+        let [has_outgoing, _] = traffic_directions(scenario);
+        let faxes_in_whole_run = whole_run.filter(|_| has_outgoing && rules == CaseRules::Current);
         let mut add_check = |metric: &str, window| {
             let weight_probe = metrics::denominator(metric)
                 .map(|denominator| criteria.ensure_probe(&denominator, window));
@@ -87,7 +90,7 @@ impl BlindSpotProbes {
                 busy_signals,
             });
         }
-        for &window in outages.iter().filter(|_| ignores_faxes) {
+        for window in outages.iter().copied().chain(faxes_in_whole_run).filter(|_| ignores_faxes) {
             let success = add_check(ON_TIME_METRIC, window);
             checks.push(BlindSpotCheck {
                 metric: ON_TIME_METRIC,
@@ -107,6 +110,7 @@ impl BlindSpotProbes {
         let situation = trial.situation;
         let (scenario, claims) = (situation.scenario(), &situation.criteria.claims);
         let discounts_busy = covers_all_calls(scenario, claims, Direction::Incoming, counts_busy);
+        let accepts_delay = covers_all_calls(scenario, claims, Direction::Outgoing, counts_delay);
         let find_blind_spot = |(case, spot_check): (usize, &BlindSpotCheck)| {
             let fraction = |check: &TargetCheck| {
                 let mut runs = trial.sequential_test.runs(case).iter().map(AsRef::as_ref);
@@ -121,6 +125,12 @@ impl BlindSpotProbes {
                 .and_then(fraction)
                 .unwrap_or(0.0);
             let BlindSpotCheck { metric, window, tolerated, .. } = *spot_check;
+            // A target may allow a longer delay on purpose, but it still leaves out failed faxes.
+            let counts_only_failed = accepts_delay && metric == ON_TIME_METRIC && window.is_none();
+            if counts_only_failed && failed_fraction(trial.sequential_test.runs(case)) <= tolerated
+            {
+                return None;
+            }
             let failed_part = situation.failed_part(case);
             (failure_fraction - discounted_fraction > tolerated).then_some(BlindSpot {
                 metric,
@@ -141,6 +151,12 @@ impl BlindSpotProbes {
     }
 }
 
+/// Returns the fraction of outgoing faxes that are rejected or fail in `runs`.
+fn failed_fraction(runs: &[RunObservation]) -> f64 {
+    let total = |counter| runs.iter().map(|run| run.counts.get(counter)).sum::<f64>();
+    total(Counter::SendFailed) / total(Counter::OutboundOffered).max(1.0)
+}
+
 /// Returns the default targets for the directions in which none of `claims` limits the effects of
 /// too few lines.
 pub(crate) fn missing_targets(scenario: &Scenario, claims: &[MetricClaim]) -> Vec<&'static str> {
@@ -148,12 +164,8 @@ pub(crate) fn missing_targets(scenario: &Scenario, claims: &[MetricClaim]) -> Ve
         counts_failures(metric, direction) || counts_busy(metric, direction)
     };
     let is_limited = |direction| covers_all_calls(scenario, claims, direction, limits);
-    let mut targets = default_targets(scenario);
-    targets.retain(|target| {
-        let metric = target.split(" >=").next().unwrap_or(target);
-        metrics::direction(metric).is_some_and(|it| !is_limited(it))
-    });
-    targets
+    let missing = default_targets_by_direction(scenario).filter(|it| !is_limited(it.0));
+    missing.map(|(_, target)| target).collect()
 }
 
 /// Returns whether the `claims` whose metric `counts` calls in `direction` cover all of those. A
@@ -187,6 +199,12 @@ fn covers_all_calls(
 fn counts_busy(metric: &str, direction: Direction) -> bool {
     direction == Direction::Incoming
         && metric.contains(".busy")
+        && metrics::direction(metric).is_none_or(|it| it == direction)
+}
+
+/// Returns whether `metric` measures how long faxes in `direction` take.
+fn counts_delay(metric: &str, direction: Direction) -> bool {
+    ["delivery_time", "wait."].iter().any(|name| metric.contains(name))
         && metrics::direction(metric).is_none_or(|it| it == direction)
 }
 

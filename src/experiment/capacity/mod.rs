@@ -37,6 +37,7 @@ pub(crate) use self::observer::{RunObservation, StoredObservation};
 pub(crate) use self::request::CapacityRequest;
 pub(crate) use self::trial::{RunExecutor, RunSpec, Situation};
 use crate::record::capacity::{Assessment, Bottleneck, CapacityPlan, Counter, SituationResult};
+use crate::record::events::Direction;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 use planner::Planner;
@@ -45,12 +46,16 @@ use trial::Trial;
 /// Returns the targets that apply if the user gives none: inbound calls are answered and outbound
 /// faxes are delivered in time. Each applies only if the scenario has traffic in that direction.
 pub(crate) fn default_targets(scenario: &Scenario) -> Vec<&'static str> {
+    default_targets_by_direction(scenario).map(|(_, target)| target).collect()
+}
+
+fn default_targets_by_direction(
+    scenario: &Scenario,
+) -> impl Iterator<Item = (Direction, &'static str)> {
     let [has_outgoing, has_incoming] = formula::traffic_directions(scenario);
-    let incoming_target = has_incoming.then_some("calls.incoming.answered.busiest_hour >= 99 %");
-    incoming_target
-        .into_iter()
-        .chain(has_outgoing.then_some("outgoing.within(10 min) >= 95 %"))
-        .collect()
+    let incoming = (Direction::Incoming, "calls.incoming.answered.busiest_hour >= 99 %");
+    let outgoing = (Direction::Outgoing, "outgoing.within(10 min) >= 95 %");
+    has_incoming.then_some(incoming).into_iter().chain(has_outgoing.then_some(outgoing))
 }
 
 /// Evaluates every situation of `request`, and the costs if it has prices.

@@ -321,7 +321,7 @@ fn find_obstacle(
             _ => Obstacle::TrunkErrors(trunk),
         });
     }
-    // `end` is the reason why the fax failed, if it did. `Cause::Pause` stands for retries.
+    // `end` is the reason why the fax failed, if it did.
     let cause = match (breakdown.end, breakdown.failed_part) {
         (Some(FailureReason::TooLarge), _) => Cause::Storage,
         (Some(FailureReason::NoLine), _) => Cause::Line,
@@ -337,7 +337,7 @@ fn find_obstacle(
                 | FailureReason::WrongNumber,
             ),
             _,
-        ) => Cause::Pause,
+        ) => return Some(Obstacle::Destination),
         _ => spent.main_delay()?,
     };
     Some(match (cause, breakdown.outage) {

@@ -133,6 +133,7 @@ fn to_bottleneck(obstacle: Obstacle, scenario: &Scenario) -> Bottleneck {
         Obstacle::CallTimeLimit(trunk) => {
             Bottleneck::CallTimeLimit(scenario.trunks[trunk.index()].name.clone())
         }
+        Obstacle::Destination => Bottleneck::Destinations,
         Obstacle::Other(cause) => Bottleneck::Delay(cause),
     }
 }

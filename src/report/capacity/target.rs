@@ -31,10 +31,30 @@ pub(crate) struct TargetLabels {
     is_curve_inverted: bool,
 }
 
+/// Returns the server, trunk or traffic source to which a metric of calls, blocked faxes or faxes
+/// within a time is limited.
+fn scope_of(metric: &str) -> Option<&str> {
+    let (first, rest) = metric.split_once('.')?;
+    let is_scoped = ["calls.", "within", "blocked"].iter().any(|name| rest.starts_with(name));
+    (is_scoped && !["calls", "incoming", "outgoing"].contains(&first)).then_some(first)
+}
+
 impl TargetLabels {
+    pub(crate) fn new(target: &ServiceTarget) -> Self {
+        let mut labels = Self::without_scope(target);
+        let is_spelt_out = !labels.threshold.starts_with(['<', '>']);
+        if let Some(scope) = scope_of(&target.metric).filter(|_| is_spelt_out) {
+            for text in [&mut labels.heading, &mut labels.short_label, &mut labels.curve_title] {
+                *text = format!("{text} ({scope})");
+            }
+            labels.question = format!("{} ({scope})?", labels.question.trim_end_matches('?'));
+        }
+        labels
+    }
+
     /// Chooses the wording by the kind of target: answered calls, busy signals, delivery within a
     /// time limit, blocked faxes, or any other metric.
-    pub(crate) fn new(target: &ServiceTarget) -> Self {
+    fn without_scope(target: &ServiceTarget) -> Self {
         let limit = target.limit;
         let busy_hour_suffix =
             if target.metric.ends_with("busiest_hour") { " in the busy hour" } else { "" };

@@ -253,6 +253,10 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
         Bottleneck::CallTimeLimit(trunk) => {
             format!("trunk {trunk} cuts calls at its time limit (`max-call-time`)")
         }
+        Bottleneck::Destinations => {
+            "faxes fail on their last attempt, because destinations are busy, do not answer or drop the call"
+                .to_owned()
+        }
         Bottleneck::Delay(cause) => format!("the main delay comes from {}", cause.description()),
     }
 }
@@ -411,7 +415,7 @@ fn blind_spot_warnings(
 fn describe_blind_spot(BlindSpot { metric, fraction, .. }: &BlindSpot, context: &str) -> String {
     let (uncounted, predicate) = match metrics::span(metric) {
         Some(span) => (
-            "faxes delayed by an outage",
+            "all late and undelivered faxes",
             format!("of outgoing faxes are not delivered within {}", super::spell_out_span(span)),
         ),
         None => ("unanswered calls", "of incoming calls are not answered".to_owned()),
