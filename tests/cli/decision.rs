@@ -255,6 +255,28 @@ fn server_that_a_later_one_replaces_is_dropped() {
     assert_eq!(read_page(&dir).matches("<b>One more server").count(), 1);
 }
 
+/// Both servers of `east` fail, and the load balancer sends them calls for five more minutes.
+#[test]
+fn plan_names_a_slow_health_check_even_if_lines_are_short_too() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '3 h'\nfailover = true\ntrunks.sip.channels = 30\n\
+         servers = { east = { count = 2, lines = 8 }, west.lines = 1 }\n\
+         hunt-groups.lb = { servers = ['east', 'west'], routing = 'round-robin', health-check-delay = '5 min' }\n\
+         failure-domains.dc.parts = ['east']\nterminals.pc = { server = 'west', number = 'lb' }\n\
+         traffic = [{ from = 'remote', rate = '100 /h' }]\n",
+    );
+    let plan = |set: &str| {
+        let options = ["plan", "office.toml", "--also", "dc down for 2 h", "--replications", "10"];
+        dir.run(options.into_iter().chain(set.split_whitespace())).stdout
+    };
+    for set in ["", "--set west.lines=30"] {
+        let text = plan(set);
+        assert!(text.contains("`health-check-delay`"), "{set}: {text}");
+    }
+    let text = plan("--set west.lines=30 --set lb.health-check-delay=1s");
+    assert!(!text.contains("missed"), "{text}");
+}
+
 #[test]
 fn target_on_one_server_does_not_cover_the_calls_of_another() {
     let dir = TestDir::new(&site(2, 1, "").replace(", number = 'main'", ""));

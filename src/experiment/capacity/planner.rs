@@ -296,8 +296,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         if sized.has_unequal_lines(situation.scenario()) {
             // There is no current number to compare with, so the remedy is a whole design.
             if sized.noun() != resource.noun() {
-                remedy.together =
-                    self.size_together(situation, (resource, max_capacity), &sized)?;
+                self.size_together(situation, (resource, max_capacity), &sized, &mut remedy)?;
             }
             return Ok(Some(remedy));
         }
@@ -311,22 +310,27 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         if let Some(other) =
             other.filter(|it| result.needed.is_out_of_reach() && it.noun() != resource.noun())
         {
-            remedy.together = self.size_together(situation, (resource, max_capacity), &other)?;
+            self.size_together(situation, (resource, max_capacity), &other, &mut remedy)?;
         }
         remedy.current_and_required = Some((sized.capacity(situation.scenario()), result.needed));
         Ok(Some(remedy))
     }
 
-    /// Sizes `other` while `resource` has an ample capacity, and then `resource` beside that.
+    /// Sizes `other` while `resource` has an ample capacity, and then `resource` beside that. Adds
+    /// to `remedy` either both numbers, or the bottleneck that no numbers remove.
     fn size_together(
         &mut self,
         situation: &Situation,
         (resource, ample): (&SizedResource, u32),
         other: &SizedResource,
-    ) -> Result<Option<JointCapacity>, E> {
+        remedy: &mut Remedy,
+    ) -> Result<(), E> {
         let with_ample = situation.with_change(&|scenario| resource.set_capacity(scenario, ample));
-        let Some(of_other) = self.size(&with_ample, other, &[])?.needed.min_sufficient else {
-            return Ok(None);
+        let result = self.size(&with_ample, other, &[])?;
+        let Some(of_other) = result.needed.min_sufficient else {
+            let next = result.remedy.map(|it| it.bottleneck).filter(|it| *it != remedy.bottleneck);
+            remedy.next_bottleneck = next.or_else(|| remedy.next_bottleneck.take());
+            return Ok(());
         };
         let with_other = situation.with_change(&|scenario| other.set_capacity(scenario, of_other));
         let candidates = &self.request.candidates;
@@ -339,7 +343,8 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             (0..design.trunks.len()).filter(|&it| situation.can_work(Part::Trunk(it.into())));
         let channels = working.map(|trunk| design.trunks[trunk].channels).max();
         let lines = if matches!(resource, SizedResource::Lines(_)) { own } else { of_other };
-        Ok(channels.map(|channels| JointCapacity { lines, channels }))
+        remedy.together = channels.map(|channels| JointCapacity { lines, channels });
+        Ok(())
     }
 
     /// Finds the required capacity of `resource` in a changed `situation`, and nothing else.

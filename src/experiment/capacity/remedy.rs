@@ -8,7 +8,7 @@ use super::trial::{Situation, Trial};
 use crate::record::capacity::{Bottleneck, Counter};
 use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
-use crate::scenario::{Part, Scenario};
+use crate::scenario::{FaultSchedule, Part, Scenario};
 use crate::simulation::{ServiceModel, is_service_down};
 use crate::units::Span;
 
@@ -90,15 +90,27 @@ fn affects_metric(subject: Affected, metric: &str) -> bool {
 /// Returns why the outage of `part` makes calls or faxes fail.
 fn outage_bottleneck(part: Part, scenario: &Scenario) -> Bottleneck {
     let (model, component) = (ServiceModel::new(scenario), scenario.component(part));
-    let down: Vec<_> = scenario.faults.iter().filter(|it| it.active).map(|it| it.part).collect();
-    if down != [part] {
+    let faults: Vec<_> = scenario.faults.iter().filter(|it| it.active).collect();
+    // The parts of a failure domain or a server group fail together.
+    let is_one_outage = match &faults[..] {
+        [_] => true,
+        [first, others @ ..] => {
+            matches!(first.when, FaultSchedule::At { .. })
+                && others.iter().all(|it| it.when == first.when)
+        }
+        [] => false,
+    };
+    if !is_one_outage || faults.iter().all(|it| it.part != part) {
         return Bottleneck::Outage(component);
     }
-    let [at_once, in_the_end] =
-        [Span::ZERO, Span::MAX].map(|age| model.served_after(&[(part, age)], &[]));
+    let [at_once, in_the_end] = [Span::ZERO, Span::MAX].map(|age| {
+        model.served_after(&faults.iter().map(|it| (it.part, age)).collect::<Vec<_>>(), &[])
+    });
     let lacks_overflow = scenario.load_balancers().iter().any(|(_, balancer)| !balancer.overflow);
-    if is_service_down(in_the_end) {
+    if is_service_down(in_the_end) && faults.len() == 1 {
         Bottleneck::SinglePoint(component)
+    } else if is_service_down(in_the_end) {
+        Bottleneck::Outage(component)
     } else if model.cut_off(at_once) > model.cut_off(in_the_end) {
         Bottleneck::SlowTakeover(component)
     } else if lacks_overflow && in_the_end[Direction::Incoming as usize].is_some_and(|it| it < 1.0)

@@ -16,6 +16,7 @@ use crate::record::capacity::{
 use crate::record::causes::FailureReason;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
+use crate::record::window::Window;
 use crate::report::format;
 
 /// The smallest fraction of calls worth mentioning.
@@ -82,6 +83,17 @@ pub(crate) fn outage_notes(
             format::join_with_and(&hours)
         ),
     });
+    let is_early_part = |window: &Window| {
+        !busy_hours.contains(window)
+            && kind.outage().is_some_and(|it| window.until < it.window.until)
+    };
+    let mut windows = assessment.targets.iter().filter_map(|it| it.window);
+    sentences.extend(windows.find(is_early_part).map(|window| {
+        format!(
+            "Its start, {}, also counts by itself. The worst result is shown.",
+            clock.format_window(window)
+        )
+    }));
     let dropped_callers = counts.get(Counter::CallerDropped);
     let dropped_suffix = if dropped_callers < MIN_REPORTED_COUNT {
         String::new()

@@ -113,10 +113,10 @@ impl TargetLabels {
         if target.unit == "1" && target.is_upper_bound && target.metric.ends_with("blocked") {
             let threshold = format_percent(1.0 - limit);
             return Self {
-                heading: "Faxes that eventually get through".to_owned(),
-                short_label: "of faxes eventually get through".to_owned(),
-                question: format!("Do {threshold} of faxes eventually get through?"),
-                curve_title: "Faxes that never get through".to_owned(),
+                heading: "Faxes not rejected".to_owned(),
+                short_label: "of faxes not rejected".to_owned(),
+                question: format!("Are {threshold} of faxes accepted?"),
+                curve_title: "Rejected faxes".to_owned(),
                 threshold,
                 is_value_inverted: true,
                 is_curve_inverted: false,

@@ -215,8 +215,8 @@ pub(in crate::report) fn describe_change(change: &Change) -> String {
         let size =
             option.split_once('=').and_then(|(path, count)| Some((path.split_once('.')?, count)));
         let Some(((owner, unit @ ("lines" | "channels")), count)) = size else { continue };
-        let size =
-            format!("{count} {unit} per {}", if unit == "lines" { "server" } else { "trunk" });
+        // Lines may be those of a group.
+        let size = format!("{count} {unit}{}", if unit == "lines" { " per server" } else { "" });
         match sizes.iter_mut().find(|(known, _)| *known == size) {
             Some((_, owners)) => owners.push(owner.to_owned()),
             None => sizes.push((size, vec![owner.to_owned()])),
@@ -224,9 +224,10 @@ pub(in crate::report) fn describe_change(change: &Change) -> String {
     }
     let new_lan = change.set.iter().find_map(|option| option.split_once(".lan="));
     let description = if !sizes.is_empty() {
-        let sizes = sizes
-            .into_iter()
-            .map(|(size, owners)| format!("{size} for {}", list(owners, MAX_LISTED)));
+        let sizes = sizes.into_iter().map(|(size, owners)| {
+            let each = if owners.len() > 1 && size.ends_with("channels") { " each" } else { "" };
+            format!("{size}{each} for {}", list(owners, MAX_LISTED))
+        });
         sizes.collect::<Vec<_>>().join("; ")
     } else if change.set == ["rules=hardened"] {
         format!("load sharing between the servers ({})", change.description)
