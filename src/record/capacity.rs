@@ -251,6 +251,8 @@ pub(crate) enum Bottleneck {
     SinglePoint(Component),
     /// No other part can stand in for this failed part, but it is not the only part that fails.
     Outage(Component),
+    /// This failed LAN is that of the shared queue.
+    QueueCutOff(Component),
     /// A standby or a health check replaces this part, but too late.
     SlowTakeover(Component),
     /// A load balancer keeps sending calls to a server that this part's failure has disabled.

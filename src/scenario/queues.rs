@@ -84,6 +84,11 @@ impl Scenario {
         sites
     }
 
+    /// Returns the LAN of the shared queue, if the policy has one.
+    pub(crate) fn queue_lan(&self) -> Option<LanId> {
+        self.sites().get(self.queue_id().index()).map(|queue| queue.lan.id())
+    }
+
     /// Describes the queue as a server without lines, or returns `None` if there is no queue.
     /// Server settings that `QueueSpec` lacks are either given a neutral value or copied from the
     /// first server.

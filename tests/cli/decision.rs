@@ -278,6 +278,24 @@ fn plan_names_a_slow_health_check_even_if_lines_are_short_too() {
 }
 
 #[test]
+fn plan_names_the_shared_queue_if_it_is_on_the_failed_lan() {
+    let dir = TestDir::new(
+        "rules = 'shared-queue'\nlength = '3 h'\nfailover = true\nlans = { a = {}, b = {} }\n\
+         bridges.link.joins = ['a', 'b']\nservers = { east = { lan = 'a', lines = 6 }, west = { lan = 'b', lines = 6 } }\n\
+         failure-domains.dc.parts = ['east', 'a']\nterminals.pc = { server = 'west', lan = 'b' }\n\
+         traffic = [{ rate = '30 /h' }]\n",
+    );
+    let plan = |set: &str| {
+        let options = ["plan", "office.toml", "--also", "dc down for 1 h", "--replications", "10"];
+        dir.run(options.into_iter().chain(set.split_whitespace())).stdout
+    };
+    let text = plan("");
+    assert!(text.contains("the shared queue is cut off while LAN a is down"), "{text}");
+    let text = plan("--set queues.queue={lan='b'}");
+    assert!(text.contains("target met") && !text.contains("missed"), "{text}");
+}
+
+#[test]
 fn target_on_one_server_does_not_cover_the_calls_of_another() {
     let dir = TestDir::new(&site(2, 1, "").replace(", number = 'main'", ""));
     let is_warned = |targets: &str| {

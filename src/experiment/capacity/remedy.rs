@@ -100,8 +100,13 @@ fn outage_bottleneck(part: Part, scenario: &Scenario) -> Bottleneck {
         }
         [] => false,
     };
+    let unreplaced = if scenario.queue_lan().map(Part::Lan) == Some(part) {
+        Bottleneck::QueueCutOff(component.clone())
+    } else {
+        Bottleneck::Outage(component.clone())
+    };
     if !is_one_outage || faults.iter().all(|it| it.part != part) {
-        return Bottleneck::Outage(component);
+        return unreplaced;
     }
     let [at_once, in_the_end] = [Span::ZERO, Span::MAX].map(|age| {
         model.served_after(&faults.iter().map(|it| (it.part, age)).collect::<Vec<_>>(), &[])
@@ -109,15 +114,15 @@ fn outage_bottleneck(part: Part, scenario: &Scenario) -> Bottleneck {
     let lacks_overflow = scenario.load_balancers().iter().any(|(_, balancer)| !balancer.overflow);
     if is_service_down(in_the_end) && faults.len() == 1 {
         Bottleneck::SinglePoint(component)
-    } else if is_service_down(in_the_end) {
-        Bottleneck::Outage(component)
+    } else if is_service_down(in_the_end) || matches!(unreplaced, Bottleneck::QueueCutOff(_)) {
+        unreplaced
     } else if model.cut_off(at_once) > model.cut_off(in_the_end) {
         Bottleneck::SlowTakeover(component)
     } else if lacks_overflow && in_the_end[Direction::Incoming as usize].is_some_and(|it| it < 1.0)
     {
         Bottleneck::NoOverflow(component)
     } else {
-        Bottleneck::Outage(component)
+        unreplaced
     }
 }
 

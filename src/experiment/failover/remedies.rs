@@ -10,6 +10,7 @@ const FAILOVER: &str = "failover=true";
 const HARDENED: &str = "rules=hardened";
 const TWO_COPIES: &str = "settings.hardened.copies=2";
 const SECOND_COPY: &str = "a second copy";
+const ONE_MORE_SERVER: &str = "one more server";
 const WITH_FAILOVER: &str = ", with failover";
 const WITH_HARDENED: &str = ", with the policy hardened";
 /// The value to which a longer switchover time or health-check delay is cut.
@@ -37,16 +38,22 @@ impl Remedy {
         Self::new("the policy hardened", vec![HARDENED.to_owned()])
     }
 
-    /// Splits off failover and the policy, which other remedies may need, too.
+    /// Splits off failover, the policy and a trunk that comes with a server, because other failures
+    /// may need them, too.
     pub(super) fn into_steps(mut self) -> Vec<Self> {
         let mut steps = Vec::new();
         for (step, suffix) in [(Self::failover(), WITH_FAILOVER), (Self::hardened(), WITH_HARDENED)]
         {
             if self.set.len() > 1 && self.set.contains(&step.set[0]) {
                 self.set.retain(|option| *option != step.set[0]);
-                self.description = self.description.trim_end_matches(suffix).to_owned();
+                self.description.truncate(self.description.trim_end_matches(suffix).len());
                 steps.push(step);
             }
+        }
+        let trunk = self.set.iter().position(|option| option.starts_with("trunks."));
+        if let Some(trunk) = trunk.filter(|_| self.description.starts_with(ONE_MORE_SERVER)) {
+            steps.push(Self::new("a trunk for all servers", vec![self.set.remove(trunk)]));
+            ONE_MORE_SERVER.clone_into(&mut self.description);
         }
         steps.push(self);
         steps
@@ -310,7 +317,6 @@ fn more_channels(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
 /// joins its hunt groups, trunks, failure domains and peers. It stays out of the domains and LANs
 /// that are down in `avoided`, and gets a trunk that is not.
 fn one_more_server(loaded: &LoadedScenario, index: usize, avoided: Option<&Failure>) -> Remedy {
-    const DESCRIPTION: &str = "one more server";
     let scenario = &loaded.scenario;
     let server = &scenario.servers[index];
     let is_down = |part| avoided.is_some_and(|failure| failure.parts.contains(&part));
@@ -330,7 +336,7 @@ fn one_more_server(loaded: &LoadedScenario, index: usize, avoided: Option<&Failu
         let is_unsuitable =
             avoided.is_some() && loaded.with_overrides(&set).is_ok_and(is_unsuitable);
         if !is_unsuitable && other_lan.is_none() {
-            return Remedy::new(DESCRIPTION, set);
+            return Remedy::new(ONE_MORE_SERVER, set);
         }
     }
     let (spare, id) = (loaded.unused_name("spare"), index.into());
@@ -384,7 +390,7 @@ fn one_more_server(loaded: &LoadedScenario, index: usize, avoided: Option<&Failu
         let clients = loaded.clients_with_default_server();
         set.extend(clients.iter().map(|client| format!("{client}.server={}", server.name)));
     }
-    Remedy::new(DESCRIPTION, set)
+    Remedy::new(ONE_MORE_SERVER, set)
 }
 
 /// Returns the option that adds a copy of the entity `original` to `section`, without the keys

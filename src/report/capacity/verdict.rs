@@ -217,6 +217,10 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
         Bottleneck::Outage(part) => {
             format!("nothing takes the place of {} while it is down", component_name(part))
         }
+        Bottleneck::QueueCutOff(part) => format!(
+            "the shared queue is cut off while {} is down; give the queue another `lan`",
+            component_name(part)
+        ),
         Bottleneck::SlowTakeover(part) => format!(
             "it takes too long to replace {}; shorten `switchover-time` or `health-check-delay`",
             component_name(part)

@@ -232,7 +232,7 @@ pub(in crate::report) fn describe_change(change: &Change) -> String {
     } else if change.set == ["rules=hardened"] {
         format!("load sharing between the servers ({})", change.description)
     } else if let Some((_, lan)) = new_lan {
-        format!("{} (the server is on {lan})", change.description)
+        format!("{} on {lan}", change.description)
     } else {
         change.description.clone()
     };
@@ -280,6 +280,12 @@ fn describe_failover(scenario: &Scenario) -> String {
     let policy = format::policy_name(scenario.rules);
     let is_set = if scenario.failover { "on" } else { "off" };
     let mut sentences = vec![format!("The policy is {policy}, and `failover` is {is_set}.")];
+    sentences.extend(scenario.queue_lan().filter(|_| scenario.lans.len() > 1).map(|lan| {
+        format!(
+            "The shared queue is on {}, and is cut off with it.",
+            scenario.lans[lan.index()].name
+        )
+    }));
     if scenario.failover && scenario.lans.len() > 1 {
         sentences.push(
             "Clients leave a server that is down, but wait for one that the network cuts off."
