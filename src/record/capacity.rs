@@ -253,8 +253,8 @@ pub(crate) enum Bottleneck {
     Outage(Component),
     /// This failed LAN is that of the shared queue.
     QueueCutOff(Component),
-    /// A standby or a health check replaces this part, but too late.
-    SlowTakeover(Component),
+    /// A standby or a health check replaces this part, but too late. Names the keys for the delay.
+    SlowTakeover(Component, Vec<&'static str>),
     /// A load balancer keeps sending calls to a server that this part's failure has disabled.
     NoOverflow(Component),
     /// A peer is up, but `failover` is off.
@@ -366,6 +366,11 @@ impl RequiredCapacity {
     pub(crate) fn range(&self) -> Option<[u32; 2]> {
         let min_sufficient = self.min_sufficient?;
         Some([self.undecided.first().copied().unwrap_or(min_sufficient), min_sufficient])
+    }
+
+    /// Returns whether a capacity below all that were tried may be enough, too.
+    pub(crate) fn may_be_lower(&self) -> bool {
+        self.max_insufficient.is_none() && self.range().is_some_and(|[low, _]| low > 1)
     }
 
     /// Returns whether even the largest capacity tried is known to be too small.

@@ -271,7 +271,7 @@ fn plan_names_a_slow_health_check_even_if_lines_are_short_too() {
     };
     for set in ["", "--set west.lines=30"] {
         let text = plan(set);
-        assert!(text.contains("`health-check-delay`"), "{set}: {text}");
+        assert!(text.contains("shorten `health-check-delay`"), "{set}: {text}");
     }
     let text = plan("--set west.lines=30 --set lb.health-check-delay=1s");
     assert!(!text.contains("missed"), "{text}");
@@ -293,6 +293,22 @@ fn plan_names_the_shared_queue_if_it_is_on_the_failed_lan() {
     assert!(text.contains("the shared queue is cut off while LAN a is down"), "{text}");
     let text = plan("--set queues.queue={lan='b'}");
     assert!(text.contains("target met") && !text.contains("missed"), "{text}");
+}
+
+#[test]
+fn bottom_of_a_range_is_not_called_the_number_needed() {
+    let dir = TestDir::new(&site(2, 12, "failover = true"));
+    let plan = |range: &str| {
+        let options =
+            ["plan", "office.toml", "--replications", "10", "--also", "fax1 down for 1 h"];
+        let output = dir.run(options.into_iter().chain(["--choose", range])).stdout;
+        output.split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    let text = plan("fax.lines=11..12");
+    assert!(text.contains("Baseline at most 11 needed, at least 1 to spare"), "{text}");
+    let text = plan("fax.lines=12..12");
+    assert!(text.contains("at most 12 needed") && !text.contains("just enough"), "{text}");
+    assert!(!plan("fax.lines=1..12").contains("at most"));
 }
 
 #[test]

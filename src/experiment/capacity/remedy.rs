@@ -117,13 +117,21 @@ fn outage_bottleneck(part: Part, scenario: &Scenario) -> Bottleneck {
     } else if is_service_down(in_the_end) || matches!(unreplaced, Bottleneck::QueueCutOff(_)) {
         unreplaced
     } else if model.cut_off(at_once) > model.cut_off(in_the_end) {
-        Bottleneck::SlowTakeover(component)
+        Bottleneck::SlowTakeover(component, takeover_delay_keys(scenario))
     } else if lacks_overflow && in_the_end[Direction::Incoming as usize].is_some_and(|it| it < 1.0)
     {
         Bottleneck::NoOverflow(component)
     } else {
         unreplaced
     }
+}
+
+/// Returns the keys in `scenario` that can delay the replacement of a failed server.
+fn takeover_delay_keys(scenario: &Scenario) -> Vec<&'static str> {
+    let has_standby = (0..scenario.servers.len()).any(|it| scenario.standby(it.into()).is_some());
+    let has_balancer = !scenario.load_balancers().is_empty();
+    let keys = [("switchover-time", has_standby), ("health-check-delay", has_balancer)];
+    keys.into_iter().filter_map(|(key, applies)| applies.then_some(key)).collect()
 }
 
 fn to_bottleneck(obstacle: Obstacle, scenario: &Scenario) -> Bottleneck {

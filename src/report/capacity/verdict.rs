@@ -125,7 +125,7 @@ fn deciding_target(assessment: &Assessment) -> Option<&TargetResult> {
 
 /// Returns whether the current capacity is known to be the smallest sufficient one.
 fn has_none_to_spare(plan: &CapacityPlan, situation: &SituationResult) -> bool {
-    situation.needed.range() == Some([plan.current; 2])
+    situation.needed.range() == Some([plan.current; 2]) && !situation.needed.may_be_lower()
 }
 
 /// Returns a phrase such as "4 lines are enough", or "4 lines are just enough" if `is_minimum` is
@@ -221,9 +221,10 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
             "the shared queue is cut off while {} is down; give the queue another `lan`",
             component_name(part)
         ),
-        Bottleneck::SlowTakeover(part) => format!(
-            "it takes too long to replace {}; shorten `switchover-time` or `health-check-delay`",
-            component_name(part)
+        Bottleneck::SlowTakeover(part, keys) => format!(
+            "it takes too long to replace {}; shorten `{}`",
+            component_name(part),
+            keys.join("` or `")
         ),
         Bottleneck::NoOverflow(part) => format!(
             "calls that cannot get through {} go nowhere else; set `overflow = true`",
@@ -303,7 +304,10 @@ fn describe_remedy(
             )
         }
         Bottleneck::Lines(_) => {
-            format!("{description}; each server has {capacity} and needs {}", format_range(range))
+            format!(
+                "{description}; each working server has {capacity} and needs {}",
+                format_range(range)
+            )
         }
         _ => format!("{description}; it has {capacity} and needs {}", format_range(range)),
     }
@@ -317,6 +321,13 @@ pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) 
     let Some(range @ [low, high]) = situation.needed.range() else {
         return [describe_unknown_need(plan, situation), String::new()];
     };
+    if situation.needed.may_be_lower() && high <= capacity {
+        let spare = match capacity - high {
+            0 => "fewer not tried".to_owned(),
+            spare => format!("at least {spare} to spare"),
+        };
+        return [format!("at most {high} needed"), spare];
+    }
     let difference = match situation.at_current_capacity.verdict {
         TargetVerdict::Undecided => "inconclusive".to_owned(),
         TargetVerdict::Yes if low == capacity => "none to spare".to_owned(),

@@ -261,7 +261,7 @@ fn bottleneck_json(bottleneck: &Bottleneck) -> Json {
     let (limit_kind, part) = match bottleneck {
         Bottleneck::SinglePoint(part) => ("single_point", Some(part.path())),
         Bottleneck::Outage(part) | Bottleneck::QueueCutOff(part) => ("outage", Some(part.path())),
-        Bottleneck::SlowTakeover(part) => ("switchover", Some(part.path())),
+        Bottleneck::SlowTakeover(part, _) => ("switchover", Some(part.path())),
         Bottleneck::NoOverflow(part) => ("overflow", Some(part.path())),
         Bottleneck::NoFailover => ("failover", None),
         Bottleneck::Lines(server) => ("lines", server.clone()),
