@@ -177,8 +177,8 @@ pub(crate) struct SituationResult {
     pub(crate) at_current_capacity: Assessment,
     /// The capacity that meets all targets.
     pub(crate) needed: RequiredCapacity,
-    /// The baseline's blind spots at the `needed` capacity, if that is less than the current one.
-    pub(crate) blind_spots_if_reduced: Vec<BlindSpot>,
+    /// The baseline's blind spots, each with a capacity below the current one that may be enough.
+    pub(crate) blind_spots_if_reduced: Vec<(u32, BlindSpot)>,
     /// The index of the limiting target: the one that rules out a smaller capacity than `needed`.
     pub(crate) limiting_target: usize,
     /// Pairs of a capacity and the value of the limiting target's metric at that capacity.
@@ -368,9 +368,12 @@ impl RequiredCapacity {
         Some([self.undecided.first().copied().unwrap_or(min_sufficient), min_sufficient])
     }
 
-    /// Returns whether a capacity below all that were tried may be enough, too.
-    pub(crate) fn may_be_lower(&self) -> bool {
-        self.max_insufficient.is_none() && self.range().is_some_and(|[low, _]| low > 1)
+    /// Returns the first and last of the capacities just below [`Self::range`] that were not among
+    /// the candidates, if there are any. These may be enough, too.
+    pub(crate) fn skipped(&self) -> Option<[u32; 2]> {
+        let first = self.max_insufficient.map_or(1, |it| it + 1);
+        let [low, _] = self.range()?;
+        (first < low).then(|| [first, low - 1])
     }
 
     /// Returns whether even the largest capacity tried is known to be too small.

@@ -3,6 +3,9 @@
 
 use std::fs;
 
+use rand::{RngExt as _, SeedableRng as _};
+use rand_chacha::ChaCha8Rng;
+
 use super::{CommandOutput, TestDir, endless_office};
 
 /// Returns a twelve-hour scenario that offers 300 faxes an hour to one server.
@@ -347,12 +350,83 @@ fn answer_is_limited_to_the_allowed_values() {
     let arguments =
         ["plan", "office.toml", "--replications", "15", "--report", "answer", "--choose"];
     let text = dir.run(arguments.into_iter().chain(["isdn.channels=2..8:2"])).expect_success();
-    assert!(text.starts_with("2 channels are too few: 4 are needed.\n"), "{text}");
+    let expected = "2 channels are too few: 4 are enough, and 3 was not tried.\n";
+    assert!(text.starts_with(expected), "{text}");
     let stderr = dir.run(["plan", "office.toml", "--also", "isdn.channels=4"]).expect_error(2);
     assert!(
         stderr.contains("cannot change the number of channels, which is the value being sized"),
         "{stderr}"
     );
+}
+
+/// A site in which `calls` overlap, so that it needs exactly as many channels.
+fn overlapping_calls(calls: u32, channels: u32) -> TestDir {
+    let times: Vec<_> = (0..calls).map(|call| format!("'{} s'", 60 + call)).collect();
+    TestDir::new(&format!(
+        "length = '20 min'\nservers.fax.lines = 30\ntrunks.isdn.channels = {channels}\n\
+         documents.letter = {{ pages = ['itu1'], holding-time = '3 min' }}\n\
+         traffic = [{{ from = 'remote', at = [{}], redials = 0 }}]\n",
+        times.join(", ")
+    ))
+}
+
+#[test]
+fn need_is_exact_only_if_the_next_smaller_value_was_tried() {
+    let mut rng = ChaCha8Rng::seed_from_u64(1);
+    let (mut exact_answers, mut upper_bounds) = (0, 0);
+    for _ in 0..40 {
+        let [need, current, first] = [(); 3].map(|()| rng.random_range(1..=6_u32));
+        let (step, steps) = (rng.random_range(1..=2_u32), rng.random_range(0..=4_u32));
+        let last = first + step * steps;
+        let values: Vec<_> = (0..=steps).map(|it| first + step * it).chain([current]).collect();
+        let command = format!(
+            "plan office.toml --replications 15 --target calls.busy<5% --report page \
+             --choose isdn.channels={first}..{last}:{step}"
+        );
+        let text = overlapping_calls(need, current).faxsim(&command).stdout;
+        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        let context = format!("{need} needed, {current} present, {command}: {text}");
+        let Some(&enough) = values.iter().filter(|it| **it >= need).min() else {
+            assert!(text.contains("not enough") && !text.contains(" needed"), "{context}");
+            continue;
+        };
+        let is_exact = enough == need && (need == 1 || values.contains(&(need - 1)));
+        let bound = if is_exact { "" } else { "at most " };
+        assert!(text.contains(&format!("Baseline {bound}{enough} needed,")), "{context}");
+        assert_eq!(text.contains("just enough"), is_exact && current == need, "{context}");
+        assert_eq!(text.contains(" are needed"), is_exact && current < need, "{context}");
+        *if is_exact { &mut exact_answers } else { &mut upper_bounds } += 1;
+    }
+    assert!(exact_answers >= 5 && upper_bounds >= 5, "{exact_answers} and {upper_bounds}");
+}
+
+#[test]
+fn cheapest_value_at_the_edge_of_a_range_is_not_called_the_cheapest_of_all() {
+    let plan = |range: &str| {
+        let options = ["plan", "office.toml", "--replications", "15", "--choose", range];
+        let prices = ["--line-cost", "1 per 20 min", "--lost-fax-cost", "100"];
+        overlapping_calls(3, 4).run(options.into_iter().chain(prices)).stdout
+    };
+    let text = plan("isdn.channels=1..8");
+    assert!(text.starts_with("3 channels cost least."), "{text}");
+    let text = plan("isdn.channels=5..8");
+    assert!(text.starts_with("Of the numbers tried, 5 channels cost least."), "{text}");
+}
+
+#[test]
+fn warning_covers_capacity_that_only_may_be_spare() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '8 h'\nservers = { rx.lines = 8, tx.lines = 8 }\n\
+         trunks.inward = { channels = 8, servers = ['rx'] }\n\
+         trunks.outward = { channels = 8, servers = ['tx'] }\n\
+         terminals = { desk.server = 'rx', billing.server = 'tx' }\nfacsimiles.remote.lines = 10000\n\
+         traffic = [{ from = 'billing', to = 'remote', rate = '200 /h' },\n\
+         { from = 'remote', to = 'desk', rate = '40 /h' }]\n",
+    );
+    let command = "plan office.toml --replications 8 --target calls.incoming.answered>=99.5%";
+    let text = dir.faxsim(command).stdout;
+    // 4 channels may answer the calls, but cannot carry the outgoing faxes. 6 channels do both.
+    assert!(text.contains("4 to 6 needed") && text.contains("With only 4 channels"), "{text}");
 }
 
 #[test]

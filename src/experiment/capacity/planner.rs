@@ -14,7 +14,8 @@ use super::trial::{RunExecutor, Situation, Trial};
 use super::{contention, effort, formula, remedy};
 use crate::experiment::sizing::Search;
 use crate::record::capacity::{
-    Assessment, Bottleneck, JointCapacity, Remedy, RequiredCapacity, SituationKind, SituationResult,
+    Assessment, BlindSpot, Bottleneck, JointCapacity, Remedy, RequiredCapacity, SituationKind,
+    SituationResult,
 };
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Part;
@@ -132,10 +133,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         });
         if situation.kind == SituationKind::Baseline {
             self.baseline = result.needed.min_sufficient.map(|needed| (needed, staffing));
-            let reduced = result.needed.min_sufficient.filter(|&needed| needed < current);
-            if let Some(trial) = reduced.and_then(|needed| self.trials.get(&(index, needed))) {
-                result.blind_spots_if_reduced = situation.blind_spots.find(trial);
-            }
+            result.blind_spots_if_reduced = self.find_blind_spots_if_reduced(index, &result.needed);
         }
         let insufficient_trial =
             result.needed.max_insufficient.map(|capacity| &self.trials[&(index, capacity)]);
@@ -161,6 +159,27 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             )?;
         }
         Ok(result)
+    }
+
+    /// Returns the blind spots of the capacities below the current one that may be enough. Each
+    /// metric is listed once: for the capacity known to be enough, or else for the smallest.
+    fn find_blind_spots_if_reduced(
+        &self,
+        index: usize,
+        needed: &RequiredCapacity,
+    ) -> Vec<(u32, BlindSpot)> {
+        let mut found: Vec<(u32, BlindSpot)> = Vec::new();
+        let Some([low, high]) = needed.range() else { return found };
+        for capacity in [high].into_iter().chain(low..high).filter(|it| *it < self.current_capacity)
+        {
+            let Some(trial) = self.trials.get(&(index, capacity)) else { continue };
+            for spot in self.request.situations[index].blind_spots.find(trial) {
+                if found.iter().all(|(_, it)| it.metric != spot.metric) {
+                    found.push((capacity, spot));
+                }
+            }
+        }
+        found
     }
 
     /// Returns the capacity at which the search starts: Erlang's estimate for the baseline, and the

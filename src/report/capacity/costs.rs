@@ -21,10 +21,12 @@ pub(super) fn describe_cheapest(plan: &CapacityPlan, costs: &CostAnalysis) -> St
         );
     };
     let verb = if cheapest == 1 { "costs" } else { "cost" };
-    match &costs.undecided[..] {
-        [] => format!("{} {verb} least.", format_capacity(plan, cheapest)),
-        [fewest, ..] => format!("{fewest} to {} {verb} least.", format_capacity(plan, cheapest)),
-    }
+    let fewest = costs.undecided.first().copied().unwrap_or(cheapest);
+    let is_listed = |capacity: u32| costs.by_capacity.iter().any(|it| it.capacity == capacity);
+    let has_neighbours = (fewest <= 1 || is_listed(fewest - 1)) && is_listed(cheapest + 1);
+    let scope = if has_neighbours { "" } else { "Of the numbers tried, " };
+    let from = if fewest < cheapest { format!("{fewest} to ") } else { String::new() };
+    format!("{scope}{from}{} {verb} least.", format_capacity(plan, cheapest))
 }
 
 /// Returns the heading of the cost table.

@@ -264,10 +264,13 @@ pub(crate) fn describe_main_wait(situation: &SituationResult) -> Option<String> 
         (None, _) => "Outgoing faxes rarely have to wait".to_owned(),
         (Some(Counter::WaitedForOutage), Some(parts)) => {
             let verb = if parts.len() == 1 { "is" } else { "are" };
-            format!("Outgoing faxes mostly wait because {} {verb} down", name_parts(parts))
+            format!(
+                "When outgoing faxes wait, it is mostly because {} {verb} down",
+                name_parts(parts)
+            )
         }
         (Some(Counter::WaitedForOutage), None) => {
-            "Outgoing faxes mostly wait because of an outage".to_owned()
+            "When outgoing faxes wait, it is mostly because of an outage".to_owned()
         }
         (Some(kind), _) => {
             let percentage =
@@ -284,12 +287,16 @@ pub(crate) fn describe_main_wait(situation: &SituationResult) -> Option<String> 
 /// a heading and an explanation.
 pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
     let formula = plan.formula.as_ref()?;
-    let [low, high] = plan.situations[0].needed.range()?;
+    let needed = &plan.situations[0].needed;
+    let [low, high] = needed.range()?;
     let (noun, required) = (plan.resource, formula.required);
     let method =
         if formula.bulk_deadline.is_some() { "A simple calculation" } else { formula.name };
     let agrees = (low..=high).contains(&required);
+    let is_skipped =
+        needed.skipped().is_some_and(|[first, last]| (first..=last).contains(&required));
     let comparison = match required.abs_diff(high) {
+        _ if is_skipped => "gives a number that was not tried",
         _ if agrees => "agrees",
         // The difference is at most 10 %.
         difference if difference * 10 <= high => "nearly agrees",
@@ -329,7 +336,7 @@ pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
         ),
     };
     let ignored: Vec<_> = formula.ignored_features.iter().map(|it| (*it).to_owned()).collect();
-    let text = if agrees || ignored.is_empty() {
+    let text = if agrees || is_skipped || ignored.is_empty() {
         text
     } else {
         format!("{text} The formula ignores {}.", format::join_with_and(&ignored))

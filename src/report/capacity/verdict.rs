@@ -125,7 +125,7 @@ fn deciding_target(assessment: &Assessment) -> Option<&TargetResult> {
 
 /// Returns whether the current capacity is known to be the smallest sufficient one.
 fn has_none_to_spare(plan: &CapacityPlan, situation: &SituationResult) -> bool {
-    situation.needed.range() == Some([plan.current; 2]) && !situation.needed.may_be_lower()
+    situation.needed.range() == Some([plan.current; 2]) && situation.needed.skipped().is_none()
 }
 
 /// Returns a phrase such as "4 lines are enough", or "4 lines are just enough" if `is_minimum` is
@@ -159,9 +159,14 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
              {} meet the targets",
             range[1]
         ),
-        (TargetVerdict::No, Some(range)) => {
-            format!("{subject_and_verb} too few: {} are needed", format_range(range))
-        }
+        (TargetVerdict::No, Some(range)) => match needed.skipped() {
+            None => format!("{subject_and_verb} too few: {} are needed", format_range(range)),
+            Some(skipped) => format!(
+                "{subject_and_verb} too few: {} are enough, and {} not tried",
+                range[1],
+                format_skipped(skipped)
+            ),
+        },
         (TargetVerdict::No, None) if needed.is_out_of_reach() && needed.max_tried > capacity => {
             format!(
                 "{subject_and_verb} not enough, and neither {} {}",
@@ -198,6 +203,25 @@ fn format_range([low, high]: [u32; 2]) -> String {
         1 => format!("{low} or {high}"),
         _ => format!("{low} to {high}"),
     }
+}
+
+/// Formats capacities that were not tried as "3 was", "3 and 4 were" or "3 to 5 were".
+fn format_skipped([low, high]: [u32; 2]) -> String {
+    match high - low {
+        0 => format!("{high} was"),
+        1 => format!("{low} and {high} were"),
+        _ => format!("{low} to {high} were"),
+    }
+}
+
+/// Formats the capacity needed as a range, or as "at most 20" if smaller ones were skipped.
+/// Returns `None` if no capacity is known to be enough.
+fn format_needed(needed: &RequiredCapacity) -> Option<String> {
+    let range = needed.range()?;
+    Some(match needed.skipped() {
+        Some(_) => format!("at most {}", range[1]),
+        None => format_range(range),
+    })
 }
 
 /// Describes the bottleneck that keeps a target from being met, and what to change.
@@ -279,8 +303,9 @@ fn describe_remedy(
              {channels} channels on each working trunk"
         );
     }
-    let Some((capacity, Some(range))) =
-        capacities.as_ref().map(|(capacity, needed)| (*capacity, needed.range()))
+    let Some((capacity, Some(enough), Some(needed))) = capacities
+        .as_ref()
+        .map(|(capacity, needed)| (*capacity, needed.min_sufficient, format_needed(needed)))
     else {
         return next.as_ref().map_or_else(
             || description.clone(),
@@ -288,7 +313,7 @@ fn describe_remedy(
         );
     };
     match bottleneck {
-        Bottleneck::NoFailover if range[1] <= capacity => {
+        Bottleneck::NoFailover if enough <= capacity => {
             format!(
                 "{description}, and then {} {} enough",
                 format_capacity(plan, capacity),
@@ -297,19 +322,15 @@ fn describe_remedy(
         }
         Bottleneck::NoFailover => {
             format!(
-                "{description}, and then {} {}{} are needed",
-                format_range(range),
+                "{description}, and then {needed} {}{} are needed",
                 plan.resource,
                 capacity_scope(plan)
             )
         }
         Bottleneck::Lines(_) => {
-            format!(
-                "{description}; each working server has {capacity} and needs {}",
-                format_range(range)
-            )
+            format!("{description}; each working server has {capacity} and needs {needed}")
         }
-        _ => format!("{description}; it has {capacity} and needs {}", format_range(range)),
+        _ => format!("{description}; it has {capacity} and needs {needed}"),
     }
 }
 
@@ -318,28 +339,28 @@ fn describe_remedy(
 /// was found.
 pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) -> [String; 2] {
     let capacity = plan.current;
-    let Some(range @ [low, high]) = situation.needed.range() else {
+    let (Some([low, high]), Some(needed)) =
+        (situation.needed.range(), format_needed(&situation.needed))
+    else {
         return [describe_unknown_need(plan, situation), String::new()];
     };
-    if situation.needed.may_be_lower() && high <= capacity {
-        let spare = match capacity - high {
-            0 => "fewer not tried".to_owned(),
-            spare => format!("at least {spare} to spare"),
-        };
-        return [format!("at most {high} needed"), spare];
-    }
-    let difference = match situation.at_current_capacity.verdict {
-        TargetVerdict::Undecided => "inconclusive".to_owned(),
-        TargetVerdict::Yes if low == capacity => "none to spare".to_owned(),
-        TargetVerdict::Yes => {
+    let difference = match (situation.at_current_capacity.verdict, situation.needed.skipped()) {
+        (TargetVerdict::Undecided, _) => "inconclusive".to_owned(),
+        (TargetVerdict::Yes, None) if low == capacity => "none to spare".to_owned(),
+        (TargetVerdict::Yes, None) => {
             format!("{} to spare", format_range([capacity - high, capacity - low]))
         }
-        TargetVerdict::No if high < capacity => format!("remove {}", capacity - high),
-        TargetVerdict::No => {
+        (TargetVerdict::Yes, Some(skipped)) if high == capacity => {
+            format!("{} not tried", format_skipped(skipped))
+        }
+        (TargetVerdict::Yes, Some(_)) => format!("at least {} to spare", capacity - high),
+        (TargetVerdict::No, _) if high < capacity => format!("remove {}", capacity - high),
+        (TargetVerdict::No, None) => {
             format!("add {}", format_range([low.saturating_sub(capacity), high - capacity]))
         }
+        (TargetVerdict::No, Some(_)) => format!("add at most {}", high - capacity),
     };
-    [format!("{} needed", format_range(range)), difference]
+    [format!("{needed} needed"), difference]
 }
 
 /// Explains why no sufficient capacity was found.
@@ -375,16 +396,15 @@ pub(crate) fn warnings(plan: &CapacityPlan) -> Vec<String> {
 /// Returns a warning for each blind spot that removing the spare capacity would open or widen.
 fn reduction_warnings(plan: &CapacityPlan) -> Vec<String> {
     let baseline = &plan.situations[0];
-    let Some(needed) = baseline.needed.min_sufficient else { return Vec::new() };
     let known = &baseline.at_current_capacity.blind_spots;
     let mut warnings = Vec::new();
-    for spot in &baseline.blind_spots_if_reduced {
+    for (capacity, spot) in &baseline.blind_spots_if_reduced {
         if known.iter().all(|it| it.metric != spot.metric || spot.fraction > it.fraction + 0.01) {
             let outage = spot.window.map_or_else(String::new, |window| {
                 let window = RunClock::for_plan(plan).format_window(window);
                 format!(", during the scenario\u{2019}s outage {window}")
             });
-            let context = format!("with only {}{outage}", format_capacity(plan, needed));
+            let context = format!("with only {}{outage}", format_capacity(plan, *capacity));
             warnings.push(describe_blind_spot(spot, &context));
         }
     }
