@@ -73,7 +73,7 @@ pub fn figures(results: &[MutantResult]) -> Vec<Figure> {
             title: "Exhaustive search".to_owned(),
             reading: "States of a small system explored before the first violation (logarithmic scale).",
             svg: bars::draw_counts(
-                "States until each mutant was detected",
+                "States until each mutant was detected (log scale)",
                 ["state", "states"],
                 "not detected",
                 &state_bars,
@@ -85,7 +85,7 @@ pub fn figures(results: &[MutantResult]) -> Vec<Figure> {
             title: "Random runs".to_owned(),
             reading: "Runs of an office with random faults before the first violation (logarithmic scale).",
             svg: bars::draw_counts(
-                "Runs until each mutant was detected",
+                "Runs until each mutant was detected (log scale)",
                 ["run", "runs"],
                 "not detected",
                 &run_bars,
@@ -134,12 +134,12 @@ pub fn html(
     sorted.stable_sort_by_key(|it| (it.is_found(), std::cmp::Reverse(it.runs)));
     let body = html! {
         (page_header(&context_line, &headline, &lead, &key_figures))
-        section { div.wide { table.full {
+        section { div.wide { table.full.told style="--n:3" {
             thead { tr {
                 th { "bug" } th { "violated invariant, steps" } th { "states until detected" } th { "random runs until detected" }
             } }
             tbody { @for result in sorted { tr {
-                th scope="row" { (result.mutant) span.pale { (result.fault) } }
+                th scope="row" { (result.mutant) " " span.pale { (result.fault) } }
                 td { @if let (Some(invariant), Some(steps)) = (result.law, result.steps) { (invariants::display_name(invariant)) ", " (steps) } @else { "-" } }
                 (bar_cell(result.law.map(|_| result.states.into()), max_states)) (bar_cell(result.runs, max_runs))
             } } }
