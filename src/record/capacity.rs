@@ -136,6 +136,8 @@ pub(crate) struct CapacityPlan {
     pub(crate) resource: &'static str,
     /// If capacities are stated per server, the number of servers. 1 if they are stated in total.
     pub(crate) servers: u32,
+    /// If one of several servers or trunks is being sized, its name.
+    pub(crate) sized_part: Option<String>,
     /// If there are several trunks, those being sized. A capacity is then that of the smallest.
     pub(crate) trunks: Vec<SizedTrunk>,
     /// The capacity in the scenario file.
@@ -459,6 +461,9 @@ pub(crate) struct FormulaEstimate {
     pub(crate) required: u32,
     /// The number of separate line groups among which the calls are divided.
     pub(crate) groups: usize,
+    /// The lines of servers that are not being sized, but carry the same calls. `required` is in
+    /// addition to these.
+    pub(crate) other_lines: u32,
     /// Features of the scenario that the formula ignores.
     pub(crate) ignored_features: Vec<&'static str>,
 }

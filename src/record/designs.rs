@@ -57,6 +57,8 @@ pub(crate) struct SearchedRange {
     pub(crate) path: String,
     pub(crate) lowest: String,
     pub(crate) highest: String,
+    /// Whether the values are whole numbers, with others in between.
+    pub(crate) has_gaps: bool,
 }
 
 /// The result of the search.

@@ -45,6 +45,17 @@ pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> S
     text
 }
 
+/// Returns "the minimum" if no value lies between one that is `too_small` and one that is `enough`,
+/// and a weaker phrase otherwise.
+pub(super) fn name_minimum(too_small: &str, enough: &str) -> &'static str {
+    let are_adjacent = match (too_small.parse::<i64>(), enough.parse::<i64>()) {
+        (Ok(too_small), Ok(enough)) => too_small.abs_diff(enough) == 1,
+        // Quantities and fractions have values in between. Names do not.
+        _ => !enough.contains(|it: char| it.is_ascii_digit()),
+    };
+    if are_adjacent { "the minimum" } else { "the smallest of the values given" }
+}
+
 /// Describes the minimum value that meets the target, as far as the runs determine it.
 fn describe_minimum(sizing: &Sizing) -> String {
     let bold = Style::new().bold();
@@ -65,9 +76,10 @@ fn describe_minimum(sizing: &Sizing) -> String {
         )
     };
     match (&undecided[..], max_insufficient) {
-        ([], Some(_)) => {
+        ([], Some(too_small)) => {
+            let minimum = name_minimum(too_small, value);
             format!(
-                "{bold}{path} = {value}{bold:#} is the minimum that meets {target} ({confidence}).\n"
+                "{bold}{path} = {value}{bold:#} is {minimum} that meets {target} ({confidence}).\n"
             )
         }
         ([], None) => format!(
@@ -190,9 +202,14 @@ fn describe_analytic_estimates(estimates: &AnalyticEstimates, resource: &str) ->
         pages_a_minute: pages_per_minute,
         ..
     } = estimates;
+    let own_traffic = if *server_load > 0.0 {
+        format!("{server_load:.2} erlangs and {pages_per_minute:.2} pages per minute to {server}")
+    } else {
+        format!("none to {server} apart from any overflow")
+    };
     let mut text = format!(
-        "{bold}Formulas and rules of thumb, for comparison{bold:#}\nOffered traffic: {server_load:.2} erlangs and \
-         {pages_per_minute:.2} pages per minute to {server}, {total_load:.2} erlangs to all servers. Mean call duration: {}.\n",
+        "{bold}Formulas and rules of thumb, for comparison{bold:#}\nOffered traffic: {own_traffic}, \
+         {total_load:.2} erlangs to all servers. Mean call duration: {}.\n",
         format::span(*holding_time),
     );
     let rows = estimates.answers.iter().map(|(method, lines)| {

@@ -234,7 +234,7 @@ fn page_warns_of_changes_that_leave_more_faxes_undelivered() {
     let dir = TestDir::new(BRANCH);
     dir.faxsim("failover office.toml --target lost<1 --replications 10 --report page");
     let page = read_page(&dir);
-    assert!(changes_heading(&page).ends_with("but some failures do more harm"));
+    assert!(changes_heading(&page).ends_with("but one failure does more harm"));
     assert_eq!(between(&page, "more faxes undelivered in the failure of ", "."), "lan");
 }
 

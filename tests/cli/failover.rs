@@ -246,7 +246,7 @@ fn carrier_outage_report_matches_text_and_fits_one_sheet() {
         headline,
         &["a trunk down", "more channels do not help", "single point of failure"],
     );
-    assert_contains_all(&text, &["it is mostly because the trunk is down"]);
+    assert_contains_all(&text, &["Outgoing faxes wait mainly because the trunk is down"]);
     let (_, after_average) = text.split_once(" in use on average, ").unwrap();
     let peak_label = format!("hourly peak, up to {}<", after_average.split(' ').next().unwrap());
     let (verdict, reason) = headline.split_once(": ").unwrap();
@@ -464,7 +464,7 @@ fn what_if_page_evaluates_the_selected_outage() {
     let html = render_what_if(&clinic_dir(), 3);
     assert_contains_all(
         &html,
-        &["more channels do not help", "it is mostly because the trunk is down"],
+        &["more channels do not help", "Outgoing faxes wait mainly because the trunk is down"],
     );
     assert!(!html.contains("Below ") && !html.contains("ordinary day"), "{html}");
 }

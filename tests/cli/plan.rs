@@ -383,7 +383,11 @@ fn need_is_exact_only_if_the_next_smaller_value_was_tried() {
             "plan office.toml --replications 15 --target calls.busy<5% --report page \
              --choose isdn.channels={first}..{last}:{step}"
         );
-        let text = overlapping_calls(need, current).faxsim(&command).stdout;
+        let dir = overlapping_calls(need, current);
+        let plain = dir.faxsim(&command.replace(" --report page", "")).stdout;
+        let is_minimum = step == 1 && first < need && need <= last;
+        assert_eq!(plain.contains("is the minimum"), is_minimum, "{need} needed: {plain}");
+        let text = dir.faxsim(&command).stdout;
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
         let context = format!("{need} needed, {current} present, {command}: {text}");
         let Some(&enough) = values.iter().filter(|it| **it >= need).min() else {
@@ -410,7 +414,42 @@ fn cheapest_value_at_the_edge_of_a_range_is_not_called_the_cheapest_of_all() {
     let text = plan("isdn.channels=1..8");
     assert!(text.starts_with("3 channels cost least."), "{text}");
     let text = plan("isdn.channels=5..8");
-    assert!(text.starts_with("Of the numbers tried, 5 channels cost least."), "{text}");
+    // The present 4 channels cost less than any number in the range.
+    assert!(text.starts_with("Of the numbers tried, 4 channels cost least."), "{text}");
+}
+
+/// Erlang B gives 11 lines for 5 erlangs and 1 % blocking.
+#[test]
+fn formula_for_one_server_of_a_pool_names_the_lines_of_the_others() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '1 h'\nservers = { east.lines = 8, west.lines = 8 }\n\
+         hunt-groups.main.servers = ['east', 'west']\nterminals.pc = { server = 'east', number = 'main' }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
+         traffic = [{ from = 'remote', rate = '150 /h', redials = 0 }]\n",
+    );
+    let command = "plan office.toml --replications 10 --choose east.lines=1..8 --report page";
+    let text = dir.faxsim(command).stdout;
+    assert!(text.contains("8 lines on east are"), "{text}");
+    let formula = "Erlang B gives 3 lines on east, in addition to the 8 on other servers.";
+    assert!(text.contains(formula), "{text}");
+    // Calls reach west only if east is full.
+    let text = dir.faxsim("plan office.toml --replications 10 --choose west.lines=1..8").stdout;
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(text.contains("Mean call duration: 2 min") && !text.contains("square-root"), "{text}");
+    assert!(text.contains("Erlang B, all servers pooled 3 "), "{text}");
+}
+
+#[test]
+fn design_search_says_that_its_values_have_gaps() {
+    let plan = |range: &str| {
+        let command =
+            format!("plan office.toml --replications 15 --channel-cost 1 --choose {range}");
+        overlapping_calls(3, 4).faxsim(&command).stdout
+    };
+    let text = plan("isdn.channels=1..5:4");
+    assert!(text.contains("have gaps") && !text.contains("wider range"), "{text}");
+    let text = plan("isdn.channels=1..5");
+    assert!(text.contains("isdn.channels = 3, for 3,") && !text.contains("have gaps"), "{text}");
 }
 
 #[test]

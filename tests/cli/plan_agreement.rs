@@ -302,9 +302,12 @@ fn answer_is_found_below_a_design_that_is_too_large() {
                         --choose=send.lines=1..23;--replications=20";
     for (options, answer) in [
         ("", "send.lines = 10 is the minimum"),
-        ("--choose=recv.lines=8..23;--line-cost=10", "send.lines = 10 and recv.lines"),
+        (
+            "--choose=recv.lines=8..23;--line-cost=10",
+            "Of the values given, send.lines = 10 and recv.lines",
+        ),
         ("--set=pri.when-full=no-answer", "send.lines = 10 is the minimum"),
-        ("--set=send.lines=23;--report=report", "23 lines are too many"),
+        ("--set=send.lines=23;--report=report", "23 lines on send are too many"),
     ] {
         let output = run(&dir, "plan", &format!("{requirements};{options}"));
         assert!(output.code == 0 && output.stdout.starts_with(answer), "{output:?}");

@@ -262,7 +262,9 @@ fn designs_are_reported_as_text_and_as_a_page() {
     let choose = "--choose fax.count=2..5 --choose fax.lines=1..8";
     let minimal = plan(&dir, &outage, choose).expect_success();
     assert!(
-        minimal.starts_with("3 minimal designs meet the targets, even with a server down"),
+        minimal.starts_with(
+            "Of the values given, 3 minimal designs meet the targets, even with a server down"
+        ),
         "{minimal}"
     );
     let options = format!("{choose} --server-cost 10 --line-cost 7.25 --report answer");
@@ -290,7 +292,7 @@ fn exit_code_tells_whether_a_design_was_found() {
     let missed =
         plan(&dir, &outage, &format!("{choose} --set failover=false --set office.number=fax1"));
     assert_eq!(missed.code, 1);
-    assert_contains(&missed.stdout, "No design meets the targets");
+    assert_contains(&missed.stdout, "None of these designs meets the targets");
     assert_contains(&missed.stdout, "set `failover = true`");
     assert_eq!(plan(&dir, &outage, &format!("{choose} --replications 2")).code, 5);
     assert_eq!(

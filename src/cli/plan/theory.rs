@@ -52,7 +52,10 @@ pub(super) fn estimates(
     let server_loads = server_loads.ok_or_else(Failure::interrupted)?;
     let sized_load =
         sum(&sized_servers.iter().map(|server| server_loads[*server]).collect::<Vec<_>>());
-    let total_erlangs = sum(&server_loads).erlang;
+    let total_load = sum(&server_loads);
+    let total_erlangs = total_load.erlang;
+    // The loads are measured with unlimited lines, so a server that takes only overflow has none.
+    let has_own_load = sized_load.calls > 0.0;
     // All servers of a group get the lines of the busiest.
     let loads = sized_servers.iter().map(|server| server_loads[*server]);
     let busiest = loads.max_by(|a, b| a.erlang.total_cmp(&b.erlang)).filter(|busiest| {
@@ -60,8 +63,8 @@ pub(super) fn estimates(
     });
     let erlangs_per_group =
         busiest.map_or(sized_load.erlang / f64::from(line_groups), |it| it.erlang);
-    let holding_time =
-        if sized_load.calls > 0.0 { sized_load.erlang / sized_load.calls } else { 0.0 };
+    let load = if has_own_load { sized_load } else { total_load };
+    let holding_time = if load.calls > 0.0 { load.erlang / load.calls } else { 0.0 };
     let pages_per_minute =
         busiest.map_or(sized_load.pages * 60.0 / f64::from(line_groups), |it| it.pages * 60.0);
     let other_servers =
@@ -90,10 +93,12 @@ pub(super) fn estimates(
         for (factor, period_label) in [(1.0, "")].into_iter().chain(busy_hour_case) {
             let prefix = if trunk.is_some() { "all traffic of " } else { "" };
             let suffix = if trunk.is_some() { "" } else { " alone" };
-            lines_by_method.push((
-                format!("{formula}{period_label}, {prefix}{resource_name}{suffix}"),
-                min_lines(erlangs_per_group * factor),
-            ));
+            if has_own_load {
+                lines_by_method.push((
+                    format!("{formula}{period_label}, {prefix}{resource_name}{suffix}"),
+                    min_lines(erlangs_per_group * factor),
+                ));
+            }
             if trunk.is_none() && scenario.servers.len() > 1 {
                 // Also treat the lines of all servers as one pool. The sized servers must then
                 // supply the lines that the other servers do not.
@@ -104,7 +109,7 @@ pub(super) fn estimates(
             }
         }
     }
-    if trunk.is_none() {
+    if trunk.is_none() && has_own_load {
         // R. Wildes, Rightsizing your fax server, Dialogic, 2018.
         let page_rule_lines = Some(pages_per_minute.ceil() as u32);
         lines_by_method.push(("one line per page per minute".to_owned(), page_rule_lines));
@@ -112,7 +117,9 @@ pub(super) fn estimates(
     // Square-root staffing with a safety factor of 1 (Halfin and Whitt 1981, Operations Research
     // 29, 567-588).
     let square_root_lines = (erlangs_per_group + erlangs_per_group.sqrt()).ceil() as u32;
-    lines_by_method.push(("square-root rule".to_owned(), Some(square_root_lines)));
+    if has_own_load {
+        lines_by_method.push(("square-root rule".to_owned(), Some(square_root_lines)));
+    }
     Ok(Some(AnalyticEstimates {
         server: resource_name,
         with: UNLIMITED_LINES.to_string(),

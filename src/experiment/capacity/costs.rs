@@ -15,7 +15,10 @@ impl<E> Planner<'_, '_, E> {
     pub(super) fn optimize_costs(&mut self, prices: Prices) -> Result<CostAnalysis, E> {
         let scenario = self.request.situations[0].scenario();
         let resource = &self.request.resource;
-        let candidates = self.candidate_capacities(&SituationKind::Baseline);
+        let mut candidates = self.candidate_capacities(&SituationKind::Baseline);
+        if let Err(position) = candidates.binary_search(&self.current_capacity) {
+            candidates.insert(position, self.current_capacity);
+        }
         let measured_length = scenario.length.saturating_sub(scenario.warm_up);
         // Converts a count per run to a count per price period.
         let runs_per_period = prices.period.as_secs_f64() / measured_length.as_secs_f64();

@@ -55,6 +55,7 @@ impl DesignRequest<'_> {
             path: path.clone(),
             lowest: unquote(&values[0]).to_owned(),
             highest: unquote(&values[values.len() - 1]).to_owned(),
+            has_gaps: has_gaps(values),
         });
         let scenario = &loaded.scenario;
         let mut caveats = scenario.caveats();
@@ -134,6 +135,11 @@ impl DesignRequest<'_> {
         let values = self.candidates.axes.iter().zip(point).map(value).collect();
         Ok(Design { values, equipment, cost: self.prices.map(|it| it.cost(equipment)), verdict })
     }
+}
+
+fn has_gaps(values: &[String]) -> bool {
+    let numbers: Vec<i64> = values.iter().filter_map(|it| unquote(it).parse().ok()).collect();
+    numbers.windows(2).any(|pair| pair[0].abs_diff(pair[1]) > 1)
 }
 
 fn equipment(scenario: &Scenario) -> Equipment {

@@ -69,7 +69,13 @@ pub(super) fn analytic_estimate(
         let target = ErlangTarget::from_claim(claim, mean_call_secs)?;
         Some((target.name(), target.required_lines(&groups_on_days)?))
     })?;
-    let ignored = ignored_features(scenario);
+    let mut ignored = ignored_features(scenario);
+    if matches!(resource, SizedResource::Lines(_)) && !scenario.trunks.is_empty() {
+        ignored.push("the limit on channels");
+    }
+    if matches!(resource, SizedResource::Lines(_)) && has_partial_access(&streams) {
+        ignored.push("calls that can use only some of the pooled servers");
+    }
     Some(FormulaEstimate {
         name: formula_name,
         calls: calls_per_hour,
@@ -78,6 +84,7 @@ pub(super) fn analytic_estimate(
         bulk_deadline: None,
         required,
         groups: groups.len(),
+        other_lines: groups.iter().map(|group| group.fixed_lines).sum(),
         ignored_features: ignored,
     })
 }
@@ -105,6 +112,21 @@ struct CallStream {
     /// The mean call duration in seconds, including `turnaround_secs`.
     mean_call_secs: f64,
     turnaround_secs: f64,
+}
+
+/// Returns whether two streams share a server although they cannot use the same ones. The formula
+/// pools all of these servers.
+fn has_partial_access(streams: &[CallStream]) -> bool {
+    let mut sets: Vec<_> = streams.iter().map(|stream| stream.servers.clone()).collect();
+    for servers in &mut sets {
+        servers.sort_unstable();
+        servers.dedup();
+    }
+    sets.sort_unstable();
+    sets.dedup();
+    let mut servers = sets.concat();
+    servers.sort_unstable();
+    servers.windows(2).any(|pair| pair[0] == pair[1])
 }
 
 /// Returns the seconds for which turnaround occupies `resource` around a call in `direction`, as
@@ -287,15 +309,17 @@ fn broadcast_estimate(
         metrics::span(&target.metric).filter(|_| is_single_batch && !target.is_upper_bound)?;
     let lines = (calls * mean_call_secs * target.limit / deadline.as_secs_f64()).ceil() as u32;
     let required = lines.div_ceil(resource.server_count().min(servers.len() as u32).max(1));
-    let (deadline, ignored) = (Some(deadline), Vec::new());
+    let has_other_servers = servers.len() < active_servers(scenario).count();
+    let ignored = Vec::from_iter(has_other_servers.then_some("the other servers"));
     Some(FormulaEstimate {
         name: "Arithmetic",
         calls,
         call_seconds: mean_call_secs,
         turnaround_seconds,
-        bulk_deadline: deadline,
+        bulk_deadline: Some(deadline),
         required,
         groups: 1,
+        other_lines: 0,
         ignored_features: ignored,
     })
 }
@@ -330,7 +354,7 @@ fn ignored_features(scenario: &Scenario) -> Vec<&'static str> {
                 && behaviours().any(|it| it.turnaround_after_sending > Span::ZERO),
             "lines that answer no caller after sending",
         ),
-        (has_outgoing && has_incoming, "queued faxes that take a free line before the next caller"),
+        (has_outgoing && has_incoming, "the priority of queued faxes over callers"),
         (scenario.traffic.iter().any(has_redials), "redials by blocked callers"),
         (
             scenario.facsimiles.iter().any(|it| calls_can_fail(it)),

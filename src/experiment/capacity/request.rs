@@ -107,6 +107,15 @@ impl CapacityRequest {
             SizedResource::Trunks(trunks) => trunks.clone(),
             SizedResource::Channels(_) | SizedResource::Lines(_) => Vec::new(),
         };
+        let sized_part = match &self.resource {
+            SizedResource::Lines(sized) if sized.len() == 1 && baseline.servers.len() > 1 => {
+                Some(baseline.servers[sized[0]].name.clone())
+            }
+            SizedResource::Channels(trunk) if baseline.trunks.len() > 1 => {
+                Some(baseline.trunks[*trunk].name.clone())
+            }
+            _ => None,
+        };
         // No formula covers the overflow between trunks.
         let formula = trunks.is_empty().then(|| {
             let claims = &baseline_situation.criteria.claims;
@@ -117,6 +126,7 @@ impl CapacityRequest {
         caveats.extend(assessments.find_map(|it| super::dead_trunk_note(baseline, it)));
         CapacityPlan {
             resource: self.resource.noun(),
+            sized_part,
             trunks,
             servers: self.resource.server_count(),
             current: self.current_capacity(),

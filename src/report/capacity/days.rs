@@ -3,6 +3,7 @@
 use crate::record::capacity::BusyDaySizing;
 use crate::record::sizing::Sizing;
 use crate::report::format;
+use crate::report::sizing::name_minimum;
 
 /// Describes the volume of a busy day, such as "45 % more faxes".
 pub(super) fn describe_excess(busy_day_factor: f64) -> String {
@@ -24,9 +25,11 @@ pub(crate) fn describe_search(sizing: &Sizing, busy_day: &BusyDaySizing) -> Stri
     let path = &sizing.path;
     let result = match (min_sufficient, undecided.first(), max_insufficient) {
         (Some(value), Some(lowest), _) => {
-            format!("{path} = {value} is enough, and the minimum may be as low as {lowest}")
+            format!("{path} = {value} is enough, and {lowest} may be, too")
         }
-        (Some(value), None, Some(_)) => format!("{path} = {value} is the minimum"),
+        (Some(value), None, Some(too_small)) => {
+            format!("{path} = {value} is {}", name_minimum(too_small, value))
+        }
         (Some(value), None, None) => format!("{path} = {value} is enough"),
         (None, _, Some(largest)) => format!("{path} = {largest} is not enough"),
         (None, _, None) => format!("no value of {path} was shown to be enough"),

@@ -77,6 +77,7 @@ pub(crate) fn headline(plan: &DesignPlan) -> Vec<String> {
         (None, 1) => format!("{name} is the smallest design that {meets} the targets{even}."),
         (None, count) => format!("{count} minimal designs {meet} the targets{even}."),
     };
+    let answer = format!("Of the values given, {answer}");
     let doubt = (!plan.undecided.is_empty()).then(|| {
         let noun = if plan.prices.is_some() { "cheaper design" } else { "other design" };
         format!(
@@ -100,7 +101,7 @@ fn describe_failure(plan: &DesignPlan, name: &str) -> Vec<String> {
         let reason = reason.unwrap_or_else(|| "a target is missed".to_owned());
         format!("{}, {reason}.", capitalise(&describe_condition(clock(plan), kind)))
     });
-    let answer = format!("No design meets the targets, not even the largest, {name}.");
+    let answer = format!("None of these designs meets the targets, not even the largest, {name}.");
     let assumption =
         "This assumes that more is never worse, except where lines compete for channels.";
     std::iter::once(answer).chain(reasons).chain([assumption.to_owned()]).collect()
@@ -149,15 +150,27 @@ pub(crate) fn notes(plan: &DesignPlan) -> Vec<String> {
             let cost = format_cost(f64::from(count) * price?);
             Some(format!("{} for {cost}", count_of(count as usize, noun)))
         });
+        let advice = if best.cost.is_some_and(|cost| current < cost) {
+            " To check whether that is enough, leave out --choose and the prices."
+        } else {
+            ""
+        };
         notes.push(format!(
-            "The cheapest design has {}. The scenario as written costs {}.",
+            "The cheapest design has {}. The scenario as written costs {}.{advice}",
             join_with_and(&items.collect::<Vec<_>>()),
             format_cost(current)
         ));
-        for (SearchedRange { path, lowest, highest }, value) in plan.ranges.iter().zip(&best.values)
-        {
-            // Nothing lies below one server, line or channel.
-            let is_at_end = value == highest || value == lowest && lowest != "1";
+        for (range, value) in plan.ranges.iter().zip(&best.values) {
+            let SearchedRange { path, lowest, highest, has_gaps } = range;
+            if *has_gaps {
+                notes.push(format!(
+                    "The values of {path} have gaps, and a number in between may give a cheaper design."
+                ));
+            }
+            // A higher value pays only if it lowers another. Nothing lies below one server, line or
+            // channel.
+            let is_at_end =
+                value == highest && plan.ranges.len() > 1 || value == lowest && lowest != "1";
             if is_at_end && lowest != highest && value.parse::<f64>().is_ok() {
                 notes.push(format!(
                     "{path} = {value} is at the end of its range, so a wider range may hold a cheaper design."

@@ -90,7 +90,7 @@ pub(crate) fn outage_notes(
     let mut windows = assessment.targets.iter().filter_map(|it| it.window);
     sentences.extend(windows.find(is_early_part).map(|window| {
         format!(
-            "Its start, {}, also counts by itself. The worst result is shown.",
+            "Targets also apply to its start, {}. The worst result is shown.",
             clock.format_window(window)
         )
     }));
@@ -264,13 +264,10 @@ pub(crate) fn describe_main_wait(situation: &SituationResult) -> Option<String> 
         (None, _) => "Outgoing faxes rarely have to wait".to_owned(),
         (Some(Counter::WaitedForOutage), Some(parts)) => {
             let verb = if parts.len() == 1 { "is" } else { "are" };
-            format!(
-                "When outgoing faxes wait, it is mostly because {} {verb} down",
-                name_parts(parts)
-            )
+            format!("Outgoing faxes wait mainly because {} {verb} down", name_parts(parts))
         }
         (Some(Counter::WaitedForOutage), None) => {
-            "When outgoing faxes wait, it is mostly because of an outage".to_owned()
+            "Outgoing faxes wait mainly because of an outage".to_owned()
         }
         (Some(kind), _) => {
             let percentage =
@@ -303,7 +300,10 @@ pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
         _ if required < high => "gives a lower number",
         _ => "gives a higher number",
     };
-    let per_server = if plan.servers > 1 { " per server" } else { "" };
+    let mut scope = super::capacity_scope(plan);
+    if formula.other_lines > 0 {
+        scope = format!("{scope}, in addition to the {} on other servers", formula.other_lines);
+    }
     let turnaround = if formula.turnaround_seconds > 0.0 {
         format!(" (including {} of line turnaround)", format::span(formula.turnaround_seconds))
     } else {
@@ -316,21 +316,24 @@ pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
         groups => format!(" in total, split between {groups} groups of lines"),
     };
     let noun = if required == 1 { noun.trim_end_matches('s') } else { noun };
+    // The formula is not tried without a line.
+    let at_most = if required == 1 && formula.other_lines > 0 { "at most " } else { "" };
+    let required = format!("{at_most}{required}");
     // One erlang for an hour is one hour of calls, so this is also the total call time in hours.
     let call_hours = format_approx(formula.erlangs());
     let text = match formula.bulk_deadline {
         Some(deadline) => format!(
-            "{calls} take {call_hours} {} in total. Finishing within {} requires {required} {noun}{per_server}.",
+            "{calls} take {call_hours} {} in total. Finishing within {} requires {required} {noun}{scope}.",
             if call_hours == "1" { "hour" } else { "hours" },
             spell_out_span(deadline),
         ),
         None if plan.busy_day_factor.is_some() => format!(
-            "On the average day, {calls} in one hour are {:.1} erlangs{groups}. Applied to quiet and busy days alike, {} gives {required} {noun}{per_server}.",
+            "On the average day, {calls} in one hour are {:.1} erlangs{groups}. Applied to quiet and busy days alike, {} gives {required} {noun}{scope}.",
             formula.erlangs(),
             formula.name,
         ),
         None => format!(
-            "{calls} in one hour are {:.1} erlangs{groups}. For this traffic, {} gives {required} {noun}{per_server}.",
+            "{calls} in one hour are {:.1} erlangs{groups}. For this traffic, {} gives {required} {noun}{scope}.",
             formula.erlangs(),
             formula.name,
         ),

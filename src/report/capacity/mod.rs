@@ -82,7 +82,7 @@ fn format_capacity(plan: &CapacityPlan, count: u32) -> String {
 pub(crate) fn capacity_scope(plan: &CapacityPlan) -> String {
     match &plan.trunks[..] {
         [] if plan.servers > 1 => " per server".to_owned(),
-        [] => String::new(),
+        [] => plan.sized_part.as_ref().map_or_else(String::new, |name| format!(" on {name}")),
         [trunk] => format!(" on {}", trunk.name),
         trunks if trunks.iter().all(|trunk| trunk.floor == 0) => " per trunk".to_owned(),
         _ => " on the smallest trunk".to_owned(),

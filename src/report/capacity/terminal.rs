@@ -111,9 +111,10 @@ fn situation_notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Stri
         )
     }));
     let has_no_outages = plan.situations.iter().all(|it| it.kind.outage().is_none());
-    let qualifier = if has_no_outages { "" } else { " without an outage" };
+    let qualifier = if has_no_outages { "" } else { " and no outage" };
+    let label = format!("Headroom with {}{qualifier}", super::format_capacity(plan, plan.current));
     let headroom = situation.headroom.iter().map(|it| details::describe_headroom(plan, it));
-    notes.extend(headroom.map(|[input, limit]| format!("Headroom{qualifier}: {input} {limit}.")));
+    notes.extend(headroom.map(|[input, limit]| format!("{label}: {input} {limit}.")));
     notes.extend(details::describe_formula(plan).map(|[_, description]| description));
     notes
 }

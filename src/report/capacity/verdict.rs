@@ -159,13 +159,11 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
              {} meet the targets",
             range[1]
         ),
-        (TargetVerdict::No, Some(range)) => match needed.skipped() {
+        (TargetVerdict::No, Some(range)) => match describe_skipped(needed) {
             None => format!("{subject_and_verb} too few: {} are needed", format_range(range)),
-            Some(skipped) => format!(
-                "{subject_and_verb} too few: {} are enough, and {} not tried",
-                range[1],
-                format_skipped(skipped)
-            ),
+            Some(skipped) => {
+                format!("{subject_and_verb} too few: {} are enough, and {skipped}", range[1])
+            }
         },
         (TargetVerdict::No, None) if needed.is_out_of_reach() && needed.max_tried > capacity => {
             format!(
@@ -205,13 +203,17 @@ fn format_range([low, high]: [u32; 2]) -> String {
     }
 }
 
-/// Formats capacities that were not tried as "3 was", "3 and 4 were" or "3 to 5 were".
-fn format_skipped([low, high]: [u32; 2]) -> String {
-    match high - low {
+/// If capacities that may be enough were skipped, returns a phrase such as "3 to 5 were not tried".
+/// It covers all that lie between the one that is too small and the one that is enough.
+fn describe_skipped(needed: &RequiredCapacity) -> Option<String> {
+    let ([low, _], high) = (needed.skipped()?, needed.min_sufficient? - 1);
+    let subject = match high - low {
         0 => format!("{high} was"),
         1 => format!("{low} and {high} were"),
         _ => format!("{low} to {high} were"),
-    }
+    };
+    let inconclusive = if needed.undecided.is_empty() { "" } else { "inconclusive or " };
+    Some(format!("{subject} {inconclusive}not tried"))
 }
 
 /// Formats the capacity needed as a range, or as "at most 20" if smaller ones were skipped.
@@ -328,7 +330,9 @@ fn describe_remedy(
             )
         }
         Bottleneck::Lines(_) => {
-            format!("{description}; each working server has {capacity} and needs {needed}")
+            format!(
+                "{description}; if all working servers get the same number, they need {needed} instead of {capacity}"
+            )
         }
         _ => format!("{description}; it has {capacity} and needs {needed}"),
     }
@@ -344,22 +348,21 @@ pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) 
     else {
         return [describe_unknown_need(plan, situation), String::new()];
     };
-    let difference = match (situation.at_current_capacity.verdict, situation.needed.skipped()) {
-        (TargetVerdict::Undecided, _) => "inconclusive".to_owned(),
-        (TargetVerdict::Yes, None) if low == capacity => "none to spare".to_owned(),
-        (TargetVerdict::Yes, None) => {
-            format!("{} to spare", format_range([capacity - high, capacity - low]))
-        }
-        (TargetVerdict::Yes, Some(skipped)) if high == capacity => {
-            format!("{} not tried", format_skipped(skipped))
-        }
-        (TargetVerdict::Yes, Some(_)) => format!("at least {} to spare", capacity - high),
-        (TargetVerdict::No, _) if high < capacity => format!("remove {}", capacity - high),
-        (TargetVerdict::No, None) => {
-            format!("add {}", format_range([low.saturating_sub(capacity), high - capacity]))
-        }
-        (TargetVerdict::No, Some(_)) => format!("add at most {}", high - capacity),
-    };
+    let difference =
+        match (situation.at_current_capacity.verdict, describe_skipped(&situation.needed)) {
+            (TargetVerdict::Undecided, _) => "inconclusive".to_owned(),
+            (TargetVerdict::Yes, None) if low == capacity => "none to spare".to_owned(),
+            (TargetVerdict::Yes, None) => {
+                format!("{} to spare", format_range([capacity - high, capacity - low]))
+            }
+            (TargetVerdict::Yes, Some(skipped)) if high == capacity => skipped,
+            (TargetVerdict::Yes, Some(_)) => format!("at least {} to spare", capacity - high),
+            (TargetVerdict::No, _) if high < capacity => format!("remove {}", capacity - high),
+            (TargetVerdict::No, None) => {
+                format!("add {}", format_range([low.saturating_sub(capacity), high - capacity]))
+            }
+            (TargetVerdict::No, Some(_)) => format!("adding {} is enough", high - capacity),
+        };
     [format!("{needed} needed"), difference]
 }
 

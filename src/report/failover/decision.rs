@@ -113,6 +113,7 @@ pub(in crate::report) fn describe_changes(
     let harmed = harmed_by_changes(findings, joint);
     let heading = match harmed.len() {
         0 => heading,
+        1 => format!("{heading}, but one failure does more harm"),
         _ => format!("{heading}, but some failures do more harm"),
     };
     let mut sentences = Vec::new();

@@ -45,7 +45,7 @@ pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) 
                 p.pale { "The changes were simulated together. Cheaper ones may be enough." }
                 (collapsible("The command with all changes", "", &html! {
                     pre { (command) }
-                    @if joint.has_further_runs { p.pale { "For this page, each inconclusive failure got up to 200 runs. The command may make fewer, and leave it inconclusive." } }
+                    @if joint.has_further_runs { p.pale { "The results with the changes use up to 200 runs. This command may stop sooner, and show a failure as inconclusive." } }
                 }))
             }
         }
@@ -82,7 +82,7 @@ pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Deci
         h2 { "The failures that matter most" }
         p {
             "Additional faxes, compared with the same traffic without the failure. Single points of failure come first. \"Cut off\" traffic has no route, whatever the capacity. A fax is late after "
-            (format::short_span(findings.late_after.as_secs_f64())) "."
+            (format::short_span(findings.late_after.as_secs_f64())) ". An incoming fax has arrived once it is stored, even if nobody can read it yet."
         }
         table.full.impacts {
             thead { tr {
