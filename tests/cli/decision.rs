@@ -312,6 +312,20 @@ fn bottom_of_a_range_is_not_called_the_number_needed() {
 }
 
 #[test]
+fn remedy_on_another_lan_joins_the_domain_of_that_lan() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '3 h'\nlans = { north = {}, south = {} }\n\
+         bridges.wan.joins = ['north', 'south']\nservers.fax = { lan = 'north', lines = 4 }\n\
+         hunt-groups.main.servers = ['fax']\nterminals.pc = { lan = 'south', number = 'main' }\n\
+         failure-domains = { dc1.parts = ['fax', 'north'], dc2.parts = ['south'] }\n\
+         traffic = [{ from = 'remote', rate = '40 /h' }]\n",
+    );
+    let text = dir.faxsim("failover office.toml --part dc1 --replications 5 --json").stdout;
+    assert!(text.contains("spare.lan=south"), "{text}");
+    assert!(text.contains("failure-domains.dc2.parts=['south','spare']"), "{text}");
+}
+
+#[test]
 fn target_on_one_server_does_not_cover_the_calls_of_another() {
     let dir = TestDir::new(&site(2, 1, "").replace(", number = 'main'", ""));
     let is_warned = |targets: &str| {
@@ -407,7 +421,7 @@ fn published_decision_for_two_data_centres() {
     let changes = between(changes_heading(&page), "With ", ",");
     let text = format!(
         "This example site misses its service targets in {missed} of its {all} possible failures. faxsim finds {changes} \
-         that cut this to {}, all in LANs or bridges, and writes [one page to forward](reports/two-data-centres).",
+         that leave only {} such failures, all of LANs or bridges, and writes [one page to forward](reports/two-data-centres).",
         remaining.len()
     );
     doc_figures::check_section("README.md", "decision", &text);

@@ -193,7 +193,7 @@ fn larger_trunks_keep_their_size_unless_all_need_more() {
     };
     let (dir, outage) = (with_primary(8), ["provider down at 00:10"]);
     let text = plan(&dir, &outage, "--replications 20").expect_success();
-    assert_contains(&text, "2 channels on the smallest trunk are too few: 6 are needed.");
+    assert_contains(&text, "the channels of the trunks are too few: raise each to at least 6.");
     assert_contains(&text, "8 on primary (as now) and 6 on backup (now 2)");
     let output = plan(&with_primary(4), &outage, "--replications 20 --json").json();
     assert_eq!(

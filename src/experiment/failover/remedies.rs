@@ -52,7 +52,8 @@ impl Remedy {
         }
         let trunk = self.set.iter().position(|option| option.starts_with("trunks."));
         if let Some(trunk) = trunk.filter(|_| self.description.starts_with(ONE_MORE_SERVER)) {
-            steps.push(Self::new("a trunk for all servers", vec![self.set.remove(trunk)]));
+            let description = "a trunk for all servers, outside every failure domain";
+            steps.push(Self::new(description, vec![self.set.remove(trunk)]));
             ONE_MORE_SERVER.clone_into(&mut self.description);
         }
         steps.push(self);
@@ -61,7 +62,7 @@ impl Remedy {
 
     /// If the remedy puts a new server on another LAN, adds that server to the LAN's failure domains.
     /// This matters only for other failures than the one that the remedy is for.
-    pub(super) fn in_domains_of_its_lan(mut self, scenario: &Scenario) -> Self {
+    fn in_domains_of_its_lan(mut self, scenario: &Scenario) -> Self {
         let moved = self.set.iter().find_map(|option| option.split_once(".lan="));
         let Some((server, lan)) = moved.map(|(server, lan)| (server.to_owned(), lan.to_owned()))
         else {
@@ -162,7 +163,7 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
         // Routes are fixed, so runs would show no benefit, although a real network has one.
         remedies.push(Remedy { is_simulated: false, ..Remedy::new("a second bridge", vec![copy]) });
     }
-    remedies
+    remedies.into_iter().map(|it| it.in_domains_of_its_lan(scenario)).collect()
 }
 
 /// Returns ever larger additions to the lines of all servers and the channels of all trunks, for

@@ -139,7 +139,13 @@ fn describe_sufficient(plan: &CapacityPlan, is_minimum: bool) -> String {
 fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> String {
     let SituationResult { at_current_capacity: assessment, needed, remedy, .. } = situation;
     let capacity = plan.current;
-    let subject_and_verb = format!("{} {}", format_capacity(plan, capacity), is_or_are(capacity));
+    // The trunk that is short need not be the smallest, whose size `capacity` is.
+    let has_unequal_trunks = plan.trunks.iter().any(|trunk| trunk.floor > 0);
+    let (subject_and_verb, scope) = if has_unequal_trunks {
+        ("the channels of the trunks are".to_owned(), " on each")
+    } else {
+        (format!("{} {}", format_capacity(plan, capacity), is_or_are(capacity)), "")
+    };
     if assessment.is_vacuous() {
         return "there is no traffic, so the targets cannot be evaluated".to_owned();
     }
@@ -148,8 +154,9 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
         let remark =
             if is_single_point_of_failure { "do not help" } else { "alone are not enough" };
         return format!(
-            "the target is missed, and more {} {remark}: {}",
+            "the target is missed, and more {}{} {remark}: {}",
             plan.resource,
+            plan.sized_part.as_ref().map_or_else(String::new, |name| format!(" on {name}")),
             describe_remedy(plan, remedy)
         );
     }
@@ -160,6 +167,9 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
             range[1]
         ),
         (TargetVerdict::No, Some(range)) => match describe_skipped(needed) {
+            None if has_unequal_trunks => {
+                format!("{subject_and_verb} too few: raise each to at least {}", range[1])
+            }
             None => format!("{subject_and_verb} too few: {} are needed", format_range(range)),
             Some(skipped) => {
                 format!("{subject_and_verb} too few: {} are enough, and {skipped}", range[1])
@@ -167,18 +177,29 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
         },
         (TargetVerdict::No, None) if needed.is_out_of_reach() && needed.max_tried > capacity => {
             format!(
-                "{subject_and_verb} not enough, and neither {} {}",
+                "{subject_and_verb} not enough, and neither {} {}{scope}",
                 is_or_are(needed.max_tried),
                 needed.max_tried
             )
         }
-        (TargetVerdict::No, None) => format!("{subject_and_verb} not enough"),
+        (TargetVerdict::No, None) if needed.is_out_of_reach() => {
+            format!("{subject_and_verb} not enough")
+        }
+        (TargetVerdict::No, None) => format!(
+            "{subject_and_verb} not enough, and it is inconclusive whether more alone would be; \
+             increase --replications"
+        ),
         (_, range) => {
             let comparison = deciding_target(assessment).and_then(compare_with_target);
             let comparison = comparison.map_or_else(String::new, |it| format!(" ({it})"));
             let larger_sufficient = range.map(|[_, high]| high).filter(|high| *high > capacity);
-            let remark =
-                larger_sufficient.map_or_else(String::new, |high| format!("; {high} are enough"));
+            let remark = match larger_sufficient {
+                Some(high) if has_unequal_trunks => {
+                    format!("; to be sure, raise each to at least {high}")
+                }
+                Some(high) => format!("; {high} are enough"),
+                None => String::new(),
+            };
             format!("it is inconclusive whether {subject_and_verb} enough{comparison}{remark}")
         }
     }
@@ -375,7 +396,7 @@ fn describe_unknown_need(plan: &CapacityPlan, situation: &SituationResult) -> St
         _ if situation.needed.is_out_of_reach() => {
             format!("{max_tried} {} not enough", is_or_are(max_tried))
         }
-        TargetVerdict::No => format!("more than {} needed", plan.current),
+        TargetVerdict::No => "no number known to be enough".to_owned(),
         TargetVerdict::Yes | TargetVerdict::Undecided => "inconclusive".to_owned(),
     }
 }

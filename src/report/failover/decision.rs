@@ -64,9 +64,6 @@ fn describe_plan(plan: &CapacityPlan) -> String {
         (TargetVerdict::Yes, true) => {
             format!(": {}", verdict::describe_needed(plan, situation).join(", "))
         }
-        (TargetVerdict::No, false) if situation.needed.range().is_some() => {
-            " on every trunk".to_owned()
-        }
         _ => String::new(),
     };
     format!("Without a failure, {}{rest}{need}.", first.to_lowercase())
