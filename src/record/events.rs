@@ -488,6 +488,8 @@ pub(crate) enum Obstacle {
     Destination,
     /// Any other cause, such as a long call or a wait that is unrelated to capacity.
     Other(Cause),
+    /// The fax was stored on this server or disk when that failed.
+    HeldBy(FailingPart),
 }
 
 /// A message at the moment it is sent.

@@ -29,7 +29,8 @@ impl Window {
 /// `window` is `None`.
 ///
 /// Metrics that count faxes also include the faxes that are in flight when the window opens. A
-/// window is typically an outage, and these faxes are the first that it affects.
+/// window is typically an outage, and these faxes are the first that it affects. If the window
+/// opens with an outage, on-time fractions and delivery times include those that it holds up.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct WindowedMetric {
     pub(crate) metric: String,

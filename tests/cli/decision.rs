@@ -325,6 +325,24 @@ fn remedy_on_another_lan_joins_the_domain_of_that_lan() {
     assert!(text.contains("failure-domains.dc2.parts=['south','spare']"), "{text}");
 }
 
+/// Each server is sending one fax on average when it fails, and 60 are offered in the outage.
+#[test]
+fn faxes_held_on_a_failed_server_count_against_the_target() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nfailover = true\nlength = '3 h'\nservers.fax = { count = 2, lines = 9 }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '2 min' }\ntraffic = [{ rate = '60 /h' }]\n",
+    );
+    let plan = |percent: &str| {
+        let target = format!("outgoing.within(10 min) >= {percent} %");
+        let options = ["--also", "fax1 down for 1 h", "--target", &target, "--replications", "40"];
+        dir.run(["plan", "office.toml"].into_iter().chain(options)).stdout
+    };
+    let text = plan("99.8");
+    assert!(text.contains("the target is missed") && text.contains("second copy"), "{text}");
+    let text = plan("90");
+    assert!(text.starts_with("9 lines per server are enough"), "{text}");
+}
+
 #[test]
 fn target_on_one_server_does_not_cover_the_calls_of_another() {
     let dir = TestDir::new(&site(2, 1, "").replace(", number = 'main'", ""));

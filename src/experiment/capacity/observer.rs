@@ -297,6 +297,21 @@ impl CapacityObserver {
     }
 }
 
+/// Like [`find_obstacle`], for a fax that was under way when the outage began.
+fn find_earlier_obstacle(
+    job: &Settlement,
+    breakdown: &LatencyBreakdown,
+    deadline: Span,
+) -> Option<Obstacle> {
+    if job.outcome == Some(Outcome::Lost) {
+        return breakdown.failed_part.map(Obstacle::HeldBy);
+    }
+    Some(match find_obstacle(job, breakdown, deadline)? {
+        Obstacle::Outage(part @ (Part::Server(_) | Part::Storage(_))) => Obstacle::HeldBy(part),
+        other => other,
+    })
+}
+
 /// Returns the obstacle that made a fax fail or miss `deadline`, or `None` if the fax was on time
 /// or no obstacle is to blame. An inbound fax that is held up by unanswered calls also gives
 /// `None`, because the obstacles of those calls are recorded separately.
@@ -445,8 +460,16 @@ impl Observer for CapacityObserver {
         // A trunk's errors are not those of its outage.
         let failed_part = breakdown.failed_part.filter(|_| !breakdown.is_dropped_by_trunk());
         let blamed_parts = [failed_part, breakdown.outage.map(|outage| outage.part)];
-        if is_in_window || blamed_parts.into_iter().any(|part| self.is_failed(part)) {
+        let is_hit = blamed_parts.into_iter().any(|part| self.is_failed(part));
+        if is_in_window || is_hit {
             self.count_failure_or_delay(job, breakdown);
+        }
+        let was_under_way = breakdown.due < window.from && window.from <= breakdown.due + deadline;
+        if is_hit
+            && was_under_way
+            && let Some(obstacle) = find_earlier_obstacle(job, breakdown, deadline)
+        {
+            self.record_obstacle(Affected::Fax(job.direction), obstacle);
         }
         if is_in_window {
             if job.direction == Direction::Outgoing {

@@ -126,6 +126,17 @@ fn outage_bottleneck(part: Part, scenario: &Scenario) -> Bottleneck {
     }
 }
 
+/// Returns why faxes that were stored on `part` are late or lost when it fails.
+fn held_fax_bottleneck(part: Part, scenario: &Scenario) -> Bottleneck {
+    let assumptions = scenario.rules_of(scenario.rules).map(|policy| policy.assumptions());
+    let has_one_copy = assumptions.is_some_and(|it| it.copies < 2 && !it.has_queue);
+    match outage_bottleneck(part, scenario) {
+        bottleneck @ Bottleneck::SinglePoint(_) => bottleneck,
+        _ if has_one_copy => Bottleneck::SingleCopy,
+        bottleneck => bottleneck,
+    }
+}
+
 /// Returns the keys in `scenario` that can delay the replacement of a failed server.
 fn takeover_delay_keys(scenario: &Scenario) -> Vec<&'static str> {
     let has_standby = (0..scenario.servers.len()).any(|it| scenario.standby(it.into()).is_some());
@@ -137,6 +148,7 @@ fn takeover_delay_keys(scenario: &Scenario) -> Vec<&'static str> {
 fn to_bottleneck(obstacle: Obstacle, scenario: &Scenario) -> Bottleneck {
     match obstacle {
         Obstacle::Outage(part) => outage_bottleneck(part, scenario),
+        Obstacle::HeldBy(part) => held_fax_bottleneck(part, scenario),
         Obstacle::NoFailover => Bottleneck::NoFailover,
         Obstacle::Lines(server) => {
             Bottleneck::Lines(server.map(|it| scenario.server_name(it).to_owned()))

@@ -323,7 +323,7 @@ fn describe_remedy(
     if let Some(JointCapacity { lines, channels }) = together {
         return format!(
             "{description}; the targets are met with {lines} lines on each working server and \
-             {channels} channels on each working trunk"
+             {channels} channels on each working trunk, although some may need fewer"
         );
     }
     let Some((capacity, Some(enough), Some(needed))) = capacities
@@ -332,7 +332,7 @@ fn describe_remedy(
     else {
         return next.as_ref().map_or_else(
             || description.clone(),
-            |next| format!("{description}; in addition, {}", describe_bottleneck(next)),
+            |next| format!("{description}; even without that limit, {}", describe_bottleneck(next)),
         );
     };
     match bottleneck {
@@ -367,7 +367,7 @@ pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) 
     let (Some([low, high]), Some(needed)) =
         (situation.needed.range(), format_needed(&situation.needed))
     else {
-        return [describe_unknown_need(plan, situation), String::new()];
+        return [describe_unknown_need(situation), String::new()];
     };
     let difference =
         match (situation.at_current_capacity.verdict, describe_skipped(&situation.needed)) {
@@ -388,7 +388,7 @@ pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) 
 }
 
 /// Explains why no sufficient capacity was found.
-fn describe_unknown_need(plan: &CapacityPlan, situation: &SituationResult) -> String {
+fn describe_unknown_need(situation: &SituationResult) -> String {
     let RequiredCapacity { max_tried, .. } = situation.needed;
     match situation.at_current_capacity.verdict {
         _ if situation.at_current_capacity.is_vacuous() => "no traffic".to_owned(),

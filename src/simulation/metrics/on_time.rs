@@ -5,6 +5,8 @@
 //! is estimated as the on-time fraction of the finished faxes that took longer than its current
 //! age. With this estimate, a longer limit never yields a smaller on-time fraction.
 
+use std::ops::Range;
+
 use crate::record::metrics::{DEFAULT_LIMITS, span};
 use crate::record::{OnTimeCounts, ServiceLevel};
 use crate::scenario::calendar::{Clock, Moment};
@@ -36,6 +38,9 @@ struct DirectionCounts {
     offered: u64,
     /// The number of jobs delivered within each limit.
     on_time: Vec<u64>,
+    /// For each limit, the jobs that are not among the `offered`, but count as having missed it.
+    /// Empty if there are none.
+    also_missed: Vec<u64>,
     /// For recently finished jobs: the time to delivery or failure, and whether the job was
     /// delivered.
     samples: Vec<(Span, bool)>,
@@ -119,6 +124,16 @@ impl OnTimeCounter {
         }
     }
 
+    /// Counts a job from outside the interval as offered and late for the limits in `missed`, and not
+    /// at all for the others.
+    pub(super) fn add_missed(&mut self, direction: Direction, missed: Range<Span>) {
+        let counts = &mut self.directions[direction as usize].also_missed;
+        counts.resize(self.limits.len(), 0);
+        for (count, limit) in counts.iter_mut().zip(&self.limits) {
+            *count += u64::from(missed.contains(limit));
+        }
+    }
+
     pub(crate) fn results(&self) -> Vec<ServiceLevel> {
         let [outgoing, incoming, internal] =
             [0, 1, 2].map(|direction| self.directions[direction].estimate_on_time(&self.limits));
@@ -163,10 +178,11 @@ impl DirectionCounts {
                 on_time[first_limit_met..].iter_mut().for_each(|buckets| buckets[bucket] += 1);
             }
         }
-        let per_limit = limits.iter().zip(&self.on_time).zip(&on_time);
+        let per_limit = limits.iter().zip(&self.on_time).zip(&on_time).enumerate();
         per_limit
-            .map(|((&limit, &delivered), buckets)| {
-                if self.max_observed < limit {
+            .map(|(index, ((&limit, &delivered), buckets))| {
+                let also_missed = self.also_missed.get(index).copied().unwrap_or(0);
+                if self.max_observed < limit && (self.offered > 0 || also_missed == 0) {
                     return OnTimeCounts::default();
                 }
                 // Go through the jobs in flight, oldest first. The two sums cover the samples that
@@ -179,7 +195,7 @@ impl DirectionCounts {
                         if total_sum > 0 { on_time_sum as f64 / total_sum as f64 } else { 0.0 };
                 }
                 OnTimeCounts {
-                    offered: self.offered,
+                    offered: self.offered + also_missed,
                     delivered: delivered + libm::round(expected_on_time) as u64,
                 }
             })
@@ -210,6 +226,7 @@ mod tests {
         let counts = DirectionCounts {
             offered: (samples.len() + ages.len()) as u64,
             on_time: limits.iter().map(|limit| count(limit) as u64).collect(),
+            also_missed: Vec::new(),
             samples: samples.iter().map(to_sample).collect(),
             in_flight_ages: ages.iter().map(|&age| Span::from_secs(age)).collect(),
             max_observed: Span::from_secs(1_000),

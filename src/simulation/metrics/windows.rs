@@ -4,11 +4,12 @@ use std::ops::{ControlFlow, RangeInclusive};
 
 use super::{MetricsCollector, ResourceMetrics};
 use crate::ids::{JobId, ServerId};
-use crate::record::causes::LatencyBreakdown;
+use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::{Annotation, AnnotationKind, Takeover};
 use crate::record::metrics::{self, MetricSpec, MetricValue};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
+use crate::simulation::faxes::jobs::Outcome;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
 use crate::simulation::{Progress, RunStopped, Simulation, StateSummary};
 use crate::units::{Span, Time};
@@ -64,14 +65,19 @@ pub(crate) fn measure_with_checkpoints(
     mut checkpoints: Checkpoints<'_>,
     progress: Progress,
 ) -> Result<Vec<Option<f64>>, RunStopped> {
+    let mut outages = scenario.scheduled_outages();
+    outages.extend(outage);
     let scope_of = |probe: &WindowedMetric| match probe.window {
         None => MetricScope::ALL,
         // A metric that is a count also includes the faxes that are already in flight when the
         // window opens.
         Some(window) if metrics::is_count(&probe.metric) => {
-            MetricScope { window, earliest_arrival: Time::ZERO }
+            MetricScope { window, earliest_arrival: Time::ZERO, opens_outage: false }
         }
-        Some(window) => MetricScope { window, earliest_arrival: window.from },
+        Some(window) => {
+            let opens_outage = outages.iter().any(|it| it.from == window.from);
+            MetricScope { window, earliest_arrival: window.from, opens_outage }
+        }
     };
     let template = MetricsCollector::new(scenario);
     let mut collectors = ScopedCollectors { scoped: Vec::new(), needs_all_events: false };
@@ -142,12 +148,16 @@ fn is_basic_metric(metric: &str) -> bool {
 struct MetricScope {
     window: Window,
     earliest_arrival: Time,
+    /// Whether an outage starts with the window. The on-time and delivery time metrics then include
+    /// the earlier faxes that the outage holds up.
+    opens_outage: bool,
 }
 
 impl MetricScope {
     const ALL: Self = Self {
         window: Window { from: Time::ZERO, until: Time::MAX },
         earliest_arrival: Time::ZERO,
+        opens_outage: false,
     };
 
     fn includes_arrival(self, arrived: Time) -> bool {
@@ -217,6 +227,29 @@ impl ScopedCollector {
             self.metrics.record_on_time_only(now, job);
         }
     }
+
+    /// Counts a fax that was due before the outage, if a failure delayed it or made it fail. Other
+    /// faxes in flight are left out, because slow ones are overrepresented among them.
+    fn add_earlier_fax(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
+        let age = self.scope.window.from.since(breakdown.due);
+        let spent = breakdown.spent_until_destination.as_ref().unwrap_or(&breakdown.spent);
+        let is_failed_by_outage =
+            breakdown.failed_part.is_some() && !breakdown.is_dropped_by_trunk();
+        let missed_limits = match job.outcome {
+            Some(Outcome::Lost) => age..Span::MAX,
+            Some(Outcome::Refused | Outcome::Abandoned) if is_failed_by_outage => age..Span::MAX,
+            Some(Outcome::Refused | Outcome::Abandoned) => return,
+            Some(Outcome::Delivered) | None => {
+                let duration =
+                    (job.arrived + spent.total()).max(breakdown.due).since(breakdown.due);
+                age.max(duration.saturating_sub(spent.on(Cause::Down)))..duration
+            }
+        };
+        self.metrics.on_time.add_missed(job.direction, missed_limits);
+        if job.outcome == Some(Outcome::Delivered) && breakdown.spent.on(Cause::Down) > Span::ZERO {
+            self.metrics.see(now, &TraceEvent::Delivered(job.direction, now.since(job.arrived)));
+        }
+    }
 }
 
 /// Forwards the events of a run to several scoped collectors.
@@ -276,8 +309,12 @@ impl Observer for ScopedCollectors {
     }
 
     fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
-        for scoped in self.scoped.iter_mut().filter(|it| it.needs_all_events) {
-            if scoped.is_in_scope(now, &TraceEvent::Settled(*job)) {
+        for scoped in &mut self.scoped {
+            let MetricScope { window, opens_outage, .. } = scoped.scope;
+            if opens_outage && breakdown.due < window.from && window.from <= now {
+                scoped.add_earlier_fax(now, job, breakdown);
+            }
+            if scoped.needs_all_events && scoped.is_in_scope(now, &TraceEvent::Settled(*job)) {
                 scoped.metrics.reckon(now, job, breakdown);
             }
         }
@@ -294,6 +331,9 @@ impl Observer for ScopedCollectors {
 
 #[cfg(test)]
 mod tests {
+    use rand::{RngExt as _, SeedableRng as _};
+    use rand_chacha::ChaCha8Rng;
+
     use super::*;
     use crate::scenario::{self, Overrides};
 
@@ -309,6 +349,41 @@ mod tests {
             { name = "received", from = "remote", rate = "100 /h" },
         ]
     "#;
+
+    /// Calls take 2 min. The faxes that `east` is sending when it fails wait an hour for the repair,
+    /// and all others are on time.
+    #[test]
+    fn outage_counts_the_earlier_faxes_that_it_holds_up() {
+        let mut rng = ChaCha8Rng::seed_from_u64(1);
+        for _ in 0..20 {
+            let [finished, held, unharmed, during] = [(); 4].map(|()| rng.random_range(1..=5_u32));
+            let source = |client: &str, first: u32, count: u32| {
+                let times: Vec<_> = (first..first + count).map(|it| format!("'{it} s'")).collect();
+                format!("[[traffic]]\nfrom = '{client}'\nat = [{}]\n", times.join(", "))
+            };
+            let text = [
+                "rules = 'conventional'\nlength = '3 h'\nservers = { east.lines = 9, west.lines = 9 }\n\
+                 terminals = { a.server = 'east', b.server = 'west' }\n\
+                 documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
+                 faults = [{ part = 'east', at = '1800 s', repair-after = '1 h' }]\n"
+                    .to_owned(),
+                source("a", 1_400, finished),
+                source("a", 1_740, held),
+                source("b", 1_740, unharmed),
+                source("b", 2_400, during),
+            ]
+            .concat();
+            let scenario =
+                scenario::parse("two.toml", &text, &Overrides::default()).unwrap().scenario;
+            let window = Some(scenario.scheduled_outages()[0]);
+            let probes = ["outgoing.within(5 min)", "outgoing.delivery_time.max"]
+                .map(|metric| WindowedMetric { metric: metric.to_owned(), window });
+            let values =
+                measure_probes(&scenario, &probes, window, &mut (), &mut |_| true).unwrap();
+            assert_eq!(values[0], Some(f64::from(during) / f64::from(during + held)), "{text}");
+            assert!(values[1] > Some(3_600.0), "{values:?}");
+        }
+    }
 
     #[test]
     fn basic_metrics_need_no_other_events() {
