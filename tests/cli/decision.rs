@@ -332,14 +332,17 @@ fn faxes_held_on_a_failed_server_count_against_the_target() {
         "rules = 'conventional'\nfailover = true\nlength = '3 h'\nservers.fax = { count = 2, lines = 9 }\n\
          documents.letter = { pages = ['itu1'], holding-time = '2 min' }\ntraffic = [{ rate = '60 /h' }]\n",
     );
-    let plan = |percent: &str| {
+    let plan = |outage: &str, percent: &str| {
         let target = format!("outgoing.within(10 min) >= {percent} %");
-        let options = ["--also", "fax1 down for 1 h", "--target", &target, "--replications", "40"];
+        let options = ["--also", outage, "--target", &target, "--replications", "40"];
         dir.run(["plan", "office.toml"].into_iter().chain(options)).stdout
     };
-    let text = plan("99.8");
-    assert!(text.contains("the target is missed") && text.contains("second copy"), "{text}");
-    let text = plan("90");
+    for (outage, percent) in [("fax1 down for 1 h", "99.8"), ("fax1.storage down for 2 min", "95")]
+    {
+        let text = plan(outage, percent);
+        assert!(text.contains("the target is missed") && text.contains("second copy"), "{text}");
+    }
+    let text = plan("fax1 down for 1 h", "90");
     assert!(text.starts_with("9 lines per server are enough"), "{text}");
 }
 

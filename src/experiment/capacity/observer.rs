@@ -303,13 +303,19 @@ fn find_earlier_obstacle(
     breakdown: &LatencyBreakdown,
     deadline: Span,
 ) -> Option<Obstacle> {
-    if job.outcome == Some(Outcome::Lost) {
-        return breakdown.failed_part.map(Obstacle::HeldBy);
+    let is_undelivered = job.outcome.is_some_and(|outcome| outcome != Outcome::Delivered);
+    let obstacle = match breakdown.failed_part {
+        Some(part) if is_undelivered => Obstacle::Outage(part),
+        _ => find_obstacle(job, breakdown, deadline)?,
+    };
+    match obstacle {
+        Obstacle::Outage(part @ (Part::Server(_) | Part::Storage(_))) => {
+            Some(Obstacle::HeldBy(part))
+        }
+        // Such a fax counts only for what the outage does to it.
+        Obstacle::Other(_) | Obstacle::Destination => None,
+        _ => Some(obstacle),
     }
-    Some(match find_obstacle(job, breakdown, deadline)? {
-        Obstacle::Outage(part @ (Part::Server(_) | Part::Storage(_))) => Obstacle::HeldBy(part),
-        other => other,
-    })
 }
 
 /// Returns the obstacle that made a fax fail or miss `deadline`, or `None` if the fax was on time

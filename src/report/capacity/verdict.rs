@@ -292,10 +292,10 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
         }
         Bottleneck::Disk(server) => format!("the disk of {server} is too small (`storage`)"),
         Bottleneck::SecondCopy => {
-            "faxes wait for a server that can keep their second copy (`copies`)".to_owned()
+            "faxes wait for a server that can keep their second copy (`copies`); add one, or set `accept-one-copy = true`".to_owned()
         }
         Bottleneck::SingleCopy => {
-            "faxes exist only on the failed server; keep a second copy (`copies`)".to_owned()
+            "faxes exist only on the failed server; keep a second copy (the policy `hardened` with `copies = 2` and `accept-one-copy = true`)".to_owned()
         }
         Bottleneck::TrunkErrors(trunk, None) => format!("errors on trunk {trunk} drop calls"),
         Bottleneck::TrunkErrors(trunk, Some(options)) => format!(

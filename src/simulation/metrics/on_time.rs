@@ -134,6 +134,16 @@ impl OnTimeCounter {
         }
     }
 
+    /// Returns the jobs that [`Self::add_missed`] has counted for `limit`, in one `direction` or all.
+    pub(super) fn also_missed(&self, direction: Option<Direction>, limit: Span) -> u64 {
+        let Ok(index) = self.limits.binary_search(&limit) else { return 0 };
+        let directions = match direction {
+            Some(direction) => std::slice::from_ref(&self.directions[direction as usize]),
+            None => &self.directions,
+        };
+        directions.iter().filter_map(|it| it.also_missed.get(index)).sum()
+    }
+
     pub(crate) fn results(&self) -> Vec<ServiceLevel> {
         let [outgoing, incoming, internal] =
             [0, 1, 2].map(|direction| self.directions[direction].estimate_on_time(&self.limits));

@@ -119,12 +119,24 @@ pub(crate) fn measure_with_checkpoints(
     };
     let values_by_collector: Vec<Vec<MetricValue>> =
         collectors.scoped.iter().map(metric_values_of).collect();
+    // The count of offered faxes is the weight of an on-time fraction, so it covers the same faxes.
+    let earlier_faxes = |count: &WindowedMetric| {
+        let is_weighted_by_count = |probe: &WindowedMetric| {
+            probe.window == count.window
+                && metrics::span(&probe.metric).is_some()
+                && metrics::denominator(&probe.metric).is_some_and(|it| it == count.metric)
+        };
+        let position = probes.iter().position(is_weighted_by_count)?;
+        let (metric, scoped) = (&probes[position].metric, &collectors.scoped[indices[position]?]);
+        Some(scoped.metrics.on_time.also_missed(metrics::direction(metric), metrics::span(metric)?))
+    };
     let probe_value = |position: usize| {
         if let Some((get, window)) = service_probes[position] {
             return get(&service_records[window?]);
         }
         let mut values = values_by_collector[indices[position]?].iter();
-        values.find(|it| it.name == probes[position].metric)?.value
+        let value = values.find(|it| it.name == probes[position].metric)?.value?;
+        Some(earlier_faxes(&probes[position]).map_or(value, |earlier| value + earlier as f64))
     };
     Ok((0..probes.len()).map(probe_value).collect())
 }
@@ -376,12 +388,14 @@ mod tests {
             let scenario =
                 scenario::parse("two.toml", &text, &Overrides::default()).unwrap().scenario;
             let window = Some(scenario.scheduled_outages()[0]);
-            let probes = ["outgoing.within(5 min)", "outgoing.delivery_time.max"]
-                .map(|metric| WindowedMetric { metric: metric.to_owned(), window });
+            let probes =
+                ["outgoing.within(5 min)", "outgoing.delivery_time.max", "outgoing.offered"]
+                    .map(|metric| WindowedMetric { metric: metric.to_owned(), window });
             let values =
                 measure_probes(&scenario, &probes, window, &mut (), &mut |_| true).unwrap();
             assert_eq!(values[0], Some(f64::from(during) / f64::from(during + held)), "{text}");
             assert!(values[1] > Some(3_600.0), "{values:?}");
+            assert_eq!(values[2], Some(f64::from(during + held)), "{text}");
         }
     }
 
