@@ -177,6 +177,8 @@ impl<'a> FailoverDesign<'a> {
             }
             let [baseline, failed] =
                 [&[][..], &failure.names].map(|names| list.cases_of([&common, &remedy.set], names));
+            // Stored studies list the options of each case, so only the printed ones get the domains.
+            let remedy = remedy.in_domains_of_its_lan(&baselines[0].scenario);
             RemedyCases { remedy, baseline, failed }
         };
         let remedies = failures.iter().map(|failure| {

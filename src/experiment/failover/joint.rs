@@ -144,7 +144,8 @@ impl Site<'_> {
         let proposed = remedies::propose(&self.loaded, failure, self.design.rules).into_iter();
         let proposed = proposed.filter(|it| it.is_simulated);
         // The variant comes first, because it turns fewer faxes away.
-        proposed.flat_map(|it| it.accepting_one_copy().into_iter().chain([it])).collect()
+        let proposed = proposed.flat_map(|it| it.accepting_one_copy().into_iter().chain([it]));
+        proposed.map(|it| it.in_domains_of_its_lan(&self.loaded.scenario)).collect()
     }
 }
 

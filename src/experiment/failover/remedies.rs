@@ -62,7 +62,7 @@ impl Remedy {
 
     /// If the remedy puts a new server on another LAN, adds that server to the LAN's failure domains.
     /// This matters only for other failures than the one that the remedy is for.
-    fn in_domains_of_its_lan(mut self, scenario: &Scenario) -> Self {
+    pub(super) fn in_domains_of_its_lan(mut self, scenario: &Scenario) -> Self {
         let moved = self.set.iter().find_map(|option| option.split_once(".lan="));
         let Some((server, lan)) = moved.map(|(server, lan)| (server.to_owned(), lan.to_owned()))
         else {
@@ -163,7 +163,7 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
         // Routes are fixed, so runs would show no benefit, although a real network has one.
         remedies.push(Remedy { is_simulated: false, ..Remedy::new("a second bridge", vec![copy]) });
     }
-    remedies.into_iter().map(|it| it.in_domains_of_its_lan(scenario)).collect()
+    remedies
 }
 
 /// Returns ever larger additions to the lines of all servers and the channels of all trunks, for
