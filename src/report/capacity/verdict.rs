@@ -225,7 +225,7 @@ fn format_range([low, high]: [u32; 2]) -> String {
 }
 
 /// If capacities that may be enough were skipped, returns a phrase such as "3 to 5 were not tried".
-/// It covers all that lie between the one that is too small and the one that is enough.
+/// The range ends just below the smallest sufficient capacity.
 fn describe_skipped(needed: &RequiredCapacity) -> Option<String> {
     let ([low, _], high) = (needed.skipped()?, needed.min_sufficient? - 1);
     let subject = match high - low {
