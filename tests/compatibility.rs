@@ -205,6 +205,58 @@ fn searches_and_failure_analyses_answer_from_their_folders() {
     assert_eq!(read_journals(), originals);
 }
 
+const CORRECTION_NOTE: &str = "has runs of an earlier faxsim";
+
+/// These folders have the current model revision, but their outages left out the faxes under way.
+#[test]
+fn runs_from_before_a_correction_get_a_note_and_are_not_extended() {
+    let failover = "failover site.toml --part east-room --at 00:20 --for 20min";
+    let plan = "plan site.toml --choose one.lines=5..6 --survive-server";
+    for (command, folder, count) in [(failover, "under-way", 2), (plan, "plan", 10)] {
+        let files = ReleaseFiles::new("3efcce83");
+        let read_journal = |folder| files.read(&format!("{folder}/journal-0-of-1.csv"));
+        let original = read_journal(folder);
+        let run = |count: u32, options: &str, exit_code| {
+            files.faxsim(&format!("{command} --replications {count} --out {options}"), exit_code)
+        };
+        assert_eq!(run(count, folder, 5).matches(CORRECTION_NOTE).count(), 1);
+        assert!(run(count + 1, folder, 2).contains("further runs cannot be added"));
+        assert_eq!(read_journal(folder), original);
+        let merged = files.faxsim(&format!("merge {folder}"), 5);
+        assert!(merged.contains(CORRECTION_NOTE), "{merged}");
+
+        let replaced = run(count, &format!("{folder} --force"), 5);
+        assert_eq!(replaced, run(count, "new", 5));
+        assert_ne!(read_journal(folder), original);
+        assert_eq!(run(count, folder, 5), replaced);
+    }
+}
+
+#[test]
+fn shard_from_before_a_correction_is_noticed_beside_a_current_one() {
+    let files = ReleaseFiles::new("3efcce83");
+    let command = "failover site.toml --part east-room --at 00:20 --for 20min --replications 2";
+    files.faxsim(&format!("{command} --out mixed --shard 0/2"), 0);
+    let current = files.read("mixed/journal-0-of-2.csv");
+    let unit_of = |line: &str| line.split(',').take(2).collect::<Vec<_>>().join(",");
+    let current_units: Vec<_> = current.lines().skip(1).map(unit_of).collect();
+    let earlier = files.read("under-way/journal-0-of-1.csv");
+    let others = earlier.split_inclusive('\n').filter(|it| !current_units.contains(&unit_of(it)));
+    fs::write(files.path("mixed/journal-1-of-2.csv"), others.collect::<String>()).unwrap();
+    assert!(files.faxsim("merge mixed", 5).contains(CORRECTION_NOTE));
+}
+
+/// No fax is under way at the start of a run. One remedy puts a server on another LAN.
+#[test]
+fn runs_that_a_correction_does_not_change_are_extended() {
+    let files = ReleaseFiles::new("3efcce83");
+    assert!(files.read("at-start/study.json").contains("spare.lan=west"));
+    assert!(!files.faxsim("merge at-start", 5).contains(CORRECTION_NOTE));
+    let command = "failover site.toml --part east-room --for 20min --replications 3 --out";
+    let [extended, new] = ["at-start", "new"].map(|it| files.faxsim(&format!("{command} {it}"), 5));
+    assert_eq!(extended, new);
+}
+
 /// An action log is a counterexample saved by `faxsim check` or `faxsim fuzz`. Exit code 1 means
 /// that replaying it violates an invariant.
 #[test]

@@ -9,7 +9,7 @@ use super::compare::OutputFormat;
 use super::exit::{Exit, Failure};
 use super::failover::Failover;
 use super::study::figure_options::FigureArguments;
-use super::study::{check_replications, check_revisions, output, units_between};
+use super::study::{check_replications, check_revisions, output, unit_repeater, units_between};
 use super::{help_footer, screen, spelling};
 use crate::experiment::findings::Findings;
 use crate::report::{comparison, format};
@@ -79,7 +79,9 @@ impl Merge {
         let design = revisions::has_mixed_revisions(&journal)
             .then(|| manifest.design(folder, &plan))
             .flatten();
-        check_revisions(&mut journal, folder, false, design.as_ref(), None)?;
+        let repeat = design.as_ref().map(unit_repeater);
+        check_revisions(&mut journal, folder, false, repeat.as_ref().map(|it| it as _), None)?;
+        drop(repeat);
         let revision = journal.revision();
         check_replications(u64::from(manifest.replications) * plan.variations.len() as u64)?;
         let replications = vec![manifest.replications; plan.variations.len()];

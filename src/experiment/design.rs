@@ -13,7 +13,7 @@ use crate::ordering::CollectByInsertion as _;
 use crate::record::Results;
 use crate::record::metrics::{MetricSpec, MetricValue, better, canonical_name};
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
-use crate::record::window::WindowedMetric;
+use crate::record::window::{WindowedMetric, has_window};
 use crate::scenario::{
     self, Axis, Combine, Constraint, Overrides, Part, Scenario, ScenarioError, hint, unquote,
 };
@@ -240,9 +240,8 @@ impl Design {
         let window_probes = &self.window_probes;
         if !window_probes.is_empty() {
             let probe_named = |name: &String| {
-                // The name of a windowed metric contains `@`.
                 let window_probe =
-                    window_probes.iter().find(|probe| name.contains('@') && probe.name() == *name);
+                    window_probes.iter().find(|probe| has_window(name) && probe.name() == *name);
                 window_probe
                     .cloned()
                     .unwrap_or_else(|| WindowedMetric { metric: name.clone(), window: None })

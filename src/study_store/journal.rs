@@ -23,6 +23,7 @@ use crate::experiment::design::WorkUnit;
 use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyMetric, StudyPlan};
+use crate::record::window::has_window;
 
 /// Minimum time between syncs of the journal to disk.
 const SYNC_INTERVAL: Duration = Duration::from_secs(1);
@@ -37,6 +38,9 @@ struct LinePosition {
 
 /// The label before the revision in a header line.
 const REVISION_PREFIX: &str = "revision,";
+/// Follows the revision in the header of a file whose results for outages include the faxes that were
+/// under way when they began. Model revision 5 was released both without and with these faxes.
+const UNDER_WAY_LABEL: &str = "faxes-under-way,";
 /// The label before the metric names in a header line.
 const METRICS_PREFIX: &str = "metrics,";
 
@@ -56,6 +60,8 @@ pub(crate) struct JournalHeader {
     pub(crate) revision: u32,
     /// Whether the file states its revision.
     pub(crate) is_revision_explicit: bool,
+    /// Whether the file has [`UNDER_WAY_LABEL`].
+    counts_faxes_under_way: bool,
     /// The metrics whose values each line holds for every policy and batch.
     pub(super) metrics: Vec<String>,
 }
@@ -138,6 +144,7 @@ impl Journal {
             let header = JournalHeader {
                 revision: REVISION,
                 is_revision_explicit: true,
+                counts_faxes_under_way: metrics.iter().any(|name| has_window(name)),
                 metrics: metrics.to_vec(),
             };
             journal.add_file(&path, plan, header)?;
@@ -376,8 +383,15 @@ impl JournalHeader {
         metrics.iter().all(|name| self.metrics.contains(name))
     }
 
+    /// Returns whether the runs may have left the faxes under way out of an outage.
+    pub(crate) fn may_omit_faxes_under_way(&self) -> bool {
+        !self.counts_faxes_under_way && self.metrics.iter().any(|name| has_window(name))
+    }
+
     fn to_line(&self) -> String {
-        format!("{REVISION_PREFIX}{},{METRICS_PREFIX}{}\n", self.revision, self.metrics.join(","))
+        let label = if self.counts_faxes_under_way { UNDER_WAY_LABEL } else { "" };
+        let (revision, metrics) = (self.revision, self.metrics.join(","));
+        format!("{REVISION_PREFIX}{revision},{label}{METRICS_PREFIX}{metrics}\n")
     }
 }
 
@@ -402,10 +416,9 @@ fn read_header(
         let (revision, rest) = rest.split_once(',')?;
         Some((revision.parse().ok()?, rest))
     });
-    let names = revision_and_rest
-        .map_or(&*first_line, |(_, rest)| rest)
-        .trim_end()
-        .strip_prefix(METRICS_PREFIX);
+    let rest = revision_and_rest.map_or(&*first_line, |(_, rest)| rest).trim_end();
+    let after_label = rest.strip_prefix(UNDER_WAY_LABEL);
+    let names = after_label.unwrap_or(rest).strip_prefix(METRICS_PREFIX);
     let metrics = names.map_or_else(
         || default_metrics.to_vec(),
         |names| names.split(',').map(str::to_owned).collect(),
@@ -414,7 +427,12 @@ fn read_header(
     // revision 2, and no header at all implies revision 1.
     let inferred_revision = if names.is_some() { 2 } else { 1 };
     let revision = revision_and_rest.map_or(inferred_revision, |(revision, _)| revision);
-    Ok(Some(JournalHeader { revision, is_revision_explicit: revision_and_rest.is_some(), metrics }))
+    Ok(Some(JournalHeader {
+        revision,
+        is_revision_explicit: revision_and_rest.is_some(),
+        counts_faxes_under_way: after_label.is_some(),
+        metrics,
+    }))
 }
 
 /// Returns the headers of the journal files in `folder` that have at least one complete line.

@@ -1,6 +1,6 @@
 //! Ensures that all runs of a study come from one revision of the simulation model. A journal file
 //! (a file of finished runs) that does not record its revision is accepted as current if a sample
-//! of its runs can be reproduced.
+//! of its runs can be reproduced. So is one that does not record how it counted outages.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -11,10 +11,19 @@ use crate::experiment::design::WorkUnit;
 use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
 use crate::record::study::ReplicationValues;
+use crate::record::window::has_window;
 
 /// Values within this relative difference count as equal, because the order of summation can change
 /// the last digits.
 const RELATIVE_TOLERANCE: f64 = 1e-6;
+
+/// The number of units that are repeated to test a file without a revision. Revisions differ in
+/// almost every run.
+const REVISION_SAMPLE: usize = 3;
+
+/// The number of units that are repeated to test how outages were counted, which matters only in
+/// the runs where the failure catches a fax.
+const OUTAGE_SAMPLE: usize = 40;
 
 /// A finished work unit (one replication of one variation under all policies), the names of its
 /// metrics, and their values in the journal.
@@ -54,7 +63,8 @@ pub(crate) fn ensure_single_revision<E: From<StoreError>>(
         let without_stated_revision = files
             .filter(|(.., header)| !header.is_revision_explicit && header.revision != REVISION);
         for file in without_stated_revision.map(|(file, ..)| file).collect::<Vec<_>>() {
-            if is_reproducible(journal, file, rerun)? {
+            let sample = evenly_spaced(&journal.units_of(file), REVISION_SAMPLE);
+            if is_reproducible(journal, &sample, rerun)? {
                 journal.accept_as_current(file);
             }
         }
@@ -84,17 +94,34 @@ pub(crate) fn ensure_single_revision<E: From<StoreError>>(
     Err(StoreError::unusable(message).into())
 }
 
-/// Returns whether the first, middle and last unit of `file` give the same results when run again.
-fn is_reproducible<E: From<StoreError>>(
+/// Returns whether the runs of `journal`, although of the current revision, were found to predate a
+/// correction. Runs are repeated only from the files whose header leaves that open.
+pub(crate) fn predates_correction<E: From<StoreError>>(
     journal: &mut Journal,
-    file: usize,
     rerun: Rerun<'_, E>,
 ) -> Result<bool, E> {
-    let units = journal.units_of(file);
-    let sample_indices: BTreeSet<_> =
-        [0, units.len() / 2, units.len() - 1].into_iter().collect_by_insertion();
+    let files = journal.files().into_iter().filter(|(.., it)| it.may_omit_faxes_under_way());
+    let units: Vec<_> = files.flat_map(|(file, ..)| journal.units_of(file)).collect();
+    Ok(!units.is_empty()
+        && !is_reproducible(journal, &evenly_spaced(&units, OUTAGE_SAMPLE), rerun)?)
+}
+
+/// Returns up to `count` of `units`, including the first and the last.
+fn evenly_spaced(units: &[WorkUnit], count: usize) -> Vec<WorkUnit> {
+    if units.len() <= count {
+        return units.to_vec();
+    }
+    (0..count).map(|step| units[(step * (units.len() - 1)).div_ceil(count - 1)]).collect()
+}
+
+/// Returns whether `units` give the same results when run again.
+fn is_reproducible<E: From<StoreError>>(
+    journal: &mut Journal,
+    units: &[WorkUnit],
+    rerun: Rerun<'_, E>,
+) -> Result<bool, E> {
     let mut stored = Vec::new();
-    for unit in sample_indices.into_iter().map(|index| units[index]) {
+    for &unit in units {
         let (metrics, outcome) = journal.full_outcome(unit)?;
         stored.push((unit, metrics, outcome));
     }
@@ -104,7 +131,9 @@ fn is_reproducible<E: From<StoreError>>(
         let pairs =
             values(&outcome).into_iter().zip(values(stored_outcome)).zip(metrics.iter().cycle());
         // The event count depends on the engine's implementation, not on the model.
-        pairs.filter(|(_, metric)| *metric != "events").all(|((new, old), _)| match (new, old) {
+        pairs.filter(|(_, metric)| *metric != "events").all(|(values, metric)| match values {
+            // The file may have the windows of targets that the present search does not measure.
+            (None, _) if has_window(metric) => true,
             (Some(new), Some(old)) => {
                 (new - old).abs() <= RELATIVE_TOLERANCE * f64::max(new.abs(), old.abs())
             }

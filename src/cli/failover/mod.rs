@@ -192,9 +192,8 @@ impl Failover {
         screen::print(&output::render(&findings, &path, format, screen::is_brief(self.all)))?;
         if let Some(folder) = &self.report {
             if is_written {
-                // New runs cannot be combined with those of another model revision.
-                let decision =
-                    store.is_current().then(|| self.decide(&request, &loaded, &findings));
+                // New runs cannot be combined with those of an earlier model.
+                let decision = store.is_current.then(|| self.decide(&request, &loaded, &findings));
                 let (decision, scenario) = (decision.transpose()?, design.baseline());
                 let page =
                     page::failover::files(&findings, decision.as_ref(), &scenario, &file, &command);

@@ -5,12 +5,11 @@ use std::num::NonZeroUsize;
 
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::interrupts;
-use crate::cli::study::{RunBatch, StudyDir, check_revisions};
+use crate::cli::study::{RepeatUnit, RunBatch, StudyDir, check_revisions};
 use crate::experiment::design::WorkUnit;
 use crate::experiment::failover::{FailoverDesign, RunSource, RunValues};
 use crate::ordering::StableSort as _;
-use crate::record::revision::REVISION;
-use crate::record::study::StudyPlan;
+use crate::record::study::{ReplicationValues, StudyPlan};
 use crate::study_store::journal::Journal;
 use crate::study_store::shard::Shard;
 
@@ -24,10 +23,22 @@ pub(super) struct RunStore<'a> {
     journal: Journal,
     shard: Option<Shard>,
     jobs: Option<NonZeroUsize>,
+    /// Whether the runs are from the current model, so that new ones can be combined with them.
+    pub(super) is_current: bool,
 }
 
 fn unit_of(&(case, replication): &(usize, u32)) -> WorkUnit {
     WorkUnit { variation: case as u32, replication }
+}
+
+/// Returns the outcome of `unit`, or `None` if it is interrupted.
+fn simulate(
+    design: &FailoverDesign<'_>,
+    WorkUnit { variation, replication }: WorkUnit,
+    should_continue: &mut dyn FnMut() -> bool,
+) -> Option<ReplicationValues> {
+    let values = design.run((variation as usize, replication), should_continue);
+    Some(vec![interrupts::finished(values)?])
 }
 
 impl<'a> RunStore<'a> {
@@ -40,14 +51,18 @@ impl<'a> RunStore<'a> {
         jobs: Option<NonZeroUsize>,
     ) -> Result<Self, Failure> {
         let names: Vec<_> = plan.metrics.iter().map(|metric| metric.name.clone()).collect();
-        let mut journal = Journal::read(dir.path(), plan, &names)?;
-        check_revisions(&mut journal, dir.path(), false, None, jobs)?;
-        Ok(Self { design, plan, names, dir, journal, shard, jobs })
+        let journal = Journal::read(dir.path(), plan, &names)?;
+        let mut store = Self { design, plan, names, dir, journal, shard, jobs, is_current: true };
+        store.is_current = store.check_model(false)?;
+        Ok(store)
     }
 
-    /// Returns whether the runs are from this revision of the model.
-    pub(super) fn is_current(&self) -> bool {
-        self.journal.revision() == REVISION
+    /// Returns whether the runs are from the current model, which they must be if `is_adding`.
+    fn check_model(&mut self, is_adding: bool) -> Result<bool, Failure> {
+        let design = self.design;
+        let repeat: RepeatUnit<'_> =
+            &|unit, _, should_continue| simulate(design, unit, should_continue);
+        check_revisions(&mut self.journal, self.dir.path(), is_adding, Some(repeat), self.jobs)
     }
 
     fn missing(&self, runs: &[(usize, u32)]) -> Vec<WorkUnit> {
@@ -78,7 +93,7 @@ impl<'a> RunStore<'a> {
         if !self.journal.is_writable() {
             let (folder, names) = (self.dir.path(), &self.names);
             self.journal = Journal::open(folder, self.plan, names, names, self.shard)?;
-            check_revisions(&mut self.journal, folder, true, None, self.jobs)?;
+            self.check_model(true)?;
             self.dir.write_pending_manifest()?;
         }
         let mut runs = runs.to_vec();
@@ -92,9 +107,8 @@ impl<'a> RunStore<'a> {
             jobs: self.jobs,
         };
         let design = self.design;
-        batch.run(&mut self.journal, &|WorkUnit { variation, replication }, should_continue| {
-            let values = design.run((variation as usize, replication), should_continue);
-            Some(vec![interrupts::finished(values)?])
+        batch.run(&mut self.journal, &|unit, should_continue| {
+            simulate(design, unit, should_continue)
         })
     }
 }

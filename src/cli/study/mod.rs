@@ -183,7 +183,10 @@ impl StudyDir {
             ownership::check_journals(folder)?;
             let has_other_revision = || {
                 let headers = read_headers(folder, &existing.default_journal_metrics())?;
-                Ok::<_, Failure>(headers.iter().any(|header| header.revision != REVISION))
+                let mut headers = headers.iter();
+                Ok::<_, Failure>(
+                    headers.any(|it| it.revision != REVISION || it.may_omit_faxes_under_way()),
+                )
             };
             // `Ok` holds the merged manifest, and `Err` the difference that makes the studies
             // incompatible.
@@ -268,7 +271,7 @@ impl<'a> StudyRunner<'a> {
     ) -> Result<Self, Failure> {
         let (assumed_metrics, _) = dir.metrics(design);
         let mut journal = Journal::read(dir.path(), &design.plan, assumed_metrics)?;
-        check_revisions(&mut journal, dir.path(), false, Some(design), jobs)?;
+        check_revisions(&mut journal, dir.path(), false, Some(&unit_repeater(design)), jobs)?;
         let status = String::new();
         Ok(Self { design, journal, dir, shard, jobs, status })
     }
@@ -279,7 +282,7 @@ impl<'a> StudyRunner<'a> {
         let (assumed_metrics, metrics) = dir.metrics(design);
         let folder = dir.path();
         self.journal = Journal::open(folder, &design.plan, assumed_metrics, metrics, self.shard)?;
-        check_revisions(&mut self.journal, folder, true, Some(design), jobs)?;
+        check_revisions(&mut self.journal, folder, true, Some(&unit_repeater(design)), jobs)?;
         dir.write_pending_manifest()
     }
 
@@ -403,42 +406,70 @@ impl RunBatch<'_> {
     }
 }
 
-/// Checks that all runs in a journal come from one model revision. If `is_adding`, new runs are
-/// about to be appended, so it must be the current revision. Otherwise an older one gets a note.
+/// Simulates a unit again, for the metrics with the given names. Returns `None` if interrupted.
+pub(super) type RepeatUnit<'a> =
+    &'a (dyn Fn(WorkUnit, &[String], &mut dyn FnMut() -> bool) -> Option<ReplicationValues> + Sync);
+
+/// Checks that all runs in a journal come from one model, and returns whether it is the current one.
+/// If `is_adding`, new runs are about to be appended, so it must be. Otherwise an older one gets a
+/// note.
 ///
-/// If a journal file does not record its revision, some of its runs are repeated for comparison,
-/// with a progress bar. Without a `design`, no run can be repeated.
+/// If the folder does not record its model exactly, some of its runs are repeated for comparison,
+/// with a progress bar. Without `repeat`, it gets the note.
 pub(super) fn check_revisions(
     journal: &mut Journal,
     folder: &Path,
     is_adding: bool,
-    design: Option<&Design>,
+    repeat: Option<RepeatUnit<'_>>,
     jobs: Option<NonZeroUsize>,
-) -> Result<(), Failure> {
-    let rerun = design.map(|design| {
+) -> Result<bool, Failure> {
+    let rerun = repeat.map(|repeat| {
         move |stored: &[StoredRun]| {
             runner::run_parallel(
                 stored,
                 jobs,
                 "replications repeated",
                 |(unit, metrics, _), should_continue| {
-                    design.run_with_metrics(metrics, *unit, &mut || should_continue(()))
+                    repeat(*unit, metrics, &mut || should_continue(()))
                 },
             )
         }
     });
     let rerun = rerun.as_ref().map(|rerun| rerun as Rerun<'_, Failure>);
     revisions::ensure_single_revision(journal, folder, is_adding, rerun)?;
-    if journal.revision() != REVISION {
-        let _ = writeln!(
-            io::stderr(),
-            "note: the results are from the runs of model revision {} in {}, and revision \
-             {REVISION} may give others; to simulate again, run the study with --force",
-            journal.revision(),
-            folder.display(),
-        );
-    }
-    Ok(())
+    let path = folder.display();
+    let note = if journal.revision() != REVISION {
+        format!(
+            "the results are from the runs of model revision {} in {path}, and revision \
+             {REVISION} may give others",
+            journal.revision()
+        )
+    } else if let Some(rerun) = rerun
+        && revisions::predates_correction(journal, rerun)?
+    {
+        if is_adding {
+            let advice = "continue with the original faxsim, choose another folder, or start over \
+                          with --force";
+            let message = format_args!("further runs cannot be added to {path}; {advice}");
+            return Err(Failure::new(Exit::Usage, message));
+        }
+        format!("{path} has runs of an earlier faxsim, and this one gives other results")
+    } else if rerun.is_none()
+        && journal.files().iter().any(|(.., it)| it.may_omit_faxes_under_way())
+    {
+        format!("{path} has runs of an earlier faxsim, and this one may give other results")
+    } else {
+        return Ok(true);
+    };
+    let _ = writeln!(io::stderr(), "note: {note}; to simulate again, run the study with --force");
+    Ok(false)
+}
+
+/// Returns the function that repeats the units of `design`.
+pub(super) fn unit_repeater(
+    design: &Design,
+) -> impl Fn(WorkUnit, &[String], &mut dyn FnMut() -> bool) -> Option<ReplicationValues> + Sync {
+    |unit, metrics, should_continue| design.run_with_metrics(metrics, unit, should_continue)
 }
 
 /// Converts an error in a study's definition to a usage failure.

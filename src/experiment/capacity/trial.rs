@@ -78,7 +78,10 @@ impl RunSpec<'_> {
     pub(crate) fn definition(&self) -> String {
         let Situation { kind, criteria, resource, .. } = self.situation;
         let has_outage = kind.outage().is_some();
-        format!("{:?}", (&self.scenario, &criteria.probes, resource, has_outage, self.scope()))
+        let inputs = (&self.scenario, &criteria.probes, resource, has_outage, self.scope());
+        // Model revision 5 was also released without these faxes in the results for outages.
+        let has_windows = has_outage || criteria.probes.iter().any(|it| it.window.is_some());
+        format!("{inputs:?}{}", if has_windows { " with the faxes under way" } else { "" })
     }
 }
 
