@@ -37,8 +37,11 @@ use crate::record::window::Window;
 use crate::units::{Span, Time};
 
 /// Formats `number` with thousands separators, rounded to a whole number of at most three
-/// significant digits.
+/// significant digits. A number below 1 keeps one decimal.
 pub(crate) fn format_approx(number: f64) -> String {
+    if (0.05..0.95).contains(&number) {
+        return format!("{number:.1}");
+    }
     let mut scale = 1.0;
     while number / scale >= 999.5 {
         scale *= 10.0;
@@ -314,5 +317,6 @@ mod tests {
             "Do 99 % of calls avoid a busy signal?"
         );
         assert_eq!([4_001.0, 1_234_567.0, 86.4].map(format_approx), ["4,000", "1,230,000", "86"]);
+        assert_eq!([0.01, 0.05, 0.5, 0.96].map(format_approx), ["0", "0.1", "0.5", "1"]);
     }
 }
