@@ -15,7 +15,7 @@ use tempfile::TempDir;
 use super::exit::{Exit, Failure};
 use super::{interrupts, runner};
 use crate::report::origin::{self, Command, Origin};
-use crate::study_store::manifest::TEMP_PREFIX;
+use crate::study_store::manifest::{StudyManifest, TEMP_PREFIX};
 
 /// A directory that even a freshly mounted volume may contain.
 const LOST_AND_FOUND: &str = "lost+found";
@@ -197,6 +197,9 @@ fn check_replaceable(destination: &Path, force: bool, command: &Command) -> Resu
         origin.as_ref().is_some_and(|origin| name == origin::FILE || origin.files.contains(name))
     };
     if let Some(other) = names.iter().find(|name| !is_ours(name)) {
+        if matches!(StudyManifest::read(destination), Ok(Some(_))) {
+            return refuse("holds the runs of a study; choose another folder");
+        }
         return refuse(&format!(
             "contains {other}, which faxsim did not write, so it will not be overwritten; choose another folder"
         ));

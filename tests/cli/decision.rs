@@ -91,6 +91,55 @@ fn changes_hold_when_their_command_is_run() {
     }
 }
 
+/// The limit is the mean of the runs, so no number of them can decide it. Half of the callers get no
+/// answer until the load balancer notices the failure.
+#[test]
+#[cfg(unix)]
+fn failure_at_the_limit_gets_the_setting_that_settles_it() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '30 min'\nservers.fax = { count = 2, lines = 8 }\n\
+         hunt-groups.front = { servers = ['fax'], routing = 'round-robin', overflow = true, health-check-delay = '5 min' }\n\
+         terminals.pc = { count = 2, server = 'fax', number = 'front' }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '30 s' }\n\
+         traffic = [{ from = 'remote', rate = '120 /h', redials = 0 }]\n",
+    );
+    let analyse = |limit: f64, options: &str| {
+        let target = format!("calls.incoming.answered >= {limit}");
+        let options = format!("failover office.toml --part fax1 --for 15min --json {options}");
+        dir.run(options.split(' ').chain(["--target", &target])).json()
+    };
+    let mean = &analyse(0.5, "--replications 200")["failures"][0]["targets"][0]["mean"];
+    let before = analyse(mean.as_f64().unwrap() - 1e-4, "--report page");
+    assert_eq!(failures(&before, Some("inconclusive")), ["fax1"]);
+    let page = read_page(&dir);
+    assert_eq!(changes_heading(&page), "With 1 change, the targets hold in the failures tried");
+    assert!(between(&page, "<ol class=\"changes\">", "</ol>").contains("health-check-delay"));
+    assert_eq!(failures(&rerun(&dir, &page), Some("met")), ["fax1"]);
+}
+
+#[test]
+fn second_copy_that_stops_the_service_is_explained() {
+    for (servers, options, is_explained) in
+        [(2, "", true), (3, "", false), (2, " --set settings.hardened.accept-one-copy=true", false)]
+    {
+        let dir = TestDir::new(&site(servers, 3, ""));
+        let command = format!("failover office.toml --part fax1 --replications 10{options}");
+        let text = dir.faxsim(&command).stdout;
+        let row = between(&text, "\na second copy", "\n");
+        assert_eq!(row.contains("down for"), is_explained, "{text}");
+        assert_eq!(text.contains("accepts no faxes"), is_explained, "{text}");
+    }
+}
+
+#[test]
+fn report_of_plan_does_not_replace_saved_runs() {
+    let dir = TestDir::new(&site(2, 3, ""));
+    let command = "plan office.toml --replications 10 --choose fax.lines=5..6";
+    dir.faxsim(&format!("{command} --out saved"));
+    let stderr = dir.faxsim(&format!("{command} --report saved")).expect_error(2);
+    assert!(stderr.contains("saved holds the runs of a study"), "{stderr}");
+}
+
 #[test]
 fn capacity_is_that_of_plan() {
     let dir = TestDir::new(&site(2, 12, "failover = true"));

@@ -2,8 +2,9 @@
 //!
 //! The search is greedy. It takes the failures that miss a target from the worst down, and adds
 //! remedies until each is met. It drops the changes that later ones have made needless, and then
-//! tries every failure of the changed site, because changes interact and add parts. Lastly it lowers
-//! each number of lines or channels as far as the targets allow.
+//! tries every failure of the changed site, because changes interact and add parts. A failure that
+//! stays inconclusive gets one more change, if a small one settles it. Lastly the search lowers each
+//! number of lines or channels as far as the targets allow.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -73,6 +74,13 @@ pub(crate) fn find_changes<E>(
         let mut goals: Vec<_> = outcome.impacts().into_iter().map(|(goal, _)| goal).collect();
         goals.retain(|goal| !unresolved.contains(goal));
         changes = search.without_needless(changes, goals)?;
+        (outcome, has_further_runs) = search.assess(&changes)?;
+    }
+    // With a given number of runs, an inconclusive target need not be close to its limit.
+    if replications.is_none()
+        && let Some(settled) = search.settle_inconclusive(&changes, &outcome)?
+    {
+        changes = search.without_needless(settled, held_goals(&outcome))?;
         (outcome, has_further_runs) = search.assess(&changes)?;
     }
     let assessed_options = search.options(&changes);
@@ -234,6 +242,39 @@ impl<'a, E> JointSearch<'a, '_, E> {
         Ok(None)
     }
 
+    /// Returns `changes`, which have this `outcome`, with a setting or more capacity for each
+    /// inconclusive goal that it settles without harm to the others. Returns `None` if there is none.
+    fn settle_inconclusive(
+        &mut self,
+        changes: &[Change],
+        outcome: &PolicyFindings,
+    ) -> Result<Option<Vec<Change>>, E> {
+        let is_inconclusive = |it: &Impact| it.verdict() == Some(TargetVerdict::Undecided);
+        let (names, mut settled) = (held_goals(outcome), changes.to_vec());
+        let held: Vec<_> = names.iter().map(Option::as_deref).collect();
+        for (goal, _) in outcome.impacts().iter().filter(|(_, impact)| is_inconclusive(impact)) {
+            let goal = goal.as_deref();
+            let site = self.site(&settled).expect("the changes were simulated");
+            let impact = self.impact(&site, goal, Runs::UntilConclusive)?;
+            let Some(impact) = impact.filter(is_inconclusive) else { continue };
+            for candidate in self.candidates(&settled, goal, &impact)? {
+                if change_kind(&candidate) > ChangeKind::Capacity {
+                    break;
+                }
+                let extended = [settled.clone(), to_changes(candidate, goal)].concat();
+                let Some(site) = self.site(&extended) else { continue };
+                let is_met = self.impact(&site, goal, Runs::Usual)?.is_some_and(|it| {
+                    it.verdict() == Some(TargetVerdict::Yes) && !it.stops_service()
+                });
+                if is_met && self.is_as_good(&extended, &settled, &held)? {
+                    settled = extended;
+                    break;
+                }
+            }
+        }
+        Ok((settled != changes).then_some(settled))
+    }
+
     /// Returns the remedies to try for `goal`, which has this `impact` after `changes`. Settings come
     /// first, then more capacity in ascending steps, and new servers last.
     fn candidates(
@@ -251,8 +292,7 @@ impl<'a, E> JointSearch<'a, '_, E> {
             candidates.clear();
         }
         candidates.extend(site.remedies(goal));
-        candidates
-            .stable_sort_by_key(|remedy| remedy.set.iter().map(|it| effort(path_of(it))).max());
+        candidates.stable_sort_by_key(change_kind);
         Ok(candidates)
     }
 
@@ -408,15 +448,15 @@ impl<'a, E> JointSearch<'a, '_, E> {
         renewed
     }
 
-    /// Returns whether all `goals` have verdicts with `fewer` changes that are as good as with `all`.
+    /// Returns whether all `goals` have verdicts with the `new` changes that are as good as with `old`.
     fn is_as_good(
         &mut self,
-        fewer: &[Change],
-        all: &[Change],
+        new: &[Change],
+        old: &[Change],
         goals: &[Goal<'_>],
     ) -> Result<bool, E> {
-        let (Some(fewer), Some(all)) = (self.site(fewer), self.site(all)) else { return Ok(false) };
-        Ok(self.first_worse_goal(&fewer, &all, goals, Runs::UntilConclusive)?.is_none())
+        let (Some(new), Some(old)) = (self.site(new), self.site(old)) else { return Ok(false) };
+        Ok(self.first_worse_goal(&new, &old, goals, Runs::UntilConclusive)?.is_none())
     }
 
     /// Returns the first of `goals` that has a worse verdict in the site with `fewer` changes. With
@@ -452,13 +492,23 @@ impl<'a, E> JointSearch<'a, '_, E> {
     }
 }
 
-/// Ranks a change to the key at `path`: a setting, more capacity, a new trunk, a new server.
-fn effort(path: &str) -> u8 {
-    match (path.split('.').next(), path.rsplit('.').next()) {
-        (Some("servers"), _) | (_, Some("count")) => 3,
-        (Some("trunks"), _) => 2,
-        _ => u8::from(sizes::is_size(path)),
-    }
+/// The kinds of change, in the order in which they are tried.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum ChangeKind {
+    Setting,
+    Capacity,
+    Trunk,
+    Server,
+}
+
+fn change_kind(remedy: &Remedy) -> ChangeKind {
+    let of_path = |path: &str| match (path.split('.').next(), path.rsplit('.').next()) {
+        (Some("servers"), _) | (_, Some("count")) => ChangeKind::Server,
+        (Some("trunks"), _) => ChangeKind::Trunk,
+        _ if sizes::is_size(path) => ChangeKind::Capacity,
+        _ => ChangeKind::Setting,
+    };
+    remedy.set.iter().map(|it| of_path(path_of(it))).max().unwrap_or(ChangeKind::Setting)
 }
 
 /// Returns how far the means are on the wrong side of their limits, relative to those limits.

@@ -3,12 +3,12 @@
 
 use super::failures::Failure;
 use crate::experiment::cases::CaseRules;
+use crate::record::failover::{ACCEPT_ONE_COPY, TWO_COPIES};
 use crate::scenario::{LoadedScenario, Part, Scenario};
 use crate::units::Span;
 
 const FAILOVER: &str = "failover=true";
 const HARDENED: &str = "rules=hardened";
-const TWO_COPIES: &str = "settings.hardened.copies=2";
 const SECOND_COPY: &str = "a second copy";
 const ONE_MORE_SERVER: &str = "one more server";
 const WITH_FAILOVER: &str = ", with failover";
@@ -89,7 +89,7 @@ impl Remedy {
             let mut variant = self.clone();
             variant.description =
                 self.description.replace(SECOND_COPY, "a second copy if a peer can store it");
-            variant.set.push("settings.hardened.accept-one-copy=true".to_owned());
+            variant.set.push(ACCEPT_ONE_COPY.to_owned());
             variant
         })
     }

@@ -87,7 +87,7 @@ pub(in crate::report) fn describe_changes(
     let heading = match joint.changes.len() {
         0 if is_complete => format!("No change is needed: the targets hold {scope}"),
         0 if missed.is_empty() && baseline != Some(TargetVerdict::No) => {
-            "No change is known to be needed".to_owned()
+            "The runs do not show whether a change is needed".to_owned()
         }
         0 => "None of the changes tried makes the targets hold".to_owned(),
         _ if is_complete => format!("With {changes}, the targets hold {scope}"),

@@ -14,7 +14,8 @@ use super::capacity::{RunClock, TargetLabels};
 use super::format::{self, join_with_and, shell_quote};
 use crate::record::events::Direction;
 use crate::record::failover::{
-    FailoverFindings, FailureFinding, Impact, PolicyFindings, failure_name, is_above_zero,
+    ACCEPT_ONE_COPY, FailoverFindings, FailureFinding, Impact, PolicyFindings, TWO_COPIES,
+    failure_name, is_above_zero,
 };
 use crate::record::sizing::TargetVerdict;
 
@@ -104,7 +105,7 @@ pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
     if let Some(most) = most {
         let names = list(unnoticed.flat_map(FailureFinding::all_names).collect(), MAX_LISTED);
         sentences.push(format!(
-            "Up to {} more faxes are undelivered in the failure of {names}, although the targets hold.",
+            "Up to {} more faxes are undelivered in the failure of {names}, although the targets hold there.",
             tables::number(most)
         ));
     }
@@ -251,6 +252,20 @@ pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
 pub(super) fn set_options(set: &[String]) -> String {
     let options: Vec<_> = set.iter().map(|it| format!("--set {}", shell_quote(it))).collect();
     options.join(" ")
+}
+
+/// Returns the explanation, if a second copy is among the remedies of `failure` and stops the service
+/// for longer than the failure does without it.
+pub(super) fn second_copy_note(failure: &FailureFinding) -> Option<String> {
+    // Any protocol stops for a moment, until it has noticed the failure.
+    const NOTABLE_STOP_SECONDS: f64 = 120.0;
+    let mut remedies = failure.remedies.iter().flatten();
+    let second_copy = remedies.find(|it| it.set.iter().any(|option| option == TWO_COPIES))?;
+    (second_copy.impact.service_stop > failure.impact.service_stop + NOTABLE_STOP_SECONDS).then(|| {
+        format!(
+            "With a second copy, a server that reaches no working peer accepts no faxes. To accept them with one copy, also give --set {ACCEPT_ONE_COPY}"
+        )
+    })
 }
 
 /// Returns the command that repeats the first run of `failure` in the scenario `file`.

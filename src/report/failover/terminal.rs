@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use anstyle::Style;
 
 use super::tables::{self, TextTable};
-use super::{method, notes, replay_command, set_options, summary};
+use super::{method, notes, replay_command, second_copy_note, set_options, summary};
 use crate::record::failover::{FailoverFindings, FailureFinding, RemedyFinding};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::verdict::warning;
@@ -93,6 +93,9 @@ pub(crate) fn render_text(findings: &FailoverFindings, file: &str) -> String {
         text += &render(tables::remedies(findings, failure, remedies));
         for remedy in remedies {
             let _ = writeln!(text, "  {}: {}", remedy.description, set_options(&remedy.set));
+        }
+        if let Some(note) = second_copy_note(failure) {
+            let _ = writeln!(text, "{note}");
         }
     }
     if let Some(year) = &findings.year {

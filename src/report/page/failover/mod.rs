@@ -21,6 +21,9 @@ use crate::report::origin::Command;
 use crate::report::{format, json};
 use crate::scenario::Scenario;
 
+const OTHER_MODEL: &str = "These results are from another version of faxsim, and may be out of \
+    date. To simulate again and search for changes, repeat the command with --force.";
+
 const STYLE: &str = include_str!("style.css");
 
 /// The name of the map's file. A study's charts start with a number.
@@ -83,6 +86,7 @@ pub(crate) fn files(
     };
     let body = html! {
         (page_header(&context, &headline, &sentences.join(" "), &[]))
+        @if decision.is_none() { (render_warning(OTHER_MODEL)) }
         @for caveat in &findings.caveats { (render_warning(caveat)) }
         div.overview {
             div { (summary::changes(findings, decision)) }
@@ -158,6 +162,7 @@ fn remedies(findings: &FailoverFindings, failure: &FailureFinding) -> Markup {
         h2 { "Remedies for " (failure.name()) }
         p { "Each changed design is compared with its own runs without the failure." }
         (table(&tables::remedies(findings, failure, remedies), &first_cell))
+        @if let Some(note) = text::second_copy_note(failure) { p.pale { (note) } }
     } }
 }
 

@@ -17,13 +17,10 @@ use crate::scenario::Scenario;
 /// The number of failures in the table, so that the page prints on two sheets.
 const MAX_ROWS: usize = 10;
 
-const OTHER_REVISION: &str = "The runs are from another version of faxsim. To search for changes, \
-    repeat the command with --force.";
-
 pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) -> Markup {
     let capacity = html! { h2 { "Capacity" } p.statement { (prose(&decision::describe_capacity(findings, decision))) } };
     let Some(Decision { joint, command, .. }) = decision else {
-        return html! { section { (capacity) p.pale { (OTHER_REVISION) } } };
+        return html! { section { (capacity) } };
     };
     let (heading, remarks) = decision::describe_changes(findings, joint);
     html! {
@@ -35,7 +32,7 @@ pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) 
                     b { (decision::describe_change(change)) }
                     @match &change.needed_for {
                         Some(name) => { ", for the failure of " (name) }
-                        None => ", needed even without a failure",
+                        None => ", for the targets even without a failure",
                     }
                     code.pale { @for option in &change.set { span { (text::set_options(std::slice::from_ref(option))) } " " } }
                 } } }
