@@ -88,6 +88,13 @@ impl Merge {
         // A unit is one replication of one variation under all policies.
         let units = units_between(&vec![0; plan.variations.len()], &replications);
         let missing: Vec<_> = units.iter().filter(|unit| !journal.contains(**unit)).collect();
+        if !missing.is_empty() && manifest.is_search() {
+            let message = format_args!(
+                "{} holds a search of `faxsim plan`, which has no shards; repeat that command to continue it or see its answer",
+                folder.display()
+            );
+            return Err(Failure::new(Exit::Undecided, message));
+        }
         if !missing.is_empty() {
             let listed: Vec<_> =
                 missing.iter().take(MAX_MISSING_LISTED).map(ToString::to_string).collect();
@@ -123,7 +130,7 @@ impl Merge {
             )?;
         }
         let headline = match self.format {
-            OutputFormat::Table => comparison::headline(&plan, &summaries),
+            OutputFormat::Table if !manifest.is_search() => comparison::headline(&plan, &summaries),
             _ => String::new(),
         };
         screen::print(&(headline + &self.format.render(revision, &plan, &summaries)?))

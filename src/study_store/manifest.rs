@@ -245,6 +245,11 @@ impl StudyManifest {
         words.skip_while(|word| *word != "--rules").nth(1)
     }
 
+    /// Returns whether `faxsim plan` wrote the study. Its search makes only the runs that it needs.
+    pub(crate) fn is_search(&self) -> bool {
+        self.command.as_ref().is_some_and(|command| command.split(' ').nth(1) == Some("plan"))
+    }
+
     /// The text of the study's copy of its scenario, if it can be read.
     pub(crate) fn scenario_copy(&self, folder: &Path) -> Option<String> {
         fs::read_to_string(folder.join(&self.scenario)).ok()
