@@ -132,6 +132,55 @@ fn second_copy_that_stops_the_service_is_explained() {
 }
 
 #[test]
+#[cfg(unix)]
+fn site_with_two_copies_gets_the_setting_before_a_server() {
+    let options = "failover office.toml --part fax1 --replications 10 --report page --policy hardened \
+                   --set settings.hardened.copies=2 --target calls.incoming.answered>90%";
+    let dir = TestDir::new(&site(2, 8, "failover = true"));
+    dir.faxsim(options);
+    let page = read_page(&dir);
+    let changes = between(&page, "<ol class=\"changes\">", "</ol>");
+    assert!(changes.contains("accept-one-copy=true") && !changes.contains("count="), "{changes}");
+    assert!(page.contains("with one copy is lost"));
+    assert_eq!(failures(&rerun(&dir, &page), Some("met")), ["fax1"]);
+
+    // With three servers, each survivor has a peer.
+    let dir = TestDir::new(&site(3, 8, "failover = true"));
+    dir.faxsim(options);
+    assert!(!read_page(&dir).contains("accept-one-copy"));
+}
+
+/// While the LAN is down, no outgoing fax takes a line, so more calls are answered than without a
+/// failure. The limit is the mean of the runs without a failure, which therefore cannot decide it.
+#[test]
+fn headline_agrees_with_the_verdict_without_a_failure() {
+    let dir = TestDir::new(&site(2, 1, ""));
+    let analyse = |limit: f64, options: &str| {
+        dir.faxsim(&format!(
+            "failover office.toml --part lan --replications 20 --target calls.incoming.answered>{limit} {options}"
+        ))
+    };
+    let mean = analyse(0.1, "--json").json()["baseline"]["targets"][0]["mean"].as_f64().unwrap();
+    for (limit, code, sentence) in [
+        (0.1, 0, "The targets hold in every failure tried."),
+        (mean, 5, "The targets are inconclusive without a failure."),
+        (0.99, 1, "The targets are missed even without a failure."),
+    ] {
+        let output = analyse(limit, "");
+        assert_eq!(output.code, code, "{}", output.stdout);
+        assert!(output.stdout.contains(sentence), "{}", output.stdout);
+    }
+}
+
+#[test]
+fn merge_refers_a_search_to_plan() {
+    let dir = TestDir::new(&site(2, 3, ""));
+    dir.faxsim("plan office.toml --target calls.busy<5% --choose fax.lines=1..12 --out saved");
+    let stderr = dir.faxsim("merge saved").expect_error(5);
+    assert!(stderr.contains("search of `faxsim plan`") && !stderr.contains("missing"), "{stderr}");
+}
+
+#[test]
 fn report_of_plan_does_not_replace_saved_runs() {
     let dir = TestDir::new(&site(2, 3, ""));
     let command = "plan office.toml --replications 10 --choose fax.lines=5..6";

@@ -153,7 +153,9 @@ impl Site<'_> {
         let proposed = proposed.filter(|it| it.is_simulated);
         // The variant comes first, because it turns fewer faxes away.
         let proposed = proposed.flat_map(|it| it.accepting_one_copy().into_iter().chain([it]));
-        proposed.map(|it| it.in_domains_of_its_lan(&self.loaded.scenario)).collect()
+        let scenario = &self.loaded.scenario;
+        let proposed = proposed.map(|it| it.in_domains_of_its_lan(scenario));
+        proposed.chain(remedies::accept_one_copy(scenario)).collect()
     }
 }
 

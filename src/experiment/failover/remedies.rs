@@ -166,6 +166,20 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
     remedies
 }
 
+/// Returns the setting that lets a server accept faxes without a peer, if the site requires a second
+/// copy. It is not part of [`propose`], whose remedies are numbered cases of stored studies.
+pub(super) fn accept_one_copy(scenario: &Scenario) -> Option<Remedy> {
+    let assumptions = scenario.rules_of(scenario.rules)?.assumptions();
+    let requires_second_copy = assumptions.copies > 1 && !assumptions.accepts_one_copy;
+    let description = "accepting faxes with one copy while no peer can store a second";
+    (is_hardened(scenario) && requires_second_copy)
+        .then(|| Remedy::new(description, vec![ACCEPT_ONE_COPY.to_owned()]))
+}
+
+fn is_hardened(scenario: &Scenario) -> bool {
+    scenario.rules.split('/').next() == Some("hardened")
+}
+
 /// Returns ever larger additions to the lines of all servers and the channels of all trunks, for
 /// targets that are missed for lack of capacity. The parts of `failure` stay as they are, unless they
 /// stand for identical ones or grow with their group.
@@ -250,7 +264,7 @@ fn faster_rerouting(scenario: &Scenario, servers: &[usize], trunks: &[usize]) ->
 
 /// Returns the change to `hardened`, and to a second copy if stored faxes are at risk.
 fn policy_changes(scenario: &Scenario, parts: &[Part]) -> Vec<Remedy> {
-    let is_hardened = scenario.rules.split('/').next() == Some("hardened");
+    let is_hardened = is_hardened(scenario);
     let policy = Vec::from_iter((!is_hardened).then(|| HARDENED.to_owned()));
     let mut remedies = Vec::new();
     if !is_hardened {

@@ -4,7 +4,7 @@
 use super::{MAX_LISTED, clock, list};
 use crate::record::capacity::CapacityPlan;
 use crate::record::decision::{Change, Decision, JointChanges};
-use crate::record::failover::{FailoverFindings, FailureFinding};
+use crate::record::failover::{ACCEPT_ONE_COPY, FailoverFindings, FailureFinding};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::{TargetLabels, format_approx, verdict};
 use crate::report::format::{self, join_with_and};
@@ -91,7 +91,13 @@ pub(in crate::report) fn describe_changes(
         }
         0 => "None of the changes tried makes the targets hold".to_owned(),
         _ if is_complete => format!("With {changes}, the targets hold {scope}"),
-        _ if missed.is_empty() && !undecided.is_empty() => format!(
+        _ if missed.is_empty() && baseline == Some(TargetVerdict::No) => {
+            format!("With {changes}, a target is still missed")
+        }
+        _ if missed.is_empty() && undecided.is_empty() => {
+            format!("With {changes}, the result is inconclusive")
+        }
+        _ if missed.is_empty() => format!(
             "With {changes}, the result is inconclusive in {} of {total} failures",
             undecided.len()
         ),
@@ -136,8 +142,18 @@ pub(in crate::report) fn describe_changes(
             "The changed site has {total} parts that can fail, instead of {before}."
         ));
     }
-    if baseline == Some(TargetVerdict::No) {
-        sentences.push("A target is still missed without any failure.".to_owned());
+    match baseline {
+        Some(TargetVerdict::No) => {
+            sentences.push("A target is missed without any failure.".to_owned());
+        }
+        Some(TargetVerdict::Undecided) => {
+            sentences.push("A target is inconclusive without any failure.".to_owned());
+        }
+        Some(TargetVerdict::Yes) | None => {}
+    }
+    if joint.changes.iter().flat_map(|it| &it.set).any(|option| option == ACCEPT_ONE_COPY) {
+        let risk = "A fax that is accepted with one copy is lost if that server's disk fails, too.";
+        sentences.push(risk.to_owned());
     }
     sentences.extend(describe_open_failures(findings, joint));
     (heading, sentences)

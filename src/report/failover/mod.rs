@@ -127,7 +127,12 @@ fn target_sentence(policy: &PolicyFindings, under: &str) -> String {
         }
         (_, Some(failures), _) => format!("The targets are missed{under} {failures}."),
         (_, _, Some(failures)) => format!("The targets are inconclusive{under} {failures}."),
-        _ => format!("The targets hold{under} in every failure tried."),
+        (Some(TargetVerdict::Undecided), None, None) => {
+            format!("The targets are inconclusive{under} without a failure.")
+        }
+        (Some(TargetVerdict::Yes), None, None) => {
+            format!("The targets hold{under} in every failure tried.")
+        }
     }
 }
 
