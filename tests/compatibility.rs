@@ -232,6 +232,21 @@ fn runs_from_before_a_correction_get_a_note_and_are_not_extended() {
     }
 }
 
+/// These folders hold 0 for the faxes that are accepted during the outage, each with one copy.
+#[test]
+fn stored_counts_that_were_not_measured_are_not_trusted() {
+    let files = ReleaseFiles::new("36b024fd");
+    let options = "--replications 2 --target accepted_with_one_copy<1 --out";
+    let failover = format!("failover site.toml --part fax1 --at 00:10 --for 20min {options}");
+    let [stored, new] = ["failover", "new"].map(|it| files.faxsim(&format!("{failover} {it}"), 5));
+    assert!(stored.contains(CORRECTION_NOTE) && !new.contains(CORRECTION_NOTE), "{stored}");
+
+    let outage = "fax1 down at 00:10 for 20 min".replace(' ', "\u{a0}");
+    let plan = format!("plan site.toml --also {outage} {options}");
+    let [stored, new] = ["plan", "again"].map(|it| files.faxsim(&format!("{plan} {it}"), 5));
+    assert_eq!(stored, new);
+}
+
 #[test]
 fn shard_from_before_a_correction_is_noticed_beside_a_current_one() {
     let files = ReleaseFiles::new("3efcce83");

@@ -23,7 +23,7 @@ use crate::experiment::design::WorkUnit;
 use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyMetric, StudyPlan};
-use crate::record::window::has_window;
+use crate::record::window::{has_window, is_corrected_count};
 
 /// Minimum time between syncs of the journal to disk.
 const SYNC_INTERVAL: Duration = Duration::from_secs(1);
@@ -38,11 +38,36 @@ struct LinePosition {
 
 /// The label before the revision in a header line.
 const REVISION_PREFIX: &str = "revision,";
-/// Follows the revision in the header of a file whose results for outages include the faxes that were
-/// under way when they began. Model revision 5 was released both without and with these faxes.
-const UNDER_WAY_LABEL: &str = "faxes-under-way,";
 /// The label before the metric names in a header line.
 const METRICS_PREFIX: &str = "metrics,";
+
+/// The latest correction of metrics with windows that a file has. Model revision 5 was released with
+/// each of these, so the header names it after the revision.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Correction {
+    None,
+    /// Results for an outage include the faxes that were under way when it began.
+    FaxesUnderWay,
+    /// The counts of [`is_corrected_count`] are measured, too.
+    AllCounts,
+}
+
+impl Correction {
+    const fn label(self) -> &'static str {
+        match self {
+            Self::None => "",
+            Self::FaxesUnderWay => "faxes-under-way,",
+            Self::AllCounts => "all-counts,",
+        }
+    }
+
+    /// Returns the correction whose label starts `text`, and the rest of `text`.
+    fn split_from(text: &str) -> (Self, &str) {
+        let mut labelled = [Self::AllCounts, Self::FaxesUnderWay].into_iter();
+        let found = labelled.find_map(|it| Some((it, text.strip_prefix(it.label())?)));
+        found.unwrap_or((Self::None, text))
+    }
+}
 
 /// A journal file that is open for reading.
 struct JournalFile {
@@ -60,8 +85,7 @@ pub(crate) struct JournalHeader {
     pub(crate) revision: u32,
     /// Whether the file states its revision.
     pub(crate) is_revision_explicit: bool,
-    /// Whether the file has [`UNDER_WAY_LABEL`].
-    counts_faxes_under_way: bool,
+    correction: Correction,
     /// The metrics whose values each line holds for every policy and batch.
     pub(super) metrics: Vec<String>,
 }
@@ -141,10 +165,11 @@ impl Journal {
         file.seek(SeekFrom::End(0)).map_err(write_error)?;
         let mut journal = Self::read(folder, plan, default_metrics)?;
         if complete_length == 0 {
+            let has_windows = metrics.iter().any(|name| has_window(name));
             let header = JournalHeader {
                 revision: REVISION,
                 is_revision_explicit: true,
-                counts_faxes_under_way: metrics.iter().any(|name| has_window(name)),
+                correction: if has_windows { Correction::AllCounts } else { Correction::None },
                 metrics: metrics.to_vec(),
             };
             journal.add_file(&path, plan, header)?;
@@ -383,13 +408,17 @@ impl JournalHeader {
         metrics.iter().all(|name| self.metrics.contains(name))
     }
 
-    /// Returns whether the runs may have left the faxes under way out of an outage.
-    pub(crate) fn may_omit_faxes_under_way(&self) -> bool {
-        !self.counts_faxes_under_way && self.metrics.iter().any(|name| has_window(name))
+    /// Returns whether the runs lack a correction that could change one of their values.
+    pub(crate) fn may_predate_correction(&self) -> bool {
+        match self.correction {
+            Correction::None => self.metrics.iter().any(|name| has_window(name)),
+            Correction::FaxesUnderWay => self.metrics.iter().any(|name| is_corrected_count(name)),
+            Correction::AllCounts => false,
+        }
     }
 
     fn to_line(&self) -> String {
-        let label = if self.counts_faxes_under_way { UNDER_WAY_LABEL } else { "" };
+        let label = self.correction.label();
         let (revision, metrics) = (self.revision, self.metrics.join(","));
         format!("{REVISION_PREFIX}{revision},{label}{METRICS_PREFIX}{metrics}\n")
     }
@@ -417,8 +446,8 @@ fn read_header(
         Some((revision.parse().ok()?, rest))
     });
     let rest = revision_and_rest.map_or(&*first_line, |(_, rest)| rest).trim_end();
-    let after_label = rest.strip_prefix(UNDER_WAY_LABEL);
-    let names = after_label.unwrap_or(rest).strip_prefix(METRICS_PREFIX);
+    let (correction, rest) = Correction::split_from(rest);
+    let names = rest.strip_prefix(METRICS_PREFIX);
     let metrics = names.map_or_else(
         || default_metrics.to_vec(),
         |names| names.split(',').map(str::to_owned).collect(),
@@ -430,7 +459,7 @@ fn read_header(
     Ok(Some(JournalHeader {
         revision,
         is_revision_explicit: revision_and_rest.is_some(),
-        counts_faxes_under_way: after_label.is_some(),
+        correction,
         metrics,
     }))
 }

@@ -100,7 +100,7 @@ pub(crate) fn predates_correction<E: From<StoreError>>(
     journal: &mut Journal,
     rerun: Rerun<'_, E>,
 ) -> Result<bool, E> {
-    let files = journal.files().into_iter().filter(|(.., it)| it.may_omit_faxes_under_way());
+    let files = journal.files().into_iter().filter(|(.., it)| it.may_predate_correction());
     let units: Vec<_> = files.flat_map(|(file, ..)| journal.units_of(file)).collect();
     Ok(!units.is_empty()
         && !is_reproducible(journal, &evenly_spaced(&units, OUTAGE_SAMPLE), rerun)?)

@@ -185,7 +185,7 @@ impl StudyDir {
                 let headers = read_headers(folder, &existing.default_journal_metrics())?;
                 let mut headers = headers.iter();
                 Ok::<_, Failure>(
-                    headers.any(|it| it.revision != REVISION || it.may_omit_faxes_under_way()),
+                    headers.any(|it| it.revision != REVISION || it.may_predate_correction()),
                 )
             };
             // `Ok` holds the merged manifest, and `Err` the difference that makes the studies
@@ -454,8 +454,7 @@ pub(super) fn check_revisions(
             return Err(Failure::new(Exit::Usage, message));
         }
         format!("{path} has runs of an earlier faxsim, and this one gives other results")
-    } else if rerun.is_none()
-        && journal.files().iter().any(|(.., it)| it.may_omit_faxes_under_way())
+    } else if rerun.is_none() && journal.files().iter().any(|(.., it)| it.may_predate_correction())
     {
         format!("{path} has runs of an earlier faxsim, and this one may give other results")
     } else {

@@ -19,7 +19,7 @@ use crate::record::events::Direction;
 use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
-use crate::record::window::Window;
+use crate::record::window::{Window, is_corrected_count};
 use crate::scenario::{LoadedScenario, MetricClaim, Part, Scenario};
 use crate::simulation::{self, RunStopped};
 use crate::units::{Span, Time};
@@ -81,7 +81,10 @@ impl RunSpec<'_> {
         let inputs = (&self.scenario, &criteria.probes, resource, has_outage, self.scope());
         // Model revision 5 was also released without these faxes in the results for outages.
         let has_windows = has_outage || criteria.probes.iter().any(|it| it.window.is_some());
-        format!("{inputs:?}{}", if has_windows { " with the faxes under way" } else { "" })
+        let under_way = if has_windows { " with the faxes under way" } else { "" };
+        let has_corrected_count = criteria.probes.iter().any(|it| is_corrected_count(&it.metric));
+        let counts = if has_corrected_count { " with all counts" } else { "" };
+        format!("{inputs:?}{under_way}{counts}")
     }
 }
 

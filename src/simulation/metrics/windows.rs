@@ -333,9 +333,12 @@ impl Observer for ScopedCollectors {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        let AnnotationKind::Unanswered(call) = &annotation.0 else { return };
-        for scoped in self.scoped.iter_mut().filter(|it| it.scope.window.contains(call.dialled_at))
-        {
+        let time = match &annotation.0 {
+            AnnotationKind::Unanswered(call) => call.dialled_at,
+            _ if self.needs_all_events => now,
+            _ => return,
+        };
+        for scoped in self.scoped.iter_mut().filter(|it| it.scope.window.contains(time)) {
             scoped.metrics.annotate(now, annotation);
         }
     }
@@ -397,6 +400,61 @@ mod tests {
             assert!(values[1] > Some(3_600.0), "{values:?}");
             assert_eq!(values[2], Some(f64::from(during + held)), "{text}");
         }
+    }
+
+    /// Small disks, a lossy trunk and failing servers, so that the rarer counts are above zero.
+    const TROUBLED_SITE: &str = r#"
+        rules = "hardened"
+        length = "3 h"
+        warm-up = "10 min"
+        failover = true
+        settings.hardened = { copies = 2, accept-one-copy = true }
+        servers.fax = { count = 2, lines = 4 }
+        servers.small = { lines = 2, storage = "1 MiB" }
+        terminals.a = { server = "small", read-after = "1 h" }
+        terminals.b.server = "fax1"
+        trunks.sip = { channels = 8, transport = "g711", packet-loss = 0.01 }
+        facsimiles.remote = { lines = 100, busy = 0.1 }
+        documents.letter = { pages = ["itu1"], count = { geometric = 2 } }
+        traffic = [{ rate = "60 /h" }, { name = "received", from = "remote", rate = "30 /h" }]
+        faults = [
+            { part = "fax1", at = "1 h", repair-after = "1 h" },
+            { part = "small", at = "80 min", repair-after = "30 min" },
+        ]
+    "#;
+
+    #[test]
+    fn probes_agree_with_the_run_in_every_metric() {
+        let probe = |metric: &str, window| WindowedMetric { metric: metric.to_owned(), window };
+        let rare_counts = ["accepted_with_one_copy", "damaged", "referred", "sip.calls.dropped"];
+        let mut totals = [0.0; 4];
+        for seed in 1..=6 {
+            let set = vec![format!("remote.ecm={}", seed % 2 == 0)];
+            let overrides = Overrides { seed: Some(seed), set };
+            let scenario =
+                scenario::parse("site.toml", TROUBLED_SITE, &overrides).unwrap().scenario;
+            let measure = |probes: &[WindowedMetric]| {
+                measure_probes(&scenario, probes, None, &mut (), &mut |_| true).unwrap()
+            };
+            let run = crate::simulation::run(&scenario, &mut (), &mut |_| true).unwrap();
+            let values = run.results(&scenario).values();
+            let probes: Vec<_> = values.iter().map(|it| probe(&it.name, None)).collect();
+            for (expected, measured) in values.iter().zip(measure(&probes)) {
+                assert_eq!(measured, expected.value, "{}, seed {seed}", expected.name);
+            }
+
+            // Each of these events lies in exactly one of two adjacent windows.
+            let middle = Time::ZERO + Span::from_secs(1_000 * seed);
+            let halves = [(Time::ZERO, middle), (middle, Time::MAX)];
+            for (metric, total) in rare_counts.into_iter().zip(&mut totals) {
+                let probes =
+                    halves.map(|(from, until)| probe(metric, Some(Window { from, until })));
+                let sum: Option<f64> = measure(&probes).into_iter().sum();
+                assert_eq!(sum, values.iter().find(|it| it.name == metric).unwrap().value);
+                *total += sum.unwrap();
+            }
+        }
+        assert!(totals.iter().all(|total| *total > 0.0), "{totals:?}");
     }
 
     #[test]
